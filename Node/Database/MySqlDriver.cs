@@ -20,7 +20,7 @@ internal static class MySqlDriver
     /// NO_BACKSLASH_ESCAPES in sql_mode, for example, the server reads other values than the driver sends.</summary>
     private const string SessionDefaults =
         "sql_mode = 'STRICT_TRANS_TABLES,NO_ENGINE_SUBSTITUTION', autocommit = 1, sql_select_limit = 18446744073709551615, "
-        + "sql_big_selects = 1; SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ WRITE";
+        + "sql_big_selects = 1, group_concat_max_len = 1048576; SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ WRITE";
 
     /// <summary>Opens a connection. If the server refuses the password, the account's other passwords are tried, because it may be
     /// changed just now.</summary>
