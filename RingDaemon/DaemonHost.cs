@@ -198,7 +198,12 @@ public static class DaemonHost
             cancel => p.GetRequiredService<RingObserver>().StatusAsync(alone: false, cancel),
             settings.Clock
         ));
-        services.AddSingleton<DaemonMetrics>().AddSingleton<RingObserver>().AddSingleton<OperatorCommands>().AddSingleton<LockOut>();
+        services
+            .AddSingleton<DaemonMetrics>()
+            .AddSingleton<NodeObserver>()
+            .AddSingleton<RingObserver>()
+            .AddSingleton<OperatorCommands>()
+            .AddSingleton<LockOut>();
 
         services.AddSingleton(_ => new HttpClient(
             new SocketsHttpHandler

@@ -54,7 +54,7 @@ public static class DaemonEndpoints
         v1.MapGet(
             "/node",
             async (
-                RingObserver ring,
+                NodeObserver self,
                 TableWatch watch,
                 OwnServerWatch own,
                 RingAgent agent,
@@ -63,7 +63,7 @@ public static class DaemonEndpoints
                 CancellationToken cancel
             ) =>
             {
-                var report = await ring.SelfAsync(position ?? true, cancel);
+                var report = await self.ReportAsync(position ?? true, cancel);
                 return tables == true ? report with { Tables = await ReadTablesAsync(watch, own, agent, cancel) } : report;
             }
         );

@@ -2,11 +2,9 @@ using System.Net.Security;
 using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
-using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Health;
-using Connect.RingDaemon.Heartbeats;
 using Connect.RingDaemon.LoadBalancing;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Ring;
@@ -18,17 +16,10 @@ public sealed class RingObserver(
     NodeSettings settings,
     IMembership membership,
     RingAgent agent,
-    OwnServerWatch own,
-    RingJoin join,
+    NodeObserver self,
     MemberClient members,
     LoadBalancerProbe balancer,
-    ContinuousCheck check,
     RetentionWatch retention,
-    NodeChecks checks,
-    BlockedWritesCheck blocked,
-    SkippedRowWarnings skipped,
-    BoardHeartbeats heartbeats,
-    ForeignDataWatch foreign,
     RingCommands commands,
     SslClientAuthenticationOptions trust,
     TimeProvider time
@@ -44,41 +35,6 @@ public sealed class RingObserver(
     private static readonly TimeSpan RingTimeout = TimeSpan.FromMilliseconds(1500);
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
-
-    /// <summary>The report about this node.</summary>
-    /// <param name="withPosition">Reads the position of its server.</param>
-    /// <param name="cancel">Ends the call.</param>
-    public async Task<NodeReport> SelfAsync(bool withPosition, CancellationToken cancel)
-    {
-        string? position = null;
-        if (withPosition && agent.Report.Condition.MysqlFault is null)
-        {
-            try
-            {
-                position = (await own.Server.PositionAsync(cancel)).ToString();
-            }
-            catch (Exception e) when (e is DatabaseUnavailableException or System.Data.Common.DbException)
-            {
-                // The report then has no position.
-            }
-        }
-        var (board, problems) = (heartbeats.Current, checks.Problems);
-        if (
-            board?.CannotWrite is { } fault
-            && !problems.Any(p => p.Problem == RingProblem.CannotWrite)
-            && await blocked.FindCauseAsync(fault, cancel) is { } cause
-        )
-            problems = [.. problems, cause];
-        return DaemonReports.Node(settings.Name, membership.Current, agent.Report, own, join, position) with
-        {
-            Compared = check.Last,
-            Minority = settings.Minority,
-            Foreign = foreign.Current,
-            Problems = problems,
-            Warnings = [.. skipped.Current, .. checks.Warnings],
-            Heartbeats = board,
-        };
-    }
 
     /// <summary>The status of the ring.</summary>
     /// <param name="alone">A node that has not joined reports only itself. Otherwise it also asks the members in its settings.</param>
@@ -107,7 +63,7 @@ public sealed class RingObserver(
     {
         var asked = alone ? [] : settings.Daemon.Join.Where(url => url != settings.Daemon.Url);
         var answers = Task.WhenAll(asked.Select(url => members.GetAsync<RingReport>(url, "/v1/status?alone=true", RingTimeout, cancel)));
-        var me = RingStatus.Outsider(settings, await SelfAsync(withPosition: false, cancel));
+        var me = RingStatus.Outsider(settings, await self.ReportAsync(withPosition: false, cancel));
         // The findings are computed again, because this node is one of the nodes now.
         return RingStatus.FromOutside(Board, me, [.. (await answers).OfType<RingReport>()]) with { Problems = [], Warnings = [] };
     }
@@ -174,7 +130,7 @@ public sealed class RingObserver(
             view.Members.Where(m => m.Liveness != Liveness.Left)
                 .Select(async m =>
                     m.Name == settings.Name
-                        ? await SelfAsync(withPosition: true, cancel)
+                        ? await self.ReportAsync(withPosition: true, cancel)
                         : await members.GetAsync<NodeReport>(m.Facts.DaemonUrl, "/v1/node", MemberTimeout, cancel)
                 )
         );

@@ -1,0 +1,61 @@
+using Connect.Node.Database;
+using Connect.Node.Ring;
+using Connect.Node.Settings;
+using Connect.RingDaemon.Checks;
+using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Gossip;
+using Connect.RingDaemon.Heartbeats;
+using Connect.RingDaemon.Membership;
+
+namespace Connect.RingDaemon.Api;
+
+/// <summary>Combines the state of this node and the findings of its checks.</summary>
+public sealed class NodeObserver(
+    NodeSettings settings,
+    IMembership membership,
+    RingAgent agent,
+    OwnServerWatch own,
+    RingJoin join,
+    ContinuousCheck check,
+    NodeChecks checks,
+    BlockedWritesCheck blocked,
+    SkippedRowWarnings skipped,
+    BoardHeartbeats heartbeats,
+    ForeignDataWatch foreign
+)
+{
+    /// <summary>The report about this node.</summary>
+    /// <param name="withPosition">Reads the position of its server.</param>
+    /// <param name="cancel">Ends the call.</param>
+    public async Task<NodeReport> ReportAsync(bool withPosition, CancellationToken cancel)
+    {
+        string? position = null;
+        if (withPosition && agent.Report.Condition.MysqlFault is null)
+        {
+            try
+            {
+                position = (await own.Server.PositionAsync(cancel)).ToString();
+            }
+            catch (Exception e) when (e is DatabaseUnavailableException or System.Data.Common.DbException)
+            {
+                // The report then has no position.
+            }
+        }
+        var (board, problems) = (heartbeats.Current, checks.Problems);
+        if (
+            board?.CannotWrite is { } fault
+            && !problems.Any(p => p.Problem == RingProblem.CannotWrite)
+            && await blocked.FindCauseAsync(fault, cancel) is { } cause
+        )
+            problems = [.. problems, cause];
+        return DaemonReports.Node(settings.Name, membership.Current, agent.Report, own, join, position) with
+        {
+            Compared = check.Last,
+            Minority = settings.Minority,
+            Foreign = foreign.Current,
+            Problems = problems,
+            Warnings = [.. skipped.Current, .. checks.Warnings],
+            Heartbeats = board,
+        };
+    }
+}
