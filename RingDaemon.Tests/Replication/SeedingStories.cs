@@ -27,6 +27,25 @@ public sealed class MariaDbSeedingTests(TestServers servers, ITestOutputHelper o
     }
 
     [Fact]
+    public async Task A_donor_may_lack_only_the_tables_of_later_schema_steps()
+    {
+        var donor = await Servers.StartAsync(Engine.MariaDB);
+        var newcomer = await Servers.StartAsync(Engine.MariaDB);
+        await donor.AdminAsync(
+            "INSERT INTO connect.ring VALUES (UNHEX('0190000000007000800000000000000A'), 1, 'test'); DROP TABLE connect.draft"
+        );
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => SeedAsync(newcomer, donor));
+        Assert.Contains("draft", refusal.Message, StringComparison.Ordinal);
+
+        await donor.AdminAsync(
+            $"ALTER SQL SECURITY INVOKER VIEW connect.{BoardSchema.StepView} AS SELECT {BoardSchema.DraftStep - 1} AS step"
+        );
+        Assert.Equal(SeedOutcome.Done, (await SeedAsync(newcomer, donor)).Outcome);
+        foreach (var server in new[] { donor, newcomer })
+            server.Dispose();
+    }
+
+    [Fact]
     public async Task A_schema_called_test_is_dropped_only_if_the_installation_created_it()
     {
         var server = await Servers.StartAsync(Engine.MariaDB);

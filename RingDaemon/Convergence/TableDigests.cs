@@ -134,7 +134,7 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
         var step = (await server.IdentityAsync(cancel)).SchemaStep;
         if (step >= BoardSchema.Steps.Count)
             return _tables;
-        var names = ExpectedTables.After(step).Select(table => table.Name).ToHashSet(StringComparer.Ordinal);
+        var names = ExpectedTables.NamesAfter(step);
         return [.. _tables.Where(table => names.Contains(table.Name))];
     }
 

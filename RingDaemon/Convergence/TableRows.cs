@@ -319,7 +319,7 @@ public sealed class TableRows(Database database, NodeSettings settings)
     private bool IsYetToCome(DbConnection connection, string table) =>
         BoardSchema.Tables.Contains(table, StringComparer.Ordinal)
         && Columns(connection, settings, table).Count == 0
-        && ExpectedTables.After(TableReader.SchemaStep(connection, settings.Database.Schema)).All(expected => expected.Name != table);
+        && !ExpectedTables.NamesAfter(TableReader.SchemaStep(connection, settings.Database.Schema)).Contains(table);
 
     private static List<Column> Columns(DbConnection connection, NodeSettings settings, string table) =>
         connection

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Connect.Node.Database;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Replication.Tables;
 using Dapper;
 
 namespace Connect.RingDaemon.Replication;
@@ -53,6 +54,7 @@ public sealed class MariaDbSeeding(NodeSettings settings, Account daemon) : Seed
     private SeedResult Copy(DbConnection from, DbConnection to, CancellationToken cancel)
     {
         RefuseIfItHasWritten(to);
+        RefuseIncompleteDonor(from);
         var position = BeginSnapshot(from);
         to.Execute($"SET SESSION sql_log_bin = 0, max_error_count = {2 * PageRows}");
         try
@@ -87,6 +89,13 @@ public sealed class MariaDbSeeding(NodeSettings settings, Account daemon) : Seed
                 $"This server has transactions of its own ({own}). "
                     + "Save these rows and give the server a new identity before it copies the ring's data."
             );
+    }
+
+    /// <summary>A donor may lack only the tables of schema steps that it has not run.</summary>
+    private void RefuseIncompleteDonor(DbConnection from)
+    {
+        if (ExpectedTables.NamesAfter(TableReader.SchemaStep(from, Schema)).FirstOrDefault(table => !HasTable(from, table)) is { } missing)
+            throw new InvalidOperationException($"The donor has no table {missing}, so its data is incomplete.");
     }
 
     /// <summary>False if the donor has an older version.</summary>

@@ -64,7 +64,7 @@ public sealed class TableWatch(Database database, string schema, OwnServerWatch 
         database.RunAsync(
             connection =>
             {
-                var tables = ExpectedTables.After(SchemaStep(connection)).Select(table => table.Name).Except(BoardSchema.Changing);
+                var tables = ExpectedTables.NamesAfter(SchemaStep(connection)).Except(BoardSchema.Changing);
                 return connection
                     .Query<string>(
                         string.Join(

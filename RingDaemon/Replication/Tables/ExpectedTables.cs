@@ -12,6 +12,9 @@ public static partial class ExpectedTables
     /// <summary>The tables after the first <paramref name="steps"/> steps, which a server has run at its last start.</summary>
     public static IReadOnlyList<TableDefinition> After(int steps) => Read(BoardSchema.Steps.Take(steps).SelectMany(step => step));
 
+    /// <summary>The names of the tables in <see cref="After"/>.</summary>
+    public static IReadOnlySet<string> NamesAfter(int steps) => After(steps).Select(table => table.Name).ToHashSet(StringComparer.Ordinal);
+
     /// <param name="statements">As in <see cref="BoardSchema.Steps"/>: CREATE TABLE, and ALTER TABLE ... ADD in the text of a prepared
     /// statement.</param>
     public static IReadOnlyList<TableDefinition> Read(IEnumerable<string> statements)
