@@ -15,6 +15,9 @@ public abstract class Fault
     /// <summary>The node that cannot save posts meanwhile; null if there is none, or if that is not measured.</summary>
     public virtual BlockedNode? Blocks => null;
 
+    /// <summary>What <c>status</c> must say meanwhile; null if the fault changes too quickly, or if no daemon runs.</summary>
+    public abstract Symptom? Symptom { get; }
+
     public abstract Task BeginAsync(FaultContext context, CancellationToken cancel);
 
     /// <summary>Runs while the fault lasts. By default it only waits.</summary>

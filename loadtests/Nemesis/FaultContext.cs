@@ -2,7 +2,6 @@ using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 using Connect.Node.Database;
-using Connect.Node.Ring;
 using Dapper;
 
 namespace Connect.LoadTests.Nemesis;
@@ -29,12 +28,6 @@ public sealed class FaultContext(string folder, TextWriter progress)
     private static readonly TimeSpan LogReleaseTime = TimeSpan.FromMilliseconds(700);
     private const int BinaryLogsKept = 7 * 24 * 3600;
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
-
-    /// <summary>Much longer than the 5 s that a daemon has, because the processors can be busy.</summary>
-    private static readonly TimeSpan DetectionTimeout = TimeSpan.FromSeconds(30);
-
-    /// <summary>A status takes up to 2 s while a node does not answer.</summary>
-    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Read from the folder each time, because a node with new data has another server id.</summary>
     public RingUnderTest Ring => RingUnderTest.Open(folder);
@@ -106,31 +99,15 @@ public sealed class FaultContext(string folder, TextWriter progress)
     public Task SuperuserAsync(string node, string statements, TimeSpan takes, CancellationToken cancel) =>
         ConnectCommand.RunAsync(takes + Timeout, Environment, cancel, "sql", node, statements, "--data", folder);
 
-    /// <summary>Waits until <c>status</c> reports a problem of this node, and returns it.</summary>
-    /// <exception cref="MeasurementException">No daemon reports one in time.</exception>
-    public async Task<RingProblem> ProblemAsync(string node, CancellationToken cancel)
-    {
-        using var daemons = new DaemonApi(Ring);
-        var deadline = Clock.After(Clock.Now, DetectionTimeout);
-        while (Clock.Now < deadline)
-        {
-            foreach (var member in Ring.Nodes)
-            {
-                var status = await daemons.GetAsync<RingReport>(member, "/v1/status", StatusTimeout, cancel);
-                if (status?.Problems.FirstOrDefault(p => p.Node == node) is not { } problem)
-                    continue;
-                Note($"{member.Name} reports: {node} {problem.Problem} ({problem.Reason}). Fix: {problem.Fix}");
-                return problem;
-            }
-            await Task.Delay(PollInterval, cancel);
-        }
-        throw new MeasurementException($"After {DetectionTimeout.TotalSeconds:0} s no status reports a problem of {node}.");
-    }
+    /// <summary>What the ring said about the fault; null before its repair, and if the ring was not asked.</summary>
+    public Diagnosis? Diagnosis { get; set; }
 
-    /// <summary>Runs a command that <c>status</c> suggests, in the folder where <c>./connect</c> is.</summary>
-    /// <exception cref="MeasurementException">The command failed.</exception>
-    public static Task RunAsync(string command, CancellationToken cancel) =>
-        Disks.RunAsync("sh", cancel, "-c", $"cd '{Provenance.Repository}' && {command}");
+    /// <summary>Runs the command that <c>status</c> suggested, in the folder where <c>./connect</c> is.</summary>
+    /// <exception cref="MeasurementException">There is no such command, or it failed.</exception>
+    public Task RunFixAsync(CancellationToken cancel) =>
+        Diagnosis is { Fix: { Length: > 0 } command }
+            ? Disks.RunAsync("sh", cancel, "-c", $"cd '{Provenance.Repository}' && {command}")
+            : throw new MeasurementException($"status suggests no command. It says: {Diagnosis?.Text}");
 
     public async Task<IReadOnlyList<string>> ColumnAsync(string node, string query, CancellationToken cancel)
     {

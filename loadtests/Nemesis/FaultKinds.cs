@@ -112,7 +112,7 @@ public static class FaultKinds
             var after = d.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(60));
             return new CrashWhileRepointing(d.Nodes[at], d.Nodes[(at + 1) % d.Nodes.Count], after) { Hold = d.Seconds(1, 6) };
         }),
-        new("kill-haproxy", "the load balancer crashes", d => new KilledBalancer { Hold = d.Seconds(1, 5) }),
+        new("kill-haproxy", "the load balancer crashes", d => new KilledBalancer(d.Nodes) { Hold = d.Seconds(1, 5) }),
         new("clock", "the clock of a node's daemon and board is wrong by an hour", d => new WrongClock(
             d.Node(),
             (d.Coin() ? 1 : -1) * TimeSpan.FromHours(1)
@@ -135,6 +135,7 @@ public static class FaultKinds
         )
         {
             WhileBlocked = "SELECT @@GLOBAL.read_only",
+            Named = "read_only (is|was) ON",
             Hold = d.Seconds(4, 8),
         }),
         new("reset-log", "an administrator deletes a server's binary logs, and its GTIDs begin anew", d => new ManualSql(
@@ -144,6 +145,7 @@ public static class FaultKinds
             "RESET BINARY LOGS AND GTIDS"
         )
         {
+            Named = "binary log.* reset",
             Hold = d.Seconds(1, 4),
         }),
         new("stop-replication", "an administrator stops a server's replication", d => new ManualSql(
@@ -153,6 +155,7 @@ public static class FaultKinds
             "STOP REPLICA"
         )
         {
+            Named = "stopped|not running",
             Hold = d.Seconds(4, 8),
         }),
         new("stop-applier", "an administrator stops only the applier of a server's replication", d => new ManualSql(
@@ -162,6 +165,7 @@ public static class FaultKinds
             "STOP REPLICA SQL_THREAD"
         )
         {
+            Named = "stopped|not running",
             Hold = d.Seconds(4, 8),
         }),
         new("foreign-table", "a server gets rows of a table that the others lack", d => new ManualSql(
@@ -170,6 +174,8 @@ public static class FaultKinds
             Foreign($"app{d.Below(1_000_000)}")
         )
         {
+            Named = @"app\d+",
+            NamedBy = d.Nodes,
             Hold = d.Seconds(4, 8),
         }),
         new("changed-password", "an administrator changes the password of the replication account on one server", d => new ManualSql(
@@ -178,6 +184,7 @@ public static class FaultKinds
             "SET SESSION sql_log_bin = 0; ALTER USER 'connect_replication'@'%' IDENTIFIED BY 'Changed_1'"
         )
         {
+            Named = "connect_replication",
             Hold = d.Seconds(4, 8),
         }),
         new("deleted-accounts", "an administrator deletes accounts of the board on all servers", d => new ManualSql(
@@ -186,8 +193,16 @@ public static class FaultKinds
             "DROP USER connect_board, connect_replication, connect_peer"
         )
         {
+            Named = "connect_(board|replication|peer)",
             Hold = d.Seconds(4, 8),
         }),
+        new("moved-column", "an administrator moves a column of the table of posts on one server", MovedColumn),
+        new("invalid-row", "an administrator inserts a post with an invalid id", InvalidRow),
+        new("logs-removed", "an administrator deletes the files of a running server's binary logs", d => new RemovedLogs(d.Node())
+        {
+            Hold = d.Seconds(4, 8),
+        }),
+        new("block-udp", "a firewall drops UDP packets to a node", d => new BlockedUdp(d.Node()) { Hold = d.Seconds(4, 8) }),
         new("power-loss", "all processes of the ring are killed at once", d => new PowerLoss { Hold = d.Seconds(0.2, 2) }) { Nodes = 1 },
     ];
 
@@ -211,6 +226,30 @@ public static class FaultKinds
 
     private static FaultKind Locked(string name, string what, string story, string statements) =>
         new(name, what, d => new HeldLock(d.Node(), story, statements, killed: d.Coin()) { Hold = d.Seconds(12, 20) });
+
+    private static ChangedTable MovedColumn(FaultRandom random)
+    {
+        var node = random.Node();
+        const string Statements = "SET SESSION sql_log_bin = 0; ALTER TABLE post MODIFY author_id BINARY(16) NOT NULL AFTER node";
+        return new(node, "moves a column of post", Statements, new("table post: column 3 is author_id", node))
+        {
+            Hold = random.Seconds(4, 8),
+        };
+    }
+
+    private static ChangedTable InvalidRow(FaultRandom random)
+    {
+        var id = $"{new string('F', 24)}{random.Below(int.MaxValue):X8}";
+        return new(
+            random.Node(),
+            "inserts a post with an invalid id",
+            $"INSERT INTO post (id, node, topic_id, author_id, body) VALUES (0x{id}, 1, REPEAT('t', 16), REPEAT('a', 16), 'x')",
+            new($"^skips row {id} of post", ["", .. random.Nodes]) { IsHarmless = true }
+        )
+        {
+            Hold = random.Seconds(4, 8),
+        };
+    }
 
     private static string Foreign(string schema) =>
         $"SET SESSION sql_log_bin = 0; CREATE DATABASE {schema}; CREATE TABLE {schema}.t (id INT PRIMARY KEY); "

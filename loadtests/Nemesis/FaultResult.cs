@@ -33,6 +33,9 @@ public sealed record FaultResult
     /// <summary>How the load balancer treated the node that could not save posts; null if there was none.</summary>
     public TrafficLoss? Traffic { get; set; }
 
+    /// <summary>What the ring said about the fault; null if it was not asked, because the fault was too short.</summary>
+    public Diagnosis? Diagnosis { get; set; }
+
     /// <summary>Posts answered with 201.</summary>
     public int Acknowledged { get; set; }
 

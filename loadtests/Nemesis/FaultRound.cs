@@ -33,8 +33,8 @@ public sealed class FaultRound(NemesisOptions options, FaultContext context, Nem
         {
             await Task.Delay(options.RunIn, cancel);
             result.Began = now();
-            await fault.BeginAsync(context, cancel);
-            await fault.HoldAsync(context, cancel);
+            await BreakAsync(fault, cancel);
+            result.Diagnosis = context.Diagnosis;
             result.RepairStarted = now();
             await fault.RepairAsync(context, cancel);
             await WholeAsync(result, cancel);
@@ -54,6 +54,21 @@ public sealed class FaultRound(NemesisOptions options, FaultContext context, Nem
         if (result.Violation.Length == 0)
             await CheckAsync(result, fault, topic, ledger, cancel);
         return result;
+    }
+
+    /// <summary>Begins the fault and waits until its time is over. Unless it is short, it also lasts until the ring names it.</summary>
+    private async Task BreakAsync(Fault fault, CancellationToken cancel)
+    {
+        var since = DateTimeOffset.UtcNow;
+        await fault.BeginAsync(context, cancel);
+        var held = fault.HoldAsync(context, cancel);
+        if (fault.Symptom is { } symptom && (symptom.IsRepairedByDaemon || fault.Hold >= StatusWatch.ShortestFault))
+        {
+            var found = context.Diagnosis = await StatusWatch.RunAsync(context.Ring, symptom, since, cancel);
+            var place = found.InAuditLog ? "audit" : "status";
+            context.Note(found.Seconds is null ? $"NOT NAMED: {found.Text}" : $"{place} after {found.Seconds:0.0} s: {found.Text}");
+        }
+        await held;
     }
 
     /// <summary>Waits until the ring is healthy. Processes that ended without being killed are recorded and started again, as a supervisor

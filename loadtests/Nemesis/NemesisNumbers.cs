@@ -69,6 +69,7 @@ public sealed record NemesisNumbers(
                 Faults.Count(f => f is { Violation.Length: > 0, Whole: not null, Lost.Count: 0, Doubled.Count: 0, Diverged.Count: 0 })
             ),
             new("daemons and boards that ended unexpectedly", 0, Faults.Sum(f => f.Died.Count)),
+            new("faults that the ring did not name", 0, Faults.Count(f => f.Diagnosis is { Seconds: null })),
             .. Within("time until a node that cannot save posts gets no traffic, s (99th percentile)", LeaveSeconds),
             .. Within("time until it gets traffic again after the cause has ended, s (99th percentile)", ReturnSeconds),
         ];

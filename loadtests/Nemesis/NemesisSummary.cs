@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
@@ -13,6 +14,8 @@ public static class NemesisSummary
         public double? Leave { get; init; }
 
         public double? Return { get; init; }
+
+        public Diagnosis? Diagnosis { get; init; }
     }
 
     /// <returns>The page in Markdown.</returns>
@@ -38,7 +41,7 @@ public static class NemesisSummary
             entries.AddRange(faults.Select(f => EntryOf((string)numbers["engine"]!, f!)));
             int Sum(string field) => faults.Sum(f => (int)f![field]!);
             page.Append(
-                $"| [{name}]({name}.html) | {((string)run["provenance"]!["commit"]!)[..8]} "
+                $"| [{name}]({name}.md) | {((string)run["provenance"]!["commit"]!)[..8]} "
                     + $"| {(DateTimeOffset)run["provenance"]!["at"]!:yyyy-MM-dd HH:mm} | {TimeSpan.FromSeconds(length):h\\:mm\\:ss} "
                     + $"| {numbers["ringNodes"]!.AsArray().Count} "
                     + $"| {faults.Count} | {Sum("acknowledged")} | {Sum("pending")} | {Sum("unknown")} "
@@ -67,8 +70,23 @@ public static class NemesisSummary
         var traffic = TrafficLoss.Describe(entries.Select(e => e.Leave).OfType<double>(), entries.Select(e => e.Return).OfType<double>());
         if (traffic.Length > 0)
             page.Append($"\n{traffic}\n");
-        return page.ToString();
+        return page.Append(Diagnoses(entries)).ToString();
     }
+
+    private static string Diagnoses(List<Entry> entries) =>
+        "\n| fault | named by status | repaired, and named in the audit log | not named | longest time, s | example |\n"
+        + "| --- | ---: | ---: | ---: | ---: | --- |\n"
+        + string.Concat(
+            entries
+                .Where(e => e.Diagnosis is not null)
+                .GroupBy(e => e.Kind, e => e.Diagnosis!)
+                .OrderBy(kind => kind.Key)
+                .Select(kind =>
+                    $"| {kind.Key} | {kind.Count(d => d is { Seconds: not null, InAuditLog: false })} | {kind.Count(d => d.InAuditLog)} "
+                    + $"| {kind.Count(d => d.Seconds is null)} | {kind.Max(d => d.Seconds):0.0} "
+                    + $"| {kind.MinBy(d => d.Text.Length)!.Text} |\n"
+                )
+        );
 
     private static Entry EntryOf(string engine, JsonNode fault) =>
         new(
@@ -83,5 +101,6 @@ public static class NemesisSummary
         {
             Leave = (double?)fault["traffic"]?["leaveSeconds"],
             Return = (double?)fault["traffic"]?["returnSeconds"],
+            Diagnosis = fault["diagnosis"].Deserialize<Diagnosis>(JsonSerializerOptions.Web),
         };
 }

@@ -11,6 +11,8 @@ public sealed class FullDisk(string node, long leave) : Fault
     public override string Story =>
         $"the disk of {node} is filled until {(leave == 0 ? "no byte" : $"{leave >> 20} MiB")} is left, for {Shown(Hold)}";
 
+    public override Symptom Symptom => new("^its disk is full", node);
+
     public override async Task BeginAsync(FaultContext context, CancellationToken cancel)
     {
         var room = new DriveInfo(context.Ring[node].Folder).AvailableFreeSpace - leave - (1 << 20);
@@ -48,6 +50,8 @@ public sealed class DeletedData(string node, params string[] parts) : Fault
 
     public override bool LosesDisk => true;
 
+    public override Symptom Symptom => parts is ["mysql"] ? new("^its data folder cannot be used", node) : Symptom.Down(node, parts);
+
     public override async Task BeginAsync(FaultContext context, CancellationToken cancel)
     {
         await context.KillAsync(node, cancel, parts);
@@ -61,6 +65,8 @@ public sealed class DeletedData(string node, params string[] parts) : Fault
 public sealed class PurgedLogs(string node) : Fault
 {
     public override string Story => $"{node} is down for {Shown(Hold)}; the other nodes purge all binary logs except the newest";
+
+    public override Symptom Symptom => Symptom.Down(node);
 
     public override Task BeginAsync(FaultContext context, CancellationToken cancel) => context.KillAsync(node, cancel);
 
@@ -81,6 +87,8 @@ public sealed class CorruptRelayLog(string node, bool waiting, KillSignal signal
     public override string Story =>
         $"mysqld of {node} ends by SIG{signal.ToString().ToUpperInvariant()}{(waiting ? " while its applier is stopped" : "")}, "
         + $"bytes in the middle of its newest relay log are overwritten; started again after {Shown(Hold)}";
+
+    public override Symptom Symptom => Symptom.Down(node, "mysql");
 
     public override async Task BeginAsync(FaultContext context, CancellationToken cancel)
     {
@@ -111,6 +119,8 @@ public sealed class DuplicateServerId(string node, string other) : Fault
     private string OptionFile(FaultContext context) => Path.Combine(context.Ring[node].Folder, "my.cnf");
 
     public override string Story => $"the server of {node} runs with the server_id of {other} for {Shown(Hold)}";
+
+    public override Symptom Symptom => new("server.id", node) { IsRepairedByDaemon = true };
 
     public override async Task BeginAsync(FaultContext context, CancellationToken cancel)
     {
@@ -151,6 +161,8 @@ public sealed class OldBackup(string node, TimeSpan since, params string[] parts
         + $"started again after {Shown(Hold)}";
 
     public override bool LosesDisk => true;
+
+    public override Symptom Symptom => Symptom.Down(node, parts);
 
     public override async Task BeginAsync(FaultContext context, CancellationToken cancel)
     {

@@ -8,12 +8,20 @@ namespace Connect.LoadTests.Nemesis.Faults;
 /// <param name="mySql">The statements for MySQL, if they differ.</param>
 public sealed class ManualSql(string node, string what, string mariaDb, string? mySql = null) : Fault
 {
+    /// <summary>As <see cref="Symptom.Pattern"/>.</summary>
+    public required string Named { get; init; }
+
+    /// <summary>The nodes that notice it; null if it is the administrator's node.</summary>
+    public IReadOnlyList<string>? NamedBy { get; init; }
+
     /// <summary>A query that returns 1 until the daemon has repaired it; null if posts can be saved meanwhile.</summary>
     public string? WhileBlocked { get; init; }
 
     public override string Story => $"an administrator {what} on {node}";
 
     public override BlockedNode? Blocks => WhileBlocked is null ? null : new(node, WhileBlocked);
+
+    public override Symptom Symptom => new(Named, NamedBy ?? [node]) { IsRepairedByDaemon = true };
 
     public override Task BeginAsync(FaultContext context, CancellationToken cancel) =>
         context.SuperuserAsync(node, context.MariaDb ? mariaDb : mySql ?? mariaDb, Hold, cancel);
@@ -35,12 +43,13 @@ public sealed class HeldLock(string node, string what, string statements, bool k
     private const string Mark = "nemesis";
 
     private Task _session = Task.CompletedTask;
-    private string _fix = "";
 
     public override string Story =>
         $"{what} on {node}, {(killed ? "until an operator runs the command that status suggests" : $"for {Shown(Hold)}")}";
 
     public override BlockedNode? Blocks => new(node, $"SELECT IS_USED_LOCK('{Mark}') IS NOT NULL");
+
+    public override Symptom Symptom => new("^cannot write: .*lock is held by session", node);
 
     public override Task BeginAsync(FaultContext context, CancellationToken cancel)
     {
@@ -50,18 +59,13 @@ public sealed class HeldLock(string node, string what, string statements, bool k
         return Task.CompletedTask;
     }
 
-    public override async Task HoldAsync(FaultContext context, CancellationToken cancel)
-    {
-        _fix = (await context.ProblemAsync(node, cancel)).Fix;
-        if (!killed)
-            await _session;
-    }
+    public override Task HoldAsync(FaultContext context, CancellationToken cancel) => killed ? Task.CompletedTask : _session;
 
     public override async Task RepairAsync(FaultContext context, CancellationToken cancel)
     {
         if (!killed)
             return;
-        await FaultContext.RunAsync(_fix, cancel);
+        await context.RunFixAsync(cancel);
         try
         {
             await _session;
@@ -71,4 +75,36 @@ public sealed class HeldLock(string node, string what, string statements, bool k
             // The command has ended the session.
         }
     }
+}
+
+/// <summary>An administrator changes the board's tables or rows, and later runs the command that <c>status</c> suggests.</summary>
+/// <param name="what">What the administrator does.</param>
+public sealed class ChangedTable(string node, string what, string statements, Symptom symptom) : Fault
+{
+    public override string Story => $"an administrator {what} on {node}, and then runs the command that status suggests";
+
+    public override Symptom Symptom => symptom;
+
+    public override Task BeginAsync(FaultContext context, CancellationToken cancel) =>
+        context.SuperuserAsync(node, statements, Hold, cancel);
+
+    public override Task RepairAsync(FaultContext context, CancellationToken cancel) => context.RunFixAsync(cancel);
+}
+
+/// <summary>An administrator deletes the files of all binary logs of a running server.</summary>
+public sealed class RemovedLogs(string node) : Fault
+{
+    public override string Story => $"an administrator deletes the files of the binary logs of {node}";
+
+    public override Symptom Symptom => new("^binary logs are missing|these files were removed", node) { IsRepairedByDaemon = true };
+
+    public override Task BeginAsync(FaultContext context, CancellationToken cancel)
+    {
+        foreach (var file in Directory.GetFiles(context.DataOf(node), "binlog.0*"))
+            File.Delete(file);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>The daemon repairs it.</summary>
+    public override Task RepairAsync(FaultContext context, CancellationToken cancel) => Task.CompletedTask;
 }

@@ -7,6 +7,8 @@ public sealed class KilledProcesses(string node, params string[] parts) : Fault
 {
     public override string Story => $"kill -9 {string.Join(", ", parts)} of {node}; started again after {Shown(Hold)}";
 
+    public override Symptom Symptom => Symptom.Down(node, parts);
+
     public override Task BeginAsync(FaultContext context, CancellationToken cancel) => context.KillAsync(node, cancel, parts);
 
     public override Task RepairAsync(FaultContext context, CancellationToken cancel) => context.StartAsync(node, cancel);
@@ -16,6 +18,8 @@ public sealed class KilledProcesses(string node, params string[] parts) : Fault
 public sealed class FrozenProcesses(string node, params string[] parts) : Fault
 {
     public override string Story => $"SIGSTOP {string.Join(", ", parts)} of {node} for {Shown(Hold)}";
+
+    public override Symptom Symptom => Symptom.Down(node, parts);
 
     public override Task BeginAsync(FaultContext context, CancellationToken cancel) =>
         context.SignalAsync(node, KillSignal.Stop, cancel, parts);
@@ -30,6 +34,8 @@ public sealed class FlappingServer(string node, IReadOnlyList<(TimeSpan Down, Ti
     public override string Story =>
         $"mysqld of {node} is killed and started {flaps.Count} times: "
         + $"{string.Join(", ", flaps.Select(f => $"{Shown(f.Down)} down, {Shown(f.Up)} up"))}";
+
+    public override Symptom? Symptom => null;
 
     public override Task BeginAsync(FaultContext context, CancellationToken cancel) => Task.CompletedTask;
 
@@ -54,6 +60,8 @@ public sealed class CrashWhileRepointing(string predecessor, string successor, T
         $"kill -9 mysqld of {predecessor}, {after.TotalMilliseconds:0} ms later the daemon of {successor}, which replicates from it; "
         + $"both started again after {Shown(Hold)}";
 
+    public override Symptom Symptom => Symptom.Down(predecessor, "mysql");
+
     public override async Task BeginAsync(FaultContext context, CancellationToken cancel)
     {
         var (server, daemon) = (context.Ring[predecessor].Process("mysql"), context.Ring[successor].Process("daemon"));
@@ -74,9 +82,12 @@ public sealed class CrashWhileRepointing(string predecessor, string successor, T
 }
 
 /// <summary>Kills the load balancer.</summary>
-public sealed class KilledBalancer : Fault
+public sealed class KilledBalancer(IReadOnlyList<string> nodes) : Fault
 {
     public override string Story => $"kill -9 HAProxy; started again after {Shown(Hold)}";
+
+    public override Symptom Symptom =>
+        new("^the load balancer does not answer|^start the load balancer", ["", .. nodes]) { IsRepairedByDaemon = true };
 
     public override Task BeginAsync(FaultContext context, CancellationToken cancel)
     {
@@ -92,6 +103,8 @@ public sealed class KilledBalancer : Fault
 public sealed class PowerLoss : Fault
 {
     public override string Story => $"kill -9 of every process of the ring; ./connect up after {Shown(Hold)}";
+
+    public override Symptom? Symptom => null;
 
     public override async Task BeginAsync(FaultContext context, CancellationToken cancel)
     {
@@ -112,6 +125,8 @@ public sealed class PowerLoss : Fault
 public sealed class WrongClock(string node, TimeSpan off) : Fault
 {
     public override string Story => $"the clock of {node}'s daemon and board is wrong by {off.TotalSeconds:+0;-0} s for {Shown(Hold)}";
+
+    public override Symptom Symptom => new("clock", node);
 
     public override async Task BeginAsync(FaultContext context, CancellationToken cancel)
     {

@@ -7,6 +7,8 @@ public sealed class CutWires(string what, IReadOnlyList<(string From, string To)
 {
     public override string Story => $"{what} for {Shown(Hold)}";
 
+    public override Symptom Symptom => new("does not answer|cannot reach", [.. cuts.SelectMany(c => new[] { c.From, c.To })]);
+
     public override async Task BeginAsync(FaultContext context, CancellationToken cancel)
     {
         foreach (var (from, to) in cuts)
@@ -27,6 +29,8 @@ public sealed class FlappingWires(string node, IReadOnlyList<(TimeSpan Down, Tim
         $"the network of {node} fails and returns {flaps.Count} times: "
         + $"{string.Join(", ", flaps.Select(f => $"{Shown(f.Down)} down, {Shown(f.Up)} up"))}";
 
+    public override Symptom? Symptom => null;
+
     public override Task BeginAsync(FaultContext context, CancellationToken cancel) => Task.CompletedTask;
 
     public override async Task HoldAsync(FaultContext context, CancellationToken cancel)
@@ -40,6 +44,18 @@ public sealed class FlappingWires(string node, IReadOnlyList<(TimeSpan Down, Tim
             await Task.Delay(up, cancel);
         }
     }
+
+    public override Task RepairAsync(FaultContext context, CancellationToken cancel) => context.Wires.MendAsync(cancel);
+}
+
+/// <summary>A firewall drops all UDP packets to a node.</summary>
+public sealed class BlockedUdp(string node) : Fault
+{
+    public override string Story => $"UDP packets to {node} are dropped for {Shown(Hold)}";
+
+    public override Symptom Symptom => new("UDP", node) { IsHarmless = true };
+
+    public override Task BeginAsync(FaultContext context, CancellationToken cancel) => context.Wires.BlockUdpAsync(node, cancel);
 
     public override Task RepairAsync(FaultContext context, CancellationToken cancel) => context.Wires.MendAsync(cancel);
 }
