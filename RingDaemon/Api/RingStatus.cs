@@ -57,7 +57,7 @@ public static class RingStatus
             ServerId = answer?.ServerId ?? facts.ServerId,
             InLoadBalancer = inBalancer,
             Writable = answer?.Writable ?? false,
-            Why = answer?.Why ?? (lost ? "it does not respond" : "its daemon does not answer"),
+            Why = answer?.Why ?? (lost ? "it is stopped or frozen, or the network to it is broken" : "its daemon does not answer"),
             ReadOnly = answer?.ReadOnly,
             Draining = answer?.Draining ?? false,
             Minority = answer?.Minority,
@@ -139,22 +139,12 @@ public static class RingStatus
         return ring with { Nodes = [.. ring.Nodes.Select(n => n == known ? present : n)] };
     }
 
-    private static bool IsClosed(IReadOnlyList<NodeStatus> nodes)
-    {
-        var alive = nodes.Where(n => n.State == NodeState.Alive).ToDictionary(n => n.Name, StringComparer.Ordinal);
-        if (alive.Count == 0)
-            return false;
-        if (alive.Count == 1)
-            return true;
-        var visited = new HashSet<string>(StringComparer.Ordinal);
-        for (var at = alive.Values.First(); visited.Add(at.Name); )
-        {
-            if (at.Replication != ReplicationState.Running || at.Source is null || !alive.TryGetValue(at.Source, out var next))
-                return false;
-            at = next;
-        }
-        return visited.Count == alive.Count;
-    }
+    private static bool IsClosed(IReadOnlyList<NodeStatus> nodes) =>
+        RingLinks.AreClosed(
+            nodes
+                .Where(n => n.State == NodeState.Alive)
+                .ToDictionary(n => n.Name, n => n.Replication == ReplicationState.Running ? n.Source : null)
+        );
 
     /// <summary>The union of all positions; null if one of them is unknown.</summary>
     public static GtidSet? UnionOf(Engine engine, IEnumerable<NodeReport> answers)

@@ -60,7 +60,7 @@ public sealed class Observer : IAsyncDisposable
         var states = string.Concat(answers.Select(a => a is null ? '-' : a.State.Word()[0]));
         return new(
             Math.Round(at, 2),
-            IsClosed(alive),
+            RingLinks.AreClosed(alive),
             states,
             [.. answers.Select(a => a?.Source)],
             [.. answers.Select(a => a?.LagSeconds)]
@@ -73,21 +73,6 @@ public sealed class Observer : IAsyncDisposable
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _http.Dispose();
         _stop.Dispose();
-    }
-
-    private static bool IsClosed(Dictionary<string, string?> sources)
-    {
-        if (sources.Count <= 1)
-            return sources.Count == 1;
-        var at = sources.Keys.First();
-        var visited = new HashSet<string>();
-        while (visited.Add(at))
-        {
-            if (sources[at] is not { } next || !sources.ContainsKey(next))
-                return false;
-            at = next;
-        }
-        return visited.Count == sources.Count;
     }
 
     private async Task RunAsync()
