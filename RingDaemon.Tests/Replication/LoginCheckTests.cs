@@ -46,6 +46,8 @@ public sealed class LoginCheckTests(TestServers servers)
         await server.AdminAsync("DROP USER connect_board, connect_seed");
         await server.AdminAsync("ALTER USER connect_replication IDENTIFIED BY 'Aa1_another_password'");
         await server.AdminAsync("REVOKE ALL PRIVILEGES, GRANT OPTION FROM connect_peer");
+        await server.AdminAsync("CREATE USER connect_board@'127.0.0.1' IDENTIFIED BY 'Aa1_hides_the_real_one'");
+        await server.AdminAsync("CREATE USER connect_board@'127.%' IDENTIFIED BY 'Aa1_hides_the_real_one'");
         var position = await server.Replication.PositionAsync(Cancel);
         await server.AdminAsync("SET sql_log_bin = 0; DROP USER connect_daemon; SET sql_log_bin = 1");
 

@@ -24,7 +24,7 @@ public static class ServerSetup
         yield return $"USE `{schema}`";
         foreach (var statement in BoardSchema.Statements)
             yield return statement;
-        foreach (var statement in LockDown(engine))
+        foreach (var statement in LockDown(engine, accounts))
             yield return statement;
         if (engine == Engine.MariaDB)
             yield return $"CREATE OR REPLACE DEFINER='root'@'localhost' PROCEDURE `{schema}`.{MariaDbDialect.LogListProcedure}() "
@@ -57,10 +57,10 @@ public static class ServerSetup
     }
 
     /// <summary>The daemon cannot change accounts, but it can call a procedure that changes the passwords of the board's accounts (<see
-    /// cref="AccountPasswords"/>).</summary>
+    /// cref="AccountPasswords"/>). It also drops accounts with the same name and another host, because the server prefers them.</summary>
     private static IEnumerable<string> PasswordChanges(Engine engine, string schema, DatabaseAccounts accounts)
     {
-        var users = string.Join(", ", accounts.All.Select(a => $"'{Plain(a.User)}'"));
+        var users = Names(accounts.All);
         var identified = engine == Engine.MySQL ? "IDENTIFIED WITH caching_sha2_password BY" : "IDENTIFIED BY";
         return Procedure(
             engine,
@@ -68,6 +68,10 @@ public static class ServerSetup
             "account VARCHAR(32), password VARCHAR(64)",
             $"IF account NOT IN ({users}) OR password NOT REGEXP '^[A-Za-z0-9_]+$' THEN "
                 + "SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'This account or password is not allowed here'; END IF; "
+                + "SET @others = (SELECT GROUP_CONCAT(QUOTE(u.User), '@', QUOTE(u.Host)) FROM mysql.user u "
+                + "WHERE u.User = account AND u.Host <> '%'); "
+                + "IF @others IS NOT NULL THEN SET @others = CONCAT('DROP USER ', @others); "
+                + "PREPARE drop_others FROM @others; EXECUTE drop_others; DEALLOCATE PREPARE drop_others; END IF; "
                 + $"SET @change_password = CONCAT('ALTER USER ''', account, '''@''%'' {identified} ''', password, ''' ACCOUNT UNLOCK'); "
                 + "PREPARE change_password FROM @change_password; SET @change_password = NULL; "
                 + "EXECUTE change_password; DEALLOCATE PREPARE change_password;"
@@ -118,7 +122,7 @@ public static class ServerSetup
     {
         if (engine != Engine.MariaDB)
             return [];
-        var users = string.Join(", ", accounts.Shared.Select(a => $"'{Plain(a.User)}'"));
+        var users = Names(accounts.Shared);
         return Procedure(
             engine,
             $"`{schema}`.{AccountPasswords.EndSessionsProcedure}",
@@ -164,12 +168,13 @@ public static class ServerSetup
         yield return "EXECUTE IMMEDIATE @first";
     }
 
-    /// <summary>Removes accounts without a password, and allows the superuser only from the machine itself.</summary>
-    private static IEnumerable<string> LockDown(Engine engine)
+    /// <summary>Removes accounts that have no password or hide the board's, and allows the superuser only from this machine.</summary>
+    private static IEnumerable<string> LockDown(Engine engine, DatabaseAccounts accounts)
     {
+        var unwanted = $"User='' OR (User='root' AND Host<>'localhost') OR (User IN ({Names(accounts.All)}) AND Host<>'%')";
         if (engine == Engine.MariaDB)
         {
-            yield return "DELETE FROM mysql.global_priv WHERE User='' OR (User='root' AND Host<>'localhost')";
+            yield return $"DELETE FROM mysql.global_priv WHERE {unwanted}";
             yield return "DELETE FROM mysql.db WHERE User=''";
             yield return "FLUSH PRIVILEGES";
             yield return "CREATE USER IF NOT EXISTS 'root'@'localhost' IDENTIFIED VIA unix_socket";
@@ -177,7 +182,7 @@ public static class ServerSetup
         }
         else
         {
-            yield return "DELETE FROM mysql.user WHERE User='' OR (User='root' AND Host<>'localhost')";
+            yield return $"DELETE FROM mysql.user WHERE {unwanted}";
             yield return "FLUSH PRIVILEGES";
             // MySQL creates this account without a password. Without the plugin it stays locked.
             yield return "SET @plugin = (SELECT COUNT(*) FROM information_schema.PLUGINS WHERE PLUGIN_NAME = 'auth_socket')";
@@ -250,6 +255,8 @@ public static class ServerSetup
     /// <summary>Rights on every MariaDB schema except the system's. Only the grant with the most exact schema name applies, so the harmless
     /// right REFERENCES excludes the schemas with accounts and passwords.</summary>
     private static string[] OnOtherSchemas(string rights) => [$"{rights} ON `%`.*", "REFERENCES ON mysql.*", "REFERENCES ON sys.*"];
+
+    private static string Names(IEnumerable<Account> accounts) => string.Join(", ", accounts.Select(a => $"'{Plain(a.User)}'"));
 
     /// <summary>Accepts only names and passwords that need no escaping.</summary>
     private static string Plain(string text) =>
