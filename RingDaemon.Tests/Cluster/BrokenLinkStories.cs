@@ -38,6 +38,11 @@ public sealed class BrokenLinkStories(NamespacedRing ring) : IClassFixture<Names
             await ring.EverywhereAsync();
             var explained = await ring.AskDaemonAsync<ExplainReport>(HttpMethod.Get, "n4", "/v1/explain");
             Assert.Equal("n2 cannot reach n1: the ring order avoids this", explained.Links);
+            await ring.UntilAsync(
+                s => s.Problems.Where(p => p.Node == "n2").ToArray() is [{ Problem: "cannot be reached from n1" }],
+                "n1 blames the network, and not the daemon of n2",
+                from: "n1"
+            );
         }
         finally
         {

@@ -67,6 +67,9 @@ public static class DaemonEndpoints
                 return tables == true ? report with { Tables = await ReadTablesAsync(watch, own, agent, cancel) } : report;
             }
         );
+        v1.MapGet("/nodes/{name}", async (RingObserver ring, string name, CancellationToken cancel) =>
+            await ring.ReportOfAsync(name, cancel) is { } report ? Results.Ok(report) : Results.NotFound()
+        );
         v1.MapGet("/status", (RingObserver ring, bool? alone, CancellationToken cancel) => ring.StatusAsync(alone ?? false, cancel));
         v1.MapGet("/clock", (NodeSettings settings, TimeProvider time) => new ClockReport(settings.Name, time.GetUtcNow()));
         v1.MapGet("/members", (IMembership membership) => DaemonReports.Members(membership.Current));

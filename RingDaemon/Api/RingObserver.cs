@@ -34,6 +34,9 @@ public sealed class RingObserver(
     /// <summary>Shorter than the time that the command line waits for this node's own answer.</summary>
     private static readonly TimeSpan RingTimeout = TimeSpan.FromMilliseconds(1500);
 
+    /// <summary>With <see cref="MemberTimeout"/> less than <see cref="RingTimeout"/>.</summary>
+    private static readonly TimeSpan WitnessTimeout = TimeSpan.FromMilliseconds(400);
+
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The status of the ring.</summary>
@@ -57,6 +60,12 @@ public sealed class RingObserver(
         ).Judged(fault, commands);
     }
 
+    /// <summary>Asks another member for its report. Null if it is unknown or does not answer.</summary>
+    public async Task<NodeReport?> ReportOfAsync(string name, CancellationToken cancel) =>
+        membership.Current.Find(name) is { } member
+            ? await members.GetAsync<NodeReport>(member.Facts.DaemonUrl, "/v1/node?position=false", WitnessTimeout, cancel)
+            : null;
+
     private string Board => settings.Web.PublicUrl.Length > 0 ? settings.Web.PublicUrl : settings.Web.Url;
 
     private async Task<RingReport> FromOutsideAsync(bool alone, CancellationToken cancel)
@@ -75,6 +84,7 @@ public sealed class RingObserver(
         var order = RingPlanner.Plan(view, settings.Name, agent.Report.Source, new Dictionary<string, string>()).Order;
         var silent = SilentAsync(view);
         var answers = await AnswersAsync(view, cancel);
+        var unreached = UnreachedAsync(view, answers.Keys.ToHashSet(), cancel);
         var live = answers.Values.Where(a => a.MysqlUp).ToArray();
         var engine = settings.Database.Engine;
         // While posts are written, positions that are read one after the other always differ. So the ring is converged if all members reach
@@ -99,10 +109,32 @@ public sealed class RingObserver(
         var report = RingStatus.Of(Board, view, order, answers, (await looking).Backends, converged).WithSilent(await silent);
         return report with
         {
-            Problems = ProblemsOf(answers.Values),
+            Problems = [.. ProblemsOf(answers.Values), .. (await unreached).Where(p => !answers.ContainsKey(p.Node))],
             Warnings = SkippedRowWarnings.Merge(answers.Values),
             Nodes = [.. report.Nodes.Select(n => n.WithHeartbeats(answers) with { Logs = outlooks.GetValueOrDefault(n.Name) })],
         };
+    }
+
+    /// <summary>Members that answer another node, but not this one. A restart would not help them.</summary>
+    private async Task<IEnumerable<RingProblem>> UnreachedAsync(View view, HashSet<string> answered, CancellationToken cancel)
+    {
+        if (view.Members.FirstOrDefault(m => m.Name != settings.Name && answered.Contains(m.Name)) is not { } witness)
+            return [];
+        var found = await Task.WhenAll(
+            view.Members.Where(m => m.Liveness == Liveness.Alive && !answered.Contains(m.Name))
+                .Select(m => members.GetAsync<NodeReport>(witness.Facts.DaemonUrl, $"/v1/nodes/{m.Name}", WitnessTimeout, cancel))
+        );
+        return found
+            .OfType<NodeReport>()
+            .Select(node => new RingProblem(
+                node.Name,
+                $"cannot be reached from {settings.Name}",
+                $"its daemon answers {witness.Name}, so the network between {settings.Name} and {node.Name} is probably broken or slow",
+                $"check the routes and firewalls between {settings.Name} and {node.Name}"
+            )
+            {
+                IsCause = true,
+            });
     }
 
     /// <summary>Members that gossip does not reach. Often only their daemons have failed, and status must not say more.</summary>

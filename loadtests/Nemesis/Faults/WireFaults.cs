@@ -7,7 +7,7 @@ public sealed class CutWires(string what, IReadOnlyList<(string From, string To)
 {
     public override string Story => $"{what} for {Shown(Hold)}";
 
-    public override Symptom Symptom => new("does not answer|cannot reach", [.. cuts.SelectMany(c => new[] { c.From, c.To })]);
+    public override Symptom Symptom => new("network", [.. cuts.SelectMany(c => new[] { c.From, c.To })]);
 
     public override async Task BeginAsync(FaultContext context, CancellationToken cancel)
     {
