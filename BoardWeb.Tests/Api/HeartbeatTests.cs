@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Connect.BoardWeb.Data.Heartbeats;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Dapper;
@@ -11,7 +12,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Api;
 
 /// <summary>A board with heartbeats on a database server of its own, to which an administrator does careless things.</summary>
-public sealed class HeartbeatTests
+public sealed class HeartbeatTests(MariaDbStage ring)
 {
     private static readonly TimeSpan Soon = TimeSpan.FromSeconds(20);
 
@@ -26,6 +27,7 @@ public sealed class HeartbeatTests
         new("FLUSH TABLES WITH READ LOCK", "UNLOCK TABLES", "Lock wait timeout exceeded; try restarting transaction (Waiting for"),
         new("LOCK TABLES post READ", "UNLOCK TABLES", "Lock wait timeout exceeded"),
         new("LOCK TABLES read_mark READ", "UNLOCK TABLES", "Lock wait timeout exceeded"),
+        new("LOCK TABLES mention WRITE", "UNLOCK TABLES", "Lock wait timeout exceeded"),
         new("LOCK TABLES post WRITE", "UNLOCK TABLES", "Lock wait timeout exceeded", Readable: false),
         new("START TRANSACTION; SELECT * FROM post FOR UPDATE", "ROLLBACK", "Lock wait timeout exceeded"),
         new("SET GLOBAL read_only = ON", "SET GLOBAL read_only = OFF", "--read-only"),
@@ -105,6 +107,14 @@ public sealed class HeartbeatTests
                 (await http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "taken" })).StatusCode
             );
         }
+    }
+
+    [Fact]
+    public async Task A_refused_login_is_not_reported_as_a_slow_server()
+    {
+        using var database = new Database(new("127.0.0.1", ring.Server.Port), new("tester", "wrong"), "connect", tls: false, 1, 60);
+        var error = await Assert.ThrowsAsync<DatabaseUnavailableException>(() => database.RunAsync(_ => 0, TimeSpan.FromMinutes(2)));
+        Assert.Contains("Access denied", ErrorResponses.DetailOf(error), StringComparison.Ordinal);
     }
 
     /// <summary>An INSERT of no rows does not run a trigger, so only a refused post tells the board.</summary>

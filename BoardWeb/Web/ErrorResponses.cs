@@ -86,6 +86,7 @@ public static class ErrorResponses
             OutcomeUnknownException => T["OutcomeUnknown"],
             NodeBusyException or TooManyRequestsException => error.Message,
             WriteRefusedException e => T["NodeCannotWrite", e.Message],
+            DatabaseUnavailableException { Refusal: { } reason } => T["DatabaseError", reason],
             DatabaseUnavailableException => T["DatabaseSlow"],
             System.Data.Common.DbException e => T["DatabaseError", e.Message],
             BadHttpRequestException e when UnknownField(e) is { } field =>

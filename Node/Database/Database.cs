@@ -113,6 +113,10 @@ public sealed class Database : IDisposable
     /// <summary>The number of an error that the server reported; 0 for other failures.</summary>
     public static int ErrorNumber(Exception e) => MySqlDriver.NumberOf(e);
 
+    /// <summary>True if the server reported this error, and not because it ended the connection.</summary>
+    internal static bool IsRefusal(Exception e) =>
+        ErrorNumber(e) is > 0 and not (ConnectError or ServerShutdown or MariaDbKilled or MySqlKilled or MySqlIdleTooLong);
+
     public void Dispose()
     {
         lock (_gate)
@@ -298,4 +302,8 @@ public sealed class Database : IDisposable
 }
 
 /// <summary>The server could not be reached or did not answer in time.</summary>
-public class DatabaseUnavailableException(string message, Exception? inner = null) : Exception(message, inner);
+public class DatabaseUnavailableException(string message, Exception? inner = null) : Exception(message, inner)
+{
+    /// <summary>The server's own error if it refused the connection, for example "Access denied"; null if it did not answer.</summary>
+    public string? Refusal => InnerException is { } cause && Database.IsRefusal(cause) ? cause.Message : null;
+}

@@ -20,6 +20,15 @@ public sealed class PostProbe
     private const int LockWaitTimeout = 1205;
     private const int LockNotAvailable = 3572; // MySQL's answer to NOWAIT
 
+    /// <summary>Many posts need further tables, for tokens, mentions or files. A lock on any table can stop replication.</summary>
+    private static readonly string[] AllTables = [.. BoardSchema.Tables, .. BoardSchema.Changing];
+
+    private static readonly string OpenAllTables = $"SELECT 1 FROM {string.Join(',', AllTables)} WHERE FALSE";
+
+    private static readonly string OpenAllTablesToWrite = string.Concat(
+        AllTables.Select(t => $"INSERT INTO {t} SELECT * FROM {t} WHERE FALSE;")
+    );
+
     private readonly Engine _engine;
     private readonly Uuid7 _ids;
     private readonly IReadOnlyList<NewRow> _written;
@@ -68,12 +77,27 @@ public sealed class PostProbe
     public void Write(DbConnection connection, bool doubtful)
     {
         connection.Execute(_insertNothing);
+        WaitForLocks(connection, OpenAllTables);
         _doubtful |= doubtful;
         if (!_doubtful && !NewestPostIsLocked(connection) && !LacksValues(connection))
             return;
         _doubtful = true;
         InsertAndRollBack(connection);
+        WaitForLocks(connection, OpenAllTablesToWrite);
         _doubtful = false;
+    }
+
+    private static void WaitForLocks(DbConnection connection, string statements)
+    {
+        try
+        {
+            connection.Execute(statements);
+        }
+        catch (DbException e)
+            when (Node.Database.Database.ErrorNumber(e) != LockWaitTimeout && connection.State == System.Data.ConnectionState.Open)
+        {
+            // The daemon reports missing and changed tables. Most posts may not need them.
+        }
     }
 
     /// <summary>Posts never change, so no transaction locks the newest one for long. One that does may lock all of them, and the place
@@ -125,7 +149,7 @@ public sealed class PostProbe
                 for (var i = 0; i < row.Values.Length; i++)
                     values.Add($"v{i}", row.Values[i]);
                 var names = string.Concat(row.Values.Select((_, i) => $",@v{i}"));
-                connection.Execute($"INSERT INTO {row.Shape.Table} ({Columns(row)}) VALUES (@id,0{names})", values);
+                connection.Execute($"INSERT INTO {row.Shape.Table} ({Columns(row)}) VALUES (@id,@@server_id{names})", values);
             }
         }
         finally
