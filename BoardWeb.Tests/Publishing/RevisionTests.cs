@@ -212,11 +212,16 @@ public sealed class RevisionTests(MariaDbStage mariaDb, MySqlStage mysql)
     public void A_diff_compares_words_and_escapes_HTML(string before, string after, string expected) =>
         Assert.Equal(expected, TextDiff.ToHtml(before, after).Replace("&#xA;", "\n", StringComparison.Ordinal));
 
-    [Fact]
-    public void Comparing_two_long_different_texts_takes_under_two_seconds_of_processor_time()
+    [Theory]
+    [InlineData(' ')]
+    [InlineData(',')]
+    [InlineData('\n')]
+    public void Long_texts_are_compared_word_by_word_only_if_the_changed_part_is_short(char separator)
     {
-        string Words(string word) => string.Join(' ', Enumerable.Range(0, PostRules.MaxBodyBytes / 6).Select(i => $"{word}{i % 1000}"));
-        Assert.True(ProcessorTime.Of(() => Assert.NotEmpty(TextDiff.ToHtml(Words("a"), Words("b")))) < TimeSpan.FromSeconds(2));
+        string Words(string word) => string.Join(separator, Enumerable.Repeat(word, PostRules.MaxBodyBytes / 4));
+        Assert.Equal(1, TextDiff.ToHtml(Words($"a{separator}c"), Words($"b{separator}c")).AsSpan().Count("<ins>"));
+        var changed = TextDiff.ToHtml($"{Words("a")} old {Words("b")}", $"{Words("a")} new {Words("b")}");
+        Assert.Contains(" <del>old</del><ins>new</ins> ", changed, StringComparison.Ordinal);
     }
 
     private StageOn On(string engine) => StageOn.Of(engine, mariaDb, mysql);

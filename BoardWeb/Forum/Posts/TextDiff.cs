@@ -11,10 +11,10 @@ namespace Connect.BoardWeb.Forum.Posts;
 public static class TextDiff
 {
     /// <summary>
-    /// The maximum number of words that are compared one by one, because the time can grow with their square. Longer texts are compared
-    /// line by line.
+    /// The maximum number of separators or lines in the changed parts of both texts, because the time can grow with their square. With
+    /// more separators, lines are compared. With more lines, the whole part is shown as replaced.
     /// </summary>
-    private const int MaxWords = 4000;
+    private const int MaxPieces = 1000;
 
     private static readonly char[] Separators = [.. " \t\n.,;:!?()[]{}\"'"];
 
@@ -23,8 +23,28 @@ public static class TextDiff
     {
         // Browsers and programs send different line endings.
         (before, after) = (before.ReplaceLineEndings("\n"), after.ReplaceLineEndings("\n"));
-        var isLong = before.Count(char.IsWhiteSpace) + after.Count(char.IsWhiteSpace) > MaxWords;
-        IChunker chunker = isLong ? new LineEndingsPreservingChunker() : new DelimiterChunker(Separators);
+        var start = before.AsSpan(0, before.AsSpan().CommonPrefixLength(after)).LastIndexOfAny(Separators) + 1;
+        var end = CommonEnd(before.AsSpan(start), after.AsSpan(start));
+        return Encode(before[..start]) + Compare(before[start..^end], after[start..^end]) + Encode(before[^end..]);
+    }
+
+    /// <summary>The length of the common end of both texts, beginning with a separator.</summary>
+    private static int CommonEnd(ReadOnlySpan<char> before, ReadOnlySpan<char> after)
+    {
+        var length = 0;
+        while (length < Math.Min(before.Length, after.Length) && before[^(length + 1)] == after[^(length + 1)])
+            length++;
+        return before[^length..].IndexOfAny(Separators) is >= 0 and var word ? length - word : 0;
+    }
+
+    private static string Encode(string text) => HtmlEncoder.Default.Encode(text);
+
+    private static string Compare(string before, string after)
+    {
+        var both = (before + after).AsSpan();
+        if (both.Count('\n') > MaxPieces)
+            return $"<del>{Encode(before)}</del><ins>{Encode(after)}</ins>";
+        IChunker chunker = both.CountAny(Separators) > MaxPieces ? new LineEndingsPreservingChunker() : new DelimiterChunker(Separators);
         var html = new StringBuilder();
         ChangeType? open = null;
         foreach (var piece in InlineDiffBuilder.Diff(before, after, ignoreWhiteSpace: false, ignoreCase: false, chunker).Lines)
@@ -42,7 +62,7 @@ public static class TextDiff
                     );
                 open = piece.Type;
             }
-            html.Append(HtmlEncoder.Default.Encode(piece.Text));
+            html.Append(Encode(piece.Text));
         }
         return html.Append(End(open)).ToString();
     }

@@ -13,7 +13,7 @@ using Microsoft.AspNetCore.Mvc.RazorPages;
 namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>An entry in the history of a post.</summary>
-/// <param name="Changes">The differences of an edit as HTML; null for other changes.</param>
+/// <param name="Changes">The differences of an edit as HTML; null for other changes, and for older edits that are not opened.</param>
 public sealed record HistoryStep(Revision Revision, string? Changes);
 
 /// <summary>A post with its history, and the actions that the user can take.</summary>
@@ -31,6 +31,13 @@ public sealed class PostModel(
     LastWrite lastWrite
 ) : WritingPage(drafts, lastWrite)
 {
+    /// <summary>The number of latest entries in the history whose changes are shown at once. Comparing texts takes time.</summary>
+    private const int OpenSteps = 3;
+
+    /// <summary>An older edit whose changes the reader has opened.</summary>
+    [FromQuery]
+    public Guid? Change { get; set; }
+
     public PostView Post { get; private set; } = null!;
 
     public string TopicTitle { get; private set; } = "";
@@ -169,9 +176,12 @@ public sealed class PostModel(
             return true;
         var text = (await posts.OriginalAsync(id, cancel))?.Body ?? "";
         var steps = new List<HistoryStep>();
-        foreach (var revision in await posts.HistoryAsync(id, cancel))
+        var history = await posts.HistoryAsync(id, cancel);
+        foreach (var revision in history)
         {
-            steps.Add(new(revision, revision.Body is { } body ? TextDiff.ToHtml(text, body) : null));
+            cancel.ThrowIfCancellationRequested();
+            var isOpen = revision.Id == Change || history.Count - steps.Count <= OpenSteps;
+            steps.Add(new(revision, isOpen && revision.Body is { } body ? TextDiff.ToHtml(text, body) : null));
             text = revision.Body ?? text;
         }
         steps.Reverse(); // the latest first
