@@ -495,7 +495,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         using (var second = await HalfAsync(token, 1 << 20))
         {
             var third = await SendAsync(withoutRetries, "third.txt", Large(1 << 20), expectContinue: true);
-            Assert.Equal(HttpStatusCode.ServiceUnavailable, third.Status);
+            Assert.Equal(HttpStatusCode.TooManyRequests, third.Status);
             using var other = mariaDb.A.Client(await mariaDb.MemberAsync($"Other {PageTests.Unique()}"));
             Assert.Equal(HttpStatusCode.Created, (await SendAsync(other, "mine.txt", Large(1 << 20))).Status);
         }

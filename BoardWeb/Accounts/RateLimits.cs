@@ -54,6 +54,7 @@ public static class RateLimits
             foreach (var proxy in settings.Web.TrustedProxies.Select(NodeSettings.NetworkOf).OfType<System.Net.IPNetwork>())
                 options.KnownIPNetworks.Add(proxy);
         });
+        services.AddSingleton(p => new ClientShares(LimitedClientOf, p.GetRequiredService<BoardMetrics>()));
         services.AddRateLimiter(options =>
         {
             options.RejectionStatusCode = StatusCodes.Status429TooManyRequests;
@@ -75,6 +76,12 @@ public static class RateLimits
         address is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv4MappedToIPv6: false }
             ? Convert.ToHexString(address.GetAddressBytes().AsSpan(0, 8))
             : address?.MapToIPv4().ToString() ?? "";
+
+    /// <summary>The account, or the address of a guest; null for an unlimited token.</summary>
+    private static string? LimitedClientOf(HttpContext context) =>
+        context.User.HasClaim(Identity.Unlimited, "1")
+            ? null
+            : Identity.AccountOf(context.User)?.ToString() ?? ClientOf(context.Connection.RemoteIpAddress);
 
     private static RateLimitPartition<string> Partition(HttpContext context)
     {
@@ -120,9 +127,8 @@ public static class RateLimits
                     SegmentsPerWindow = 6,
                 });
         }
-        if (context.User.HasClaim(Identity.Unlimited, "1"))
+        if (LimitedClientOf(context) is not { } who)
             return RateLimitPartition.GetNoLimiter("");
-        var who = Identity.AccountOf(context.User) is { } account ? account.ToString() : address;
         return RateLimitPartition.GetTokenBucketLimiter("post:" + who, _ => new()
             {
                 TokenLimit = PostBurst,

@@ -4,9 +4,11 @@ using Connect.BoardWeb.Api.Feeds;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Integrations.Archive;
+using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using static Connect.BoardWeb.Api.ApiResponses;
 
 namespace Connect.BoardWeb.Api;
@@ -24,19 +26,25 @@ public static class ArchiveEndpoints
     /// <summary>The maximum duration of an export, including slow clients. 2 hours.</summary>
     private static readonly TimeSpan MaxDuration = TimeSpan.FromHours(2);
 
+    /// <summary>Slower clients are disconnected, because only a few exports can run at a time. 8 KiB/s.</summary>
+    private const int MinBytesPerSecond = 8 << 10;
+
     public static void AddArchive(this IServiceCollection services) =>
-        services.AddSingleton<BoardImport>().AddSingleton<BoardExport>().AddSingleton<ChannelMbox>().AddSingleton<ExportSlots>();
+        services.AddSingleton<BoardImport>().AddSingleton<BoardExport>().AddSingleton<ChannelMbox>();
 
     public static void MapArchive(this IEndpointRouteBuilder api)
     {
         api.MapGet("/export", ExportAll)
+            .WithMetadata(new UsesAttribute(SharedResource.None))
             .Produces<string>(200, JsonLines)
             .ProducesProblem(403)
             .WithSummary("Export the whole board, one JSON object per line (administrators)");
         api.MapGet("/account/export", ExportOwn)
+            .WithMetadata(new UsesAttribute(SharedResource.Exports))
             .Produces<string>(200, JsonLines)
             .WithSummary("Export everything you wrote or did, one JSON object per line");
         api.MapGet("/channels/{slug}/export.mbox", ExportChannel)
+            .WithMetadata(new UsesAttribute(SharedResource.Exports))
             .Produces<string>(200, Mbox)
             .ProducesProblem(404)
             .WithSummary("Export a channel as a mailbox (mbox)");
@@ -53,26 +61,25 @@ public static class ArchiveEndpoints
 
     /// <summary><c>GET /account/export</c>: the export of the user's own data for browsers.</summary>
     public static void MapOwnExport(this WebApplication app) =>
-        app.MapGet("/account/export", ExportOwn).RequireAuthorization().ExcludeFromDescription();
+        app.MapGet("/account/export", ExportOwn)
+            .WithMetadata(new UsesAttribute(SharedResource.Exports))
+            .RequireAuthorization()
+            .ExcludeFromDescription();
 
-    private static async Task<IResult> ExportAll(HttpContext context, BoardExport export, ExportSlots slots, CancellationToken cancel)
+    private static async Task<IResult> ExportAll(HttpContext context, BoardExport export, ClientShares shares, CancellationToken cancel)
     {
         if (!Identity.MayAdminister(context.User))
             return Problem(403, "Only administrators can export the whole board. To export your own data, use /api/v1/account/export.");
-        return await WriteAsync(
-            context,
-            slots.Everything,
-            JsonLines,
-            "board.jsonl",
-            (output, begin, end) => export.WriteAsync(output, null, begin, end),
-            cancel
+        // Only now, so that refused requests do not occupy the only place.
+        await shares.RunAsync(SharedResource.BoardExports, context, async _ =>
+            await WriteAsync(context, JsonLines, "board.jsonl", (output, begin, end) => export.WriteAsync(output, null, begin, end), cancel)
         );
+        return Results.Empty;
     }
 
-    private static Task<IResult> ExportOwn(HttpContext context, BoardExport export, ExportSlots slots, CancellationToken cancel) =>
+    private static Task<IResult> ExportOwn(HttpContext context, BoardExport export, CancellationToken cancel) =>
         WriteAsync(
             context,
-            slots.Own,
             JsonLines,
             "my-posts.jsonl",
             (output, begin, end) => export.WriteAsync(output, Identity.AccountOf(context.User)!.Value, begin, end),
@@ -84,7 +91,6 @@ public static class ArchiveEndpoints
         HttpContext context,
         ChannelReader channels,
         ChannelMbox mbox,
-        ExportSlots slots,
         NodeSettings settings,
         CancellationToken cancel
     ) =>
@@ -92,7 +98,6 @@ public static class ArchiveEndpoints
             ? NoChannel()
             : await WriteAsync(
                 context,
-                slots.Mbox,
                 Mbox,
                 $"{channel.Slug}.mbox",
                 (output, begin, end) => mbox.WriteAsync(output, channel, context.User, FeedEndpoints.RootOf(context, settings), begin, end),
@@ -101,15 +106,13 @@ public static class ArchiveEndpoints
 
     private static async Task<IResult> WriteAsync(
         HttpContext context,
-        SemaphoreSlim slot,
         string type,
         string file,
         Func<Stream, Action, CancellationToken, Task> write,
         CancellationToken cancel
     )
     {
-        if (!await slot.WaitAsync(TimeSpan.Zero, cancel))
-            throw new NodeBusyException(T["BusyExports"]);
+        context.Features.Get<IHttpMinResponseDataRateFeature>()?.MinDataRate = new(MinBytesPerSecond, TimeSpan.FromSeconds(30));
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(
             cancel,
             context.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping
@@ -134,10 +137,6 @@ public static class ArchiveEndpoints
             )
         {
             context.Abort(); // abort, so that an incomplete export is not taken for a complete one
-        }
-        finally
-        {
-            slot.Release();
         }
         return Results.Empty;
     }
@@ -172,22 +171,5 @@ public static class ArchiveEndpoints
         {
             return Problem(409, e.Message);
         }
-    }
-}
-
-/// <summary>Limits the number of concurrent exports on this node, so that slow or frequent exports do not affect others.</summary>
-public sealed class ExportSlots : IDisposable
-{
-    public SemaphoreSlim Everything { get; } = new(1);
-
-    public SemaphoreSlim Own { get; } = new(2);
-
-    public SemaphoreSlim Mbox { get; } = new(2);
-
-    public void Dispose()
-    {
-        Everything.Dispose();
-        Own.Dispose();
-        Mbox.Dispose();
     }
 }

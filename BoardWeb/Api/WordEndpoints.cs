@@ -23,7 +23,7 @@ public sealed record WordItem(string Word, string Effect, string By, DateTimeOff
 internal static class WordEndpoints
 {
     public static void AddReview(this IServiceCollection services) =>
-        services.AddSingleton<WordList>().AddSingleton<NewMembers>().AddSingleton<ReviewPolicy>();
+        services.AddSingleton<WordList>().AddSingleton<NewMembers>().AddSingleton<TextQuota>().AddSingleton<ReviewPolicy>();
 
     public static void MapWords(this RouteGroupBuilder api)
     {

@@ -10,9 +10,9 @@ namespace Connect.BoardWeb.Moderation;
 /// <param name="HeldFor">Why it is held for review, as <see cref="Approval.Value"/>; null if everybody can see it at once.</param>
 public readonly record struct ReviewResult(Refusal? Refusal, string? HeldFor);
 
-/// <summary>Applies the word list and the limits for new members: a text is published, held for review or refused. Neither applies to
-/// moderators.</summary>
-public sealed class ReviewPolicy(WordList words, NewMembers members)
+/// <summary>Applies the word list, the limits for new members and the daily limit for text: a text is published, held for review or
+/// refused. None of them applies to moderators.</summary>
+public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota quota)
 {
     /// <param name="title">The title of a new topic; null for a reply.</param>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
@@ -55,7 +55,7 @@ public sealed class ReviewPolicy(WordList words, NewMembers members)
     ) =>
         FirstOf(listed, WordEffect.Refuse) is { } word
             ? Refusal.OfBody(T["WordRefused", word.Text])
-            : await members.WhyNotAsync(user, body, isNew, cancel);
+            : await members.WhyNotAsync(user, body, isNew, cancel) ?? quota.Add(user, body);
 
     private static ListedWord? FirstOf(IEnumerable<ListedWord> listed, string effect) => listed.FirstOrDefault(w => w.Effect == effect);
 }

@@ -9,6 +9,7 @@ namespace Connect.BoardWeb.Pages;
 /// <summary>The error page: what went wrong and what to do. It uses neither the database nor the key ring.</summary>
 [IgnoreAntiforgeryToken]
 [ResponseCache(NoStore = true, Location = ResponseCacheLocation.None)]
+[Uses(SharedResource.None)]
 public sealed class ErrorModel(IWriteGate writes) : PageModel
 {
     public string Heading { get; private set; } = "";

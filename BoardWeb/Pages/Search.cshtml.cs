@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.WebUtilities;
 namespace Connect.BoardWeb.Pages;
 
 /// <summary>Searches posts on the whole board or in one topic, with filters for channel, author and date.</summary>
+[Uses(SharedResource.Searches)]
 public sealed class SearchModel(BoardSearch search, TopicReader topics, ChannelReader channels, LastWrite lastWrite) : BoardPage(lastWrite)
 {
     public string? Q { get; private set; }

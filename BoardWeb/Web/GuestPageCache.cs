@@ -28,7 +28,7 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
     /// <summary>How long a page can take, and how long other requests wait for it. 5 s.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
 
-    /// <summary>The maximum size of all pages and of one page. A page with fifty of the longest posts is not kept.</summary>
+    /// <summary>The maximum size of all pages and of one page.</summary>
     private const int MaxBytes = 32 * 1024 * 1024,
         MaxPageBytes = 1024 * 1024;
 
@@ -71,24 +71,43 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
     /// <summary>Must run after authentication and before the pages.</summary>
     public static void Use(WebApplication app)
     {
-        app.Use(app.Services.GetRequiredService<GuestPageCache>().AnswerAsync);
+        var cache = app.Services.GetRequiredService<GuestPageCache>();
+        app.Use(cache.SendKnownAsync);
+        // Cached pages need no share. Others get it before they are begun, so that no guest waits for the turn of another one.
+        ClientShares.Use(app);
+        app.Use(cache.AnswerAsync);
         // Compress before caching. The outer middleware compresses styles and scripts, and skips what is already compressed.
         app.UseResponseCompression();
     }
 
     public void Dispose() => _pages.Dispose();
 
+    private async Task SendKnownAsync(HttpContext context, RequestDelegate next)
+    {
+        WantedPage? wanted = null;
+        if (context.GetEndpoint()?.Metadata.GetMetadata<GuestPageAttribute>() is { } kind && IsForAllGuests(context))
+        {
+            wanted = new(KeyOf(context.Request), time.GetTimestamp(), await versions.NowAsync(context, kind));
+            if (_pages.Get<Page>(wanted.Key) is { } page && IsCurrent(page, wanted))
+            {
+                await page.SendAsync(context, time.GetElapsedTime(page.Begun));
+                return;
+            }
+        }
+        context.Features.Set(wanted); // also null, because the error page passes here with the same context
+        await next(context);
+    }
+
     private async Task AnswerAsync(HttpContext context, RequestDelegate next)
     {
-        if (context.GetEndpoint()?.Metadata.GetMetadata<GuestPageAttribute>() is not { } kind || !IsForAllGuests(context))
+        if (context.Features.Get<WantedPage>() is not { } wanted)
         {
             await next(context);
             return;
         }
-        var (key, asked) = (KeyOf(context.Request), time.GetTimestamp());
-        var version = await versions.NowAsync(context, kind);
+        var (key, asked, version) = wanted;
         var (page, hasFailed) = (_pages.Get<Page>(key), false);
-        while (page is null || !IsCurrent(page))
+        while (page is null || !IsCurrent(page, wanted))
         {
             var result = new TaskCompletionSource<Page?>(TaskCreationOptions.RunContinuationsAsynchronously);
             var rendering = _renderings.GetOrAdd(key, result.Task);
@@ -96,7 +115,7 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
             {
                 // Another request may have finished the page since the first look.
                 page = _pages.Get<Page>(key);
-                if (page is null || !IsCurrent(page))
+                if (page is null || !IsCurrent(page, wanted))
                 {
                     await RenderAsync(context, next, key, version, result);
                     return;
@@ -117,10 +136,11 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
             }
         }
         await page.SendAsync(context, time.GetElapsedTime(page.Begun));
-
-        // A page that was begun after this request contains everything that the request must see, even if it has changed again.
-        bool IsCurrent(Page known) => known.Begun > asked || (known.Version.Equals(version) && time.GetElapsedTime(known.Begun) < MaxAge);
     }
+
+    /// <summary>A page that was begun after the request contains everything that it must see, even if it has changed again.</summary>
+    private bool IsCurrent(Page known, WantedPage wanted) =>
+        known.Begun > wanted.Asked || (known.Version.Equals(wanted.Version) && time.GetElapsedTime(known.Begun) < MaxAge);
 
     private void End(string key, TaskCompletionSource<Page?> result, Page? page)
     {
@@ -235,6 +255,9 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
             request.PathBase + request.Path,
             request.QueryString.Value
         );
+
+    /// <param name="Asked">When the request arrived, as a timestamp.</param>
+    private sealed record WantedPage(string Key, long Asked, object Version);
 
     /// <summary>A rendered page, or a response without a body.</summary>
     /// <param name="Version">As of <see cref="IGuestPageVersions"/>, before the page was begun.</param>

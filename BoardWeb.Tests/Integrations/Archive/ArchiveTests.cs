@@ -572,22 +572,17 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
     [Fact]
     public async Task The_number_of_simultaneous_exports_is_limited()
     {
-        var slots = mariaDb.A.Service<ExportSlots>();
         using var admin = mariaDb.Admin(mariaDb.A);
-        await slots.Everything.WaitAsync();
-        try
+        await using (new HeldShare(mariaDb.A, SharedResource.BoardExports, "203.0.113.90"))
         {
             using var withoutRetries = mariaDb.A.Client(mariaDb.Token, retries: false);
             var answer = await withoutRetries.GetAsync("/api/v1/export");
             Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
             Assert.NotNull(answer.Headers.RetryAfter);
         }
-        finally
-        {
-            slots.Everything.Release();
-        }
         Assert.Equal(HttpStatusCode.OK, (await admin.GetAsync("/api/v1/export")).StatusCode);
-        Assert.Equal(1, slots.Everything.CurrentCount);
+        await using (new HeldShare(mariaDb.A, SharedResource.Exports, "203.0.113.90"))
+            Assert.Equal(HttpStatusCode.OK, (await admin.GetAsync("/api/v1/account/export")).StatusCode);
     }
 
     [Fact]

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Reading.Live;
+using Connect.BoardWeb.Web;
 using Connect.Node;
 using Microsoft.AspNetCore.HttpOverrides;
 using Prometheus;
@@ -93,9 +94,10 @@ public static class HealthEndpoints
 
     public static void MapHealth(this WebApplication app, string node)
     {
-        app.MapGet("/health/live", () => Results.Ok(new { node, live = true })).ExcludeFromDescription();
-        app.MapGet("/health/ready", (Readiness readiness) => Answer(node, readiness.Reasons())).ExcludeFromDescription();
-        app.MapGet("/health/readable", (Readiness readiness) => Answer(node, readiness.WhyUnreadable())).ExcludeFromDescription();
+        var health = app.MapGroup("/health").WithMetadata(new UsesAttribute(SharedResource.None)).ExcludeFromDescription();
+        health.MapGet("/live", () => Results.Ok(new { node, live = true }));
+        health.MapGet("/ready", (Readiness readiness) => Answer(node, readiness.Reasons()));
+        health.MapGet("/readable", (Readiness readiness) => Answer(node, readiness.WhyUnreadable()));
         MapMetrics(app);
     }
 
@@ -120,6 +122,7 @@ public static class HealthEndpoints
         );
         // Not through a load balancer, because everybody could read them there.
         app.MapMetrics("/metrics", metrics.Registry)
+            .WithMetadata(new UsesAttribute(SharedResource.None))
             .Add(endpoint =>
             {
                 var answer = endpoint.RequestDelegate!;

@@ -1,5 +1,5 @@
 using System.Security.Claims;
-using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Web;
 using Connect.Node.Files;
 using Microsoft.Net.Http.Headers;
 
@@ -11,9 +11,6 @@ namespace Connect.BoardWeb.Publishing.Files;
 /// </summary>
 public sealed class FileServing(FileReader files)
 {
-    /// <summary>The maximum number of concurrent downloads, each with <see cref="PartsAtATime"/> parts in memory: 128 × 512 KiB.</summary>
-    public const int MaxAtATime = 128;
-
     /// <summary>The number of parts in one query.</summary>
     public const int PartsAtATime = 8;
 
@@ -30,14 +27,13 @@ public sealed class FileServing(FileReader files)
 
     private const string Policy = "default-src 'none'; frame-ancestors 'none'; base-uri 'none'; form-action 'none'; sandbox";
 
-    private int _active;
-
     public static void Map(WebApplication app) =>
         app.MapMethods(
                 "/f/{id:guid}/{name}",
                 [HttpMethods.Get, HttpMethods.Head],
                 (Guid id, string name, HttpContext context, FileServing serving) => serving.ServeAsync(id, name, context)
             )
+            .WithMetadata(new UsesAttribute(SharedResource.Downloads))
             .ExcludeFromDescription();
 
     private async Task<IResult> ServeAsync(Guid id, string name, HttpContext context)
@@ -60,18 +56,8 @@ public sealed class FileServing(FileReader files)
             return Results.StatusCode(StatusCodes.Status304NotModified);
         context.Response.ContentType = file.Type;
         context.Response.ContentLength = content.Size;
-        if (HttpMethods.IsHead(context.Request.Method))
-            return Results.Empty;
-        try
-        {
-            if (Interlocked.Increment(ref _active) > MaxAtATime)
-                throw new NodeBusyException(T["BusyServingFiles"]);
+        if (!HttpMethods.IsHead(context.Request.Method))
             await SendAsync(content, context);
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _active);
-        }
         return Results.Empty;
     }
 

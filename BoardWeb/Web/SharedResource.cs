@@ -1,0 +1,25 @@
+namespace Connect.BoardWeb.Web;
+
+/// <summary>What a request occupies while it runs. <see cref="ClientShares"/> has the limits.</summary>
+public enum SharedResource
+{
+    /// <summary>The endpoint is cheap, or has its own limits.</summary>
+    None,
+
+    /// <summary>Database connections and processor time. The default for requests that only read.</summary>
+    Pages,
+    Searches,
+    Downloads,
+    Uploads,
+
+    /// <summary>Exports of an account or a channel.</summary>
+    Exports,
+    BoardExports,
+}
+
+/// <summary>Says what the requests of a page or an endpoint occupy.</summary>
+[AttributeUsage(AttributeTargets.Class)]
+public sealed class UsesAttribute(SharedResource resource) : Attribute
+{
+    public SharedResource Resource => resource;
+}
