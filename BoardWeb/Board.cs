@@ -115,6 +115,7 @@ public static class Board
         services
             .AddSingleton<MarkdownText>()
             .AddSingleton<PostReader>()
+            .AddSingleton<PostPages>()
             .AddSingleton<PostPositionReader>()
             .AddSingleton<VisiblePosts>()
             .AddSingleton<RepeatedForms>()

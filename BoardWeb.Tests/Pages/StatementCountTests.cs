@@ -18,7 +18,7 @@ public sealed class StatementCountTests(MariaDbStage ring)
         await MeasureAsync("/", 2);
         await MeasureAsync("/c/general", 2);
         await MeasureAsync("/unread", 2);
-        await MeasureAsync($"/t/{topic}", 6);
+        await MeasureAsync($"/t/{topic}", 3);
         await MeasureAsync("/notifications", 3);
         await MeasureAsync(profile, 2);
         var post = 0;

@@ -8,6 +8,7 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Reading.Search;
+using Connect.BoardWeb.Web;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Mvc;
 using static Connect.BoardWeb.Api.ApiResponses;
@@ -63,6 +64,7 @@ public static class ApiEndpoints
             .ProducesValidationProblem(422)
             .WithSummary("Create a topic with its first post");
         api.MapGet("/search", Search)
+            .WithMetadata(new UsesAttribute(SharedResource.Searches))
             .Produces<Listing<SearchItem>>()
             .ProducesProblem(404)
             .ProducesValidationProblem(422)
@@ -272,6 +274,7 @@ public static class ApiEndpoints
         if (await topics.FindAsync(id, user, cancel) is not { } topic)
             return NoTopic();
         var found = await posts.AfterAsync(topic.Id, cursor, count + 1, user, cancel);
+        count = PostReader.CountFitting(found, count);
         return Results.Ok(
             new Listing<PostItem>(
                 [.. found.Take(count).Select(p => PostItem.Of(p, names))],

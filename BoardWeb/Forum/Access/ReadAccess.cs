@@ -43,6 +43,11 @@ public sealed class ReadAccess(TopicDirectory directory)
         return [.. posts.Where(p => table.IsOpenTo(viewer, p.Topic))];
     }
 
+    /// <summary>The page if the user can see it, else an empty one.</summary>
+    /// <inheritdoc cref="MaySeeAsync"/>
+    public async Task<PostPage> VisibleAsync(PostPage page, ClaimsPrincipal user, CancellationToken cancel) =>
+        (await VisibleAsync(page.Posts, user, cancel)).Count == page.Posts.Count ? page : new([], false, false);
+
     /// <summary>The participants of a private conversation; empty for other topics.</summary>
     /// <inheritdoc cref="MaySeeAsync"/>
     public async Task<IReadOnlySet<Guid>> PeopleAsync(Guid topic, CancellationToken cancel) =>

@@ -19,11 +19,11 @@ namespace Connect.BoardWeb.Forum.Posts;
 /// </summary>
 public sealed partial class MarkdownText(TimeProvider time)
 {
-    /// <summary>The maximum number of cached texts. They never become invalid, because a text never changes.</summary>
-    private const int MaxCached = 4096;
+    /// <summary>The maximum size of all cached texts. They never become invalid, because a text never changes. 32 MiB.</summary>
+    private const int MaxCachedBytes = 32 << 20;
 
-    /// <summary>The maximum length of a cached text in characters. This limits the cache to 64 MiB.</summary>
-    private const int MaxCachedLength = 8 << 10;
+    /// <summary>The size of a cached text without its characters.</summary>
+    private const int EntryBytes = 150;
 
     /// <summary>The maximum depth of nested elements. Deeper texts are shown as plain text.</summary>
     private const int MaxDepth = 32;
@@ -41,7 +41,7 @@ public sealed partial class MarkdownText(TimeProvider time)
     private const int LongPicture = 4;
 
     internal static readonly MarkdownPipeline Pipeline = Build();
-    private readonly BoundedCache<Guid, string> _rendered = new(MaxCached, time);
+    private readonly BoundedCache<Guid, string> _rendered = new(MaxCachedBytes, time);
 
     /// <summary>Renders the text of a post, with a cache.</summary>
     /// <param name="id">The id of the post, or of the edit that contains the text.</param>
@@ -51,8 +51,7 @@ public sealed partial class MarkdownText(TimeProvider time)
         if (_rendered.Find(id) is { } known)
             return known.Value;
         var html = ToHtml(body, people);
-        if (html.Length <= MaxCachedLength)
-            _rendered.Put(id, html);
+        _rendered.Put(id, html, size: EntryBytes + (sizeof(char) * html.Length));
         return html;
     }
 

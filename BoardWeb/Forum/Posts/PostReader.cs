@@ -12,6 +12,7 @@ namespace Connect.BoardWeb.Forum.Posts;
 
 /// <summary>A post.</summary>
 /// <param name="Body">The current text; empty if the post was deleted.</param>
+/// <param name="Render">Returns <see cref="Html"/>.</param>
 /// <param name="Origin">The server id of the node that wrote it.</param>
 /// <param name="RepliesTo">The post that it replies to, and the name of its author.</param>
 /// <param name="State">Edits, deletion and erasure.</param>
@@ -23,7 +24,7 @@ public sealed record PostView(
     Guid AuthorId,
     string Author,
     string Body,
-    string Html,
+    Func<string> Render,
     long Origin,
     (Guid Post, string Author)? RepliesTo,
     PostState State,
@@ -31,6 +32,12 @@ public sealed record PostView(
     Approval? Approval
 )
 {
+    /// <summary>The text as safe HTML. It is rendered when it is needed, and not on a thread of the database.</summary>
+    public string Html => Render();
+
+    /// <summary>The approximate size in memory.</summary>
+    public int Bytes => 600 + (sizeof(char) * (State.Edit?.Body ?? Body).Length);
+
     public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);
 
     /// <summary>Changes whenever the post is edited, deleted or restored.</summary>
@@ -44,6 +51,10 @@ public sealed record PostView(
     public bool IsHeld => Approval is { IsHeld: true };
 
     public bool IsSeenBy(ClaimsPrincipal user) => !IsHeld || Approval.IsSeenBy(AuthorId, user);
+
+    /// <summary>True if both are the same post in the same state.</summary>
+    public bool LooksLike(PostView other) =>
+        other with { Render = Render, Reactions = Reactions } == this && Reactions.SequenceEqual(other.Reactions);
 }
 
 /// <summary>A new or changed post that arrived on this node.</summary>
@@ -53,7 +64,8 @@ public sealed record PostView(
 public sealed record ArrivedPost(long Origin, Guid Id, PostView Post);
 
 /// <summary>A page of posts, and whether there are posts before and after it.</summary>
-public sealed record PostPage(IReadOnlyList<PostView> Posts, bool HasEarlier, bool HasLater);
+/// <param name="DependsOnReader">A post on the page or next to it is held for review, so some readers get another page.</param>
+public sealed record PostPage(IReadOnlyList<PostView> Posts, bool HasEarlier, bool HasLater, bool DependsOnReader = false);
 
 /// <summary>The start or end of a page of posts. Neighbouring pages share one post, so that readers do not lose the context.</summary>
 public enum PageFrom
@@ -79,6 +91,9 @@ public enum PageFrom
 public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uuid7 ids, ReadAccess access)
 {
     public const int PageSize = 50;
+
+    /// <summary>The maximum length of all texts on a page, in characters: six of the longest posts.</summary>
+    public const int MaxPageText = 6 * PostRules.MaxBodyBytes;
 
     /// <summary>The maximum number of missed posts that are sent after a reconnect. If there are more, the page must be reloaded.</summary>
     public const int MaxMissed = 200;
@@ -124,46 +139,46 @@ public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uu
     public static readonly string IsPublic = $"{IsApproved} AND e.id IS NULL";
 
     /// <summary>Reads one page of a topic.</summary>
-    public async Task<PostPage> PageAsync(Guid topic, PageFrom from, Guid? id, ClaimsPrincipal user, CancellationToken cancel)
+    public async Task<PostPage> PageAsync(Guid topic, PageFrom from, Guid? id, ClaimsPrincipal user, CancellationToken cancel) =>
+        await access.VisibleAsync(await UncheckedPageAsync(topic, from, id, user, cancel), user, cancel);
+
+    /// <summary>The number of posts at the start of a list that fit on one page; at least one, unless the list is empty.</summary>
+    public static int CountFitting(IEnumerable<PostView> posts, int limit)
     {
-        var page = await ReadPageAsync(topic, from, id, user, cancel);
-        return (await access.VisibleAsync(page.Posts, user, cancel)).Count == page.Posts.Count ? page : new([], false, false);
+        var length = 0;
+        return posts.Take(limit).TakeWhile((post, index) => (length += post.Body.Length) <= MaxPageText || index == 0).Count();
     }
 
-    private Task<PostPage> ReadPageAsync(Guid topic, PageFrom from, Guid? id, ClaimsPrincipal user, CancellationToken cancel) =>
-        database.ReadAsync(
-            c =>
-            {
-                var backwards = from is PageFrom.Before or PageFrom.End;
-                if (from == PageFrom.At)
-                    id = Preceding(c, topic, id!.Value) ?? id;
-                var bound = from switch
-                {
-                    PageFrom.At or PageFrom.After => "AND p.id >= @id",
-                    PageFrom.Before => "AND p.id <= @id",
-                    _ => "",
-                };
-                var posts = Query(
-                    c,
-                    $"p.topic_id = @topic {bound}",
-                    backwards,
-                    PageSize + 1,
-                    new { topic = Ids.Bytes(topic), id = Ids.Bytes(id ?? Guid.Empty) },
-                    user
-                );
-                var more = posts.Count > PageSize;
-                if (more)
-                    posts.RemoveAt(backwards ? 0 : PageSize);
-                // Fewer posts than a page: show the full first or last page instead.
-                if (posts.Count == 0 || (posts.Count < PageSize && from is PageFrom.Before or PageFrom.At))
-                    return Full(c, topic, user, isLast: from is PageFrom.At or PageFrom.After);
-                var otherSide = from is PageFrom.At or PageFrom.After or PageFrom.Before;
-                return backwards
-                    ? new PostPage(posts, more, otherSide && Any(c, topic, ">", posts[^1].Id, user))
-                    : new PostPage(posts, otherSide && Any(c, topic, "<", posts[0].Id, user), more);
-            },
-            cancel
-        );
+    /// <summary>As <see cref="PageAsync"/>, but the caller must check the audience.</summary>
+    /// <param name="user">Null includes all posts that are held for review.</param>
+    internal Task<PostPage> UncheckedPageAsync(Guid topic, PageFrom from, Guid? id, ClaimsPrincipal? user, CancellationToken cancel) =>
+        database.ReadAsync(c => Page(c, topic, from, id ?? Guid.Empty, user), cancel);
+
+    private PostPage Page(DbConnection connection, Guid topic, PageFrom from, Guid id, ClaimsPrincipal? user)
+    {
+        var backwards = from is PageFrom.Before or PageFrom.End;
+        if (from == PageFrom.At)
+            id = Preceding(connection, topic, id) ?? id;
+        var bound = from switch
+        {
+            PageFrom.At or PageFrom.After => "AND p.id >= @id",
+            PageFrom.Before => "AND p.id <= @id",
+            _ => "",
+        };
+        var parameters = new { topic = Ids.Bytes(topic), id = Ids.Bytes(id) };
+        var read = Query(connection, $"p.topic_id = @topic {bound}", backwards, PageSize + 1, parameters, user);
+        var count = CountFitting(backwards ? Enumerable.Reverse(read) : read, PageSize);
+        var (posts, more) = (backwards ? read[^count..] : read[..count], count < read.Count);
+        // Fewer posts than a page: show the full first or last page instead.
+        if (bound.Length > 0 && (count == 0 || (!more && count < PageSize && from != PageFrom.After)))
+            return Page(connection, topic, backwards ? PageFrom.Start : PageFrom.End, Guid.Empty, user);
+        var edge = backwards ? ^1 : 0;
+        var neighbour = bound.Length == 0 ? null : IsNeighbourHeld(connection, topic, posts[edge].Id, isLater: backwards, user);
+        var dependsOnReader = neighbour == true || read.Exists(p => p.IsHeld);
+        return backwards
+            ? new(posts, more, neighbour is not null, dependsOnReader)
+            : new(posts, neighbour is not null, more, dependsOnReader);
+    }
 
     /// <summary>Reads up to <paramref name="limit"/> posts after a cursor, oldest first.</summary>
     public async Task<List<PostView>> AfterAsync(Guid topic, Guid? after, int limit, ClaimsPrincipal user, CancellationToken cancel)
@@ -331,26 +346,17 @@ public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uu
             )
         );
 
-    /// <summary>The first or the last page.</summary>
-    private PostPage Full(DbConnection connection, Guid topic, ClaimsPrincipal user, bool isLast)
-    {
-        var posts = Query(connection, "p.topic_id = @topic", isLast, PageSize + 1, new { topic = Ids.Bytes(topic) }, user);
-        var more = posts.Count > PageSize;
-        if (more)
-            posts.RemoveAt(isLast ? 0 : PageSize);
-        return new(posts, isLast && more, !isLast && more);
-    }
-
-    private static bool Any(DbConnection connection, Guid topic, string compare, Guid id, ClaimsPrincipal user) =>
-        connection.ExecuteScalar<int?>(
+    /// <summary>Looks for one later or earlier post that the user can see.</summary>
+    /// <returns>Null if there is none.</returns>
+    private static bool? IsNeighbourHeld(DbConnection connection, Guid topic, Guid id, bool isLater, ClaimsPrincipal? user) =>
+        connection.ExecuteScalar<bool?>(
             $"""
-            SELECT 1
+            SELECT COALESCE(w.value, '') <> ''
             FROM post p {Waits("w", "p.id")} {Waits("v", "p.topic_id")}
-            WHERE p.topic_id = @topic AND p.id {compare} @id AND {IsValid} AND {IsVisible} LIMIT 1
+            WHERE p.topic_id = @topic AND p.id {(isLater ? ">" : "<")} @id AND {IsValid} AND {IsVisible} LIMIT 1
             """,
             WithReader(user, new { topic = Ids.Bytes(topic), id = Ids.Bytes(id) })
-        )
-            is not null;
+        );
 
     /// <param name="user">The reader; null returns everything, and the caller checks the permissions.</param>
     private static DynamicParameters WithReader(ClaimsPrincipal? user, object parameters)
@@ -413,24 +419,27 @@ public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uu
         var reply = row.in_reply_to is byte[] bytes ? Ids.Of(bytes) : (Guid?)null;
         Approval? approval = ApprovalOf(row);
         var mentioned = people.GetValueOrDefault(text);
-        // Mentions are saved only when the post is approved, so do not cache it before.
-        var html =
-            state.Deleted is not null ? ""
-            : approval is { IsHeld: true } ? MarkdownText.ToHtml(body, mentioned)
-            : markdown.ToHtml(text, body, mentioned);
         return new(
             id,
             Ids.Of((byte[])row.topic_id),
             Ids.Of(author),
             Name((string?)row.author, author, (long)row.shared),
             body,
-            html,
+            Render,
             (long)row.node,
             reply is { } r ? (r, row.replied_id is byte[] who ? Name((string?)row.replied, who, (long)row.replied_shared) : "…") : null,
             state,
             reactions.TryGetValue(id, out var given) ? given.IsValid : [],
             approval
         );
+
+        string Render()
+        {
+            if (state.Deleted is not null)
+                return "";
+            // Mentions are saved only when the post is approved, so do not cache it before.
+            return approval is { IsHeld: true } ? MarkdownText.ToHtml(body, mentioned) : markdown.ToHtml(text, body, mentioned);
+        }
     }
 
     /// <summary>The status of the post, or of its topic if only that is held.</summary>

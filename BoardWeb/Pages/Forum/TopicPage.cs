@@ -43,6 +43,7 @@ public sealed class TopicPageReader(
     TopicDirectory directory,
     ChannelReader channels,
     PostReader posts,
+    PostPages pages,
     PostPositionReader positions,
     Unread unread,
     PresenceWatch readers,
@@ -64,7 +65,7 @@ public sealed class TopicPageReader(
         var readsOnly = Identity.ReadOnlyReason(user);
         var seen = await directory.SeenAsync(cancel);
         var me = Identity.AccountOf(user);
-        var page = await posts.PageAsync(topic.Id, from, key, user, cancel);
+        var page = await pages.ReadAsync(topic.Id, from, key, user, cancel);
         var level = me is null ? null : (await unread.StateAsync(user, topic, cancel)).Level;
         UnreadPosts? some =
             me is { } account && (await unread.OfAsync(account, [topic], cancel)).TryGetValue(topic.Id, out var found) ? found : null;

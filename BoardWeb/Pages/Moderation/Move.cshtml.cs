@@ -89,11 +89,10 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
         if (await topics.FindAsync(id, User, cancel) is not { } topic)
             return false;
         (Topic, Channels) = (topic, await channels.AllAsync(User, cancel));
-        var found = at is { } first
-            ? (await posts.PageAsync(topic.Id, PageFrom.At, first, User, cancel)).Posts
-            : await posts.AfterAsync(topic.Id, after, MaxListed, User, cancel);
+        var page = at is null ? null : await posts.PageAsync(topic.Id, PageFrom.At, at, User, cancel);
+        var found = page?.Posts ?? await posts.AfterAsync(topic.Id, after, MaxListed, User, cancel);
         Shown = [.. found.Where(PostMoving.CanMove)];
-        Next = found.Count == (at is null ? MaxListed : PostReader.PageSize) ? found[^1].Id : null;
+        Next = (page?.HasLater ?? found.Count == MaxListed) ? found[^1].Id : null;
         return true;
     }
 

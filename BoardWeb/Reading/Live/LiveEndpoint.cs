@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Security.Claims;
@@ -7,11 +6,9 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Reading.Presence;
-using Microsoft.AspNetCore.Components;
-using Microsoft.AspNetCore.Components.Web;
+using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Http.HttpResults;
 
 namespace Connect.BoardWeb.Reading.Live;
@@ -24,7 +21,8 @@ namespace Connect.BoardWeb.Reading.Live;
 /// </summary>
 public static class LiveEndpoint
 {
-    public static void MapLive(this WebApplication app) => app.MapGet("/t/{topic:guid}/live", ListenAsync).ExcludeFromDescription();
+    public static void MapLive(this WebApplication app) =>
+        app.MapGet("/t/{topic:guid}/live", ListenAsync).WithMetadata(new UsesAttribute(SharedResource.None)).ExcludeFromDescription();
 
     private static async Task<Results<ServerSentEventsResult<string>, NotFound>> ListenAsync(
         Guid topic,
@@ -100,7 +98,7 @@ public static class LiveEndpoint
         {
             marks = marks.With(arrived.Origin, arrived.Id);
             if (arrived.Post.IsSeenBy(user))
-                yield return new(await html.RenderAsync(arrived.Post), "post") { EventId = marks.ToString() };
+                yield return new(await html.RenderAsync(arrived.Post, null, cancel), "post") { EventId = marks.ToString() };
         }
         int? shown = null;
         while (!end.IsCancellationRequested)
@@ -129,41 +127,7 @@ public static class LiveEndpoint
                 continue;
             marks = marks.With(arrival.Arrived.Origin, arrival.Arrived.Id);
             if (arrival.Arrived.Post.IsSeenBy(reader))
-                yield return new(await html.RenderAsync(arrival.Arrived.Post), "post") { EventId = arrival.Seen.ToString() };
+                yield return new(await html.RenderAsync(arrival.Arrived.Post, null, cancel), "post") { EventId = arrival.Seen.ToString() };
         }
-    }
-}
-
-/// <summary>Renders a post with the same component as pages. Each post is rendered once per language for all readers.</summary>
-public sealed class PostHtml(IServiceProvider services, ILoggerFactory log)
-{
-    /// <summary>The latest rendered post by language.</summary>
-    private readonly ConcurrentDictionary<string, Latest> _latest = new();
-
-    public Task<string> RenderAsync(PostView post)
-    {
-        if (_latest.TryGetValue(Language.Current, out var latest) && latest.Shows(post))
-            return latest.Html;
-        latest = new(post, RenderNewAsync(post));
-        _latest[Language.Current] = latest;
-        return latest.Html;
-    }
-
-    private async Task<string> RenderNewAsync(PostView post)
-    {
-        await using var renderer = new HtmlRenderer(services, log);
-        return await renderer.Dispatcher.InvokeAsync(async () =>
-            (
-                await renderer.RenderComponentAsync<PostCard>(
-                    ParameterView.FromDictionary(new Dictionary<string, object?> { ["Post"] = post })
-                )
-            ).ToHtmlString()
-        );
-    }
-
-    private sealed record Latest(PostView Post, Task<string> Html)
-    {
-        public bool Shows(PostView post) =>
-            Post.Version == post.Version && Post.Approval == post.Approval && Post.Reactions.SequenceEqual(post.Reactions);
     }
 }

@@ -11,6 +11,7 @@ using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Reading.Presence;
+using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Connect.Node.Presence;
 using Microsoft.AspNetCore.Components;
@@ -63,6 +64,7 @@ public static class LiveListEndpoint
                     );
                 }
             )
+            .WithMetadata(new UsesAttribute(SharedResource.None))
             .ExcludeFromDescription();
 
     private static async IAsyncEnumerable<SseItem<string>> StreamAsync(

@@ -1,0 +1,64 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using AngleSharp.Html.Dom;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Tests.Pages;
+using Connect.BoardWeb.Tests.Stage;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Forum;
+
+/// <summary>The work for a page is limited, whatever people have written.</summary>
+public sealed class LongPostTests(MariaDbStage ring)
+{
+    [Fact]
+    public async Task Pages_of_long_posts_have_fewer_posts_and_together_show_all_of_them()
+    {
+        const int PerPage = PostReader.MaxPageText / PostRules.MaxBodyBytes;
+        var body = new string('x', PostRules.MaxBodyBytes);
+        var topic = await ring.TopicAsync(body: body);
+        using var admin = ring.Admin(ring.A);
+        var replies = new List<string>();
+        for (var i = 0; i < 2 * PerPage; i++)
+            replies.Add(await PostAsync(admin, topic, body));
+        using var reader = new PlainBrowser(ring.A.Url);
+        foreach (var (first, link) in new[] { ($"/t/{topic}", "a[rel=next]"), ($"/t/{topic}?end=1", "a[rel=prev]") })
+        {
+            List<IHtmlDocument> pages = [await reader.GoAsync(first)];
+            while (pages[^1].QuerySelector(link) is not null && pages.Count < replies.Count)
+                pages.Add(await reader.FollowAsync(link));
+            Assert.All(pages, page => Assert.InRange(Shown(page).Count(), 1, PerPage));
+            Assert.Empty(replies.Except(pages.SelectMany(Shown)));
+        }
+        foreach (var reply in replies)
+            Assert.Contains(reply, Shown(await reader.GoAsync($"/t/{topic}?at={reply}")));
+        var listed = await admin.GetFromJsonAsync<JsonElement>($"/api/v1/topics/{topic}/posts?limit=200");
+        Assert.Equal(
+            (PerPage, replies[PerPage - 2]),
+            (listed.GetProperty("items").GetArrayLength(), listed.GetProperty("next").GetString())
+        );
+
+        static IEnumerable<string> Shown(IHtmlDocument page) =>
+            page.QuerySelectorAll("article.post").Select(p => p.GetAttribute("data-id")!);
+    }
+
+    [Fact]
+    public async Task Older_edits_are_compared_only_when_they_are_opened()
+    {
+        using var admin = ring.Admin(ring.A);
+        var post = await PostAsync(admin, await ring.TopicAsync(), "text0");
+        for (var i = 1; i <= 5; i++)
+            (await admin.PutAsJsonAsync($"/api/v1/posts/{post}", new { body = $"text{i}" })).EnsureSuccessStatusCode();
+        using var reader = new PlainBrowser(ring.A.Url);
+        Assert.Equal(["text5", "text4", "text3"], Added(await reader.GoAsync($"/p/{post}")));
+        Assert.Equal(["text5", "text4", "text3", "text1"], Added(await reader.FollowAsync("#history li:last-child a[rel=nofollow]")));
+
+        static IEnumerable<string> Added(IHtmlDocument page) => page.QuerySelectorAll(".diff ins").Select(e => e.TextContent);
+    }
+
+    private static async Task<string> PostAsync(HttpClient http, Guid topic, string body)
+    {
+        var answer = (await http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body })).EnsureSuccessStatusCode();
+        return (await answer.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("id").GetString()!;
+    }
+}
