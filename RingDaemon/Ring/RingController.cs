@@ -229,7 +229,7 @@ public sealed class RingController(string me, RingTimings timings)
         }
         if (_current is null)
         {
-            PointAt(now, wanted, "this node has no source", effects);
+            PointAt(now, wanted, "its replication is stopped or has no source", effects);
             return;
         }
         if (CurrentFault() is { } why)
