@@ -49,6 +49,7 @@ public sealed record FalseBridgesNumbers(
         [
             new("saturated: changes of source on all nodes, failed attempts included", 0, Saturated.Changes.Count),
             new("saturated: changes of source seen in the daemons' status", 0, Saturated.SourcesSeen),
+            new("saturated: times that a node lost its traffic", 0, Saturated.Balancer.Count(change => !change.Serves)),
             new(
                 "pauses up to 1 s: changes of source on all nodes, failed attempts included",
                 0,
