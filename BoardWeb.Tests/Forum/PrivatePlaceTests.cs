@@ -263,6 +263,25 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         );
     }
 
+    [Theory]
+    [InlineData("everybody", "moderators")]
+    [InlineData("moderators", "everybody")]
+    public async Task Moved_posts_get_more_readers_only_if_the_moderator_allows_it(string ofChannel, string ofTopic)
+    {
+        await using var place = await Place.CreateAsync(ring, ofChannel);
+        await place.FillAsync();
+        await place.ChangeTopicAsync(new { audience = ofTopic });
+        Assert.Contains("Allow more readers", (await place.Insider.GetAsync($"/t/{place.Topic}/move")).Text, StringComparison.Ordinal);
+        var split = await place.MoveAsync(place.Topic, new { title = "Split", channel = "general" });
+        Assert.Equal(HttpStatusCode.NotFound, (await place.Outsider.GetAsync($"/t/{split}")).Status);
+
+        using var admin = ring.Admin(ring.A);
+        var to = await ring.TopicAsync("A public topic");
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, (await admin.PostAsJsonAsync($"/api/v1/topics/{split}/move", new { to })).StatusCode);
+        await place.MoveAsync(split, new { to, allowMoreReaders = true });
+        Assert.Contains(place.Word, (await place.Outsider.GetAsync($"/t/{to}")).Text, StringComparison.Ordinal);
+    }
+
     /// <summary>All GET endpoints with each private id in their place.</summary>
     private static List<(string Pattern, string Path)> Paths(BoardNode node, Place place)
     {
@@ -464,6 +483,10 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
             await browser.SignInAsync("administrator", Stage.Token);
             return new(Stage.B, browser.Cookie("connect"), Stage.Token);
         }
+
+        /// <returns>The topic that has the posts now.</returns>
+        public async Task<Guid> MoveAsync(Guid from, object how) =>
+            (await JsonAsync(_admin.PostAsJsonAsync($"/api/v1/topics/{from}/move", how))).GetProperty("topic").GetGuid();
 
         public Task<Guid> ReplyAsync(string body) => IdAsync(_admin, $"topics/{Topic}/posts", new { body });
 

@@ -219,7 +219,8 @@ public sealed record TopicChangesBody(
 /// <param name="To">The id of an existing topic; null for a new one.</param>
 /// <param name="Title">The title of the new topic.</param>
 /// <param name="Channel">The slug of the channel of the new topic.</param>
-public sealed record MoveBody(IReadOnlyList<Guid>? Posts, Guid? To, string? Title, string? Channel, string? Reason);
+/// <param name="AllowMoreReaders">Without it, a new topic keeps the audience of the posts, and one with more readers is refused.</param>
+public sealed record MoveBody(IReadOnlyList<Guid>? Posts, Guid? To, string? Title, string? Channel, string? Reason, bool? AllowMoreReaders);
 
 /// <param name="Topic">The topic that has the posts now.</param>
 /// <param name="Posts">The number of moved posts.</param>

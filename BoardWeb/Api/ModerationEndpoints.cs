@@ -147,7 +147,7 @@ internal static class ModerationEndpoints
         if (await topics.FindAsync(id, user, cancel) is not { } topic)
             return NoTopic();
         var channel = body.Channel is null ? null : await channels.FindAsync(body.Channel, user, cancel);
-        var moved = await moving.MoveAsync(user, topic, body.Posts, new(body.To, body.Title, channel?.Id), body.Reason, cancel);
+        var moved = await moving.MoveAsync(user, topic, body.Posts, new(body.To, body.Title, channel?.Id, body.AllowMoreReaders == true), body.Reason, cancel);
         return moved.Refusal is { } refusal
             ? Refused(refusal, context)
             : Done($"/t/{moved.Topic}", new MovedItem(moved.Topic, moved.Posts, settings.Name, moved.Write.Copies), moved.Write);

@@ -5,6 +5,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -19,7 +20,8 @@ namespace Connect.BoardWeb.Publishing;
 /// <param name="Topic">An existing topic; null for a new one.</param>
 /// <param name="Title">The title of the new topic.</param>
 /// <param name="Channel">The channel of the new topic.</param>
-public sealed record MoveTarget(Guid? Topic, string? Title = null, Guid? Channel = null);
+/// <param name="AllowMoreReaders">If false, a new topic keeps the audience of the posts, and a topic with more readers is refused.</param>
+public sealed record MoveTarget(Guid? Topic, string? Title = null, Guid? Channel = null, bool AllowMoreReaders = false);
 
 /// <summary>The result of a move.</summary>
 /// <param name="Topic">The topic that has the posts now.</param>
@@ -54,7 +56,7 @@ public sealed class PostMoving(
     /// <summary>How often a post can have been moved. Earlier places are ignored.</summary>
     private const int MaxMoves = 20;
 
-    /// <summary>Moves posts that can be seen by everybody. Deleted and held posts stay where they are.</summary>
+    /// <summary>Moves posts. Deleted and held posts stay where they are.</summary>
     /// <param name="chosen">Posts of <paramref name="from"/>; null for all. Then readers of that topic are sent to the other one.</param>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time. Some posts may have been moved; the others can be
     /// moved with a further call.</exception>
@@ -70,7 +72,7 @@ public sealed class PostMoving(
         if (!Identity.MayModerate(user))
             return Refused(StatusCodes.Status403Forbidden, ("", T["OnlyModeratorsMovePosts"]));
         var target = to.Topic is { } known ? await topics.FindAsync(known, user, cancel) : null;
-        var channel = to.Topic is null && to.Channel is { } wanted ? await channels.FindAsync(wanted, user, cancel) : null;
+        var channel = (target?.Channel ?? to.Channel) is { } wanted ? await channels.FindAsync(wanted, user, cancel) : null;
         if (
             Refusal.OfFields(
                 StatusCodes.Status422UnprocessableEntity,
@@ -82,13 +84,18 @@ public sealed class PostMoving(
                         : null
                 ),
                 ("title", to.Topic is null ? PostRules.Title(to.Title) : null),
-                ("channel", to.Topic is null && (channel is null || IsConversation(from)) ? T["NoSuchChannel"] : null),
+                ("channel", to.Topic is null && (channel is null or { IsDeleted: true } || IsConversation(from)) ? T["NoSuchChannel"] : null),
                 ("reason", PostRules.Reason(reason)),
                 ("posts", chosen?.Count > MaxPosts ? T["MoveTooMany", MaxPosts] : null)
             ) is
             { } invalid
         )
             return new(from.Id, 0, WriteResult.Unchanged, invalid);
+        var kept = to.AllowMoreReaders ? Audience.Everybody : AudienceToKeep(from, await channels.FindAsync(from.Channel, user, cancel), channel);
+        if (target is not null && kept > target.Audience && kept > (channel?.Audience ?? Audience.Everybody))
+            return Refused(StatusCodes.Status422UnprocessableEntity, ("allowMoreReaders", T["MoveHasMoreReaders"]));
+        if (kept != Audience.Everybody && !writes.HidesPrivatePlaces)
+            return Refused(StatusCodes.Status503ServiceUnavailable, ("allowMoreReaders", T["PrivateNotYet"]));
         var moved = await FindAsync(from.Id, chosen, user, cancel);
         if (moved.Count == 0)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveNothing"]));
@@ -97,6 +104,7 @@ public sealed class PostMoving(
         var work = new Move(from, target, to.Title ?? "", channel?.Id ?? Guid.Empty, Identity.AccountOf(user)!.Value, reason ?? "");
         if (target is not null)
             work.Earlier = await database.ReadAsync(c => EarlierPlaces(c, [.. moved.Select(p => p.Id)], target.Id), cancel);
+        work.Audience = kept;
         work.RecordsFiles = writes.HidesPrivatePlaces;
         var result = await WriteAsync(moved);
         if (chosen is not null)
@@ -207,6 +215,14 @@ public sealed class PostMoving(
         return found;
     }
 
+    /// <summary>The audience that a topic in the target channel needs, so that it has no more readers than this topic.</summary>
+    private static Audience AudienceToKeep(TopicView from, ChannelView? source, ChannelView? target)
+    {
+        if (from.IsHidden || from.IsHeld || source is null || target is null)
+            return Audience.Moderators;
+        return source.Audience > target.Audience && source.Audience > from.Audience ? source.Audience : from.Audience;
+    }
+
     private static bool IsConversation(TopicView topic) => topic.Channel == Conversations.Channel;
 
     public static bool CanMove(PostView post) => post is { IsDeleted: false, IsHeld: false };
@@ -301,6 +317,9 @@ public sealed class PostMoving(
 
         public Dictionary<Guid, Guid> Earlier { get; set; } = [];
 
+        /// <summary>The audience of a new topic.</summary>
+        public Audience Audience { get; set; }
+
         /// <summary>All nodes can record in which topics files are used.</summary>
         public bool RecordsFiles { get; set; }
 
@@ -386,6 +405,8 @@ public sealed class PostMoving(
                     [Uuid7.ToBytes(channel), Uuid7.ToBytes(first.AuthorId), title]
                 );
                 yield return new NewDecision(next(), Target, DecisionProperty.SplitFrom, DecisionProperty.IdText(from.Id), by, reason);
+                if (Audience != Audience.Everybody)
+                    yield return new NewDecision(next(), Target, DecisionProperty.TopicAudience, Audiences.ValueOf(Audience), by, reason);
             }
             else if (to.IsHidden && to.State.Text(DecisionProperty.MergedInto) is not null)
             {

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -24,6 +25,12 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
 
     /// <summary>The posts that can be moved.</summary>
     public IReadOnlyList<PostView> Shown { get; private set; } = [];
+
+    /// <summary>Not everybody can read the posts, so their new place can have more readers.</summary>
+    public bool IsPrivate { get; private set; }
+
+    [BindProperty]
+    public bool AllowMoreReaders { get; set; }
 
     public Guid? Next { get; private set; }
 
@@ -78,7 +85,7 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
             isNew ? (Guid?)null
             : TopicId().Match(To!) is { Success: true } found ? Guid.Parse(found.ValueSpan)
             : Guid.Empty;
-        var moved = await moving.MoveAsync(User, Topic, All ? null : Posts, new(to, Title, Channel), Reason, cancel);
+        var moved = await moving.MoveAsync(User, Topic, All ? null : Posts, new(to, Title, Channel, AllowMoreReaders), Reason, cancel);
         if (moved.Refusal is not { } refusal)
             return Written($"/t/{moved.Topic}", moved.Write);
         return Refused(refusal);
@@ -88,7 +95,11 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
     {
         if (await topics.FindAsync(id, User, cancel) is not { } topic)
             return false;
-        (Topic, Channels) = (topic, await channels.AllAsync(User, cancel));
+        var all = await channels.AllAsync(User, cancel);
+        (Topic, Channels) = (topic, all.FindAll(c => !c.IsDeleted));
+        IsPrivate =
+            topic is not { Audience: Audience.Everybody, IsHidden: false, IsHeld: false }
+            || all.Find(c => c.Id == topic.Channel)?.Audience != Audience.Everybody;
         var page = at is null ? null : await posts.PageAsync(topic.Id, PageFrom.At, at, User, cancel);
         var found = page?.Posts ?? await posts.AfterAsync(topic.Id, after, MaxListed, User, cancel);
         Shown = [.. found.Where(PostMoving.CanMove)];
