@@ -108,6 +108,7 @@ public static class Board
             .AddSingleton<DecisionReader>()
             .AddSingleton<DecisionCounter>()
             .AddSingleton<DecisionWriter>()
+            .AddSingleton<DecisionNotices>()
             .AddSingleton<Reports>()
             .AddSingleton<BoardRules>()
             .AddSingleton<PostErasure>()

@@ -7,6 +7,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Integrations.Archive;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Integrations.Webhooks;
+using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
@@ -282,6 +283,23 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         Assert.Contains(place.Word, (await place.Outsider.GetAsync($"/t/{to}")).Text, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("MariaDB")]
+    [InlineData("MySQL", Traits = ["Run", "all"])]
+    public async Task An_author_is_told_why_a_topic_became_private_and_nothing_afterwards(string engine)
+    {
+        await using var place = await Place.CreateAsync(StageOn.Of(engine, ring, mysql), "everybody");
+        await place.LetOutsiderWriteAsync();
+        await place.ChangeTopicAsync(new { audience = "moderators", reason = "personal data" });
+        await place.ChangeTopicAsync(new { title = place.Word, channel = "general", reason = place.Word });
+        var (node, cancel) = (place.Stage.B, TestContext.Current.CancellationToken);
+        var account = (await node.Service<AccountReader>().FindAsync(place.Outsider.Account, cancel))!;
+        var told = Assert.Single((await node.Service<MailComposer>().OfAsync(account, DigestFrequency.Daily, null, cancel))!.Items);
+        Assert.Equal("administrator changed who can see your topic to “Moderators and administrators”: personal data", told.What);
+        Assert.DoesNotContain(place.Word, (await place.Outsider.GetAsync("/api/v1/notifications")).Text, StringComparison.Ordinal);
+        Assert.Equal(1, await node.Service<NotificationReader>().CountAsync(Identity.Of(account, "test", DateTimeOffset.UtcNow), cancel));
+    }
+
     /// <summary>All GET endpoints with each private id in their place.</summary>
     private static List<(string Pattern, string Path)> Paths(BoardNode node, Place place)
     {
@@ -487,6 +505,13 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         /// <returns>The topic that has the posts now.</returns>
         public async Task<Guid> MoveAsync(Guid from, object how) =>
             (await JsonAsync(_admin.PostAsJsonAsync($"/api/v1/topics/{from}/move", how))).GetProperty("topic").GetGuid();
+
+        /// <summary>Instead of <see cref="FillAsync"/>: the topic is one by the other member.</summary>
+        public async Task LetOutsiderWriteAsync()
+        {
+            using var member = Stage.A.Client(Outsider.Token);
+            Topic = await IdAsync(member, $"channels/{Slug}/topics", new { title = "My topic", body = "text" });
+        }
 
         public Task<Guid> ReplyAsync(string body) => IdAsync(_admin, $"topics/{Topic}/posts", new { body });
 

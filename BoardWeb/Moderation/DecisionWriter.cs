@@ -17,7 +17,7 @@ namespace Connect.BoardWeb.Moderation;
 public sealed record Change(Guid Subject, string Property, string Value, Guid? Tells = null);
 
 /// <summary>Saves decisions of moderators and administrators. Each decision is a row with its author and reason.</summary>
-public sealed class DecisionWriter(WriteBatcher writes, Sessions sessions, TopicDirectory directory)
+public sealed class DecisionWriter(WriteBatcher writes, Sessions sessions, TopicDirectory directory, DecisionNotices notices)
 {
     /// <summary>The maximum length of a ban. 10 years.</summary>
     public static readonly TimeSpan LongestBan = TimeSpan.FromDays(3653);
@@ -83,7 +83,8 @@ public sealed class DecisionWriter(WriteBatcher writes, Sessions sessions, Topic
         var author = Identity.AccountOf(by)!.Value;
         if (!writes.HidesPrivatePlaces && changes.Any(c => c is { Property: var p, Value.Length: > 0 } && IsAudience(p)))
             throw new NodeBusyException(T["PrivateNotYet"]);
-        var result = await writes.WriteAsync(new(next => [.. changes.SelectMany(c => Rows(next, c, author, reason ?? ""))]));
+        var told = await notices.OfAsync(changes, CancellationToken.None);
+        var result = await writes.WriteAsync(new(next => [.. changes.SelectMany(c => Rows(next, c, author, reason ?? "", told[c]))]));
         foreach (
             var change in changes.Where(c => c.Property is DecisionProperty.Role or DecisionProperty.Banned or DecisionProperty.SignedOut)
         )
@@ -107,12 +108,10 @@ public sealed class DecisionWriter(WriteBatcher writes, Sessions sessions, Topic
 
     private static bool IsAudience(string property) => property is DecisionProperty.ChannelAudience or DecisionProperty.TopicAudience;
 
-    private static IEnumerable<NewRow> Rows(Func<Guid> next, Change change, Guid author, string reason)
+    private static IEnumerable<NewRow> Rows(Func<Guid> next, Change change, Guid author, string reason, IEnumerable<Notice> notices)
     {
         var decision = new NewDecision(next(), change.Subject, change.Property, change.Value, author, reason);
-        return change.Tells is { } account
-            ? [decision, .. NewMention.Of(next, decision, account, change.Subject, change.Subject)]
-            : [decision];
+        return [decision, .. notices.SelectMany(n => NewMention.Of(next, decision, n.Account, n.Topic, n.Topic, n.IsClosing))];
     }
 
     /// <summary>The change that gives a property this text. None if it has it already, or if <paramref name="wanted"/> is null.</summary>

@@ -91,6 +91,7 @@ public sealed record Notification(
             (DecisionProperty.Locked, DecisionProperty.Yes) => T["Decided.Locked", By],
             (DecisionProperty.Locked, _) => T["Decided.Unlocked", By],
             (DecisionProperty.Channel, _) => T["Decided.Moved", By],
+            (DecisionProperty.TopicAudience, var audience) => T["Decided.Audience", By, T[$"Audience.{Audiences.Of(audience)}"]],
             (DecisionProperty.Title, var title) => T["Decided.Named", By, title],
             _ => T["Decided.Other", By],
         };
@@ -105,7 +106,8 @@ public sealed record NotificationPage(IReadOnlyList<Notification> Items, Guid? N
 /// <summary>
 /// Reads the notifications of a user. They are computed from mentions, replies and reactions (<c>mention</c>), followed topics
 /// (<c>attention</c>) and read marks (<c>read_mark</c>). The user's own posts, deleted posts, muted topics and content that the user cannot
-/// see are left out. Decisions of moderators about the user's posts and topics (also <c>mention</c>) are always included.
+/// see are left out. Decisions of moderators about the user's posts and topics (also <c>mention</c>) are included even if
+/// they hide them. Outside of the audience of a topic, only <see cref="NewMention.Closing"/> decisions are.
 /// </summary>
 public sealed class NotificationReader(
     BoardDatabase database,
@@ -149,6 +151,9 @@ public sealed class NotificationReader(
             AND e.kind NOT IN ('{NotificationKind.Decision}', '{NotificationKind.Reaction}') AND e.id < m.id))
         """;
 
+    /// <summary>The decision gives a topic a title. The author of a hidden topic must not learn it.</summary>
+    private const string IsNewTitle = $"EXISTS (SELECT 1 FROM decision t WHERE t.id = m.text_id AND t.property = '{DecisionProperty.Title}')";
+
     /// <summary>There are later reactions to the same post. These rows must not use places of the page.</summary>
     private static readonly string IsReplaced = $"""
         (a.kind = '{NotificationKind.Reaction}' AND EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post) WHERE e.post_id = a.post_id
@@ -163,11 +168,13 @@ public sealed class NotificationReader(
     private static string Addressed(string before, int limit) =>
         $"""
             SELECT m.id, m.text_id, m.post_id, m.topic_id, m.author_id, m.kind,
-              (m.kind = '{NotificationKind.Decision}' OR (m.author_id <> @me AND {Exists("m.post_id")} AND {Unmuted("m.topic_id")}
+              (m.kind = '{NotificationKind.Decision}' AND m.named = '{NewMention.Closing}') AS closing,
+              IF(m.kind = '{NotificationKind.Decision}', {Visible("m.topic_id")} OR NOT {IsNewTitle},
+                (m.author_id <> @me AND {Exists("m.post_id")} AND {Unmuted("m.topic_id")}
                 AND {Visible("m.topic_id")} AND {IsOnlyOne})) AS shown,
               {IsSeen} AS seen
             FROM (
-              SELECT id, text_id, post_id, topic_id, account_id, author_id, kind FROM mention a
+              SELECT id, text_id, post_id, topic_id, account_id, author_id, kind, named FROM mention a
               WHERE account_id = @me AND node <> {ImportedRow.Origin} AND {ValidId.Is("id")} {before} AND NOT {IsReplaced}
               ORDER BY id DESC LIMIT {limit}
             ) m
@@ -200,9 +207,9 @@ public sealed class NotificationReader(
             AND {ValidId.Is("r.up_to")})
         """;
 
-    /// <summary>The topic of each new notification.</summary>
+    /// <summary>The topic of each new notification; null if the user need not belong to its audience.</summary>
     private static readonly string New = $"""
-        SELECT x.topic_id FROM ({Addressed("", MaxNew)}) x WHERE x.shown AND NOT x.seen
+        SELECT IF(x.closing, NULL, x.topic_id) FROM ({Addressed("", MaxNew)}) x WHERE x.shown AND NOT x.seen
         UNION ALL SELECT y.topic_id FROM ({Followed}) y WHERE NOT y.seen
         """;
 
@@ -220,8 +227,11 @@ public sealed class NotificationReader(
     /// <summary>The number of new notifications, at most <see cref="MaxNew"/>.</summary>
     public async Task<int> CountAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
-        var found = await database.ReadAsync(c => c.Query<byte[]>(New, Parameters(user)).Select(Ids.Of).ToList(), cancel);
-        return found.Count == 0 ? 0 : Math.Min(found.Count(await access.CheckAsync(user, cancel)), MaxNew);
+        var found = await database.ReadAsync(c => c.Query<byte[]?>(New, Parameters(user)).Select(Ids.OrNull).ToList(), cancel);
+        if (found.Count == 0)
+            return 0;
+        var maySee = await access.CheckAsync(user, cancel);
+        return Math.Min(found.Count(topic => topic is null || maySee(topic.Value)), MaxNew);
     }
 
     /// <summary>Reads a page of at most <paramref name="limit"/> notifications.</summary>
@@ -262,8 +272,10 @@ public sealed class NotificationReader(
             .. reactors.Values.Select(r => r.Latest),
         ];
         var names = (await accounts.FindAsync([.. others.Distinct()], cancel)).ToDictionary(a => a.Id, a => a.Name);
+        // The topic may have been closed and changed between the first check and the query.
+        var isStillOpen = decided.Count == 0 ? maySee : await access.CheckAsync(user, cancel);
         var items = new List<Notification>();
-        foreach (var found in page)
+        foreach (var found in page.Where(p => p.IsClosing || isStillOpen(p.Topic)))
         {
             var topic = visible.GetValueOrDefault(found.Topic);
             if (found.Kind == NotificationKind.Decision)
@@ -344,7 +356,8 @@ public sealed class NotificationReader(
                 Guid.Empty,
                 1,
                 Convert.ToBoolean(r.shown),
-                Convert.ToBoolean(r.seen)
+                Convert.ToBoolean(r.seen),
+                Convert.ToBoolean(r.closing)
             ))
             .Concat(
                 connection
@@ -430,6 +443,7 @@ public sealed class NotificationReader(
         Guid Mark,
         int Posts,
         bool Shown,
-        bool Seen
+        bool Seen,
+        bool IsClosing = false
     );
 }

@@ -29,17 +29,25 @@ public sealed record NewNotificationLevel(Guid Id, Guid Account, Guid Topic, str
 /// <param name="Account">The account that is mentioned or replied to.</param>
 /// <param name="Author">The author of the text.</param>
 /// <param name="Kind">One of <see cref="NotificationKind"/>, except <see cref="NotificationKind.Topic"/>.</param>
-/// <param name="Named">The name in the text, as in <see cref="Mentions.KeyOf"/>; empty for other kinds.</param>
+/// <param name="Named">The name in the text, as in <see cref="Mentions.KeyOf"/>; for other kinds empty or <see cref="Closing"/>.</param>
 public sealed record NewMention(Guid Id, Guid Text, Guid Post, Guid Topic, Guid Account, Guid Author, string Kind, string Named)
     : NewRow(Id)
 {
+    /// <summary>Marks a decision about the readers of a topic that the account could read until then. It is the only notification that is
+    /// shown to somebody outside of the audience.</summary>
+    public const string Closing = "closing";
+
     /// <summary>Tells the author of a post or topic about a moderator's decision. Nobody is told about their own decisions.</summary>
     /// <param name="decision">It is saved together with the result.</param>
     /// <param name="post">The post; for a decision about a topic the topic.</param>
-    public static IEnumerable<NewRow> Of(Func<Guid> next, NewDecision decision, Guid account, Guid post, Guid topic) =>
-        decision.Author == account
+    /// <param name="isClosing">See <see cref="Closing"/>.</param>
+    public static IEnumerable<NewRow> Of(Func<Guid> next, NewDecision decision, Guid account, Guid post, Guid topic, bool isClosing = false)
+    {
+        var mark = isClosing ? Closing : "";
+        return decision.Author == account
             ? []
-            : [new NewMention(next(), decision.Id, post, topic, account, decision.Author, NotificationKind.Decision, "")];
+            : [new NewMention(next(), decision.Id, post, topic, account, decision.Author, NotificationKind.Decision, mark)];
+    }
 
     private static readonly (string, string[]) TheShape = (
         "mention",
