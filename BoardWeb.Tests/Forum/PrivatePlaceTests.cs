@@ -300,6 +300,24 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         Assert.Equal(1, await node.Service<NotificationReader>().CountAsync(Identity.Of(account, "test", DateTimeOffset.UtcNow), cancel));
     }
 
+    [Theory]
+    [InlineData("MariaDB")]
+    [InlineData("MySQL", Traits = ["Run", "all"])]
+    public async Task A_file_becomes_private_when_its_last_public_post_is_moved_to_a_private_topic(string engine)
+    {
+        await using var place = await Place.CreateAsync(StageOn.Of(engine, ring, mysql), "moderators");
+        await place.FillAsync();
+        await place.ChangeTopicAsync(new { channel = "general" });
+        var again = await place.UseFileAgainAsync();
+        using var member = new Reader(place.Stage.A, null, place.Outsider.Token);
+        var file = $"/api/v1/files/{place.File.Split('/')[2]}";
+        var to = await place.MoveAsync(place.Topic, new { posts = new[] { again }, title = "For staff", channel = place.Slug });
+        Assert.Equal(HttpStatusCode.OK, (await member.GetAsync(file)).Status);
+        await place.MoveAsync(place.Topic, new { posts = new[] { place.Post }, to });
+        Assert.Equal(HttpStatusCode.NotFound, (await member.GetAsync(file)).Status);
+        Assert.Equal(HttpStatusCode.NotFound, (await member.GetAsync(place.File)).Status);
+    }
+
     /// <summary>All GET endpoints with each private id in their place.</summary>
     private static List<(string Pattern, string Path)> Paths(BoardNode node, Place place)
     {
@@ -512,6 +530,8 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
             using var member = Stage.A.Client(Outsider.Token);
             Topic = await IdAsync(member, $"channels/{Slug}/topics", new { title = "My topic", body = "text" });
         }
+
+        public Task<Guid> UseFileAgainAsync() => IdAsync(_writer, $"topics/{Topic}/posts", new { body = $"[again]({File})" });
 
         public Task<Guid> ReplyAsync(string body) => IdAsync(_admin, $"topics/{Topic}/posts", new { body });
 

@@ -27,6 +27,26 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions,
         FROM file f LEFT JOIN account a ON a.id = f.author_id
         """;
 
+    /// <summary>The last 12 digits of the file's id. They are random, and part of each of its addresses.</summary>
+    private const string IdEnd = "CAST(LOWER(HEX(RIGHT(u.file_id, 6))) AS BINARY)";
+
+    /// <summary>
+    /// The use <c>u</c> counts. After posts were moved out of its topic, a remaining post must have the file. The latest use always counts,
+    /// because a file without uses is not private.
+    /// </summary>
+    private static readonly string IsStillUsed = $"""
+        CASE
+          WHEN NOT EXISTS (SELECT 1 FROM decision m WHERE m.subject_id = u.topic_id AND m.property = '{DecisionProperty.PostsMoved}') THEN 1
+          WHEN NOT EXISTS (SELECT 1 FROM file_use l WHERE l.file_id = u.file_id AND l.author_id = u.author_id AND l.id > u.id
+            AND l.topic_id <> 0x{Guid.Empty:N} AND {ValidId.Is("l.id")}) THEN 1
+          ELSE EXISTS (SELECT 1 FROM post p LEFT JOIN post_revision r ON r.post_id = p.id AND r.kind = '{RevisionKind.Edit}'
+            WHERE p.topic_id = u.topic_id
+              AND (p.author_id = u.author_id AND INSTR(CAST(p.body AS BINARY), {IdEnd}) > 0
+                OR r.author_id = u.author_id AND INSTR(CAST(r.body AS BINARY), {IdEnd}) > 0)
+              AND {PublicContent.NotDeleted("p.id")})
+        END = 1
+        """;
+
     public async Task<StoredFile?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel) =>
         (await FindAsync([id], user, cancel)).FirstOrDefault();
 
@@ -138,8 +158,11 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions,
             : connection
                 .Query<(byte[] File, byte[] Topic)>(
                     $"""
-                    SELECT DISTINCT u.file_id, u.topic_id FROM file_use u JOIN file f ON f.id = u.file_id AND f.author_id = u.author_id
-                    WHERE u.file_id IN @files AND {ValidId.Is("u.id")}
+                    SELECT u.file_id, u.topic_id FROM (
+                      SELECT w.file_id, w.topic_id, w.author_id, MAX(w.id) AS id
+                      FROM file_use w JOIN file f ON f.id = w.file_id AND f.author_id = w.author_id
+                      WHERE w.file_id IN @files AND {ValidId.Is("w.id")} GROUP BY w.file_id, w.topic_id, w.author_id
+                    ) u WHERE {IsStillUsed}
                     """,
                     new { files = files.Select(Ids.Bytes) }
                 )
