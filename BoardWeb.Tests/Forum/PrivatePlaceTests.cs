@@ -318,6 +318,20 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         Assert.Equal(HttpStatusCode.NotFound, (await member.GetAsync(place.File)).Status);
     }
 
+    [Theory]
+    [InlineData(true, "deleted the channel of your topic: finished")]
+    [InlineData(false, "made the channel of your topic private: finished")]
+    public async Task Authors_are_told_once_why_their_channel_is_gone(bool deleted, string expected)
+    {
+        await using var place = await Place.CreateAsync(ring, "everybody");
+        await place.LetOutsiderWriteAsync();
+        await place.LetOutsiderWriteAsync();
+        await place.ChangeChannelAsync(new { deleted, audience = "moderators", reason = "finished" });
+        using var author = ring.B.Client(place.Outsider.Token);
+        var told = (await author.GetFromJsonAsync<JsonElement>("/api/v1/notifications")).GetProperty("items").EnumerateArray();
+        Assert.Equal($"administrator {expected}", Assert.Single(told).GetProperty("text").GetString());
+    }
+
     /// <summary>All GET endpoints with each private id in their place.</summary>
     private static List<(string Pattern, string Path)> Paths(BoardNode node, Place place)
     {

@@ -1,6 +1,9 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
+using Dapper;
 
 namespace Connect.BoardWeb.Moderation;
 
@@ -9,8 +12,11 @@ namespace Connect.BoardWeb.Moderation;
 public sealed record Notice(Change Change, Guid Account, Guid Topic, bool IsClosing);
 
 /// <summary>Finds the authors who are told about changes.</summary>
-public sealed class DecisionNotices(TopicDirectory directory)
+public sealed class DecisionNotices(TopicDirectory directory, BoardDatabase database)
 {
+    /// <summary>The number of latest topics of a channel whose authors are told, so that one transaction stays small.</summary>
+    private const int MaxTopics = 500;
+
     /// <summary>Call this before the changes are saved, because it asks who can read the topics until then.</summary>
     public async Task<ILookup<Change, Notice>> OfAsync(IReadOnlyList<Change> changes, CancellationToken cancel)
     {
@@ -19,11 +25,35 @@ public sealed class DecisionNotices(TopicDirectory directory)
         {
             if (change.Tells is not { } author)
                 continue;
-            var isClosing = change.Property is DecisionProperty.TopicAudience or DecisionProperty.Channel
+            var isClosing =
+                change.Property is DecisionProperty.TopicAudience or DecisionProperty.Channel
                 && (await directory.CurrentAsync(cancel)).IsOpenTo(AsMember(author), change.Subject);
             notices.Add(new(change, author, change.Subject, isClosing));
         }
+        // A deletion also changes the audience. One notification is enough.
+        var ofChannel = changes.FirstOrDefault(c => c is { Property: DecisionProperty.Deleted, Value.Length: > 0 })
+            ?? changes.FirstOrDefault(c => c.Property == DecisionProperty.ChannelAudience && Audiences.Of(c.Value) > Audience.Members);
+        if (ofChannel is not null)
+            notices.AddRange(await OfChannelAsync(ofChannel, cancel));
         return notices.ToLookup(n => n.Change);
+    }
+
+    /// <summary>One notice for each author, about their newest topic.</summary>
+    private async Task<IEnumerable<Notice>> OfChannelAsync(Change change, CancellationToken cancel)
+    {
+        var (table, staff) = (await directory.CurrentAsync(cancel), Viewer.Of(Identity.Staff));
+        var latest = table.Pinned(change.Subject, staff, MaxTopics).Concat(table.Recent(change.Subject, staff, null, MaxTopics));
+        var ids = latest.Take(MaxTopics).Select(p => Ids.Bytes(p.Topic)).ToList();
+        if (ids.Count == 0)
+            return [];
+        var topics = await database.ReadAsync(
+            c => c.Query<(byte[] Id, byte[] Author)>("SELECT id, author_id FROM topic WHERE id IN @ids ORDER BY id DESC", new { ids }),
+            cancel
+        );
+        return topics
+            .Select(t => new Notice(change, Ids.Of(t.Author), Ids.Of(t.Id), IsClosing: true))
+            .Where(n => table.IsSeenBy(AsMember(n.Account), n.Topic))
+            .DistinctBy(n => n.Account);
     }
 
     /// <summary>Also for moderators, because their digests must contain only what members can see.</summary>

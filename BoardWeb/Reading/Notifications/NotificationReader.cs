@@ -92,6 +92,8 @@ public sealed record Notification(
             (DecisionProperty.Locked, _) => T["Decided.Unlocked", By],
             (DecisionProperty.Channel, _) => T["Decided.Moved", By],
             (DecisionProperty.TopicAudience, var audience) => T["Decided.Audience", By, T[$"Audience.{Audiences.Of(audience)}"]],
+            (DecisionProperty.ChannelAudience, _) => T["Decided.ChannelPrivate", By],
+            (DecisionProperty.Deleted, _) => T["Decided.ChannelDeleted", By],
             (DecisionProperty.Title, var title) => T["Decided.Named", By, title],
             _ => T["Decided.Other", By],
         };
@@ -152,7 +154,8 @@ public sealed class NotificationReader(
         """;
 
     /// <summary>The decision gives a topic a title. The author of a hidden topic must not learn it.</summary>
-    private const string IsNewTitle = $"EXISTS (SELECT 1 FROM decision t WHERE t.id = m.text_id AND t.property = '{DecisionProperty.Title}')";
+    private const string IsNewTitle =
+        $"EXISTS (SELECT 1 FROM decision t WHERE t.id = m.text_id AND t.property = '{DecisionProperty.Title}')";
 
     /// <summary>There are later reactions to the same post. These rows must not use places of the page.</summary>
     private static readonly string IsReplaced = $"""
