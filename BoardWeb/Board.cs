@@ -125,6 +125,7 @@ public static class Board
             .AddSingleton<TopicEditing>()
             .AddSingleton<PostMoving>()
             .AddSingleton<ChannelCreation>()
+            .AddSingleton<ChannelPeople>()
             .AddSingleton<PostDeletion>()
             .AddSingleton<ReactionWriter>();
         services.AddNotifications();

@@ -4,6 +4,8 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Integrations.Archive;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Integrations.Webhooks;
@@ -68,7 +70,7 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         "/api/v1/notifications",
     ];
 
-    public static TheoryData<string> Audiences => new("moderators", Conversation);
+    public static TheoryData<string> Audiences => new("moderators", "people", Conversation);
 
     private const string Conversation = "conversation";
 
@@ -102,7 +104,9 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         foreach (var (pattern, path) in Paths(ring.A, place))
             if ((await place.Insider.GetAsync(path)).Text.Contains(place.Word, StringComparison.OrdinalIgnoreCase))
                 shown.Add(pattern);
-        Assert.Empty((place.IsConversation ? ShownOfConversations : Shown).Except(shown));
+        // A named person is no moderator.
+        string[] closed = audience == "people" ? ["/moderation", "/moderation/log", "/api/v1/reports"] : [];
+        Assert.Empty((place.IsConversation ? ShownOfConversations : Shown).Except(closed).Except(shown));
         foreach (var search in place.Searches.Take(3))
             Assert.Contains($"{place.Reply}", (await place.Insider.GetAsync(search)).Text, StringComparison.Ordinal);
     }
@@ -267,12 +271,14 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
     [Theory]
     [InlineData("everybody", "moderators")]
     [InlineData("moderators", "everybody")]
+    [InlineData("people", "everybody")]
     public async Task Moved_posts_get_more_readers_only_if_the_moderator_allows_it(string ofChannel, string ofTopic)
     {
         await using var place = await Place.CreateAsync(ring, ofChannel);
         await place.FillAsync();
         await place.ChangeTopicAsync(new { audience = ofTopic });
-        Assert.Contains("Allow more readers", (await place.Insider.GetAsync($"/t/{place.Topic}/move")).Text, StringComparison.Ordinal);
+        using var moderator = await place.AdministratorAsync();
+        Assert.Contains("Allow more readers", (await moderator.GetAsync($"/t/{place.Topic}/move")).Text, StringComparison.Ordinal);
         var split = await place.MoveAsync(place.Topic, new { title = "Split", channel = "general" });
         Assert.Equal(HttpStatusCode.NotFound, (await place.Outsider.GetAsync($"/t/{split}")).Status);
 
@@ -330,6 +336,36 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         using var author = ring.B.Client(place.Outsider.Token);
         var told = (await author.GetFromJsonAsync<JsonElement>("/api/v1/notifications")).GetProperty("items").EnumerateArray();
         Assert.Equal($"administrator {expected}", Assert.Single(told).GetProperty("text").GetString());
+    }
+
+    [Fact]
+    public async Task People_are_added_to_a_channel_and_removed_from_it_one_by_one()
+    {
+        await using var place = await Place.CreateAsync(ring, "people");
+        using var admin = new PlainBrowser(ring.A.Url);
+        await admin.SignInAsync("administrator", ring.Token);
+        Assert.Equal(2, (await admin.GoAsync($"/c/{place.Slug}/new")).QuerySelectorAll("#audience option").Length);
+        var names = (await admin.GoAsync($"/c/{place.Slug}/settings")).QuerySelector("#named-people")!.GetAttribute("value");
+        await admin.SendAsync("main form", ("Audience", "everybody"));
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, admin.Status);
+        await admin.SendAsync("main form", ("Audience", "people"), ("People", $"{names}, {place.Outsider.Account}"));
+        await place.LetOutsiderWriteAsync();
+        var topic = $"/t/{place.Topic}";
+        Assert.Equal(HttpStatusCode.OK, (await place.Insider.GetAsync(topic)).Status);
+
+        // The other side of a partition knows only the first person, and removes them.
+        var (property, value) = Assert.Single(NamedPeople.Changes([place.Insider.Account], []));
+        await ring.A.Service<WriteBatcher>().WriteAsync(new(next => [new NewDecision(next(), place.Channel, property, value, place.Insider.Account, "")]));
+        Assert.Equal(HttpStatusCode.NotFound, (await place.Insider.GetAsync(topic)).Status);
+        Assert.Equal(HttpStatusCode.OK, (await place.Outsider.GetAsync(topic)).Status);
+
+        await place.ChangeChannelAsync(new { deleted = true });
+        Assert.Equal(HttpStatusCode.NotFound, (await place.Outsider.GetAsync(topic)).Status);
+        Assert.Null((await admin.GoAsync($"{topic}/move")).QuerySelector($"option[value='{place.Channel}']"));
+        await place.ChangeChannelAsync(new { deleted = false });
+        Assert.Equal(HttpStatusCode.OK, (await place.Outsider.GetAsync(topic)).Status);
+        await place.ChangeChannelAsync(new { people = new[] { names } });
+        Assert.Equal(HttpStatusCode.NotFound, (await place.Outsider.GetAsync(topic)).Status);
     }
 
     /// <summary>All GET endpoints with each private id in their place.</summary>
@@ -414,7 +450,7 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         /// <summary>The address of a file in the first post.</summary>
         public string File { get; private set; } = "";
 
-        /// <summary>A reader on the first board: a moderator, or a participant of the conversation.</summary>
+        /// <summary>A reader on the first board: a moderator, a named person, or a participant of the conversation.</summary>
         public Reader Insider { get; private set; } = null!;
 
         /// <summary>A member on the second board. The posts mention them.</summary>
@@ -465,15 +501,18 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
                 return place;
             }
             place._friend = stage.Admin(stage.A);
+            string[] people = audience == "people" ? [place._insider] : [];
+            if (people.Length == 0)
             await JsonAsync(place._admin.PutAsJsonAsync($"/api/v1/accounts/{place.Insider.Account}/role", new { role = "moderator" }));
             place.Channel = await IdAsync(
-                place._writer,
-                "channels",
+                people.Length == 0 ? place._writer : place._admin,
+"channels",
                 new
                 {
                     slug = place.Slug,
                     title = $"About {place.Word}",
                     audience,
+people,
                 }
             );
             return place;

@@ -61,6 +61,7 @@ public sealed class TopicDirectoryTests(MariaDbStage mariaDb, MySqlStage mysql)
     [InlineData(Audience.Everybody, Audience.Everybody, "guest waiting member moderator")]
     [InlineData(Audience.Everybody, Audience.Members, "member moderator")]
     [InlineData(Audience.Members, Audience.Everybody, "member moderator")]
+    [InlineData(Audience.People, Audience.Everybody, "moderator")]
     [InlineData(Audience.Members, Audience.Moderators, "moderator")]
     [InlineData(Audience.Moderators, Audience.Members, "moderator")]
     public void A_topic_is_listed_only_for_those_who_can_see_both_the_topic_and_its_channel(
@@ -70,7 +71,7 @@ public sealed class TopicDirectoryTests(MariaDbStage mariaDb, MySqlStage mysql)
     )
     {
         var (table, id, account) = (new TopicTable(), _ids.Next(), Guid.NewGuid());
-        table.SetAudiences(new Dictionary<Guid, Audience> { [Channel] = channel });
+        table.SetAudiences(new Dictionary<Guid, ChannelAudience> { [Channel] = new(channel) });
         table.Set(new(id, Channel, id, false, false, false, Audience: topic));
         var viewers = new Dictionary<string, Viewer>
         {

@@ -165,7 +165,14 @@ public static class ApiEndpoints
         NodeSettings settings
     )
     {
-        var (result, refusal) = await creation.CreateAsync(context.User, body.Slug, body.Title, body.Audience);
+        var (result, refusal) = await creation.CreateAsync(
+            context.User,
+            body.Slug,
+            body.Title,
+            body.Audience,
+            body.People,
+            context.RequestAborted
+        );
         return refusal is null
             ? Created($"/c/{body.Slug}", new ChannelCreated(result!.Ids[0], body.Slug!, settings.Name, result.Copies), result)
             : Refused(refusal, context);

@@ -12,8 +12,9 @@ using Connect.BoardWeb.Reading.Search;
 
 namespace Connect.BoardWeb.Api;
 
-/// <param name="Audience">Who can see the channel: <c>everybody</c> (default), <c>members</c> or <c>moderators</c>.</param>
-public sealed record NewChannelBody(string? Slug, string? Title, string? Audience);
+/// <param name="Audience">Who can see the channel: <c>everybody</c> (default), <c>members</c>, <c>people</c> or <c>moderators</c>.</param>
+/// <param name="People">For the audience <c>people</c>: the names or ids of the accounts that can see it besides moderators.</param>
+public sealed record NewChannelBody(string? Slug, string? Title, string? Audience, IReadOnlyList<string?>? People);
 
 /// <param name="Audience">Who can see the topic, if not everybody who can see its channel: <c>members</c> or <c>moderators</c>.</param>
 public sealed record NewTopicBody(string? Title, string? Body, string? Audience);
@@ -93,7 +94,8 @@ public sealed record Listing<T>(IReadOnlyList<T> Items, string? Next);
 /// <param name="Node">The node that created it; <c>#12</c> for a server id without a known name.</param>
 /// <param name="Place">The position on the front page; null if it has none.</param>
 /// <param name="Archived">The channel is read-only.</param>
-/// <param name="Audience">Who can see the channel: <c>everybody</c>, <c>members</c> or <c>moderators</c>.</param>
+/// <param name="Audience">Who can see the channel: <c>everybody</c>, <c>members</c>, <c>people</c> or <c>moderators</c>.</param>
+/// <param name="People">The ids of the named accounts; empty unless the audience is <c>people</c>.</param>
 public sealed record ChannelItem(
     Guid Id,
     string Slug,
@@ -103,11 +105,23 @@ public sealed record ChannelItem(
     string Description,
     int? Place,
     bool Archived,
-    string Audience
+    string Audience,
+    IReadOnlyList<Guid> People
 )
 {
     public static ChannelItem Of(ChannelView c, NodeNames names) =>
-        new(c.Id, c.Slug, c.Title, c.CreatedAt, names[c.Origin], c.Description, c.Place, c.IsArchived, Audiences.NameOf(c.Audience));
+        new(
+            c.Id,
+            c.Slug,
+            c.Title,
+            c.CreatedAt,
+            names[c.Origin],
+            c.Description,
+            c.Place,
+            c.IsArchived,
+            Audiences.NameOf(c.Audience),
+            c.Audience == Forum.Access.Audience.People ? [.. c.People.Order()] : []
+        );
 }
 
 /// <param name="Node">The node that created it.</param>
@@ -227,7 +241,8 @@ public sealed record MoveBody(IReadOnlyList<Guid>? Posts, Guid? To, string? Titl
 public sealed record MovedItem(Guid Topic, int Posts, string Node, int Copies);
 
 /// <summary>Changes of a channel. Null or missing values stay unchanged.</summary>
-/// <param name="Audience"><c>everybody</c>, <c>members</c> or <c>moderators</c>.</param>
+/// <param name="Audience"><c>everybody</c>, <c>members</c>, <c>people</c> or <c>moderators</c>.</param>
+/// <param name="People">For the audience <c>people</c>: the names or ids of all accounts that can see it besides moderators.</param>
 /// <param name="Deleted">Only moderators can see a deleted channel and its topics. It can be restored.</param>
 public sealed record ChannelChangesBody(
     string? Title,
@@ -236,7 +251,8 @@ public sealed record ChannelChangesBody(
     bool? Archived,
     string? Reason,
     string? Audience,
-    bool? Deleted
+    bool? Deleted,
+    IReadOnlyList<string?>? People
 );
 
 /// <param name="Role"><c>reader</c>, <c>member</c>, <c>moderator</c> or <c>administrator</c>.</param>

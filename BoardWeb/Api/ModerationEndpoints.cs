@@ -147,7 +147,14 @@ internal static class ModerationEndpoints
         if (await topics.FindAsync(id, user, cancel) is not { } topic)
             return NoTopic();
         var channel = body.Channel is null ? null : await channels.FindAsync(body.Channel, user, cancel);
-        var moved = await moving.MoveAsync(user, topic, body.Posts, new(body.To, body.Title, channel?.Id, body.AllowMoreReaders == true), body.Reason, cancel);
+        var moved = await moving.MoveAsync(
+            user,
+            topic,
+            body.Posts,
+            new(body.To, body.Title, channel?.Id, body.AllowMoreReaders == true),
+            body.Reason,
+            cancel
+        );
         return moved.Refusal is { } refusal
             ? Refused(refusal, context)
             : Done($"/t/{moved.Topic}", new MovedItem(moved.Topic, moved.Posts, settings.Name, moved.Write.Copies), moved.Write);
@@ -156,6 +163,7 @@ internal static class ModerationEndpoints
     private static async Task<IResult> ChangeChannel(
         string slug,
         ChannelChangesBody body,
+        ChannelPeople channelPeople,
         ClaimsPrincipal user,
         ChannelReader channels,
         DecisionWriter decisionWriter,
@@ -168,7 +176,7 @@ internal static class ModerationEndpoints
                 ("title", body.Title is null ? null : PostRules.Title(body.Title)),
                 ("description", PostRules.Description(body.Description)),
                 ("reason", PostRules.Reason(body.Reason)),
-                ("audience", Audiences.Fault(body.Audience, user))
+                ("audience", Audiences.Fault(body.Audience, user, ofChannel: true))
             ) is
             { } invalid
         )
@@ -177,6 +185,9 @@ internal static class ModerationEndpoints
             return NoChannel();
         if (!Identity.MayAdminister(user))
             return Problem(403, "Only administrators can do this.");
+        var (people, fault) = await channelPeople.FindAsync(body.People, Audiences.Named(body.Audience) ?? channel.Audience, cancel);
+        if (Invalid(("people", fault)) is { } unknown)
+            return unknown;
         return await DecideAsync(
             decisionWriter,
             user,
@@ -188,7 +199,8 @@ internal static class ModerationEndpoints
                 body.Place,
                 body.Archived,
                 Audiences.Named(body.Audience),
-                body.Deleted
+                body.Deleted,
+                people
             ),
             settings
         );
@@ -361,7 +373,16 @@ internal static class ModerationEndpoints
         if (changes.Count == 0)
             return Results.Ok(new DecisionsMade([], settings.Name, 0));
         var result = await decisionWriter.DecideAsync(user, reason, changes);
-        return Done(null, new DecisionsMade([.. changes.Select(c => c.Property)], settings.Name, result.Copies), result);
+        string[] people = changes.Any(c => NamedPeople.IsProperty(c.Property)) ? ["people"] : [];
+        return Done(
+            null,
+            new DecisionsMade(
+                [.. changes.Select(c => c.Property).Where(p => !NamedPeople.IsProperty(p)), .. people],
+                settings.Name,
+                result.Copies
+            ),
+            result
+        );
     }
 
     private static IResult NoAccount() => Problem(404, "Account not found. If it was created just now, try again in a few seconds.");

@@ -40,7 +40,8 @@ public sealed class DecisionWriter(WriteBatcher writes, Sessions sessions, Topic
         int? place,
         bool? archived,
         Audience? audience = null,
-        bool? deleted = null
+        bool? deleted = null,
+        IReadOnlyCollection<Guid>? people = null
     )
     {
         // A deleted channel is one for moderators only. So everything that respects audiences hides it.
@@ -58,6 +59,7 @@ public sealed class DecisionWriter(WriteBatcher writes, Sessions sessions, Topic
                 Audiences.ValueOf(channel.Audience),
                 audience is { } readers ? Audiences.ValueOf(readers) : null
             ),
+            .. NamedPeople.Changes(channel.People, people ?? channel.People).Select(c => new Change(channel.Id, c.Property, c.Value)),
             .. deleted is { } shall && shall != channel.IsDeleted
                 ? [new Change(channel.Id, DecisionProperty.Deleted, shall ? Audiences.NameOf(channel.Audience) : "")]
                 : Array.Empty<Change>(),
@@ -106,7 +108,8 @@ public sealed class DecisionWriter(WriteBatcher writes, Sessions sessions, Topic
         }
     }
 
-    private static bool IsAudience(string property) => property is DecisionProperty.ChannelAudience or DecisionProperty.TopicAudience;
+    private static bool IsAudience(string property) =>
+        property is DecisionProperty.ChannelAudience or DecisionProperty.TopicAudience || NamedPeople.IsProperty(property);
 
     private static IEnumerable<NewRow> Rows(Func<Guid> next, Change change, Guid author, string reason, IEnumerable<Notice> notices)
     {

@@ -9,35 +9,41 @@ using Connect.BoardWeb.Forum.Posts;
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>Creates channels. The settings of the board say who can do this.</summary>
-public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader settings)
+public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader settings, ChannelPeople channelPeople)
 {
     public bool MayCreate(ClaimsPrincipal user) =>
         Identity.MayModerate(user)
         || (settings.Current.MembersCreateChannels && Identity.AccountOf(user) is not null && Identity.ReadOnlyReason(user) is null);
 
     /// <param name="audience">One of <see cref="Audiences.NameOf"/>; null for everybody.</param>
+    /// <param name="names">The people for <see cref="Audience.People"/>.</param>
     /// <returns>The result of the write, or why the channel was not created.</returns>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<(WriteResult? Result, Refusal? Refusal)> CreateAsync(
         ClaimsPrincipal user,
         string? slug,
         string? title,
-        string? audience
+        string? audience,
+        IReadOnlyList<string?>? names,
+        CancellationToken cancel
     )
     {
         if (!MayCreate(user))
             return (null, new(StatusCodes.Status403Forbidden, T["ChannelsByModerators"]));
+        var readers = Audiences.Named(audience) ?? Audience.Everybody;
+        var (people, fault) = await channelPeople.FindAsync(names, readers, cancel);
         if (
             Refusal.OfFields(
                 StatusCodes.Status422UnprocessableEntity,
                 ("slug", PostRules.Slug(slug)),
                 ("title", PostRules.Title(title)),
-                ("audience", Audiences.Fault(audience, user))
+                ("audience", Audiences.Fault(audience, user, ofChannel: true)),
+                ("people", fault)
             ) is
             { } refusal
         )
             return (null, refusal);
-        var (author, value) = (Identity.AccountOf(user)!.Value, Audiences.ValueOf(Audiences.Named(audience) ?? Audience.Everybody));
+        var (author, value) = (Identity.AccountOf(user)!.Value, Audiences.ValueOf(readers));
         if (value.Length > 0 && !writes.HidesPrivatePlaces)
             return (null, new(StatusCodes.Status503ServiceUnavailable, T["PrivateNotYet"]));
         var result = await writes.WriteAsync(
@@ -47,7 +53,14 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
                     var channel = new NewChannel(next(), author, slug!, title!);
                     return value.Length == 0
                         ? [channel]
-                        : [channel, new NewDecision(next(), channel.Id, DecisionProperty.ChannelAudience, value, author, "")];
+                        :
+                        [
+                            channel,
+                            new NewDecision(next(), channel.Id, DecisionProperty.ChannelAudience, value, author, ""),
+                            .. NamedPeople
+                                .Changes([], people ?? [])
+                                .Select(c => new NewDecision(next(), channel.Id, c.Property, c.Value, author, "")),
+                        ];
                 },
                 new UniqueValue("channel", "slug", slug!)
             )

@@ -84,14 +84,19 @@ public sealed class PostMoving(
                         : null
                 ),
                 ("title", to.Topic is null ? PostRules.Title(to.Title) : null),
-                ("channel", to.Topic is null && (channel is null or { IsDeleted: true } || IsConversation(from)) ? T["NoSuchChannel"] : null),
+                (
+                    "channel",
+                    to.Topic is null && (channel is null or { IsDeleted: true } || IsConversation(from)) ? T["NoSuchChannel"] : null
+                ),
                 ("reason", PostRules.Reason(reason)),
                 ("posts", chosen?.Count > MaxPosts ? T["MoveTooMany", MaxPosts] : null)
             ) is
             { } invalid
         )
             return new(from.Id, 0, WriteResult.Unchanged, invalid);
-        var kept = to.AllowMoreReaders ? Audience.Everybody : AudienceToKeep(from, await channels.FindAsync(from.Channel, user, cancel), channel);
+        var kept = to.AllowMoreReaders
+            ? Audience.Everybody
+            : AudienceToKeep(from, await channels.FindAsync(from.Channel, user, cancel), channel);
         if (target is not null && kept > target.Audience && kept > (channel?.Audience ?? Audience.Everybody))
             return Refused(StatusCodes.Status422UnprocessableEntity, ("allowMoreReaders", T["MoveHasMoreReaders"]));
         if (kept != Audience.Everybody && !writes.HidesPrivatePlaces)
@@ -219,6 +224,9 @@ public sealed class PostMoving(
     private static Audience AudienceToKeep(TopicView from, ChannelView? source, ChannelView? target)
     {
         if (from.IsHidden || from.IsHeld || source is null || target is null)
+            return Audience.Moderators;
+        // A topic cannot name people, and another channel can name others.
+        if (source.Audience == Audience.People && source.Id != target.Id)
             return Audience.Moderators;
         return source.Audience > target.Audience && source.Audience > from.Audience ? source.Audience : from.Audience;
     }

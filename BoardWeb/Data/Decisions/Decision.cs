@@ -124,6 +124,8 @@ public sealed class SubjectState(IEnumerable<Decision> latest)
 
     public Decision? this[string property] => _latest.GetValueOrDefault(property);
 
+    public IEnumerable<Decision> All => _latest.Values;
+
     public bool Is(string property) => this[property]?.Value == DecisionProperty.Yes;
 
     public string? Text(string property) => this[property]?.Value is { Length: > 0 } value ? value : null;

@@ -11,6 +11,9 @@ public enum Audience
     /// <summary>Everybody with an account, except new people who wait for approval.</summary>
     Members,
 
+    /// <summary>Moderators, administrators and the <see cref="NamedPeople"/> of a channel. Not for topics.</summary>
+    People,
+
     /// <summary>Moderators and administrators.</summary>
     Moderators,
 }
@@ -26,24 +29,29 @@ public readonly record struct Viewer(Guid? Account, bool IsMember, bool IsModera
     public static Viewer Of(ClaimsPrincipal user) => new(Identity.AccountOf(user), Identity.IsMember(user), Identity.MayModerate(user));
 }
 
+/// <summary>Who can see a channel. The default is everybody.</summary>
+/// <param name="People">They count only for <see cref="Audience.People"/>.</param>
+public readonly record struct ChannelAudience(Audience Audience, IReadOnlySet<Guid>? People = null)
+{
+    public bool Includes(Viewer viewer) => Audience.Includes(viewer, People);
+}
+
 public static class Audiences
 {
     /// <summary>The audience of a decision. A value of a later version counts as the smallest audience.</summary>
     /// <param name="value">Null if nothing was decided.</param>
-    public static Audience Of(string? value) =>
-        string.IsNullOrEmpty(value) ? Audience.Everybody
-        : value == NameOf(Audience.Members) ? Audience.Members
-        : Audience.Moderators;
+    public static Audience Of(string? value) => string.IsNullOrEmpty(value) ? Audience.Everybody : Named(value) ?? Audience.Moderators;
 
     /// <summary>The value of a decision; empty for everybody.</summary>
     public static string ValueOf(Audience audience) => audience == Audience.Everybody ? "" : NameOf(audience);
 
-    /// <summary>The name in the API: <c>everybody</c>, <c>members</c> or <c>moderators</c>.</summary>
+    /// <summary>The name in the API: <c>everybody</c>, <c>members</c>, <c>people</c> or <c>moderators</c>.</summary>
     public static string NameOf(Audience audience) =>
         audience switch
         {
             Audience.Everybody => "everybody",
             Audience.Members => "members",
+            Audience.People => "people",
             _ => "moderators",
         };
 
@@ -53,20 +61,22 @@ public static class Audiences
 
     /// <summary>The error in the name of an audience that a user chose; null if it is valid. Users must belong to it.</summary>
     /// <param name="name">Null or empty means that nothing was chosen.</param>
-    public static string? Fault(string? name, ClaimsPrincipal user) =>
-        string.IsNullOrEmpty(name) || Named(name)?.Includes(Viewer.Of(user)) == true
+    public static string? Fault(string? name, ClaimsPrincipal user, bool ofChannel = false) =>
+        string.IsNullOrEmpty(name) || ChoicesOf(user, ofChannel).Any(a => NameOf(a) == name)
             ? null
-            : T["AudienceUnknown", string.Join(", ", ChoicesOf(user).Select(NameOf))];
+            : T["AudienceUnknown", string.Join(", ", ChoicesOf(user, ofChannel).Select(NameOf))];
 
     /// <summary>The audiences that a user belongs to, the largest first.</summary>
-    public static IEnumerable<Audience> ChoicesOf(ClaimsPrincipal user) =>
-        Enum.GetValues<Audience>().Where(a => a.Includes(Viewer.Of(user)));
+    public static IEnumerable<Audience> ChoicesOf(ClaimsPrincipal user, bool ofChannel = false) =>
+        Enum.GetValues<Audience>().Where(a => a.Includes(Viewer.Of(user)) && (ofChannel || a != Audience.People));
 
-    public static bool Includes(this Audience audience, Viewer viewer) =>
+    /// <param name="named">The named people of a channel; null if there are none.</param>
+    public static bool Includes(this Audience audience, Viewer viewer, IReadOnlySet<Guid>? named = null) =>
         audience switch
         {
             Audience.Everybody => true,
             Audience.Members => viewer.IsMember || viewer.IsModerator,
+            Audience.People when viewer is { IsMember: true, Account: { } account } && named?.Contains(account) == true => true,
             _ => viewer.IsModerator,
         };
 

@@ -33,6 +33,12 @@ public sealed record ChannelView(Guid Id, string Slug, string Title, long Origin
     /// <summary>Who can see the channel and everything in it.</summary>
     public Audience Audience => Audiences.Of(State.Text(DecisionProperty.ChannelAudience));
 
+    /// <summary>The named people. They are kept, but do not count, while the channel has another audience.</summary>
+    public IReadOnlySet<Guid> People { get; } =
+        NamedPeople.Of(State.All.Where(d => NamedPeople.IsProperty(d.Property)).Select(d => d.Value));
+
+    public bool IsOpenTo(Viewer viewer) => Audience.Includes(viewer, People);
+
     public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);
 }
 
@@ -66,7 +72,7 @@ public sealed class ChannelReader(
     public async Task<List<ChannelView>> AllAsync(ClaimsPrincipal user, CancellationToken cancel) =>
         [
             .. (await FirstAsync(cancel))
-                .Where(v => v.Audience.Includes(Viewer.Of(user)))
+                .Where(v => v.IsOpenTo(Viewer.Of(user)))
                 .OrderBy(v => v.IsDeleted)
                 .ThenBy(v => v.IsArchived)
                 .ThenBy(v => v.Place ?? int.MaxValue)
@@ -97,7 +103,7 @@ public sealed class ChannelReader(
     {
         await directory.DecidedAsync(cancel);
         return (await FirstAsync(useKnown: true, cancel)).FirstOrDefault(v => v.Id == id) is { } found
-            ? found.Audience.Includes(Viewer.Of(user))
+            ? found.IsOpenTo(Viewer.Of(user))
                 ? found
                 : null
             : await FindAsync(id, user, cancel);
@@ -115,7 +121,7 @@ public sealed class ChannelReader(
         var found = first?.FirstOrDefault(isWanted);
         if (found is null && first is not { Count: < MaxShown })
             found = await database.ReadAsync(c => query(c) is { } other ? other with { Earlier = CountBefore(c, other.Id) } : null, cancel);
-        return found?.Audience.Includes(Viewer.Of(user)) == true ? found : null;
+        return found?.IsOpenTo(Viewer.Of(user)) == true ? found : null;
     }
 
     private async Task<IReadOnlyList<ChannelView>> FirstAsync(CancellationToken cancel) =>

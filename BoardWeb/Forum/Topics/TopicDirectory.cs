@@ -304,16 +304,23 @@ public sealed class TopicDirectory(
     }
 
     /// <summary>The audiences of the channels that not everybody can see.</summary>
-    private static Dictionary<Guid, Audience> ReadAudiences(DbConnection connection) =>
+    private static Dictionary<Guid, ChannelAudience> ReadAudiences(DbConnection connection) =>
         connection
-            .Query<(byte[] Channel, string Value)>(
+            .Query<(byte[] Channel, string Property, string Value)>(
                 $"""
-                SELECT d.subject_id, d.value FROM decision d WHERE d.property = '{DecisionProperty.ChannelAudience}' AND d.value <> ''
+                SELECT d.subject_id, d.property, d.value FROM decision d
+                WHERE (d.property = '{DecisionProperty.ChannelAudience}' OR d.property LIKE '{NamedPeople.Prefix}%') AND d.value <> ''
                   AND {Folding.IsLatest("decision", "d", "subject_id", "property")}
                 """
             )
-            .DistinctBy(d => Ids.Of(d.Channel))
-            .ToDictionary(d => Ids.Of(d.Channel), d => Audiences.Of(d.Value));
+            .GroupBy(d => Ids.Of(d.Channel))
+            .ToDictionary(
+                g => g.Key,
+                g => new ChannelAudience(
+                    Audiences.Of(g.FirstOrDefault(d => !NamedPeople.IsProperty(d.Property)).Value),
+                    NamedPeople.Of(g.Where(d => NamedPeople.IsProperty(d.Property)).Select(d => d.Value))
+                )
+            );
 
     private async Task<Guid> ArrivedAsync(State state, long origin, Guid newest, CancellationToken cancel)
     {
@@ -565,7 +572,7 @@ public sealed class TopicDirectory(
         /// <summary>The audiences of channels have been read.</summary>
         public bool HasAudiences { get; private set; }
 
-        public void SetAudiences(IReadOnlyDictionary<Guid, Audience> channels)
+        public void SetAudiences(IReadOnlyDictionary<Guid, ChannelAudience> channels)
         {
             table.SetAudiences(channels);
             HasAudiences = true;

@@ -51,7 +51,7 @@ public sealed class TopicTable
     private readonly Dictionary<Guid, SortedSet<TopicPlace>> _conversations = [];
 
     /// <summary>The channels that not everybody can see.</summary>
-    private IReadOnlyDictionary<Guid, Audience> _audiences = new Dictionary<Guid, Audience>();
+    private IReadOnlyDictionary<Guid, ChannelAudience> _audiences = new Dictionary<Guid, ChannelAudience>();
 
     /// <summary>All topics in channels, also the pinned ones.</summary>
     private readonly SortedSet<TopicPlace> _everywhere = new(NewestFirst);
@@ -155,7 +155,7 @@ public sealed class TopicTable
     }
 
     /// <summary>Sets who can see channels. Everybody can see those that are left out.</summary>
-    public void SetAudiences(IReadOnlyDictionary<Guid, Audience> channels)
+    public void SetAudiences(IReadOnlyDictionary<Guid, ChannelAudience> channels)
     {
         lock (_gate)
             _audiences = channels;

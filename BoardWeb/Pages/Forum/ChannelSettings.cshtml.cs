@@ -3,6 +3,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
@@ -11,7 +12,12 @@ namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>The settings of a channel, for administrators.</summary>
 [Authorize(Roles = Roles.Administrator)]
-public sealed class ChannelSettingsModel(ChannelReader channels, DecisionWriter decisionWriter, LastWrite lastWrite) : BoardPage(lastWrite)
+public sealed class ChannelSettingsModel(
+    ChannelReader channels,
+    ChannelPeople channelPeople,
+    DecisionWriter decisionWriter,
+    LastWrite lastWrite
+) : BoardPage(lastWrite)
 {
     public ChannelView Channel { get; private set; } = null!;
 
@@ -31,6 +37,10 @@ public sealed class ChannelSettingsModel(ChannelReader channels, DecisionWriter 
     [BindProperty]
     public string? Audience { get; set; }
 
+    /// <summary>Names, separated by commas.</summary>
+    [BindProperty]
+    public string? People { get; set; }
+
     [BindProperty]
     public string? Reason { get; set; }
 
@@ -40,6 +50,8 @@ public sealed class ChannelSettingsModel(ChannelReader channels, DecisionWriter 
             return NotFound();
         (Title, Description, Place, Archived) = (Channel.Title, Channel.Description, Channel.Place, Channel.IsArchived);
         Audience = Audiences.NameOf(Channel.Audience);
+        if (Channel.Audience > BoardWeb.Forum.Access.Audience.Members)
+            People = await channelPeople.NamesAsync(Channel, cancel);
         return Page();
     }
 
@@ -53,11 +65,15 @@ public sealed class ChannelSettingsModel(ChannelReader channels, DecisionWriter 
             ModelState.AddModelError(nameof(Description), description);
         if (PostRules.Reason(Reason) is { } reason)
             ModelState.AddModelError(nameof(Reason), reason);
-        if (Audiences.Fault(Audience, User) is { } audience)
+        if (Audiences.Fault(Audience, User, ofChannel: true) is { } audience)
             ModelState.AddModelError(nameof(Audience), audience);
+        var readers = Audiences.Named(Audience) ?? Channel.Audience;
+        var (people, fault) = await channelPeople.FindAsync(ChannelPeople.Split(People), readers, cancel);
+        if (fault is not null)
+            ModelState.AddModelError(nameof(People), fault);
         if (!ModelState.IsValid)
             return FormWithErrors();
-        var changes = DecisionWriter.ChangesOf(Channel, Title, Description ?? "", Place, Archived, Audiences.Named(Audience));
+        var changes = DecisionWriter.ChangesOf(Channel, Title, Description ?? "", Place, Archived, readers, people: people);
         return changes.Count == 0
             ? LocalRedirect($"/c/{Channel.Slug}")
             : Written($"/c/{Channel.Slug}", await decisionWriter.DecideAsync(User, Reason, changes));

@@ -21,11 +21,15 @@ public sealed class NewChannelModel(ChannelCreation creation, LastWrite lastWrit
     [BindProperty]
     public string? Audience { get; set; }
 
+    /// <summary>Names, separated by commas.</summary>
+    [BindProperty]
+    public string? People { get; set; }
+
     public IActionResult OnGet() => creation.MayCreate(User) ? Page() : Refused(T["ChannelsByModerators"]);
 
-    public async Task<IActionResult> OnPostAsync()
+    public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
-        var (result, refusal) = await creation.CreateAsync(User, Slug, Title, Audience);
+        var (result, refusal) = await creation.CreateAsync(User, Slug, Title, Audience, ChannelPeople.Split(People), cancel);
         return refusal is null ? Written($"/c/{Slug}", result!) : Refused(refusal);
     }
 }

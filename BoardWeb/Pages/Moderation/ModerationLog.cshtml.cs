@@ -56,6 +56,8 @@ public sealed class ModerationLogModel(DecisionReader decisions, LastWrite lastW
                 about,
                 T[$"Audience.{Audiences.Of(audience)}"]
             ),
+            var (property, value) when NamedPeople.IsProperty(property) && NamedPeople.AccountOf(value) is { } person =>
+                value[0] == NamedPeople.Added ? T.Html("Log.PersonAdded", about, person) : T.Html("Log.PersonRemoved", about, person),
             (DecisionProperty.Title, var title) => T.Html("Log.Named", about, title),
             (DecisionProperty.Description, _) => T.Html("Log.Described", about),
             (DecisionProperty.Place, var place) => T.Html("Log.Placed", about, place),

@@ -1,0 +1,44 @@
+using System.Security.Cryptography;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+
+namespace Connect.BoardWeb.Forum.Access;
+
+/// <summary>
+/// How the people of <see cref="Audience.People"/> are stored. Each person is a property of the channel. So changes about different people
+/// on two sides of a partition all count, and exports and the moderation log contain them like other decisions.
+/// </summary>
+public static class NamedPeople
+{
+    /// <summary>The maximum number of people that can be entered for a channel. Each name needs a query.</summary>
+    public const int Max = 100;
+
+    /// <summary>The beginning of the properties.</summary>
+    public const string Prefix = "reader-";
+
+    /// <summary>The first character of a value. The id of the account follows.</summary>
+    public const char Added = '+',
+        Removed = '-';
+
+    /// <summary>A property has at most 20 letters, which is too short for an id. These letters hold 61 bits of its hash.</summary>
+    private const int HashLetters = 13;
+
+    public static bool IsProperty(string property) => property.StartsWith(Prefix, StringComparison.Ordinal);
+
+    /// <summary>The accounts that these latest values name. Invalid values name nobody.</summary>
+    public static IReadOnlySet<Guid> Of(IEnumerable<string> values) =>
+        values.Where(v => v.StartsWith(Added)).Select(AccountOf).OfType<Guid>().ToHashSet();
+
+    /// <summary>The account that a value adds or removes; null if the value is invalid.</summary>
+    public static Guid? AccountOf(string value) => value.Length > 0 && Guid.TryParse(value.AsSpan(1), out var account) ? account : null;
+
+    /// <summary>The decisions that turn one list of people into another.</summary>
+    public static IEnumerable<(string Property, string Value)> Changes(IReadOnlyCollection<Guid> before, IReadOnlyCollection<Guid> after) =>
+        after.Except(before).Select(a => Change(a, Added)).Concat(before.Except(after).Select(a => Change(a, Removed)));
+
+    private static (string, string) Change(Guid account, char sign)
+    {
+        var letters = SHA256.HashData(Ids.Bytes(account)).Take(HashLetters).Select(b => (char)('a' + b % 26));
+        return (Prefix + string.Concat(letters), sign + DecisionProperty.IdText(account));
+    }
+}

@@ -1,0 +1,43 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Channels;
+
+namespace Connect.BoardWeb.Publishing;
+
+/// <summary>Converts between the names that users enter and the <see cref="NamedPeople"/> of a channel.</summary>
+public sealed class ChannelPeople(AccountReader accounts)
+{
+    /// <summary>The names in a field of a form, which are separated by commas.</summary>
+    public static string[] Split(string? names) =>
+        (names ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    /// <summary>The text for the field of a form.</summary>
+    public async Task<string> NamesAsync(ChannelView channel, CancellationToken cancel) =>
+        string.Join(", ", (await accounts.FindAsync(channel.People, cancel)).Select(a => a.Name).Order(StringComparer.CurrentCulture));
+
+    /// <summary>The accounts with these names or ids, or an error.</summary>
+    /// <param name="names">Null if the people stay the same. Then the result has neither.</param>
+    /// <param name="audience">The future audience. Names are refused for a larger one, because the user expects a private channel.</param>
+    public async Task<(IReadOnlyCollection<Guid>? People, string? Fault)> FindAsync(
+        IReadOnlyList<string?>? names,
+        Audience audience,
+        CancellationToken cancel
+    )
+    {
+        if (names is null)
+            return (null, null);
+        if (names.Count > 0 && audience < Audience.People)
+            return (null, T["ChannelPeopleUnused"]);
+        if (names.Count > NamedPeople.Max)
+            return (null, T["ChannelPeopleTooMany", NamedPeople.Max]);
+        var people = new HashSet<Guid>();
+        foreach (var name in names.Select(n => (n ?? "").TrimStart('@')))
+        {
+            var found = Guid.TryParse(name, out var id) ? await accounts.FindAsync([id], cancel) : await accounts.NamedAsync(name, cancel);
+            if (found is not [{ IsFromMails: false } person, ..])
+                return (null, T["SearchNoPerson", name]);
+            people.Add(person.Id);
+        }
+        return (people, null);
+    }
+}
