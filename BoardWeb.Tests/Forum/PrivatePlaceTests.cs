@@ -167,7 +167,8 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         Assert.Null((await bens.GoAsync("/")).QuerySelector($"#topics a[href^='{path}']"));
         await IsHiddenFromAsync(cids, moderators);
 
-        await bens.GoAsync(path);
+        await bens.GoAsync("/unread?handler=next");
+        Assert.Contains(path.Split('/')[2], bens.Path, StringComparison.Ordinal);
         page = await bens.SendAsync("#add", ("to", cid));
         Assert.Equal([ann, ben, cid], page.QuerySelectorAll(".participant span[dir]").Select(p => p.TextContent));
         Assert.Contains($"{ben} added you", (await cids.GoAsync("/notifications")).Body!.TextContent, StringComparison.Ordinal);
@@ -284,7 +285,10 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
 
         using var admin = ring.Admin(ring.A);
         var to = await ring.TopicAsync("A public topic");
-        Assert.Equal(HttpStatusCode.UnprocessableEntity, (await admin.PostAsJsonAsync($"/api/v1/topics/{split}/move", new { to })).StatusCode);
+        Assert.Equal(
+            HttpStatusCode.UnprocessableEntity,
+            (await admin.PostAsJsonAsync($"/api/v1/topics/{split}/move", new { to })).StatusCode
+        );
         await place.MoveAsync(split, new { to, allowMoreReaders = true });
         Assert.Contains(place.Word, (await place.Outsider.GetAsync($"/t/{to}")).Text, StringComparison.Ordinal);
     }
@@ -297,7 +301,14 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         await using var place = await Place.CreateAsync(StageOn.Of(engine, ring, mysql), "everybody");
         await place.LetOutsiderWriteAsync();
         await place.ChangeTopicAsync(new { audience = "moderators", reason = "personal data" });
-        await place.ChangeTopicAsync(new { title = place.Word, channel = "general", reason = place.Word });
+        await place.ChangeTopicAsync(
+            new
+            {
+                title = place.Word,
+                channel = "general",
+                reason = place.Word,
+            }
+        );
         var (node, cancel) = (place.Stage.B, TestContext.Current.CancellationToken);
         var account = (await node.Service<AccountReader>().FindAsync(place.Outsider.Account, cancel))!;
         var told = Assert.Single((await node.Service<MailComposer>().OfAsync(account, DigestFrequency.Daily, null, cancel))!.Items);
@@ -317,7 +328,15 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         var again = await place.UseFileAgainAsync();
         using var member = new Reader(place.Stage.A, null, place.Outsider.Token);
         var file = $"/api/v1/files/{place.File.Split('/')[2]}";
-        var to = await place.MoveAsync(place.Topic, new { posts = new[] { again }, title = "For staff", channel = place.Slug });
+        var to = await place.MoveAsync(
+            place.Topic,
+            new
+            {
+                posts = new[] { again },
+                title = "For staff",
+                channel = place.Slug,
+            }
+        );
         Assert.Equal(HttpStatusCode.OK, (await member.GetAsync(file)).Status);
         await place.MoveAsync(place.Topic, new { posts = new[] { place.Post }, to });
         Assert.Equal(HttpStatusCode.NotFound, (await member.GetAsync(file)).Status);
@@ -332,7 +351,14 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         await using var place = await Place.CreateAsync(ring, "everybody");
         await place.LetOutsiderWriteAsync();
         await place.LetOutsiderWriteAsync();
-        await place.ChangeChannelAsync(new { deleted, audience = "moderators", reason = "finished" });
+        await place.ChangeChannelAsync(
+            new
+            {
+                deleted,
+                audience = "moderators",
+                reason = "finished",
+            }
+        );
         using var author = ring.B.Client(place.Outsider.Token);
         var told = (await author.GetFromJsonAsync<JsonElement>("/api/v1/notifications")).GetProperty("items").EnumerateArray();
         Assert.Equal($"administrator {expected}", Assert.Single(told).GetProperty("text").GetString());
@@ -355,7 +381,9 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
 
         // The other side of a partition knows only the first person, and removes them.
         var (property, value) = Assert.Single(NamedPeople.Changes([place.Insider.Account], []));
-        await ring.A.Service<WriteBatcher>().WriteAsync(new(next => [new NewDecision(next(), place.Channel, property, value, place.Insider.Account, "")]));
+        await ring
+            .A.Service<WriteBatcher>()
+            .WriteAsync(new(next => [new NewDecision(next(), place.Channel, property, value, place.Insider.Account, "")]));
         Assert.Equal(HttpStatusCode.NotFound, (await place.Insider.GetAsync(topic)).Status);
         Assert.Equal(HttpStatusCode.OK, (await place.Outsider.GetAsync(topic)).Status);
 
@@ -503,16 +531,16 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
             place._friend = stage.Admin(stage.A);
             string[] people = audience == "people" ? [place._insider] : [];
             if (people.Length == 0)
-            await JsonAsync(place._admin.PutAsJsonAsync($"/api/v1/accounts/{place.Insider.Account}/role", new { role = "moderator" }));
+                await JsonAsync(place._admin.PutAsJsonAsync($"/api/v1/accounts/{place.Insider.Account}/role", new { role = "moderator" }));
             place.Channel = await IdAsync(
                 people.Length == 0 ? place._writer : place._admin,
-"channels",
+                "channels",
                 new
                 {
                     slug = place.Slug,
                     title = $"About {place.Word}",
                     audience,
-people,
+                    people,
                 }
             );
             return place;

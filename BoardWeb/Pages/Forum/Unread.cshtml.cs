@@ -57,7 +57,7 @@ public sealed class UnreadModel(
                 return LocalRedirect(AddressOf(view.Id, more.First));
         }
         // Without the mark, the topic that the reader leaves would come again.
-        var found = await unread.TopicsAsync(User, null, 2, cancel);
+        var found = (await unread.ConversationsAsync(User, cancel)).Concat(await unread.TopicsAsync(User, null, 2, cancel));
         var next = found.Where(t => isSaved || t.Topic.Topic != topic).ToList();
         if (next.Count > 0)
             return LocalRedirect(AddressOf(next[0].Topic.Topic, next[0].Posts.First));

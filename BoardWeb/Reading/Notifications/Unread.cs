@@ -22,7 +22,7 @@ public readonly record struct UnreadPosts(Guid First, int Count);
 /// <param name="Channels">The number of unread posts by channel. Channels without unread posts are left out.</param>
 /// <param name="Conversations">The number of unread ones among the latest <see cref="Unread.MaxConversations"/> private
 /// conversations.</param>
-/// <param name="HasNext">There are unread posts in a channel, perhaps only older ones.</param>
+/// <param name="HasNext">There are unread posts, perhaps only older ones.</param>
 public sealed record UnreadSummary(int Topics, IReadOnlyDictionary<Guid, int> Channels, int Conversations = 0, bool HasNext = false)
 {
     public static readonly UnreadSummary Empty = new(0, new Dictionary<Guid, int>());
@@ -103,7 +103,7 @@ public sealed class Unread(
             return UnreadSummary.Empty;
         var latest = await LatestAsync(cancel);
         var visible = await access.VisibleAsync([.. latest.Topics.Select(t => t.Id)], user, cancel);
-        var conversations = (await directory.CurrentAsync(cancel)).ConversationsOf(Viewer.Of(user), null, MaxConversations);
+        var conversations = await ConversationsAsync(user, cancel);
         var topics = latest.Topics.Where(t => visible.Contains(t.Id) && (!t.Hidden || Identity.MayModerate(user))).ToDictionary(t => t.Id);
         var unread = (await NotReadAsync(account, [.. topics.Values.Select(t => new Candidate(t.Id, t.Channel, t.Posts[0].Id))], cancel))
             .Select(t => (topics[t.Id].Channel, Posts: topics[t.Id].Posts.Count(p => p.Author != account && p.Id.CompareTo(t.Mark) > 0)))
@@ -112,15 +112,8 @@ public sealed class Unread(
         return new UnreadSummary(
             unread.Count,
             unread.GroupBy(t => t.Channel).ToDictionary(g => g.Key, g => g.Sum(t => t.Posts)),
-            (
-                await OfAsync(
-                    account,
-                    [.. conversations.Select(p => new Candidate(p.Topic, Conversations.Channel, p.Latest))],
-                    int.MaxValue,
-                    cancel
-                )
-            ).Count,
-            unread.Count > 0 || await AnyAsync(user, null, cancel)
+            conversations.Count,
+            unread.Count > 0 || conversations.Count > 0 || await AnyInChannelsAsync(user, null, cancel)
         );
     }
 
@@ -137,9 +130,27 @@ public sealed class Unread(
         return (await reader.OfAsync(Identity.AccountOf(user)!.Value, [place, .. latest], cancel))[place];
     }
 
-    /// <summary>True if the user has unread posts in a topic of a channel. Only the topics with the latest posts count.</summary>
+    /// <summary>The unread ones among the latest <see cref="MaxConversations"/> private conversations, latest activity first.</summary>
+    public async Task<List<(TopicPlace Topic, UnreadPosts Posts)>> ConversationsAsync(ClaimsPrincipal user, CancellationToken cancel)
+    {
+        if (Identity.AccountOf(user) is not { } account)
+            return [];
+        var latest = (await directory.CurrentAsync(cancel)).ConversationsOf(Viewer.Of(user), null, MaxConversations);
+        var posts = await OfAsync(
+            account,
+            [.. latest.Select(p => new Candidate(p.Topic, Conversations.Channel, p.Latest))],
+            int.MaxValue,
+            cancel
+        );
+        return [.. latest.Where(p => posts.ContainsKey(p.Topic)).Select(p => (p, posts[p.Topic]))];
+    }
+
+    /// <summary>True if the user has unread posts in a channel or conversation. Only the topics with the latest posts count.</summary>
     /// <param name="except">A topic that does not count; null if all count.</param>
-    public async Task<bool> AnyAsync(ClaimsPrincipal user, Guid? except, CancellationToken cancel)
+    public async Task<bool> AnyAsync(ClaimsPrincipal user, Guid? except, CancellationToken cancel) =>
+        await AnyInChannelsAsync(user, except, cancel) || (await ConversationsAsync(user, cancel)).Exists(c => c.Topic.Topic != except);
+
+    private async Task<bool> AnyInChannelsAsync(ClaimsPrincipal user, Guid? except, CancellationToken cancel)
     {
         if (Identity.AccountOf(user) is not { } account)
             return false;
