@@ -56,6 +56,15 @@ public sealed class BoardSettingsTests : IAsyncLifetime
         Assert.Equal("kind", rules.QuerySelector(".prose strong")!.TextContent);
         Assert.Null(rules.QuerySelector(".prose script"));
 
+        await admin.GoAsync("/people");
+        var revoked = new Uri((await admin.SendAsync("#invite")).QuerySelector("#invite code")!.TextContent);
+        await admin.SendAsync("#revoke");
+        await Wait.UntilAsync(
+            async () => (await guest.GoAsync(revoked.PathAndQuery)).QuerySelector("#password") is null,
+            TimeSpan.FromSeconds(10),
+            "the other node refuses the revoked invitation"
+        );
+
         // An invitation from one node works on another.
         await admin.GoAsync("/people");
         var link = new Uri((await admin.SendAsync("#invite")).QuerySelector("#invite code")!.TextContent);

@@ -19,8 +19,8 @@ public sealed class SignUpRules(BoardSettingsReader settings, IDataProtectionPro
 
     private readonly ITimeLimitedDataProtector _protector = protection.CreateProtector("Connect.Invitation").ToTimeLimitedDataProtector();
 
-    /// <summary>Creates an invitation, which is part of a link.</summary>
-    public string Invite(Guid by) => _protector.Protect(by.ToString("N"), Validity);
+    /// <summary>Creates an invitation, which is part of a link. It names the latest revocation, and a later one makes it invalid.</summary>
+    public string Invite(Guid by) => _protector.Protect($"{by:N} {settings.Current.Revocation:N}", Validity);
 
     /// <summary>Why nobody can sign up with this invitation, as a message for the user; null if they can.</summary>
     /// <param name="invitation">Null if there is none.</param>
@@ -46,8 +46,8 @@ public sealed class SignUpRules(BoardSettingsReader settings, IDataProtectionPro
             return false;
         try
         {
-            _protector.Unprotect(invitation);
-            return true;
+            var known = _protector.Unprotect(invitation).Split(' ') is [_, var revocation] ? Guid.Parse(revocation) : Guid.Empty;
+            return known.CompareTo(settings.Current.Revocation) >= 0;
         }
         catch (Exception e) when (e is CryptographicException or FormatException)
         {

@@ -86,6 +86,9 @@ public static class DecisionProperty
         BoardNewMembers = "board-new-members",
         BoardStarted = "board-started";
 
+    /// <summary>The board: all earlier invitations are invalid. The value is empty.</summary>
+    public const string InvitationsRevoked = "board-invitations";
+
     public const string Yes = "1";
 
     public static string IdText(Guid id) => id.ToString("N");

@@ -30,6 +30,7 @@ public enum SignUpPolicy
 /// <param name="NewMembers">The limits for new members as JSON; null for those in the node's settings.</param>
 /// <param name="HasRules">The board has a page with rules.</param>
 /// <param name="HasStarted">An administrator has closed the list of first steps.</param>
+/// <param name="Revocation">The latest decision that revoked all invitations; the empty id if there is none.</param>
 public sealed record BoardSettings(
     string? Name,
     string Welcome,
@@ -40,7 +41,8 @@ public sealed record BoardSettings(
     string? Logo = null,
     string? NewMembers = null,
     bool HasRules = false,
-    bool HasStarted = false
+    bool HasStarted = false,
+    Guid Revocation = default
 )
 {
     public const int MaxName = 40,
@@ -96,7 +98,8 @@ public sealed record BoardSettings(
             FileAddress.Of(state.Text(DecisionProperty.BoardLogo) ?? "") is null ? null : state.Text(DecisionProperty.BoardLogo),
             LimitsOf(state.Text(DecisionProperty.BoardNewMembers)) is null ? null : state.Text(DecisionProperty.BoardNewMembers),
             state.Is(DecisionProperty.BoardRules),
-            state.Is(DecisionProperty.BoardStarted)
+            state.Is(DecisionProperty.BoardStarted),
+            state[DecisionProperty.InvitationsRevoked]?.Id ?? Guid.Empty
         );
 
     /// <summary>Reads limits for new members; null if there are none, or if they are not valid.</summary>

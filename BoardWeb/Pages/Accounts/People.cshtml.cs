@@ -1,4 +1,7 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
@@ -16,6 +19,8 @@ public sealed class PeopleModel(
     WeekActivity week,
     BoardOverviewReader overview,
     SignUpRules rules,
+    BoardSettingsReader settings,
+    DecisionWriter decisions,
     LastWrite lastWrite
 ) : BoardPage(lastWrite)
 {
@@ -33,6 +38,9 @@ public sealed class PeopleModel(
     /// <summary>The link of a new invitation.</summary>
     public string? Invitation { get; private set; }
 
+    /// <summary>The moderator has just revoked all invitations.</summary>
+    public bool HasRevoked { get; private set; }
+
     /// <summary>Creates an invitation, for moderators.</summary>
     public async Task<IActionResult> OnPostInviteAsync(CancellationToken cancel)
     {
@@ -40,7 +48,22 @@ public sealed class PeopleModel(
             return Challenge();
         if (!Identity.MayModerate(User))
             return Refused();
+        await settings.ReadAsync(cancel); // another node may have revoked invitations just now
         Invitation = $"{Request.Scheme}://{Request.Host}/invite/{rules.Invite(me)}";
+        await OnGetAsync(cancel);
+        return Page();
+    }
+
+    /// <summary>Makes all earlier invitations invalid, for moderators.</summary>
+    public async Task<IActionResult> OnPostRevokeAsync(CancellationToken cancel)
+    {
+        if (Me is null)
+            return Challenge();
+        if (!Identity.MayModerate(User))
+            return Refused();
+        Remember(await decisions.DecideAsync(User, null, [new(BoardSettings.Subject, DecisionProperty.InvitationsRevoked, "")]));
+        await settings.ReadAsync(cancel);
+        HasRevoked = true;
         await OnGetAsync(cancel);
         return Page();
     }

@@ -56,8 +56,10 @@ public sealed class ModerationLogModel(DecisionReader decisions, LastWrite lastW
                 about,
                 T[$"Audience.{Audiences.Of(audience)}"]
             ),
-            var (property, value) when NamedPeople.IsProperty(property) && NamedPeople.AccountOf(value) is { } person =>
-                value[0] == NamedPeople.Added ? T.Html("Log.PersonAdded", about, person) : T.Html("Log.PersonRemoved", about, person),
+            var (property, value) when NamedPeople.IsProperty(property) && NamedPeople.AccountOf(value) is { } person => value[0]
+            == NamedPeople.Added
+                ? T.Html("Log.PersonAdded", about, person)
+                : T.Html("Log.PersonRemoved", about, person),
             (DecisionProperty.Title, var title) => T.Html("Log.Named", about, title),
             (DecisionProperty.Description, _) => T.Html("Log.Described", about),
             (DecisionProperty.Place, var place) => T.Html("Log.Placed", about, place),
@@ -75,6 +77,7 @@ public sealed class ModerationLogModel(DecisionReader decisions, LastWrite lastW
             (DecisionProperty.SplitFrom, var source) => T.Html("Log.Split", about, source),
             (DecisionProperty.MergedInto, "") => T.Html("Log.Unmerged", about),
             (DecisionProperty.MergedInto, var target) => T.Html("Log.Merged", about, target),
+            (DecisionProperty.InvitationsRevoked, _) => T.Html("Log.InvitationsRevoked"),
             (DecisionProperty.Handled, _) => T.Html("Log.Handled", about),
             (DecisionProperty.Word, var value) => WordList.Read(value) switch
             {
