@@ -69,5 +69,5 @@ public sealed class ClientShareTests(MariaDbStage ring)
         Assert.Equal(Longest, page.QuerySelector("#reply textarea")!.TextContent.Trim());
     }
 
-    private static ClaimsPrincipal User(Guid account) => new(new ClaimsIdentity([new(ClaimTypes.NameIdentifier, $"{account}")], "test"));
+    private static ClaimsPrincipal User(Guid account) => new(new ClaimsIdentity([new(ClaimTypes.NameIdentifier, $"{account:N}")], "test"));
 }
