@@ -134,6 +134,7 @@ public static class Board
         services.AddSingleton<ArrivalWatch>().AddHostedService(p => p.GetRequiredService<ArrivalWatch>());
         services.AddPresence();
         services.AddSingleton<SearchIndexer>().AddHostedService(p => p.GetRequiredService<SearchIndexer>()).AddSingleton<BoardSearch>();
+        services.AddSingleton<UnreadPace>();
         services.AddSingleton<PostHtml>().AddSingleton<LiveListHtml>().AddSingleton<LastWrite>();
         services.AddFiles();
         services.AddDrafts();

@@ -450,7 +450,7 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
     }
 
     [Fact]
-    public async Task A_post_that_appears_on_an_open_page_has_a_number_and_counts_as_read()
+    public async Task A_live_post_has_a_number_and_counts_as_read_in_its_topic_and_as_unread_in_a_list()
     {
         var topic = await ring.TopicAsync();
         var page = await OpenAsync(ring.A);
@@ -472,6 +472,19 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
             TimeSpan.FromSeconds(10),
             "the topic has no unread posts"
         );
+
+        await page.SetViewportSizeAsync(320, 640);
+        await page.GotoAsync("/");
+        await Assertions.Expect(page.Locator("#topics[data-connected=yes]")).ToBeVisibleAsync();
+        const string places = "JSON.stringify([...document.querySelectorAll('.tabs a:not(.next), #topics')].map(e => e.getClientRects()))";
+        var before = await page.EvaluateAsync<string>(places);
+        for (var i = 0; i < 2; i++)
+            await http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = $"more news {i}" });
+        await Assertions.Expect(page.Locator($"#t-{topic} .unread")).ToContainTextAsync("2 new");
+        foreach (var part in new[] { ".tabs .number", "#next-unread", ".side .number" })
+            await Assertions.Expect(page.Locator(part).First).ToBeVisibleAsync();
+        await ShowAsync(page, "live-unread", fullPage: false);
+        Assert.Equal(before, await page.EvaluateAsync<string>(places));
         Assert.Empty(_faults);
     }
 

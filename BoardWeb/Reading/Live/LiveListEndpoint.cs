@@ -23,7 +23,8 @@ namespace Connect.BoardWeb.Reading.Live;
 /// <c>GET /live</c>: server-sent events for lists of topics. <c>topic</c>: the row of a topic with new or changed posts, as HTML.
 /// <c>here</c>: who has a page of the board open, as HTML. <c>ping</c>: every 15 s. <c>queue</c>: the number of entries that wait for
 /// moderators, only for them. <c>reload</c>: events were missed. Only topics in channels that the user can see are sent, without hidden
-/// ones. After a reconnect the browser loads the list again.
+/// ones. After a reconnect the browser loads the list again. <c>unread</c>, only for members: their numbers of unread posts may have
+/// changed, with the pause of <see cref="UnreadPace"/>.
 /// </summary>
 public static class LiveListEndpoint
 {
@@ -41,6 +42,7 @@ public static class LiveListEndpoint
                     Sessions sessions,
                     LiveListHtml html,
                     ModerationCount waiting,
+                    UnreadPace pace,
                     LiveStreams streams
                 ) =>
                 {
@@ -58,6 +60,7 @@ public static class LiveListEndpoint
                             () => sessions.RefreshAsync(context.User, context.RequestAborted),
                             html,
                             waiting,
+                            pace,
                             streams,
                             context.RequestAborted
                         )
@@ -75,11 +78,13 @@ public static class LiveListEndpoint
         Func<Task<ClaimsPrincipal>> userAsync,
         LiveListHtml html,
         ModerationCount waiting,
+        UnreadPace pace,
         LiveStreams streams,
         [EnumeratorCancellation] CancellationToken cancel
     )
     {
         using var end = streams.Until(cancel);
+        using var ofMember = Identity.AccountOf(user) is null ? null : pace.Open();
         yield return new("hello", "ping") { ReconnectionInterval = TimeSpan.FromSeconds(1) };
         int? shown = null;
         while (!end.IsCancellationRequested)
@@ -103,9 +108,17 @@ public static class LiveListEndpoint
             if (subscription.TakeDropped() > 0)
                 yield return new("slow", "reload");
             var viewer = Viewer.Of(await userAsync());
+            var anyVisible = false;
             foreach (var topic in topics)
-                if (await html.RenderAsync(topic, viewer, end.Token) is { } row && (channel is null || row.Channel == channel))
+            {
+                if (await html.RenderAsync(topic, viewer, end.Token) is not { } row)
+                    continue;
+                anyVisible = true;
+                if (channel is null || row.Channel == channel)
                     yield return new(row.Html, "topic");
+            }
+            if (anyVisible && ofMember is not null)
+                yield return new($"{pace.Pause}", "unread");
         }
     }
 }

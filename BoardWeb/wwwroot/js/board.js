@@ -4,7 +4,7 @@ const posts = document.getElementById('posts');
 const isMember = document.querySelector('.me') !== null;
 const formKey = () => ({ __RequestVerificationToken: document.querySelector('[name=__RequestVerificationToken]').value });
 
-function localTimes(root) {
+export function localTimes(root) {
   // Use the browser's regional format if it matches the language of the page.
   const language = document.documentElement.lang;
   const locale = navigator.languages.find(own => own === language || own.startsWith(`${language}-`)) ?? language;
@@ -28,7 +28,7 @@ function showAge(time, at) {
 }
 
 // Replaces a post or a row with its new version. The keyboard focus stays there.
-function replace(old, fresh) {
+export function replace(old, fresh) {
   const focused = old.contains(document.activeElement) ? document.activeElement : null;
   old.replaceWith(fresh);
   if (!focused) return;
@@ -42,7 +42,7 @@ function replace(old, fresh) {
 
 // Keeps a stream of server-sent events open. The browser reconnects after a lost connection, but not after an error such as 503. Another
 // node may be available then. Handlers get the event; connected(true or false) tells whether the stream is open.
-function openStream(address, handlers, connected = () => {}) {
+export function openStream(address, handlers, connected = () => {}) {
   let source, wait = 500;
   const listen = () => {
     source = new EventSource(address());
@@ -154,61 +154,11 @@ function startLiveUpdates(list) {
   }, open => { list.dataset.connected = open ? 'yes' : ''; });
 }
 
-function offerReload(arrived) {
+export function offerReload(arrived) {
   const button = arrived.querySelector('button');
   arrived.hidden = false;
   button.textContent = arrived.dataset.reload;
   button.addEventListener('click', () => location.reload(), { once: true });
-}
-
-// --- Lists of topics ------------------------------------------------------------------------------------------------------
-
-// Rows change where they are. They move to the top only when the reader asks for it, so that nobody clicks on the wrong topic.
-function startLiveList(section) {
-  const list = section.querySelector('ul');
-  const arrived = document.getElementById('arrived');
-  const button = arrived.querySelector('button');
-  const moving = new Map();
-  const maxRows = 100;
-
-  button.addEventListener('click', () => {
-    const pinned = [...list.children].filter(row => row.dataset.pinned).at(-1);
-    for (const row of [...moving.values()].sort((a, b) => (a.dataset.latest < b.dataset.latest ? -1 : 1))) {
-      if (pinned) pinned.after(row);
-      else list.prepend(row);
-    }
-    while (list.children.length > maxRows) list.lastElementChild.remove();
-    moving.clear();
-    arrived.hidden = true;
-    scrollTo({ top: 0 });
-  });
-
-  function update(html) {
-    const row = new DOMParser().parseFromString(html, 'text/html').querySelector('li.topic');
-    if (!row) return;
-    localTimes(row);
-    row.classList.add('fresh');
-    const there = document.getElementById(row.id);
-    if (there) replace(there, row);
-    if (row.dataset.pinned && there) return;
-    moving.set(row.id, row);
-    button.textContent = moving.size === 1 ? arrived.dataset.one : arrived.dataset.many.replace('{0}', moving.size);
-    arrived.hidden = false;
-  }
-
-  openStream(() => section.dataset.live, {
-    topic: event => update(event.data),
-    here: event => {
-      const here = document.getElementById('board-here');
-      if (!here) return;
-      here.replaceChildren(...new DOMParser().parseFromString(event.data, 'text/html').body.childNodes);
-      here.hidden = !here.querySelector('.people > *');
-    },
-    reload: (event, source) => {
-      source.close();
-      offerReload(arrived);
-    },
-  }, open => { section.dataset.connected = open ? 'yes' : ''; });
 }
 
 // --- Readers of the topic -------------------------------------------------------------------------------------------------
@@ -343,8 +293,6 @@ else if (here && 'EventSource' in window) {
   });
 }
 document.addEventListener('more-posts', () => localTimes(posts));
-const topics = document.getElementById('topics');
-if (topics?.dataset.live && 'EventSource' in window) startLiveList(topics);
 setInterval(() => document.querySelectorAll('time.ago').forEach(time => showAge(time, new Date(time.dateTime))), 30000);
 addEventListener('load', () => navigator.serviceWorker?.register('/worker.js').catch(() => { /* not allowed in this browser */ }));
 // A click beside the open menu closes it, and so does Escape.

@@ -1,0 +1,114 @@
+// Live updates of lists of topics.
+
+// The address in the page contains the version. With another address, the browser would run the script a second time.
+const { localTimes, replace, openStream, offerReload } = await import(document.querySelector('script[src^="/js/board.js"]').src);
+
+// Rows change where they are. They move to the top only when the reader asks for it, so that nobody clicks on the wrong topic.
+function startLiveList(section) {
+  const list = section.querySelector('ul');
+  const arrived = document.getElementById('arrived');
+  const button = arrived.querySelector('button');
+  const moving = new Map();
+  const maxRows = 100;
+
+  button.addEventListener('click', () => {
+    const pinned = [...list.children].filter(row => row.dataset.pinned).at(-1);
+    for (const row of [...moving.values()].sort((a, b) => (a.dataset.latest < b.dataset.latest ? -1 : 1))) {
+      if (pinned) pinned.after(row);
+      else list.prepend(row);
+    }
+    while (list.children.length > maxRows) list.lastElementChild.remove();
+    moving.clear();
+    arrived.hidden = true;
+    scrollTo({ top: 0 });
+  });
+
+  function update(html) {
+    const row = new DOMParser().parseFromString(html, 'text/html').querySelector('li.topic');
+    if (!row) return;
+    localTimes(row);
+    row.classList.add('fresh');
+    const there = document.getElementById(row.id);
+    copyUnread(there ?? moving.get(row.id), row);
+    if (there) {
+      row.classList.toggle('has-unread', there.matches('.has-unread'));
+      replace(there, row);
+    }
+    if (row.dataset.pinned && there) return;
+    moving.set(row.id, row);
+    button.textContent = moving.size === 1 ? arrived.dataset.one : arrived.dataset.many.replace('{0}', moving.size);
+    arrived.hidden = false;
+  }
+
+  openStream(() => section.dataset.live, {
+    topic: event => update(event.data),
+    unread: followUnread(() => new Set([...list.children, ...moving.values()])),
+    here: event => {
+      const here = document.getElementById('board-here');
+      if (!here) return;
+      here.replaceChildren(...new DOMParser().parseFromString(event.data, 'text/html').body.childNodes);
+      here.hidden = !here.querySelector('.people > *');
+    },
+    reload: (event, source) => {
+      source.close();
+      offerReload(arrived);
+    },
+  }, open => { section.dataset.connected = open ? 'yes' : ''; });
+}
+
+// --- Unread posts ---------------------------------------------------------------------------------------------------------
+
+// Adds, replaces or removes a part of an element, so that it is the same as in another version of the element.
+function copyPart(selector, from, to) {
+  if (!from || !to) return;
+  const [fresh, old] = [from, to].map(each => each.querySelector(selector));
+  if (fresh?.isEqualNode(old)) return;
+  old?.remove();
+  if (fresh) to.append(fresh);
+}
+
+// The weight of the title stays, because bold text can need another line.
+function copyUnread(from, row) {
+  if (!from) return;
+  copyPart('.unread', from, row.querySelector('.sub'));
+  row.querySelector('a.title').href = from.querySelector('a.title').getAttribute('href');
+}
+
+function showUnread(page, rows) {
+  for (const row of rows) copyUnread(page.getElementById(row.id), row);
+  for (const place of document.querySelectorAll('[data-unread]')) {
+    copyPart('.number', page.querySelector(`[data-unread="${place.dataset.unread}"]`), place);
+  }
+  copyPart('.next', page, document.querySelector('.tabs'));
+}
+
+// Live rows are the same for all readers, so the reader's own numbers come from a new copy of the page. The server says how long to wait
+// (UnreadPace.cs). Hidden pages load nothing. Returns the handler of the event.
+function followUnread(rows) {
+  let pause, isStale = false, isRunning = false;
+  async function run() {
+    if (isRunning) return;
+    isRunning = true;
+    while (isStale && !document.hidden) {
+      isStale = false;
+      await new Promise(resolve => setTimeout(resolve, pause * (0.5 + Math.random())));
+      try {
+        const answer = await fetch(location.href, { signal: AbortSignal.timeout(8000) });
+        if (answer.status >= 429) throw new Error();
+        if (answer.ok) showUnread(new DOMParser().parseFromString(await answer.text(), 'text/html'), rows());
+      } catch {
+        isStale = true;
+        pause = Math.min(pause * 2, 300000);
+      }
+    }
+    isRunning = false;
+  }
+  document.addEventListener('visibilitychange', run);
+  return event => {
+    [pause, isStale] = [Number(event.data), true];
+    run();
+  };
+}
+
+const topics = document.getElementById('topics');
+if (topics?.dataset.live && 'EventSource' in window) startLiveList(topics);
