@@ -28,9 +28,6 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
         values = (string[])["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"],
     };
 
-    /// <summary>All that depends on the color scheme.</summary>
-    private static readonly object Contrast = new { type = "rule", values = (string[])["color-contrast"] };
-
     private static readonly string AxeScript = new BundledAxeScriptProvider().GetScript();
 
     private readonly List<string> _faults = [];
@@ -561,12 +558,13 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
         await page.GetByLabel("Edit post").FillAsync("Another paragraph with another_very_long_word_" + new string('w', 80));
         await page.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
         await ArriveAsync(page, "/t/");
+        var wide = $"```\n{new string('z', 90)}\n```\n\n|a|b|c|d|e|f|g|h|i|j|k|l|\n|-|-|-|-|-|-|-|-|-|-|-|-|";
         for (var i = 0; i < 2; i++) // two posts of one author in the queue
         {
             var reply = await (
                 await admin.PostAsJsonAsync(
                     $"/api/v1{topic.Replace("/t/", "/topics/")}/posts",
-                    new { body = $"Reply {i}\n\n![A boat]({shown})", inReplyTo = post["/p/".Length..] }
+                    new { body = $"Reply {i}\n\n![A boat]({shown})\n\n{wide}", inReplyTo = post["/p/".Length..] }
                 )
             )
                 .EnsureSuccessStatusCode()
@@ -661,6 +659,7 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
             "/offline",
             "/nothing",
         ];
+        var barriers = new List<string>();
         foreach (var path in paths)
         {
             await page.GotoAsync(ring.A.Url + path);
@@ -673,23 +672,20 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
                 .Trim('/')
                 .Replace('/', '-');
             name = path == "/" ? "index" : name;
-            foreach (var scheme in new[] { ColorScheme.Light, ColorScheme.Dark })
-            {
-                await page.EmulateMediaAsync(new() { ColorScheme = scheme });
-                await ShowAsync(page, $"{scheme}-{name}".ToLowerInvariant());
-                var barriers = await BarriersAsync(page, scheme == ColorScheme.Light ? Wcag : Contrast);
-                Assert.True(barriers.Length == 0, $"{path}, {scheme}: {string.Join("; ", barriers)}");
-            }
-            foreach (var width in new[] { 320, 1100 }) // the next page begins with the large one
+            // Only the contrast depends on the scheme, so two runs cover both schemes and both widths.
+            foreach (var (width, scheme) in new[] { (1100, ColorScheme.Light), (320, ColorScheme.Dark) })
             {
                 await page.SetViewportSizeAsync(width, 800);
+                await page.EmulateMediaAsync(new() { ColorScheme = scheme });
                 await ShowAsync(page, $"{width}-{name}");
+                barriers.AddRange((await BarriersAsync(page, Wcag)).Select(barrier => $"{path}, {width} px: {barrier}"));
                 Assert.True(
                     await page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"),
                     $"{path} is wider than {width} px"
                 );
             }
         }
+        Assert.True(barriers.Count == 0, string.Join('\n', barriers));
         Assert.DoesNotContain(_faults, f => !f.Contains("404", StringComparison.Ordinal) && !f.Contains("400", StringComparison.Ordinal));
     }
 

@@ -92,7 +92,7 @@ public sealed partial class MarkdownText(TimeProvider time)
             if (TextDirection.CanBeRightToLeft(body))
                 foreach (var block in document.Where(b => b is not CodeBlock))
                     block.GetAttributes().AddPropertyIfNotExist("dir", "auto");
-            return document.ToHtml(Pipeline);
+            return WithTabStops(document.ToHtml(Pipeline));
         }
         catch (Exception)
         {
@@ -154,6 +154,11 @@ public sealed partial class MarkdownText(TimeProvider time)
     internal static bool IsTooComplex(string body) =>
         body.Count(c => c is '[' or '*' or '_' or '`' or '>' or '<' or '!' or '|' or '~' or ':') > MaxDelimiters
         || DeepLine().IsMatch(body);
+
+    /// <summary>Wide code and tables scroll. People who use a keyboard must be able to focus them for that.</summary>
+    private static string WithTabStops(string html) =>
+        html.Replace("<pre", "<pre tabindex=\"0\"", StringComparison.Ordinal)
+            .Replace("<table", "<table tabindex=\"0\"", StringComparison.Ordinal);
 
     private static MarkdownPipeline Build()
     {
