@@ -480,6 +480,8 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
         await Assertions.Expect(page.Locator($"#t-{topic} .unread")).ToContainTextAsync("2 new");
         foreach (var part in new[] { ".tabs .number", "#next-unread", ".side .number" })
             await Assertions.Expect(page.Locator(part).First).ToBeVisibleAsync();
+        foreach (var part in new[] { ".brand span", ".tabs [href='/people']", "#next-unread", ".faces" })
+            await Assertions.Expect(page.Locator(part).First).ToBeInViewportAsync(new() { Ratio = 0.99f });
         await ShowAsync(page, "live-unread", fullPage: false);
         Assert.Equal(before, await page.EvaluateAsync<string>(places));
         Assert.Empty(_faults);
