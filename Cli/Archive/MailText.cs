@@ -11,8 +11,8 @@ namespace Connect.Cli.Archive;
 
 /// <summary>
 /// Converts the text of an email to Markdown. It prefers plain text over HTML, joins several text parts, and lists all other parts as files
-/// or by name and size. Quotes and signatures are kept, and paragraphs lose the line breaks of the mail program. Lines that Markdown would
-/// treat as headings are escaped.
+/// or by name and size. Quotes and signatures are kept, and paragraphs lose the line breaks of the mail program. Characters that Markdown
+/// would hide are escaped.
 /// </summary>
 internal static partial class MailText
 {
@@ -249,10 +249,15 @@ internal static partial class MailText
     {
         List<Line> lines = [.. text.ReplaceLineEndings("\n").Split('\n').Select(LineOf)];
         var written = new StringBuilder();
+        var escaper = new MarkdownEscaper();
         var (depth, blank, signature) = (0, true, false);
         for (var i = 0; i < lines.Count; i++)
         {
             var (quotes, content) = lines[i];
+            if (quotes != depth)
+                escaper.EndBlock();
+            if (content.Length == 0)
+                escaper.EndParagraph();
             if (content.Length == 0 && quotes == 0)
             {
                 if (!blank)
@@ -270,6 +275,12 @@ internal static partial class MailText
                 foreach (var line in code.Text)
                     Write(quotes, line);
                 i += code.Count - 1;
+                escaper.EndBlock();
+                continue;
+            }
+            if (content.Length == 0 || escaper.IsCode(content))
+            {
+                Write(quotes, PrintedTable.WithoutTabs(content));
                 continue;
             }
             var end = i + 1;
@@ -283,8 +294,7 @@ internal static partial class MailText
             )
                 end++;
             foreach (var line in WrappedLines.Join([.. lines.GetRange(i, end - i).Select(l => l.Content)]))
-                // Escape lines that would create a heading, such as the separator of a signature or a leading "#".
-                Write(quotes, Heading().IsMatch(line) ? line.Insert(line.Length - line.TrimStart().Length, "\\") : line);
+                Write(quotes, escaper.Line(line));
             i = end - 1;
         }
         return written.ToString().Trim('\n');
@@ -393,7 +403,4 @@ internal static partial class MailText
 
     [GeneratedRegex("`+", RegexOptions.CultureInvariant)]
     private static partial Regex Ticks();
-
-    [GeneratedRegex(@"^ {0,3}(#{1,6}(\s|$)|-+\s*$|=+\s*$)", RegexOptions.CultureInvariant)]
-    private static partial Regex Heading();
 }

@@ -241,7 +241,7 @@ public sealed class MailCorpusTests : IDisposable
     }
 
     [Theory]
-    [InlineData("Content-Transfer-Encoding: base64\n", "R3LDvMOfZQ==\n\n____\nthe list\n", "Grüße\n\n____\nthe list")]
+    [InlineData("Content-Transfer-Encoding: base64\n", "R3LDvMOfZQ==\n\n____\nthe list\n", "Grüße\n\n\\_\\_\\_\\_\nthe list")]
     [InlineData("Content-Transfer-Encoding: base64\n", "Hello\n\nthis is no Base64.\n", "Hello\n\nthis is no Base64.")]
     [InlineData("Content-Type: multipart/mixed\n", "without a boundary\n", "without a boundary")]
     [InlineData("Content-Type: multipart/mixed; boundary=a\n", "--b\n\nwrong boundary\n", "--b\n\nwrong boundary")]

@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using AngleSharp.Dom;
+using AngleSharp.Html.Parser;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Tests.Publishing;
@@ -278,6 +280,24 @@ public sealed class MailTests : IDisposable
         Assert.Equal(expected, Body(Of("post", items).Single()));
     }
 
+    [Theory]
+    [InlineData("# comment __init__ a*b*c `ls` ~~no~~ :smile: &amp; &#65;")]
+    [InlineData("\\\\server\\share\\*.txt \\\nnext")]
+    [InlineData("see [1] and ![a](https://x.example/_a_)\n\n[1]: https://x.example/")]
+    [InlineData("<input name=\"a*b*c\"> *https://x.example/*")]
+    [InlineData("***\n___\n- - -\n+ good\n```\n1.\n===")]
+    [InlineData("    __init__ a*b*c")]
+    public void Every_character_of_a_plain_text_is_shown(string text) =>
+        Assert.Equal(text.Replace("\n\n", "\n").Trim(), Shown(text).TextContent.Trim());
+
+    [Theory]
+    [InlineData("> *a*\n>\n>     *b*", "blockquote p, blockquote code", "*a*,*b*")]
+    [InlineData("* *a*\n*      # b\n\n        *c*", "li p", "*a*,# b,*c*")]
+    [InlineData("1. a\n2. b\n7. c", "ol li", "a,b\n7. c")]
+    [InlineData("_a_ https://x.example/__a__/(b)_c.", "a", "https://x.example/__a__/(b)_c")]
+    public void Quotes_lists_and_links_of_a_plain_text_work(string text, string selector, string expected) =>
+        Assert.Equal(expected.Split(','), Shown(text).QuerySelectorAll(selector).Select(e => e.TextContent.Trim()));
+
     [Fact]
     public void Impossible_dates_are_reported_and_replaced_by_the_date_of_the_mailbox()
     {
@@ -400,6 +420,12 @@ public sealed class MailTests : IDisposable
     {
         var report = new ImportReport();
         return ([.. new MboxSource(_file, Channel, now).Read(report, default).Select(i => Encoding.UTF8.GetString(i.Line.Span))], report);
+    }
+
+    private IElement Shown(string text, string? headers = null)
+    {
+        var body = Body(Of("post", Read(Mail("a", "Text", text, headers)).Items).Single());
+        return new HtmlParser().ParseDocument(MarkdownText.ToHtml(body)).DocumentElement;
     }
 
     private static string Mail(
