@@ -3,7 +3,7 @@ using MimeKit.Text;
 
 namespace Connect.Cli.Archive;
 
-/// <summary>Converts HTML emails to text with paragraphs, quotes, lists and the URLs of links.</summary>
+/// <summary>Converts HTML emails to text with paragraphs, quotes, lists, tables and the URLs of links.</summary>
 internal static class HtmlText
 {
     /// <summary>The maximum number of characters that are converted. 1 Mi.</summary>
@@ -16,6 +16,7 @@ internal static class HtmlText
         using var reader = new StringReader(html.Length > MaxLength ? html[..MaxLength] : html);
         var tokens = new HtmlTokenizer(reader) { DecodeCharacterReferences = true };
         var text = new Lines();
+        Table? table = null; // only the innermost one: tables around it are layout
         string? link = null;
         var (skipped, pre) = (0, 0);
         while (tokens.ReadNextToken(out var token))
@@ -41,7 +42,6 @@ internal static class HtmlText
                     or HtmlTagId.H4
                     or HtmlTagId.H5
                     or HtmlTagId.H6
-                    or HtmlTagId.Table
                     or HtmlTagId.UL
                     or HtmlTagId.OL:
                         text.Paragraph();
@@ -55,11 +55,22 @@ internal static class HtmlText
                         if (open)
                             text.Add("- ");
                         break;
-                    case HtmlTagId.Div or HtmlTagId.TR or HtmlTagId.HR:
+                    case HtmlTagId.Table:
+                        if (close)
+                            table?.End();
+                        text.Paragraph();
+                        table = open ? new(text) : null;
+                        break;
+                    case HtmlTagId.TR:
+                        table?.EndRow();
                         text.NewLine();
                         break;
-                    case HtmlTagId.TD or HtmlTagId.TH when close:
-                        text.Add(" ");
+                    case HtmlTagId.Div or HtmlTagId.HR:
+                        text.NewLine();
+                        break;
+                    case HtmlTagId.TD or HtmlTagId.TH when open:
+                        table?.BeginCell();
+                        text.AddFlowing(" ");
                         break;
                     case HtmlTagId.BlockQuote:
                         text.Quote(open ? 1 : -1);
@@ -85,6 +96,33 @@ internal static class HtmlText
         return text.ToString();
     }
 
+    /// <summary>Notes where cells begin in the text, and replaces them with a table in Markdown if they contain data.</summary>
+    private sealed class Table(Lines text)
+    {
+        private readonly List<(int Row, int Start)> _cells = [];
+        private int _row;
+
+        public void EndRow() => _row++;
+
+        public void BeginCell() => _cells.Add((_row, text.Length));
+
+        public void End()
+        {
+            var rows = _cells
+                .Select((cell, i) => (cell.Row, Text: text.Between(cell.Start, i + 1 < _cells.Count ? _cells[i + 1].Start : text.Length)))
+                .GroupBy(cell => cell.Row, cell => cell.Text)
+                .Select(row => row.ToList())
+                .ToList();
+            // Tables with one column, or with paragraphs in a cell, are layout.
+            var hasColumns = rows.Exists(row => row.Count(cell => cell.Length > 0) > 1);
+            if (!hasColumns || rows.Exists(row => row.Exists(cell => cell.Contains("\n\n", StringComparison.Ordinal))))
+                return;
+            text.RemoveFrom(_cells[0].Start);
+            text.Paragraph();
+            text.AddLines(string.Join('\n', PipeTable.Of(rows).Select(line => line.Replace('\n', ' '))));
+        }
+    }
+
     /// <summary>Collects text word by word. Each line gets the prefix of its quote level.</summary>
     private sealed class Lines
     {
@@ -92,6 +130,21 @@ internal static class HtmlText
         private int _quotes;
         private bool _atLineStart = true;
         private bool _space;
+
+        public int Length => _text.Length;
+
+        /// <summary>A part of the text, without the marks of the current quote level.</summary>
+        public string Between(int start, int end)
+        {
+            var part = "\n" + _text.ToString(start, end - start);
+            return part.Replace("\n" + new string('>', _quotes), "\n", StringComparison.Ordinal).Trim();
+        }
+
+        public void RemoveFrom(int start)
+        {
+            _text.Length = start;
+            _atLineStart = start == 0 || _text[^1] == '\n';
+        }
 
         public void Add(string word)
         {

@@ -306,6 +306,8 @@ internal static partial class MailText
                 return (fenced, lines.GetRange(first, fenced).Select(l => l.Content));
             if (UnifiedDiff.Length(Following) is > 0 and var patch)
                 return (patch, Fenced("diff", lines.GetRange(first, patch).Select(l => l.Content)));
+            if (PipeTable.Length(Following) is > 0 and var rows)
+                return (rows, lines.GetRange(first, rows).Select(l => PipeTable.Escaped(l.Content)));
             if (PrintedTable.Length(Following) is > 0 and var table)
                 return (table, Fenced("", lines.GetRange(first, table).Select(l => PrintedTable.WithoutTabs(l.Content))));
             return default;

@@ -298,6 +298,14 @@ public sealed class MailTests : IDisposable
     public void Quotes_lists_and_links_of_a_plain_text_work(string text, string selector, string expected) =>
         Assert.Equal(expected.Split(','), Shown(text).QuerySelectorAll(selector).Select(e => e.TextContent.Trim()));
 
+    [Theory]
+    [InlineData("<table><tr><td>a</td><td>b</td></tr></table>", "a,b")]
+    [InlineData("<blockquote>x<table><tr><th>a<th>b<tr><td><p>*c*</p><td>d|e<tr><td><td>f<br></table>y</blockquote>", "a,b,*c*,d|e,,f")]
+    [InlineData("<table><tr><td>layout<td><table><tr><td>a<td>b</table></table>", "a,b")]
+    [InlineData("<table><tr><td>menu<td><p>one<p>two</table>", "")]
+    public void Tables_in_HTML_stay_tables_unless_they_are_layout(string html, string cells) =>
+        Assert.Equal(cells, string.Join(',', Shown(html, "Content-Type: text/html").QuerySelectorAll("th, td").Select(c => c.TextContent)));
+
     [Fact]
     public void Impossible_dates_are_reported_and_replaced_by_the_date_of_the_mailbox()
     {
