@@ -36,6 +36,12 @@ internal sealed partial record MailSubject(string Text, bool IsReply)
     /// </summary>
     public static string? WithoutR(string subject) => Of(subject).Text is ['R' or 'r', ':', ' ', .. var rest] ? Of(rest).Text : null;
 
+    /// <summary>The subject without its first tag, which a mailing list may have added.</summary>
+    public static string WithoutTag(string subject) => Tag().Replace(subject, "");
+
+    [GeneratedRegex(@"^\[[^\[\]]{1,60}\]\s*(?=\S)", RegexOptions.CultureInvariant, 1000)]
+    private static partial Regex Tag();
+
     /// <summary>Old programs put this after the subject of a forwarded email.</summary>
     [GeneratedRegex(@"\s*\(fwd\)$", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase, 1000)]
     private static partial Regex Trailer();

@@ -44,6 +44,7 @@ internal sealed class MailThreads
                 key,
                 [.. headers.References.Select(Hash)],
                 Hash(headers.BaseSubject),
+                Hash(MailSubject.WithoutTag(headers.BaseSubject)),
                 headers.PerhapsRepliesTo is { } subject ? Hash(subject) : null,
                 headers.IsReply,
                 headers.Time,
@@ -98,6 +99,7 @@ internal sealed class MailThreads
     private void BySubject(int[] parents)
     {
         var latest = new Dictionary<UInt128, int>();
+        var untagged = new Dictionary<UInt128, int>();
         foreach (
             var i in Enumerable
                 .Range(0, _mails.Count)
@@ -108,14 +110,13 @@ internal sealed class MailThreads
         {
             var mail = _mails[i];
             var subject = mail.PerhapsRepliesTo is { } other && latest.ContainsKey(other) ? other : mail.Subject;
-            if (
-                parents[i] < 0
-                && (mail.IsReply || subject != mail.Subject)
-                && latest.TryGetValue(subject, out var before)
-                && mail.Time - _mails[before].Time <= SameMatter
-            )
-                parents[i] = before;
-            latest[subject] = i;
+            // One of the two subjects can lack the tag of the list. Different tags, such as [bug 1] and [bug 2], do not match.
+            if (parents[i] < 0 && (mail.IsReply || subject != mail.Subject))
+                parents[i] = Recent(latest, subject) ?? Recent(untagged, subject) ?? Recent(latest, mail.Untagged) ?? -1;
+            latest[subject] = untagged[mail.Untagged] = i;
+
+            int? Recent(Dictionary<UInt128, int> mails, UInt128 key) =>
+                mails.TryGetValue(key, out var before) && mail.Time - _mails[before].Time <= SameMatter ? before : null;
         }
     }
 
@@ -156,6 +157,7 @@ internal sealed class MailThreads
         UInt128 Key,
         UInt128[] References,
         UInt128 Subject,
+        UInt128 Untagged,
         UInt128? PerhapsRepliesTo,
         bool IsReply,
         DateTimeOffset Time,

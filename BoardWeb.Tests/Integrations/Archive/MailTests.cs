@@ -306,6 +306,13 @@ public sealed class MailTests : IDisposable
     public void Tables_in_HTML_stay_tables_unless_they_are_layout(string html, string cells) =>
         Assert.Equal(cells, string.Join(',', Shown(html, "Content-Type: text/html").QuerySelectorAll("th, td").Select(c => c.TextContent)));
 
+    [Theory]
+    [InlineData("[list] Tea", "Re: Tea", 1)]
+    [InlineData("Tea", "Re: [list] Tea", 1)]
+    [InlineData("[bug 1] Tea", "Re: [bug 2] Tea", 2)]
+    public void Subjects_match_if_one_lacks_the_tag_of_the_list(string first, string reply, int topics) =>
+        Assert.Equal(topics, Of("topic", Read(Mail("a", first, "one"), Mail("b", reply, "two")).Items).Count());
+
     [Fact]
     public void Impossible_dates_are_reported_and_replaced_by_the_date_of_the_mailbox()
     {
