@@ -428,8 +428,10 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
         await Assertions.Expect(page.Locator(".preview strong a.mention")).ToContainTextAsync("administrator");
 
         await text.FillAsync("");
+        await text.BlurAsync();
         await page.Locator(".post .prose p").First.EvaluateAsync("p => getSelection().selectAllChildren(p)");
-        await page.Locator(".quote-this").ClickAsync();
+        await Assertions.Expect(page.Locator(".quote-this")).ToBeVisibleAsync();
+        await page.Keyboard.PressAsync("q"); // clicks this button
         await Assertions.Expect(text).ToHaveValueAsync("@administrator\n> Its first post\n\n");
         await text.PressSequentiallyAsync("Indeed.");
         await text.PressAsync("Control+Enter");

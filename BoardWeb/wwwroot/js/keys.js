@@ -45,6 +45,13 @@ function write(name) {
   link.click();
 }
 
+// While text of a post is selected, compose.js shows a button that quotes it.
+function quote() {
+  const button = document.querySelector('.quote-this:not([hidden])');
+  if (button) button.click();
+  else write('a[href*="quote="]');
+}
+
 function search() {
   const field = document.getElementById('q') ?? document.getElementById('find');
   if (field.checkVisibility()) field.focus();
@@ -70,7 +77,7 @@ const actions = {
   k: () => move(-1),
   c: () => go(document.getElementById('new-topic')?.href),
   r: reply,
-  q: () => write('a[href*="quote="]'),
+  q: quote,
   l: () => linkOf('[data-react=like]')?.click(),
   e: () => write('a[href$="#edit"]'), // see compose.js
   '/': search,
