@@ -58,6 +58,16 @@ public sealed class LongTopicTests
         static string Plain(string text) => string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
     }
 
+    [Theory]
+    [InlineData("> a\n>\n", 10, false)]
+    [InlineData("> a\n>\n", 20, true)]
+    [InlineData("    a\n", 50, true)]
+    public void Many_short_lines_are_folded(string line, int count, bool isFolded)
+    {
+        var html = MarkdownText.ToHtml(string.Concat(Enumerable.Repeat(line, count)));
+        Assert.Equal(isFolded, PostFolding.Fold(html) != html);
+    }
+
     [Fact]
     public void The_rest_of_a_very_long_post_is_folded_unless_it_is_short()
     {

@@ -14,6 +14,9 @@ public static partial class PostFolding
     /// <summary>Longer quotes are folded. Characters of text.</summary>
     public const int MaxQuote = 600;
 
+    /// <summary>Quotes with more lines or paragraphs are folded too, because they need as much room.</summary>
+    public const int MaxQuoteLines = 10;
+
     /// <summary>Longer code is folded. Lines.</summary>
     public const int MaxCode = 40;
 
@@ -29,7 +32,7 @@ public static partial class PostFolding
     /// <param name="html">A rendered post (<see cref="MarkdownText"/>).</param>
     public static string Fold(string html)
     {
-        if (html.Length <= MaxQuote)
+        if (html.Length <= MaxQuote && html.AsSpan().Count('\n') <= MaxQuoteLines)
             return html;
         var blocks = Blocks(html);
         var (folded, at, shown, rest, isShort) = (new System.Text.StringBuilder(html.Length + 500), 0, 0, false, false);
@@ -44,7 +47,7 @@ public static partial class PostFolding
                 if (rest)
                     folded.Append(Summary(T["FoldedRest", left.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length]));
             }
-            if (!rest && tag == "blockquote" && text.Length > MaxQuote)
+            if (!rest && tag == "blockquote" && IsLongQuote(text))
                 folded.Append(Summary(FirstWords(text))).Append(block).Append("</details>\n");
             else if (!rest && tag == "pre" && text.AsSpan().Trim('\n').Count('\n') + 1 is > MaxCode and var lines)
                 folded.Append(Summary(T["FoldedCode", lines])).Append(block).Append("</details>\n");
@@ -55,6 +58,9 @@ public static partial class PostFolding
         folded.Append(html, at, html.Length - at);
         return rest ? folded.Append("</details>\n").ToString() : folded.ToString();
     }
+
+    private static bool IsLongQuote(string text) =>
+        text.Length > MaxQuote || text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Length > MaxQuoteLines;
 
     private static string FirstWords(string text) => UserText.Cut(text.Trim().ReplaceLineEndings(" "), SummaryLength);
 
