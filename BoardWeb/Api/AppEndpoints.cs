@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Forum;
 using SixLabors.ImageSharp;
 using SixLabors.ImageSharp.PixelFormats;
 
@@ -52,7 +53,7 @@ public static class AppEndpoints
             "/",
             board.Title,
             board.Title.Length <= MaxShortName ? board.Title : board.Title.Split(' ')[0],
-            board.Welcome,
+            BoardDescription.Of(board.Title, board.Welcome),
             "/",
             "standalone",
             board.Color,

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.ServiceModel.Syndication;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -40,7 +41,7 @@ public static class FeedEndpoints
             "",
             BoardSettings.Subject,
             board.Current.Title,
-            board.Current.Welcome,
+            BoardDescription.Of(board.Current.Title, board.Current.Welcome),
             DateTimeOffset.UnixEpoch,
             recent.Select(t => Item(t, root))
         );
