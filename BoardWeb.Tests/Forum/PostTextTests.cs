@@ -37,6 +37,15 @@ public sealed class PostTextTests
     [InlineData("[todo]: https://example.com/list \"the list\"")]
     public void Text_is_shown_as_it_was_written(string text) => Assert.Equal(text, Shown(text).TextContent.Trim());
 
+    [Fact]
+    public void Color_sequences_of_terminals_are_not_shown()
+    {
+        const string text = "\u001b[1;31mred\u001b[0m a[0m]";
+        Assert.Equal("red a[0m]", Shown($"```\n{text}\n```").TextContent.Trim());
+        Assert.Equal("red a[0m]", Excerpt.Of(text).Text);
+        Assert.Equal("red a[0m]", Connect.Cli.Archive.MailText.Markdown(text));
+    }
+
     [Theory]
     [InlineData("www.example.com", "http://www.example.com")]
     [InlineData("wikipedia.org/wiki/Example", "http://wikipedia.org/wiki/Example")]

@@ -348,7 +348,7 @@ internal static partial class MailText
         if (line.All(c => c == '\t' || (!char.IsControl(c) && !char.IsSurrogate(c) && c != '\u2028')))
             return line;
         var clean = new StringBuilder(line.Length);
-        foreach (var rune in line.EnumerateRunes())
+        foreach (var rune in TerminalSequence().Replace(line, "").EnumerateRunes())
             if (rune.Value == '\t' || !Rune.IsControl(rune))
                 clean.Append(rune);
         return clean.ToString();
@@ -402,6 +402,10 @@ internal static partial class MailText
     /// <summary>The tags of text/enriched (RFC 1896), with the parameters between them.</summary>
     [GeneratedRegex(@"<<|<param>[^<]*</param>|</?[A-Za-z0-9-]{1,60}>", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]
     private static partial Regex Enriched();
+
+    /// <summary>A control sequence of terminals, such as a color (ECMA-48, 5.4).</summary>
+    [GeneratedRegex(@"\e\[[0-9;:?]*[A-Za-z]", RegexOptions.CultureInvariant)]
+    private static partial Regex TerminalSequence();
 
     [GeneratedRegex("`+", RegexOptions.CultureInvariant)]
     private static partial Regex Ticks();

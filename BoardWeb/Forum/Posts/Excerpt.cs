@@ -1,5 +1,4 @@
 using System.Text;
-using Markdig;
 using Markdig.Extensions.Tables;
 using Markdig.Syntax;
 using Markdig.Syntax.Inlines;
@@ -26,7 +25,7 @@ public sealed record Excerpt(string Text, int Pictures)
         try
         {
             var (text, pictures) = (new StringBuilder(), 0);
-            foreach (var block in Markdown.Parse(source, MarkdownText.Pipeline).Where(b => b is not (QuoteBlock or CodeBlock or Table)))
+            foreach (var block in MarkdownText.Parse(source).Where(b => b is not (QuoteBlock or CodeBlock or Table)))
             foreach (var leaf in block is LeafBlock only ? [only] : block.Descendants<LeafBlock>())
             {
                 Add(leaf.Inline, text, ref pictures);
@@ -49,7 +48,7 @@ public sealed record Excerpt(string Text, int Pictures)
         try
         {
             var (text, pictures) = (new StringBuilder(), 0);
-            foreach (var leaf in Markdown.Parse(body, MarkdownText.Pipeline).Descendants<LeafBlock>())
+            foreach (var leaf in MarkdownText.Parse(body).Descendants<LeafBlock>())
             {
                 Add(leaf.Inline, text, ref pictures);
                 if (leaf is CodeBlock)

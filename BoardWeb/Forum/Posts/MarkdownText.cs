@@ -40,7 +40,7 @@ public sealed partial class MarkdownText(TimeProvider time)
     /// <summary>If one side of a picture is longer than the other by this factor, readers scroll it in a frame.</summary>
     private const int LongPicture = 4;
 
-    internal static readonly MarkdownPipeline Pipeline = Build();
+    private static readonly MarkdownPipeline Pipeline = Build();
     private readonly BoundedCache<Guid, string> _rendered = new(MaxCachedBytes, time);
 
     /// <summary>Renders the text of a post, with a cache.</summary>
@@ -66,7 +66,7 @@ public sealed partial class MarkdownText(TimeProvider time)
             return PlainText(body);
         try
         {
-            var document = Markdown.Parse(body, Pipeline);
+            var document = Parse(body);
             var pictures = 0;
             foreach (var link in document.Descendants<LinkInline>().Where(l => !l.IsAutoLink).ToList())
                 Sanitize(link, ref pictures);
@@ -111,7 +111,7 @@ public sealed partial class MarkdownText(TimeProvider time)
             return [];
         try
         {
-            var document = Markdown.Parse(body, Pipeline);
+            var document = Parse(body);
             var active = ActiveMentions(document);
             return [.. document.Descendants<MentionInline>().Where(active.Contains).Select(m => m.Key).Distinct().Take(Mentions.MaxPeople)];
         }
@@ -149,6 +149,10 @@ public sealed partial class MarkdownText(TimeProvider time)
         if (name.Length < mention.Key.Length)
             link.InsertAfter(new LiteralInline(mention.Shown[(name.Length + 1)..]));
     }
+
+    internal static MarkdownDocument Parse(string body) => Markdown.Parse(WithoutColors(body), Pipeline);
+
+    private static string WithoutColors(string body) => TerminalSequence().Replace(body, "");
 
     /// <summary>Parsing this text could take seconds. It is shown as it was written.</summary>
     internal static bool IsTooComplex(string body) =>
@@ -310,5 +314,10 @@ public sealed partial class MarkdownText(TimeProvider time)
     [GeneratedRegex(@"(?m)^(?:[ \t]*(?:>|[-*+]|[0-9]{1,9}[.)])){40}", RegexOptions.CultureInvariant)]
     private static partial Regex DeepLine();
 
-    private static string PlainText(string body) => $"<p class=\"as-typed\" dir=\"auto\">{HtmlEncoder.Default.Encode(body)}</p>\n";
+    /// <summary>A control sequence of terminals, such as a color (ECMA-48, 5.4).</summary>
+    [GeneratedRegex(@"\e\[[0-9;:?]*[A-Za-z]", RegexOptions.CultureInvariant)]
+    private static partial Regex TerminalSequence();
+
+    private static string PlainText(string body) =>
+        $"<p class=\"as-typed\" dir=\"auto\">{HtmlEncoder.Default.Encode(WithoutColors(body))}</p>\n";
 }
