@@ -33,6 +33,8 @@ internal sealed class IndexExpression(Func<string, IEnumerable<string>> wordsFro
     private string Of(SearchTerm term)
     {
         var written = $"{Texts} : \"{string.Join(' ', term.Words)}\"{(term.IsBeginning ? " *" : "")}";
+        if (term.Alternatives.Count > 0)
+            written = $"({string.Join(" OR ", term.Alternatives.Select(Of).Prepend(written))})";
         if (term.Forms is not { } word)
             return written;
         var forms = word.Among(word.Beginnings.SelectMany(wordsFrom))

@@ -40,7 +40,7 @@ public static class SearchExcerpt
     {
         var marks = new List<(int Start, int End)>();
         var languages = SearchLanguage.Of(words);
-        foreach (var term in query.Wanted)
+        foreach (var term in query.Wanted.SelectMany(t => t.Alternatives.Prepend(t)))
         {
             var forms = FormsOf(term, words, languages);
             for (var i = 0; i + term.Words.Count <= words.Count; i++)

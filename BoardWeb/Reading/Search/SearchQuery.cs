@@ -8,6 +8,9 @@ public sealed record SearchTerm(IReadOnlyList<string> Words, bool IsExact, bool 
 {
     /// <summary>The other forms that match too; null if none do.</summary>
     public WordForms? Forms { get; } = IsExact || IsBeginning || Words.Count > 1 ? null : new(Words[0]);
+
+    /// <summary>Other spellings that match too.</summary>
+    public IReadOnlyList<SearchTerm> Alternatives { get; init; } = [];
 }
 
 /// <summary>
@@ -69,7 +72,8 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
         var isBeginning = part.Text.EndsWith('*');
         if (!isBeginning && SearchWords.IsHangul(words[^1][0]) && WordForms.WithoutKoreanParticle(words[^1]) is { Length: > 1 } noun)
             (words[^1], isBeginning) = (noun, true);
-        return new(words, false, isBeginning);
+        var others = Spellings.Of(part.Text).Select(s => new SearchTerm([.. SearchWords.Of(s).Select(w => w.Text)], true, isBeginning));
+        return new(words, false, isBeginning) { Alternatives = [.. others.Where(t => t.Words.Count > 0)] };
     }
 
     private static IEnumerable<Part> Parts(string text)
