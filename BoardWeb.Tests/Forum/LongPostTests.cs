@@ -56,6 +56,17 @@ public sealed class LongPostTests(MariaDbStage ring)
         static IEnumerable<string> Added(IHtmlDocument page) => page.QuerySelectorAll(".diff ins").Select(e => e.TextContent);
     }
 
+    [Theory]
+    [InlineData('*')]
+    [InlineData('[')]
+    [InlineData('`')]
+    [InlineData('|')]
+    public void A_text_with_many_escaped_signs_is_shown_without_backslashes(char sign)
+    {
+        const int Signs = PostRules.MaxBodyBytes / 2;
+        Assert.Equal($"<p>{new string(sign, Signs)}</p>", MarkdownText.ToHtml(string.Concat(Enumerable.Repeat($@"\{sign}", Signs))).Trim());
+    }
+
     private static async Task<string> PostAsync(HttpClient http, Guid topic, string body)
     {
         var answer = (await http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body })).EnsureSuccessStatusCode();

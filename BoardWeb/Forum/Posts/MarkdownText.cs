@@ -155,9 +155,19 @@ public sealed partial class MarkdownText(TimeProvider time)
     private static string WithoutColors(string body) => TerminalSequence().Replace(body, "");
 
     /// <summary>Parsing this text could take seconds. It is shown as it was written.</summary>
-    internal static bool IsTooComplex(string body) =>
-        body.Count(c => c is '[' or '*' or '_' or '`' or '>' or '<' or '!' or '|' or '~' or ':') > MaxDelimiters
-        || DeepLine().IsMatch(body);
+    internal static bool IsTooComplex(string body) => CountDelimiters(body) > MaxDelimiters || DeepLine().IsMatch(body);
+
+    /// <summary>Escaped characters do not count. Imported emails can have many.</summary>
+    private static int CountDelimiters(string body)
+    {
+        var count = 0;
+        for (var i = 0; i < body.Length; i++)
+            if (body[i] == '\\')
+                i++;
+            else if (body[i] is '[' or '*' or '_' or '`' or '>' or '<' or '!' or '|' or '~' or ':')
+                count++;
+        return count;
+    }
 
     /// <summary>Wide code and tables scroll. People who use a keyboard must be able to focus them for that.</summary>
     private static string WithTabStops(string html) =>
