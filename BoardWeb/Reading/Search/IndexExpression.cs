@@ -37,14 +37,20 @@ internal sealed class IndexExpression(Func<string, IEnumerable<string>> wordsFro
             written = $"({string.Join(" OR ", term.Alternatives.Select(Of).Prepend(written))})";
         if (term.Forms is not { } word)
             return written;
+        // Many languages have the same forms. Each form is named once, because the index is read again for each occurrence.
         var forms = word.Among(word.Beginnings.SelectMany(wordsFrom))
-            .Select(found =>
-                found.Language.HasOwnScript
-                    ? $"{Texts} : ({Any(found.Forms)})"
-                    : $"({Texts} : ({Any(found.Forms)}) AND language : ({Any([found.Language.Code, SearchLanguage.Unknown])}))"
-            );
+            .SelectMany(found => found.Forms, (found, form) => (Form: form, found.Language))
+            .GroupBy(found => found.Form, found => found.Language)
+            .GroupBy(languages => In([.. languages.Distinct()]), languages => languages.Key)
+            .Select(same => $"({Texts} : ({Any(same)}){same.Key})");
         return $"({string.Join(" OR ", forms.Prepend(written))})";
     }
+
+    /// <summary>The condition that a post can be in one of these languages; empty if its letters show that already.</summary>
+    private static string In(List<SearchLanguage> languages) =>
+        languages.Exists(l => l.HasOwnScript)
+            ? ""
+            : $" AND language : ({Any(languages.Select(l => l.Code).Append(SearchLanguage.Unknown))})";
 
     private static string Any(IEnumerable<string> words) => string.Join(" OR ", words.Select(word => $"\"{word}\""));
 }
