@@ -90,6 +90,9 @@ public sealed class Unread(
     /// <summary>The newest post when a reader had read everything. Older topics need not be compared again.</summary>
     private readonly BoundedCache<Guid, Guid> _allRead = new(10_000, time);
 
+    /// <summary>The unread posts after a reader's mark, if there are more than <see cref="TopicActivity.Recent"/>. About 8 MB.</summary>
+    private readonly BoundedCache<(Guid Account, Guid Topic, Guid Mark), UnreadPosts> _counted = new(50_000, time);
+
     private volatile Latest? _latest;
 
     /// <summary>The unread posts of each of these topics. Topics without unread posts are left out.</summary>
@@ -244,7 +247,7 @@ public sealed class Unread(
                     found[topic.Id] = new(unread[^1].Id, unread.Count);
             }
             if (longer.Count > 0)
-                foreach (var (topic, unread) in await database.ReadAsync(c => Count(c, account, longer), cancel))
+                foreach (var (topic, unread) in await CountAsync(account, longer, cancel))
                     found[topic] = unread;
         }
         return found;
@@ -275,6 +278,28 @@ public sealed class Unread(
                 found.Add((topic.Id, mark));
         }
         return found;
+    }
+
+    /// <summary>Counts the posts after the marks. The numbers stay in memory until a topic or its mark changes.</summary>
+    private async Task<List<(Guid Topic, UnreadPosts Posts)>> CountAsync(
+        Guid account,
+        List<(Guid Id, Guid Mark)> topics,
+        CancellationToken cancel
+    )
+    {
+        var table = await directory.CurrentAsync(cancel);
+        var (found, missing) = (new List<(Guid, UnreadPosts)>(), new Dictionary<Guid, (Guid Mark, long Version)>());
+        foreach (var (topic, mark) in topics)
+            if (_counted.Find((account, topic, mark), table.VersionOf(topic)) is { } known)
+                found.Add((topic, known.Value));
+            else
+                missing[topic] = (mark, table.VersionOf(topic));
+        if (missing.Count == 0)
+            return found;
+        var counted = await database.ReadAsync(c => Count(c, account, topics.FindAll(t => missing.ContainsKey(t.Id))), cancel);
+        foreach (var (topic, posts) in counted)
+            _counted.Put((account, topic, missing[topic].Mark), posts, missing[topic].Version);
+        return [.. found, .. counted];
     }
 
     private static List<(Guid Topic, UnreadPosts Posts)> Count(
