@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Runtime.CompilerServices;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
@@ -26,6 +27,9 @@ public sealed class TopicDirectory(
 {
     /// <summary>The number of topics in one query when all topics are read.</summary>
     private const int ReadAtOnce = 2000;
+
+    /// <summary>How many such queries run at the same time at the start. No page needs the server yet.</summary>
+    private const int QueriesAtStart = 3;
 
     /// <summary>The number of posts of one origin in one query.</summary>
     private const int PostsAtOnce = 5000;
@@ -210,6 +214,28 @@ public sealed class TopicDirectory(
     private async Task ReloadAsync(CancellationToken cancel)
     {
         var state = new State(new TopicTable(), await database.ReadAsync(ReadMarks, cancel));
+        await Parallel.ForEachAsync(
+            AllIdsAsync(cancel),
+            new ParallelOptions { MaxDegreeOfParallelism = IsRead ? 1 : QueriesAtStart, CancellationToken = cancel },
+            async (ids, stop) => await ReadValidAsync(state.Table, ids, stop)
+        );
+        await _turn.WaitAsync(cancel);
+        try
+        {
+            // The new table must not forget for a moment who can see what.
+            await CatchUpAsync(state, cancel);
+            _state = state;
+            // Decisions about channels and accounts that arrived during the reload were not counted.
+            otherDecisions.AddAll();
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private async IAsyncEnumerable<List<Guid>> AllIdsAsync([EnumeratorCancellation] CancellationToken cancel)
+    {
         for (var last = Guid.Empty; ; )
         {
             var ids = await database.ReadAsync(
@@ -224,21 +250,8 @@ public sealed class TopicDirectory(
             );
             if (ids.Count == 0)
                 break;
-            await ReadValidAsync(state.Table, ids, cancel);
+            yield return ids;
             last = ids[^1];
-        }
-        await _turn.WaitAsync(cancel);
-        try
-        {
-            // The new table must not forget for a moment who can see what.
-            await CatchUpAsync(state, cancel);
-            _state = state;
-            // Decisions about channels and accounts that arrived during the reload were not counted.
-            otherDecisions.AddAll();
-        }
-        finally
-        {
-            _turn.Release();
         }
     }
 
