@@ -22,8 +22,9 @@ internal sealed class NodeProcesses(RingFolder folder, RingDescription ring, Ser
         ["ASPNETCORE_ENVIRONMENT"] = "Production",
     };
 
-    /// <summary>Pages need many objects for a short time. With 64 MiB, members get their pages a third faster than with 4 MiB.</summary>
-    internal static readonly Dictionary<string, string> BoardEnvironment = new(DaemonEnvironment) { [NewObjects] = "4000000" };
+    /// <summary>Pages need many objects for a short time. 16 MiB: with 4 MiB, members get their pages more slowly. With 64 MiB,
+    /// each collection moves more cached posts, and delays a page noticeably.</summary>
+    internal static readonly Dictionary<string, string> BoardEnvironment = new(DaemonEnvironment) { [NewObjects] = "1000000" };
 
     /// <summary>The exit code of <c>BoardWeb found</c> if the database server did not answer in time.</summary>
     private const int ServerNotReady = 3;
