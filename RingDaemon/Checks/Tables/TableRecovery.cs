@@ -32,6 +32,8 @@ public sealed class TableRecovery(
     /// rows.</summary>
     private const int MaxRounds = 20;
 
+    private readonly DateTimeOffset _startedAt = settings.Clock.GetUtcNow();
+
     /// <summary>This node is in the ring again, so its rows can be compared.</summary>
     public bool CanRestore => membership.Current.Find(settings.Name)?.Facts is { Phase: Phase.Serving, MysqlUp: true };
 
@@ -60,9 +62,18 @@ public sealed class TableRecovery(
                 )
             );
             if (answers.All(rows => rows is not null))
-                return [.. empty.Where((_, i) => answers[i]!.Count > 0)];
+                return [.. empty.Where((_, i) => HasRowsBefore(answers[i]!.Select(row => row.Key), _startedAt))];
         }
         return null;
+    }
+
+    /// <summary>If all rows of a table are newer than this daemon, the table was not dropped: its first rows are still being replicated.
+    /// This is usual in a new ring.</summary>
+    /// <param name="keys">Ids in hexadecimal.</param>
+    internal static bool HasRowsBefore(IEnumerable<string> keys, DateTimeOffset time)
+    {
+        var first = Convert.ToHexString(Uuid7.ToBytes(Uuid7.LowestAt(time)));
+        return keys.Any(key => StringComparer.OrdinalIgnoreCase.Compare(key, first) < 0);
     }
 
     /// <summary>Copies the rows that this node lacks, because a table that was created again is empty.</summary>
