@@ -20,8 +20,11 @@ public sealed record BoardTopic(Guid Id, Guid FirstPost)
             {
                 return await TryAsync(http, title, cancel);
             }
-            catch (HttpRequestException) when (attempt < 10)
+            catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancel.IsCancellationRequested)
             {
+                // A timeout would end the program without a message, like Ctrl-C.
+                if (attempt == 10)
+                    throw new HttpRequestException($"No topic after {attempt} attempts. {e.Message}", e);
                 await Task.Delay(500, cancel);
             }
         }
