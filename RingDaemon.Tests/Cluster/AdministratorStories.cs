@@ -188,7 +188,9 @@ public abstract class AdministratorStories(TestRing ring)
         {
             await ring.UntilAsync(
                 s =>
-                    s.Problems.Any(p => p is { Node: "n2", Problem: HeartbeatReport.LagProblem })
+                    s.Problems.Any(p =>
+                        p is { Node: "n2", Problem: HeartbeatReport.LagProblem } && p.Fix.Contains("KILL ", StringComparison.Ordinal)
+                    )
                     && s.Nodes.Any(n => n is { Name: "n2", InLoadBalancer: false })
                     && s.Nodes.Any(n => n is { Name: "n3", Source: "n1", InLoadBalancer: true, LagSeconds: < 5 }),
                 "n2 is out of service, and n3 replicates from n1",

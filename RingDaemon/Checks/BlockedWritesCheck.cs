@@ -121,6 +121,22 @@ public sealed class BlockedWritesCheck(
         }
     }
 
+    /// <summary>Finds the session whose lock stops replication, also after this daemon has closed the server.</summary>
+    /// <param name="wait">The state of the applier, and for how long it has been waiting.</param>
+    /// <returns>Null if it waits for no lock, or if the session is unknown.</returns>
+    public async Task<RingProblem?> FindLockAsync(HeartbeatFault wait, CancellationToken cancel)
+    {
+        try
+        {
+            var seen = await server.ObstaclesAsync(cancel) with { ReadOnly = false, SuperReadOnly = false, Offline = false };
+            return WriteFault.Explain(settings.Name, wait, seen, commands, _own);
+        }
+        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>The server is not read-only, or this daemon has set it so itself.</summary>
     private void Opened()
     {

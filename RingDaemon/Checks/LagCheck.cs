@@ -20,6 +20,7 @@ public sealed class LagCheck(
     RingAgent agent,
     SourceSwitch sources,
     Database database,
+    BlockedWritesCheck locks,
     RingCommands commands,
     NodeSettings settings,
     TimeProvider time
@@ -68,14 +69,18 @@ public sealed class LagCheck(
         else if (verdict.Remedy == LagRemedy.CatchUp)
             agent.FallBehind($"{lacks}, more than {Limit:0} s");
         var blocked = await BlockedAsync(cancel);
+        var held =
+            blocked?.StartsWith("Waiting for", StringComparison.Ordinal) == true
+                ? await locks.FindLockAsync(new(blocked, verdict.Seconds), cancel)
+                : null;
         return CheckResult.Problem(
             new(
                 name,
                 HeartbeatReport.LagProblem,
                 lacks
                     + (verdict.Remedy == LagRemedy.LeaveSource ? $"; its source {report.Source} lacks them too" : "")
-                    + (blocked is null ? "" : $"; its database server does not apply them: {blocked}"),
-                blocked is null ? commands.Verb($"explain {name}") : commands.Sql(name, "SHOW PROCESSLIST")
+                    + (blocked is null ? "" : $"; its database server does not apply them: {held?.Reason ?? blocked}"),
+                blocked is null ? commands.Verb($"explain {name}") : held?.Fix ?? commands.Sql(name, "SHOW PROCESSLIST")
             )
         );
     }

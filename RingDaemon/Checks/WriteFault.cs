@@ -12,6 +12,9 @@ public static class WriteFault
     /// <summary>The server's own sessions.</summary>
     private static readonly string[] Internal = ["system user", "event_scheduler", "unauthenticated user", ""];
 
+    /// <summary>Parts of errors. The board or its driver can give up before the server reports the lock.</summary>
+    private static readonly string[] SignsOfLock = ["lock", "did not answer", "Command Timeout", "not ended an earlier write"];
+
     /// <summary>Null if nothing more is known than the error.</summary>
     /// <param name="node">The name of this node.</param>
     /// <param name="fault">The board's error.</param>
@@ -62,8 +65,7 @@ public static class WriteFault
         );
     }
 
-    private static bool IsLock(string reason) =>
-        reason.Contains("lock", StringComparison.OrdinalIgnoreCase) || reason.Contains("did not answer", StringComparison.Ordinal);
+    private static bool IsLock(string reason) => SignsOfLock.Any(sign => reason.Contains(sign, StringComparison.OrdinalIgnoreCase));
 
     private static bool IsWaiting(ServerSession session) => session.State.StartsWith("Waiting for", StringComparison.Ordinal);
 
