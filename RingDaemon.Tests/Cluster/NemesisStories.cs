@@ -14,7 +14,7 @@ public sealed class NemesisStories
     [InlineData(Engine.MariaDB, "halves", "repoint-crash", "power-loss")]
     [InlineData(Engine.MySQL, "cut-one-way", "relay-corrupt", "clock")]
     [InlineData(Engine.MariaDB, "kill-node", "isolate", "data-deleted", Traits = ["Run", "all"])]
-    [InlineData(Engine.MySQL, "stop-node", "kill-mysql", "kill-haproxy", Traits = ["Run", "all"])]
+    [InlineData(Engine.MySQL, "stop-node", "kill-mysql", "kill-haproxy", "open-transaction", Traits = ["Run", "all"])]
     public async Task A_ring_survives_several_faults_in_a_row(Engine engine, params string[] kinds)
     {
         var story = new StringWriter();

@@ -133,11 +133,7 @@ public abstract class OwnServer : IReplicationServer, IServerSessions, IDisposab
             $"SELECT @@GLOBAL.read_only, {only}, @@GLOBAL.max_connections"
         );
         // The types of the columns differ between the engines.
-        var transactions = connection
-            .Query(
-                "SELECT trx_mysql_thread_id AS session, TIMESTAMPDIFF(MICROSECOND, trx_started, NOW(6)) AS age, trx_rows_locked AS locked "
-                    + "FROM information_schema.INNODB_TRX"
-            )
+        var transactions = ReadTransactions(connection)
             .Cast<IDictionary<string, object>>()
             .ToLookup(
                 row => Convert.ToInt64(row["session"]),
@@ -161,6 +157,23 @@ public abstract class OwnServer : IReplicationServer, IServerSessions, IDisposab
                 );
             });
         return new(isReadOnly != 0, isSuper != 0, isOffline != 0, (int)most, [.. sessions]);
+    }
+
+    /// <summary>Empty if MySQL cannot list them. That happens while a statement with a binary id waits for a lock.</summary>
+    private static IEnumerable<object> ReadTransactions(DbConnection connection)
+    {
+        const int CannotConvertString = 3854;
+        try
+        {
+            return connection.Query(
+                "SELECT trx_mysql_thread_id AS session, TIMESTAMPDIFF(MICROSECOND, trx_started, NOW(6)) AS age, trx_rows_locked AS locked "
+                    + "FROM information_schema.INNODB_TRX"
+            );
+        }
+        catch (DbException e) when (Database.ErrorNumber(e) == CannotConvertString)
+        {
+            return [];
+        }
     }
 
     private LogEnd ReadLogEnd(DbConnection connection)
