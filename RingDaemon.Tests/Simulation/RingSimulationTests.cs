@@ -36,6 +36,10 @@ public class RingSimulationTests
     /// <summary>Shrunk stories in which earlier versions broke a rule.</summary>
     [Theory]
     [InlineData(
+        "seed 3; nodes 3; engine MySQL; latency 0.005; loss 0; duplicates 0; uneven-links no; zones 1; skew 0; lasts 32; post-every 0.2; "
+            + "at 2.525 kill-daemon n3; at 9.904 reset-log n1; at 10.055 kill-server n2"
+    )]
+    [InlineData(
         "seed 1; nodes 4; engine MySQL; latency 0.013; loss 0; lasts 28.318; post-every 1; at 2.430 isolate n3 for 2.334; "
             + "at 5.834 lose-machine n3; at 20.171 cut-one-way n2 n1 for 7.147; at 23.085 kill-daemon n1"
     )]

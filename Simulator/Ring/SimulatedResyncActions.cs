@@ -60,7 +60,7 @@ internal sealed class SimulatedResyncActions(SimulatedDaemon daemon, DaemonProce
             {
                 await AskAsync(other, o =>
                 {
-                    foreach (var donor in all)
+                    foreach (var donor in all.Where(d => d.Server.Power == Power.On && ring.World.Reach(o.Name, d.Name)))
                         o.Server.Disk.Add(donor.Server.Disk);
                     return true;
                 });
