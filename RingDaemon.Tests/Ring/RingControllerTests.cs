@@ -144,6 +144,35 @@ public class RingControllerTests
     }
 
     [Fact]
+    public void A_source_that_was_left_for_its_lag_is_used_one_second_after_it_has_caught_up_however_often_that_happens()
+    {
+        Replicating(from: "n2", Members.View("n1 n2 n3"));
+        for (var incarnation = 2UL; incarnation < 8; incarnation++)
+        {
+            Assert.Equal("n1", Step(new RingInput.Lagging(["n2"], "it is too far behind n1")));
+            Assert.Null(Step(new RingInput.Ended("n1", null, false)));
+            Assert.Null(Step(new RingInput.ViewChanged(Members.View("n1 n2 n3").With("n2", incarnation))));
+            Assert.Equal("n2", After(1.1));
+            Assert.Null(Step(new RingInput.Ended("n2", null, false)));
+        }
+    }
+
+    [Fact]
+    public void A_source_that_lags_again_and_again_without_catching_up_is_held_down_longer()
+    {
+        Replicating(from: "n2", Members.View("n1 n2 n3"));
+        foreach (var hold in new[] { 1, 2, 4 })
+        {
+            Assert.Equal("n1", Step(new RingInput.Lagging(["n2"], "it is too far behind n1")));
+            Assert.Null(Step(new RingInput.Ended("n1", null, false)));
+            Assert.Null(After(3));
+            Assert.Null(After(hold - 0.1));
+            Assert.Equal("n2", After(0.2));
+            Assert.Null(Step(new RingInput.Ended("n2", null, false)));
+        }
+    }
+
+    [Fact]
     public void If_the_only_node_with_all_data_cannot_be_used_the_source_stays_the_same()
     {
         var lag = new RingInput.Lagging(["n2", "n4"], "it is too far behind n1");

@@ -100,8 +100,10 @@ public sealed class RingController(string me, RingTimings timings)
 
     /// <summary>The members that <see cref="Plan"/> avoids, with the reasons.</summary>
     private ImmutableSortedDictionary<string, string> _avoided = ImmutableSortedDictionary<string, string>.Empty;
-    private RingInput.Lagging? _lagging;
-    private TimeSpan _laggingUntil;
+    private (RingInput.Lagging Found, TimeSpan Until)? _lagging;
+
+    /// <summary>The source that was left last, as it was then, if the only reason was its lag.</summary>
+    private Member? _leftForLag;
     private View _view = Nobody;
     private string? _current;
     private bool _observed;
@@ -128,7 +130,7 @@ public sealed class RingController(string me, RingTimings timings)
         Note(now, input);
         foreach (var expired in _objections.Where(o => o.Value.Until <= now).Select(o => o.Key).ToArray())
             _objections.Remove(expired);
-        if (_laggingUntil <= now)
+        if (_lagging?.Until <= now)
             _lagging = null;
         MakePlan();
         // Without a view and the state of the own server, and after this node has left, nothing can be decided.
@@ -139,7 +141,7 @@ public sealed class RingController(string me, RingTimings timings)
     private void MakePlan()
     {
         var objections = _objections.ToImmutableSortedDictionary(o => o.Key, o => o.Value.Why);
-        if (_lagging is { } lag)
+        if (_lagging?.Found is { } lag)
         {
             _avoided = objections.AddRange(lag.Members.Except(objections.Keys).Select(m => KeyValuePair.Create(m, lag.Why)));
             Plan = RingPlanner.Plan(_view, me, _current, _avoided);
@@ -159,6 +161,8 @@ public sealed class RingController(string me, RingTimings timings)
                 foreach (var member in view.Members.Where(m => _objections.TryGetValue(m.Name, out var o) && m.Incarnation > o.Incarnation))
                     _objections.Remove(member.Name);
                 _view = view;
+                if (_lagging?.Found.Members.All(HasCaughtUp) == true)
+                    _lagging = null;
                 break;
             case RingInput.Observed when _underWay:
                 break; // the server is being changed now
@@ -171,7 +175,7 @@ public sealed class RingController(string me, RingTimings timings)
                 _objections[member] = new(why, _view.Find(member)?.Incarnation ?? 0, now + timings.ObjectionHolds);
                 break;
             case RingInput.Lagging lagging:
-                (_lagging, _laggingUntil) = (lagging, now + timings.ObjectionHolds);
+                _lagging = (lagging, now + timings.ObjectionHolds);
                 break;
             case RingInput.ObjectionOver(var member):
                 _objections.Remove(member);
@@ -185,7 +189,12 @@ public sealed class RingController(string me, RingTimings timings)
                 _underWay = false;
                 // Count the failure when the source was really changed. Failed attempts to change it say nothing more about the old source.
                 if (_abandoned is { } failed)
+                {
                     _holdDown.Failed(failed, now);
+                    _leftForLag = OnlyLags(failed) ? _view.Find(failed) : null;
+                }
+                if (_leftForLag?.Name == target)
+                    _leftForLag = null;
                 _abandoned = null;
                 (_failures, _failedTarget) = (0, null);
                 (_current, _running, _runningChangedAt) = (target, target is not null, now);
@@ -244,7 +253,7 @@ public sealed class RingController(string me, RingTimings timings)
             if (_underWay)
                 return;
         }
-        var hold = _holdDown.For(wanted, now);
+        var hold = HasCaughtUp(wanted) ? timings.FailbackAfter : _holdDown.For(wanted, now);
         var waited = now - _preferredSince;
         if (waited >= hold)
             PointAt(now, wanted, $"{wanted} is nearer than {_current} and has been usable for {waited.TotalSeconds:0.0} s", effects);
@@ -253,6 +262,18 @@ public sealed class RingController(string me, RingTimings timings)
                 $"replicating from {_current}; "
                 + $"{wanted} is nearer and will be used in {(hold - waited).TotalSeconds:0.0} s if it stays usable";
     }
+
+    private bool OnlyLags(string member) =>
+        _lagging is { Found: var lag } && Plan.Considered.Any(c => c.Name == member && c.Why == lag.Why);
+
+    /// <summary>
+    /// A source that was left for its lag has compared its data since, and serves again. It gets no traffic until this node returns to it,
+    /// so its earlier failures do not count. This cannot cause flapping, because lag needs many seconds to grow.
+    /// </summary>
+    private bool HasCaughtUp(string name) =>
+        _leftForLag?.Name == name
+        && _view.Find(name) is { Facts.Phase: Phase.Serving } member
+        && member.Incarnation > _leftForLag.Incarnation;
 
     /// <summary>Why the current source cannot be used any more; null if it works and there is only a better one.</summary>
     private string? CurrentFault()
