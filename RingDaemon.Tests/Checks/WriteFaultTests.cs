@@ -44,12 +44,6 @@ public sealed class WriteFaultTests
         Assert.Equal("./connect sql n2 'KILL 5' --data /r", problem.Fix);
     }
 
-    [Theory]
-    [InlineData("The Command Timeout expired before the operation completed. (update)")]
-    [InlineData("The database server has not ended an earlier write.")]
-    public void The_session_is_also_named_if_the_board_gave_up_before_the_server(string reason) =>
-        Assert.Equal("./connect sql n2 'KILL 7' --data /r", Explain(new(reason, 20), [Session(7, "app", 21)])?.Fix);
-
     [Fact]
     public void Sessions_that_wait_for_the_lock_themselves_do_not_hold_it() =>
         Assert.Null(Explain(Locked, [Session(5, "app", 20) with { State = "Waiting for backup lock" }, Session(1, "system user", 900)]));

@@ -12,8 +12,8 @@ public static class WriteFault
     /// <summary>The server's own sessions.</summary>
     private static readonly string[] Internal = ["system user", "event_scheduler", "unauthenticated user", ""];
 
-    /// <summary>Parts of errors. The board or its driver can give up before the server reports the lock.</summary>
-    private static readonly string[] SignsOfLock = ["lock", "did not answer", "Command Timeout", "not ended an earlier write"];
+    /// <summary>Parts of errors. The board can give up before the server reports the lock.</summary>
+    private static readonly string[] SignsOfLock = ["lock", "did not answer"];
 
     /// <summary>Null if nothing more is known than the error.</summary>
     /// <param name="node">The name of this node.</param>
