@@ -168,15 +168,16 @@ public static class FaultKinds
             Named = "stopped|not running",
             Hold = d.Seconds(4, 8),
         }),
-        new("foreign-table", "a server gets rows of a table that the others lack", d => new ManualSql(
-            d.Node(),
-            "writes to a table that the others lack",
-            Foreign($"app{d.Below(1_000_000)}")
-        )
+        new("foreign-table", "a server gets rows of a table that the others lack", d =>
         {
-            Named = @"app\d+",
-            NamedBy = d.Nodes,
-            Hold = d.Seconds(4, 8),
+            var (node, schema) = (d.Node(), $"app{d.Below(1_000_000)}");
+            return new ManualSql(node, "writes to a table that the others lack", Foreign(schema))
+            {
+                Named = $@"{schema}\b",
+                NamedBy = [.. d.Nodes, ""],
+                IsHarmless = true,
+                Hold = d.Seconds(4, 8),
+            };
         }),
         new("changed-password", "an administrator changes the password of the replication account on one server", d => new ManualSql(
             d.Node(),

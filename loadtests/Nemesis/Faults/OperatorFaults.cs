@@ -14,6 +14,9 @@ public sealed class ManualSql(string node, string what, string mariaDb, string? 
     /// <summary>The nodes that notice it; null if it is the administrator's node.</summary>
     public IReadOnlyList<string>? NamedBy { get; init; }
 
+    /// <inheritdoc cref="Symptom.IsHarmless"/>
+    public bool IsHarmless { get; init; }
+
     /// <summary>A query that returns 1 until the daemon has repaired it; null if posts can be saved meanwhile.</summary>
     public string? WhileBlocked { get; init; }
 
@@ -21,7 +24,7 @@ public sealed class ManualSql(string node, string what, string mariaDb, string? 
 
     public override BlockedNode? Blocks => WhileBlocked is null ? null : new(node, WhileBlocked);
 
-    public override Symptom Symptom => new(Named, NamedBy ?? [node]) { IsRepairedByDaemon = true };
+    public override Symptom Symptom => new(Named, NamedBy ?? [node]) { IsRepairedByDaemon = true, IsHarmless = IsHarmless };
 
     public override Task BeginAsync(FaultContext context, CancellationToken cancel) =>
         context.SuperuserAsync(node, context.MariaDb ? mariaDb : mySql ?? mariaDb, Hold, cancel);
