@@ -9,7 +9,8 @@ internal sealed class IndexExpression(Func<string, IEnumerable<string>> wordsFro
     /// <summary>The expression; null if every post matches.</summary>
     public string? Of(SearchQuery query, SearchScope scope)
     {
-        List<string> all = [.. query.Wanted.Select(Of)];
+        var wanted = query.Wanted.Select(Of).ToList();
+        List<string> all = [.. wanted.Select(term => term.InAnyLanguage)];
         if (scope.Topic is { } topic)
             all.Add(Is("topic", [topic]));
         if (scope.Conversations is { } conversations)
@@ -21,29 +22,35 @@ internal sealed class IndexExpression(Func<string, IEnumerable<string>> wordsFro
         if (all.Count == 0)
             return null;
         var expression = string.Join(" AND ", all);
-        List<string> none = [.. query.Unwanted.Select(Of)];
+        List<string> none = [.. query.Unwanted.Select(term => Of(term).Exact)];
         if (scope.Topic is null && scope.Conversations is null)
             none.Add(Is("channel", [Data.Conversations.Channel]));
-        return none.Count == 0 ? expression : $"({expression}) NOT ({string.Join(" OR ", none)})";
+        if (none.Count > 0)
+            expression = $"(({expression}) NOT ({string.Join(" OR ", none)}))";
+        // Most posts of a board have the same language, so that list is long. At the end, FTS5 reads it only where the rest matches.
+        return string.Join(" AND ", wanted.Where(term => term.Exact != term.InAnyLanguage).Select(term => term.Exact).Prepend(expression));
     }
 
     private static string Is(string column, IEnumerable<Guid> ids) => $"{column} : ({Any(ids.Select(id => id.ToString("N")))})";
 
     /// <summary>The term, or other forms of its word in posts of the language that has these forms.</summary>
-    private string Of(SearchTerm term)
+    private (string Exact, string InAnyLanguage) Of(SearchTerm term)
     {
         var written = $"{Texts} : \"{string.Join(' ', term.Words)}\"{(term.IsBeginning ? " *" : "")}";
         if (term.Alternatives.Count > 0)
-            written = $"({string.Join(" OR ", term.Alternatives.Select(Of).Prepend(written))})";
+            written = $"({string.Join(" OR ", term.Alternatives.Select(other => Of(other).Exact).Prepend(written))})";
         if (term.Forms is not { } word)
-            return written;
+            return (written, written);
         // Many languages have the same forms. Each form is named once, because the index is read again for each occurrence.
         var forms = word.Among(word.Beginnings.SelectMany(wordsFrom))
             .SelectMany(found => found.Forms, (found, form) => (Form: form, found.Language))
             .GroupBy(found => found.Form, found => found.Language)
             .GroupBy(languages => In([.. languages.Distinct()]), languages => languages.Key)
-            .Select(same => $"({Texts} : ({Any(same)}){same.Key})");
-        return $"({string.Join(" OR ", forms.Prepend(written))})";
+            .Select(same => (Words: $"{Texts} : ({Any(same)})", Languages: same.Key))
+            .ToList();
+        return (OrWritten(forms.Select(f => $"({f.Words}{f.Languages})")), OrWritten(forms.Select(f => $"({f.Words})")));
+
+        string OrWritten(IEnumerable<string> others) => $"({string.Join(" OR ", others.Prepend(written))})";
     }
 
     /// <summary>The condition that a post can be in one of these languages; empty if its letters show that already.</summary>
