@@ -1,5 +1,6 @@
 using Connect.Node.Ring;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Health;
 
 namespace Connect.RingDaemon.Api;
 
@@ -124,7 +125,12 @@ public static class RingHealth
         if (node.State is NodeState.Suspect or NodeState.Unreachable && !isPartlyUp)
             yield return new(name, "does not answer", why, commands.Start(name));
         else if (node.Disk is { IsFull: true } disk)
-            yield return new(name, "its disk is full", disk.Reason, RingCommands.On(name, $"free space in {disk.Folder}"));
+            yield return new(
+                name,
+                DiskWatch.Full,
+                disk.Reason.Replace($"{DiskWatch.Full}: ", ""),
+                RingCommands.On(name, $"free space in {disk.Folder}")
+            );
         else if (node.Disk is { } lost)
             yield return new(name, "its data folder cannot be used", lost.Reason, commands.ReplaceData(name));
         else if (Down(node) is { Count: > 0 } down)
