@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Connect.Node.Security;
 using Connect.Node.Settings;
@@ -10,7 +11,8 @@ namespace Connect.BoardWeb.Tests.Stage;
 /// <summary>A board on a real port, with a fake daemon. Several boards can share one database server.</summary>
 public sealed class BoardNode : IAsyncDisposable
 {
-    private static int _guests;
+    private static int _guests,
+        _furtherBoards;
 
     private BoardNode(WebApplication app, FakeDaemon daemon, NodeSettings settings) => (App, Daemon, Settings) = (app, daemon, settings);
 
@@ -80,6 +82,12 @@ public sealed class BoardNode : IAsyncDisposable
         settings.Daemon.Url = daemon.Url;
         // Secure hashes would take more processor time than anything else in these tests.
         var app = Board.Build(settings, s => s.Configure<PasswordHasherOptions>(o => o.IterationCount = 1));
+        app.Services.GetRequiredService<WriteBatcher>().Origin = name switch
+        {
+            "n1" or "m1" => null,
+            "n2" => 8,
+            _ => 100 + Interlocked.Increment(ref _furtherBoards) % 16,
+        };
         await app.StartAsync();
         return new(app, daemon, settings);
     }

@@ -65,6 +65,10 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         ILogger<WriteBatcher> log
     ) => (_database, _daemon, _gate, _settings, _ids, _metrics, _log) = (database, daemon, gate, settings.Posts, ids, metrics, log);
 
+    /// <summary>The origin of this board's rows; null for the server id. Ids of an origin must be committed in order, so tests that run
+    /// several boards on one server set it before the start.</summary>
+    public long? Origin { get; set; }
+
     /// <summary>The deadline of one attempt to commit.</summary>
     private TimeSpan AttemptTimeout => _database.WriteTimeout;
 
@@ -290,7 +294,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             connection.Execute("SET SESSION skip_parallel_replication = OFF");
         _server = LocalServer.Ask(connection, _database.Engine);
         // After a restart with a clock that was set back, new ids must still be higher than the old ones.
-        var newest = Watermarks.Newest(connection, "post", "post_revision", "reaction", "decision")[_server.ServerId];
+        var newest = Watermarks.Newest(connection, "post", "post_revision", "reaction", "decision")[Origin ?? _server.ServerId];
         if (newest != Guid.Empty)
             _ids.Observe(newest);
         _connection = connection;
@@ -344,7 +348,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
                 sql.Append(first ? "(" : ",(")
                     .Append(Bind(Uuid7.ToBytes(row.Id)))
                     .Append(',')
-                    .Append(row.IsImported ? ImportedRow.Origin : _server!.ServerId);
+                    .Append(row.IsImported ? ImportedRow.Origin : Origin ?? _server!.ServerId);
                 foreach (var value in row.Values)
                     sql.Append(',').Append(Bind(value));
                 sql.Append(')');
