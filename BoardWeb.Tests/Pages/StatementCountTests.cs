@@ -15,10 +15,10 @@ public sealed class StatementCountTests(MariaDbStage ring)
         var profile = (await reader.GoAsync("/")).QuerySelector(".me")!.GetAttribute("href")!;
         await ring.TopicAsync("Unread");
         var topic = await ring.TopicAsync("A quiet topic");
-        await MeasureAsync("/", 2);
-        await MeasureAsync("/c/general", 2);
-        await MeasureAsync("/unread", 2);
-        await MeasureAsync($"/t/{topic}", 3);
+        await MeasureAsync("/", 1);
+        await MeasureAsync("/c/general", 1);
+        await MeasureAsync("/unread", 1);
+        await MeasureAsync($"/t/{topic}", 2);
         await MeasureAsync("/notifications", 3);
         await MeasureAsync(profile, 2);
         var post = 0;

@@ -56,4 +56,48 @@ public sealed class ReaderTopicsTests(MariaDbStage mariaDb, MySqlStage mysql)
 
         Guid Subject() => random.Next(8) == 0 ? channel : topics[random.Next(topics.Count)].Topic;
     }
+
+    [Theory]
+    [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
+    public async Task What_is_in_memory_equals_the_rows_after_each_step_of_a_random_history_on_two_nodes(string engine)
+    {
+        var stage = StageOn.Of(engine, mariaDb, mysql);
+        var seed = Random.Shared.Next();
+        var (random, ids, cancel) = (new Random(seed), new Uuid7(TimeProvider.System), TestContext.Current.CancellationToken);
+        var (account, channel) = (ids.Next(), ids.Next());
+        var topics = Enumerable.Range(0, 3).Select(_ => new TopicInChannel(ids.Next(), channel)).ToList();
+        var posts = Enumerable.Range(0, 60).Select(_ => ids.Next()).ToList();
+        var (marks, levels) = (new List<(Guid Subject, Guid UpTo)>(), new Dictionary<Guid, string>());
+        for (var step = 0; step < 30; step++)
+        {
+            var topic = topics[random.Next(topics.Count)].Topic;
+            var (table, value) = ("attention", (object)NotificationLevel.All[random.Next(3)]);
+            if (random.Next(2) == 0)
+            {
+                topic = random.Next(5) == 0 ? channel : topic;
+                marks.Add((topic, posts[step + random.Next(30)]));
+                (table, value) = ("read_mark", Uuid7.ToBytes(marks[^1].UpTo));
+            }
+            else
+            {
+                levels[topic] = (string)value;
+            }
+            var row = new
+            {
+                id = Uuid7.ToBytes(ids.Next()),
+                node = 4731 + random.Next(2),
+                account = Uuid7.ToBytes(account),
+                topic = Uuid7.ToBytes(topic),
+                value,
+            };
+            await stage.SqlAsync(c => c.Execute($"INSERT INTO {table} VALUES (@id, @node, @account, @topic, @value)", row));
+
+            foreach (var (place, found) in await stage.B.Service<ReaderTopics>().OfAsync(account, topics, cancel))
+            {
+                var mark = marks.Where(m => m.Subject == place.Topic || m.Subject == channel).Select(m => m.UpTo).Append(account).Max();
+                var expected = new ReaderTopic(mark, levels.GetValueOrDefault(place.Topic, NotificationLevel.Normal));
+                Assert.True(found == expected, $"step {step}: {found} instead of {expected}; seed {seed}");
+            }
+        }
+    }
 }

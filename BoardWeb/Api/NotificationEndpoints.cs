@@ -113,16 +113,14 @@ internal static class NotificationEndpoints
         Guid id,
         ClaimsPrincipal user,
         TopicReader topics,
-        ReaderTopics reader,
         Unread unread,
         CancellationToken cancel
     )
     {
         if (await topics.FindAsync(id, user, cancel) is not { } topic)
             return NoTopic();
-        reader.BeginPage(); // so that the unread posts need no second query
-        var (me, place) = (Identity.AccountOf(user)!.Value, new TopicInChannel(topic.Id, topic.Channel));
-        var (mark, level) = (await reader.OfAsync(me, [place], cancel))[place];
+        var me = Identity.AccountOf(user)!.Value;
+        var (mark, level) = await unread.StateAsync(me, topic, cancel);
         var posts = await unread.OfAsync(me, [topic], cancel);
         return Results.Ok(new TopicStatusItem(topic.Id, level, mark, posts.TryGetValue(topic.Id, out var found) ? found.First : null));
     }

@@ -19,7 +19,7 @@ public sealed class BoardDatabase : IDisposable
     private const int Reserved = 4;
 
     private readonly Database _reads;
-    private readonly ConcurrentDictionary<string, bool> _tables = new();
+    private readonly ConcurrentDictionary<(string Table, string Index), bool> _found = new();
 
     /// <param name="writeTimeout">As <see cref="WriteTimeout"/>, in whole seconds; 2 s if null.</param>
     public BoardDatabase(NodeSettings settings, TimeSpan? writeTimeout = null)
@@ -71,13 +71,17 @@ public sealed class BoardDatabase : IDisposable
 
     /// <summary>During an upgrade, a board can start before its server has run the schema step that creates a table.</summary>
     public bool HasTable(DbConnection connection, string table) =>
-        _tables.ContainsKey(table)
+        Has(connection, table, "", "tables WHERE table_schema = DATABASE() AND table_name = @table");
+
+    /// <summary>As <see cref="HasTable"/>, for an index that a later step adds.</summary>
+    public bool HasIndex(DbConnection connection, string table, string index) =>
+        Has(connection, table, index, "statistics WHERE table_schema = DATABASE() AND table_name = @table AND index_name = @index");
+
+    private bool Has(DbConnection connection, string table, string index, string rows) =>
+        _found.ContainsKey((table, index))
         || (
-            connection.ExecuteScalar<long>(
-                "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = @table",
-                new { table }
-            ) > 0
-            && (_tables[table] = true)
+            connection.ExecuteScalar<long>($"SELECT COUNT(*) FROM information_schema.{rows}", new { table, index }) > 0
+            && (_found[(table, index)] = true)
         );
 
     public void Dispose()

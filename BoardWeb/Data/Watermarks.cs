@@ -34,18 +34,22 @@ public sealed class Watermarks
     /// across all tables. Imported rows are left out, because their ids do not increase.
     /// </summary>
     /// <param name="tables">Table names: constants, never input. Each needs an index by origin, or few rows.</param>
-    public static Watermarks Newest(DbConnection connection, params ReadOnlySpan<string> tables)
+    public static Watermarks Newest(DbConnection connection, params string[] tables) => NewestOfEach(connection, tables)[0];
+
+    /// <summary>As <see cref="Newest"/>, for several groups of tables in one query.</summary>
+    public static Watermarks[] NewestOfEach(DbConnection connection, params string[][] groups)
     {
-        var newest = new List<string>();
-        foreach (var table in tables)
-            newest.Add($"SELECT node, MAX(id) FROM {table} WHERE id <= @last GROUP BY node");
-        return Of(
-            connection
-                .Query<(long Node, byte[] Id)>(string.Join(" UNION ALL ", newest), new { last = ValidId.LastArrived })
-                .Where(o => o.Node != ImportedRow.Origin)
-                .GroupBy(o => o.Node, o => Ids.Of(o.Id))
-                .Select(o => KeyValuePair.Create(o.Key, o.Max()))
+        var queries = groups.SelectMany(
+            (tables, group) => tables.Select(table => $"SELECT {group}, node, MAX(id) FROM {table} WHERE id <= @last GROUP BY node")
         );
+        var newest = Array.ConvertAll(groups, _ => None);
+        var rows = connection.Query<(int Group, long Node, byte[] Id)>(
+            string.Join(" UNION ALL ", queries),
+            new { last = ValidId.LastArrived }
+        );
+        foreach (var (group, node, id) in rows.Where(row => row.Node != ImportedRow.Origin))
+            newest[group] = newest[group].With(node, Ids.Of(id));
+        return newest;
     }
 
     /// <summary>Adds an id. A watermark never decreases.</summary>

@@ -4,7 +4,6 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.Filters;
@@ -46,11 +45,7 @@ public abstract class BoardPage(LastWrite lastWrite) : PageModel
     /// From now on, this handler and the methods that it calls get topics and channels from memory, as they are at this moment. A handler
     /// that writes must not read them afterwards.
     /// </summary>
-    protected void BeginReading()
-    {
-        HttpContext.RequestServices.GetRequiredService<TopicDirectory>().BeginPage();
-        HttpContext.RequestServices.GetRequiredService<ReaderTopics>().BeginPage();
-    }
+    protected void BeginReading() => HttpContext.RequestServices.GetRequiredService<TopicDirectory>().BeginPage();
 
     /// <summary>Redirects after a write, and stores its position for read-your-writes consistency.</summary>
     protected IActionResult Written(string path, WriteResult result)

@@ -225,6 +225,7 @@ public abstract class AdministratorStories(TestRing ring)
             .ExecuteAsync(
                 $"""
                 SET sql_log_bin = 0; DROP TABLE {BoardSchema.EndedSession}, {BoardSchema.WrongPassword};
+                DROP INDEX by_origin ON read_mark; DROP INDEX by_origin ON attention;
                 ALTER SQL SECURITY INVOKER VIEW {BoardSchema.StepView} AS SELECT {olderStep} AS step
                 """
             );

@@ -22,9 +22,11 @@ public sealed class BoardSchemaTests
     public void A_quoted_text_must_end_on_its_line(string sql) => Assert.Throws<FormatException>(() => BoardSchema.Split(sql));
 
     [Fact]
-    public void Every_statement_creates_one_table_and_can_be_repeated()
+    public void Every_statement_adds_something_only_if_it_is_missing()
     {
-        Assert.All(BoardSchema.Statements, s => Assert.StartsWith("CREATE TABLE IF NOT EXISTS ", s, StringComparison.Ordinal));
+        Assert.All(BoardSchema.Statements, s =>
+            Assert.Matches(@"^(CREATE TABLE IF NOT EXISTS |SET @sql = IF\(.* ADD .*'DO 0'\)$|PREPARE step |EXECUTE step$)", s)
+        );
         Assert.All(BoardSchema.Statements, s => Assert.DoesNotContain('\n', s));
         Assert.Contains("post", BoardSchema.Tables);
     }

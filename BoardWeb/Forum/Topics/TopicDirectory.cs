@@ -112,6 +112,15 @@ public sealed class TopicDirectory(
         return _state!.Seen;
     }
 
+    /// <summary>As <see cref="SeenAsync"/>, for read marks and notification levels. Null during an upgrade, while the server lacks their
+    /// indexes.</summary>
+    /// <inheritdoc cref="CurrentAsync"/>
+    public async Task<Watermarks?> ReadMarksSeenAsync(CancellationToken cancel)
+    {
+        await CurrentAsync(cancel);
+        return _state!.ReadMarksSeen;
+    }
+
     /// <summary>An update that has begun already may have missed the latest rows.</summary>
     private long NextUpdate => Interlocked.Read(ref _begun) + 1;
 
@@ -213,7 +222,7 @@ public sealed class TopicDirectory(
     /// <summary>Reads all topics into a new table while the old one is in use, then adds what arrived in the meantime.</summary>
     private async Task ReloadAsync(CancellationToken cancel)
     {
-        var state = new State(new TopicTable(), await database.ReadAsync(ReadMarks, cancel));
+        var state = new State(new TopicTable(), (await database.ReadAsync(Newest, cancel)).Topics);
         await Parallel.ForEachAsync(
             AllIdsAsync(cancel),
             new ParallelOptions { MaxDegreeOfParallelism = IsRead ? 1 : QueriesAtStart, CancellationToken = cancel },
@@ -297,8 +306,8 @@ public sealed class TopicDirectory(
         var (now, audiences) = await database.ReadAsync(
             c =>
             {
-                var marks = ReadMarks(c);
-                var isOutdated = !state.HasAudiences || marks.Origins.Any(o => state.Seen[o.Key].CompareTo(o.Value) < 0);
+                var marks = Newest(c);
+                var isOutdated = !state.HasAudiences || marks.Topics.Origins.Any(o => state.Seen[o.Key].CompareTo(o.Value) < 0);
                 return (marks, isOutdated ? ReadAudiences(c) : null);
             },
             cancel
@@ -306,11 +315,12 @@ public sealed class TopicDirectory(
         // Before the topics, so that a new private channel is never public. Not in the query, because it can end after a later update.
         if (audiences is not null)
             state.SetAudiences(audiences);
-        foreach (var (origin, newest) in now.Origins)
+        foreach (var (origin, newest) in now.Topics.Origins)
         {
             while (state.Seen[origin].CompareTo(newest) < 0)
                 state.Seen = state.Seen.With(origin, await ArrivedAsync(state, origin, newest, cancel));
         }
+        state.ReadMarksSeen = now.ReadMarks;
         (state.Updated, state.Commits, state.Decisions) = (begun, commits, decisions);
         Interlocked.Exchange(ref _updatedAt, at);
         otherDecisions.SetChecked(at);
@@ -527,10 +537,17 @@ public sealed class TopicDirectory(
         DecisionProperty.TopicAudience,
     ];
 
-    private Watermarks ReadMarks(DbConnection connection) =>
-        database.HasPrivatePlaces(connection)
-            ? Watermarks.Newest(connection, "post", "post_revision", "reaction", "decision", "import_note", "channel", "participant")
-            : Watermarks.Newest(connection, "post", "post_revision", "reaction", "decision", "import_note", "channel");
+    /// <returns>The newest rows about topics, and those of <see cref="ReadMarksSeenAsync"/>.</returns>
+    private (Watermarks Topics, Watermarks? ReadMarks) Newest(DbConnection connection)
+    {
+        string[] tables = ["post", "post_revision", "reaction", "decision", "import_note", "channel"];
+        if (database.HasPrivatePlaces(connection))
+            tables = [.. tables, "participant"];
+        if (!database.HasIndex(connection, "attention", "by_origin"))
+            return (Watermarks.Newest(connection, tables), null);
+        var newest = Watermarks.NewestOfEach(connection, tables, ["read_mark", "attention"]);
+        return (newest[0], newest[1]);
+    }
 
     /// <summary>What arrived from one origin.</summary>
     /// <param name="Posts">At most <see cref="PostsAtOnce"/>.</param>
@@ -581,6 +598,8 @@ public sealed class TopicDirectory(
             get => _seen;
             set => _seen = value;
         }
+
+        public Watermarks? ReadMarksSeen { get; set; }
 
         /// <summary>The audiences of channels have been read.</summary>
         public bool HasAudiences { get; private set; }

@@ -66,7 +66,7 @@ public sealed class TopicPageReader(
         var seen = await directory.SeenAsync(cancel);
         var me = Identity.AccountOf(user);
         var page = await pages.ReadAsync(topic.Id, from, key, user, cancel);
-        var level = me is null ? null : (await unread.StateAsync(user, topic, cancel)).Level;
+        var level = me is null ? null : (await unread.StateAsync(me.Value, topic, cancel)).Level;
         UnreadPosts? some =
             me is { } account && (await unread.OfAsync(account, [topic], cancel)).TryGetValue(topic.Id, out var found) ? found : null;
         return new(

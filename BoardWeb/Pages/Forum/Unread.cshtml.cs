@@ -53,6 +53,7 @@ public sealed class UnreadModel(
             // The page has queued the same mark, but it may not be saved yet, or only on another node.
             if (MarkRules.Fault(upTo, time.GetUtcNow()) is null)
                 isSaved = await SaveAsync(me, view.Id, upTo!.Value, cancel);
+            BeginReading(); // again, so that this mark counts
             if (isSaved && (await unread.OfAsync(me, [view], cancel)).TryGetValue(view.Id, out var more))
                 return LocalRedirect(AddressOf(view.Id, more.First));
         }

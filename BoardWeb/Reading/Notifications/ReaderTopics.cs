@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 using Dapper;
 
@@ -16,73 +17,154 @@ public readonly record struct TopicInChannel(Guid Topic, Guid Channel);
 public readonly record struct ReaderTopic(Guid Mark, string Level);
 
 /// <summary>
-/// Reads how far a reader has read topics, and their notification levels, with one query. Within a page, each topic is read only once.
+/// How far readers have read topics, and their notification levels. What a reader has needed once stays in memory, and rows that arrive
+/// later are added to it. So most pages need no query, and still show everything that this node's server has.
 /// </summary>
-public sealed class ReaderTopics(BoardDatabase database, Uuid7 ids)
+public sealed class ReaderTopics(BoardDatabase database, TopicDirectory directory, Uuid7 ids, TimeProvider time)
 {
-    private readonly AsyncLocal<ConcurrentDictionary<(Guid Account, TopicInChannel Topic), ReaderTopic>?> _ofPage = new();
+    /// <summary>When the entries need more memory, all are removed. 32 MiB.</summary>
+    private const int MaxBytes = 32 << 20;
 
-    /// <summary>Begins a page that only reads. The results are kept for the calling method and those that it calls.</summary>
-    public void BeginPage() => _ofPage.Value = new();
+    /// <summary>The approximate size of an entry with its key.</summary>
+    private const int EntryBytes = 160;
+
+    /// <summary>If more rows have arrived from one origin, it is cheaper to remove all entries.</summary>
+    private const int MaxArrived = 2000;
+
+    /// <summary>After this time all entries are removed. A repair adds rows with old ids, which are not noticed. Ten minutes.</summary>
+    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
+
+    private volatile Table? _table;
 
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<IReadOnlyDictionary<TopicInChannel, ReaderTopic>> OfAsync(
         Guid account,
-        IEnumerable<TopicInChannel> topics,
+        IReadOnlyCollection<TopicInChannel> topics,
         CancellationToken cancel
     )
     {
-        var (known, found, missing) = (_ofPage.Value, new Dictionary<TopicInChannel, ReaderTopic>(), new List<TopicInChannel>());
-        foreach (var topic in topics.Distinct())
-            if (known?.TryGetValue((account, topic), out var state) == true)
-                found[topic] = state;
-            else
-                missing.Add(topic);
-        if (missing.Count == 0)
-            return found;
-        foreach (var (topic, state) in await database.ReadAsync(c => Read(c, account, missing), cancel))
+        var table = await CurrentAsync(cancel);
+        // The entries exist before the query, so they also get the rows that arrive during it.
+        var subjects = new Dictionary<Guid, ReaderSubject>();
+        foreach (var (topic, channel) in topics)
+            (subjects[topic], subjects[channel]) = (table.Entry(account, topic), table.Entry(account, channel));
+        if (subjects.Where(s => !s.Value.IsComplete).Select(s => s.Key).ToList() is { Count: > 0 } missing)
         {
-            found[topic] = state;
-            known?.TryAdd((account, topic), state);
+            Add(table, await database.ReadAsync(c => Read(c, account, missing), cancel));
+            missing.ForEach(subject => subjects[subject].IsComplete = true);
+        }
+        var found = new Dictionary<TopicInChannel, ReaderTopic>(topics.Count);
+        foreach (var place in topics)
+        {
+            var (topic, channel) = (subjects[place.Topic], subjects[place.Channel]);
+            found[place] = new(new[] { account, topic.Mark, channel.Mark }.Max(), topic.Level);
         }
         return found;
     }
 
-    private List<(TopicInChannel Topic, ReaderTopic State)> Read(DbConnection connection, Guid account, List<TopicInChannel> topics)
+    /// <summary>The table, with all rows that have arrived. Concurrent calls can add the same rows, which changes nothing.</summary>
+    private async Task<Table> CurrentAsync(CancellationToken cancel)
     {
-        var rows = connection
-            .Query<(byte[] Subject, string? Level, byte[] Latest)>(
-                """
-                SELECT subject_id, NULL, MAX(up_to)
-                FROM read_mark
-                WHERE account_id = @account AND subject_id IN @subjects AND up_to <= @last
-                GROUP BY subject_id
-                UNION ALL
-                SELECT topic_id, level, MAX(id)
-                FROM attention
-                WHERE account_id = @account AND topic_id IN @topics AND id <= @last
-                GROUP BY topic_id, level
-                """,
-                new
-                {
-                    account = Ids.Bytes(account),
-                    subjects = topics.SelectMany(t => new[] { t.Topic, t.Channel }).Distinct().Select(Ids.Bytes),
-                    topics = topics.Select(t => Ids.Bytes(t.Topic)),
-                    last = ValidId.Last,
-                }
-            )
-            .Select(r => (Subject: Ids.Of(r.Subject), r.Level, Latest: Ids.Of(r.Latest)))
-            .ToList();
-        var marks = rows.Where(r => r.Level is null).ToDictionary(r => r.Subject, r => r.Latest);
-        var levels = rows.Where(r => r.Level is not null).ToLookup(r => r.Subject, r => (r.Latest, Level: r.Level!));
-        // New ids must be higher than all ids that this node has read. Otherwise an older choice would win.
-        if (levels.Count > 0)
-            ids.Observe(levels.Max(l => l.Max(r => r.Latest)));
-        return
+        if (await directory.ReadMarksSeenAsync(cancel) is not { } newest)
+            return new(Watermarks.None, time.GetTimestamp());
+        if (_table is not { IsFull: false } table || time.GetElapsedTime(table.Since) > MaxAge)
+            return _table = new(newest, time.GetTimestamp());
+        foreach (var (origin, last) in newest.Origins)
+        {
+            var after = table.Seen[origin];
+            if (after >= last)
+                continue;
+            var rows = await database.ReadAsync(c => Arrived(c, origin, after, last), cancel);
+            if (rows.Count >= MaxArrived)
+                return _table = new(newest, time.GetTimestamp());
+            Add(table, rows);
+            table.Seen = table.Seen.With(origin, last);
+        }
+        return table;
+    }
+
+    private void Add(Table table, List<Row> rows)
+    {
+        foreach (var row in rows)
+        {
+            // New ids must be higher than all ids that this node has read. Otherwise an older choice would win.
+            if (row.Level is not null)
+                ids.Observe(row.Id);
+            table.Find(row.Account, row.Subject)?.Add(row.Level, row.Id);
+        }
+    }
+
+    private static List<Row> Read(DbConnection connection, Guid account, List<Guid> subjects) =>
+        Query(
+            connection,
+            """
+            SELECT account_id, subject_id, NULL, MAX(up_to)
+            FROM read_mark
+            WHERE account_id = @account AND subject_id IN @subjects AND up_to <= @last
+            GROUP BY account_id, subject_id
+            UNION ALL
+            SELECT account_id, topic_id, level, MAX(id)
+            FROM attention
+            WHERE account_id = @account AND topic_id IN @subjects AND id <= @last
+            GROUP BY account_id, topic_id, level
+            """,
+            new
+            {
+                account = Ids.Bytes(account),
+                subjects = subjects.Select(Ids.Bytes),
+                last = ValidId.Last,
+            }
+        );
+
+    private static List<Row> Arrived(DbConnection connection, long origin, Guid after, Guid newest) =>
+        Query(
+            connection,
+            $"""
+            (SELECT account_id, subject_id, NULL, up_to FROM read_mark
+              WHERE node = @origin AND id > @after AND id <= @newest AND up_to <= @last LIMIT {MaxArrived})
+            UNION ALL
+            (SELECT account_id, topic_id, level, id FROM attention
+              WHERE node = @origin AND id > @after AND id <= @newest LIMIT {MaxArrived})
+            """,
+            new
+            {
+                origin,
+                after = Ids.Bytes(after),
+                newest = Ids.Bytes(newest),
+                last = ValidId.Last,
+            }
+        );
+
+    private static List<Row> Query(DbConnection connection, string sql, object parameters) =>
         [
-            .. topics.Select(t =>
-                (t, new ReaderTopic(Unread.Mark(marks, account, t.Topic, t.Channel), NotificationLevel.Of(levels[t.Topic])))
-            ),
+            .. connection
+                .Query<(byte[] Account, byte[] Subject, string? Level, byte[] Id)>(sql, parameters)
+                .Select(r => new Row(Ids.Of(r.Account), Ids.Of(r.Subject), r.Level, Ids.Of(r.Id))),
         ];
+
+    /// <summary>A read mark or a level, as in <see cref="ReaderSubject.Add"/>.</summary>
+    private readonly record struct Row(Guid Account, Guid Subject, string? Level, Guid Id);
+
+    private sealed class Table(Watermarks seen, long since)
+    {
+        private readonly ConcurrentDictionary<(Guid Account, Guid Subject), ReaderSubject> _entries = new();
+        private int _count;
+
+        /// <summary>The rows up to here have been added to all entries that existed then.</summary>
+        public Watermarks Seen { get; set; } = seen;
+
+        public long Since => since;
+
+        public bool IsFull => _count > MaxBytes / EntryBytes;
+
+        public ReaderSubject? Find(Guid account, Guid subject) => _entries.GetValueOrDefault((account, subject));
+
+        public ReaderSubject Entry(Guid account, Guid subject)
+        {
+            if (Find(account, subject) is { } known)
+                return known;
+            Interlocked.Increment(ref _count);
+            return _entries.GetOrAdd((account, subject), new ReaderSubject());
+        }
     }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
@@ -80,13 +79,6 @@ public sealed class Unread(
     /// minute.</summary>
     private static readonly TimeSpan MaxAllReadAge = TimeSpan.FromMinutes(1);
 
-    /// <summary>The maximum number of readers in <see cref="_read"/>, up to 1 MB each.</summary>
-    private const int MaxReaders = 50;
-
-    /// <summary>How far readers have read topics in their channels. Marks only increase, so this stays true, and the marks of topics
-    /// without new posts need not be read again.</summary>
-    private readonly BoundedCache<Guid, ConcurrentDictionary<(Guid Topic, Guid Channel), Guid>> _read = new(MaxReaders, time);
-
     /// <summary>The newest post when a reader had read everything. Older topics need not be compared again.</summary>
     private readonly BoundedCache<Guid, Guid> _allRead = new(10_000, time);
 
@@ -120,18 +112,9 @@ public sealed class Unread(
         );
     }
 
-    /// <summary>
-    /// What the user has done about a topic. The same query reads it for the latest topics, because <see cref="AnyAsync"/> compares them on
-    /// the same page.
-    /// </summary>
-    public async Task<ReaderTopic> StateAsync(ClaimsPrincipal user, TopicView topic, CancellationToken cancel)
-    {
-        var (table, place) = (await directory.CurrentAsync(cancel), new TopicInChannel(topic.Id, topic.Channel));
-        var latest = table
-            .Recent(Viewer.Of(user), null, LatestPerTopic * OfferedTopics)
-            .Select(t => new TopicInChannel(t.Topic, table.ChannelOf(t.Topic)));
-        return (await reader.OfAsync(Identity.AccountOf(user)!.Value, [place, .. latest], cancel))[place];
-    }
+    /// <summary>What the account has done about a topic.</summary>
+    public async Task<ReaderTopic> StateAsync(Guid account, TopicView topic, CancellationToken cancel) =>
+        (await reader.OfAsync(account, [new(topic.Id, topic.Channel)], cancel)).Values.Single();
 
     /// <summary>The unread ones among the latest <see cref="MaxConversations"/> private conversations, latest activity first.</summary>
     public async Task<List<(TopicPlace Topic, UnreadPosts Posts)>> ConversationsAsync(ClaimsPrincipal user, CancellationToken cancel)
@@ -217,10 +200,6 @@ public sealed class Unread(
         return found.Count > limit ? found[..limit] : found;
     }
 
-    /// <summary>How far an account has read a topic: the highest of the relevant marks.</summary>
-    public static Guid Mark(IReadOnlyDictionary<Guid, Guid> marks, Guid account, Guid topic, Guid channel) =>
-        new[] { account, marks.GetValueOrDefault(topic), marks.GetValueOrDefault(channel) }.Max();
-
     /// <param name="limit">The maximum number of topics whose posts are counted, in the given order.</param>
     private async Task<Dictionary<Guid, UnreadPosts>> OfAsync(
         Guid account,
@@ -261,20 +240,14 @@ public sealed class Unread(
         CancellationToken cancel
     )
     {
-        var read = _read.Find(account)?.Value;
-        var unsure = topics.Where(t => read is null || read.GetValueOrDefault((t.Id, t.Channel)).CompareTo(t.Latest) < 0).ToList();
-        if (unsure.Count == 0)
+        if (topics.Count == 0)
             return [];
-        var states = await reader.OfAsync(account, unsure.Select(t => new TopicInChannel(t.Id, t.Channel)), cancel);
-        if (read is null || read.Count > MaxCompared)
-            _read.Put(account, read = new());
+        var states = await reader.OfAsync(account, [.. topics.Select(t => new TopicInChannel(t.Id, t.Channel))], cancel);
         var found = new List<(Guid, Guid)>();
-        foreach (var topic in unsure)
+        foreach (var topic in topics)
         {
             var (mark, level) = states[new(topic.Id, topic.Channel)];
-            if (topic.Latest.CompareTo(mark) <= 0)
-                read[(topic.Id, topic.Channel)] = mark;
-            else if (level != NotificationLevel.Mute)
+            if (topic.Latest > mark && level != NotificationLevel.Mute)
                 found.Add((topic.Id, mark));
         }
         return found;

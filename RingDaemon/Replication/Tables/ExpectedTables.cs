@@ -28,7 +28,9 @@ public static partial class ExpectedTables
             {
                 var at = tables.FindIndex(table => table.Name == alter.Groups["table"].Value);
                 // In the text of a prepared statement quotes are doubled.
-                tables[at] = Add(tables[at], Adds().Replace(alter.Groups["parts"].Value.Replace("''", "'", StringComparison.Ordinal), ""));
+                var parts = Adds().Replace(alter.Groups["parts"].Value.Replace("''", "'", StringComparison.Ordinal), "");
+                var sql = tables[at].CreateSql.Replace(") ENGINE=", $", {parts}) ENGINE=", StringComparison.Ordinal);
+                tables[at] = Add(tables[at], parts) with { CreateSql = sql };
             }
         }
         return tables;
