@@ -164,7 +164,7 @@ public sealed class DamageDetector(string me)
         if (History?.Identity is { } served && !served.IsSameAs(mine))
             return new(
                 DamageKind.SharedIdentity,
-                $"the identity of this server changed from {served.ServerId}, {served.Origin} to {mine.ServerId}, "
+                $"the server id or origin of this server changed from {served.ServerId}, {served.Origin} to {mine.ServerId}, "
                     + $"{mine.Origin} without its daemon: it may be the identity of another server"
             );
         var isMine = History is not null;
