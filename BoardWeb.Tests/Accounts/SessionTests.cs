@@ -41,6 +41,33 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
         }
     }
 
+    [Theory]
+    [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
+    public async Task The_button_in_the_list_of_sessions_signs_out_only_that_browser(string engine)
+    {
+        var stage = StageOn.Of(engine, mariaDb, mysql);
+        var name = $"Listed {PageTests.Unique()}";
+        using var owner = new PlainBrowser(stage.A.Url);
+        await owner.SignUpAsync(name);
+        using var lost = new PlainBrowser(stage.B.Url);
+        // On a busy machine, a board can refuse writes for a moment. Then the session is not listed.
+        await Wait.UntilAsync(
+            async () =>
+            {
+                await lost.SignInAsync(name, PlainBrowser.Password);
+                return (await owner.GoAsync("/account/sessions")).QuerySelectorAll("#sessions form").Length == 1;
+            },
+            TimeSpan.FromSeconds(30),
+            "the other session is listed"
+        );
+
+        var page = await owner.SendAsync("#sessions form");
+
+        Assert.Empty(page.QuerySelectorAll("#sessions form"));
+        await Wait.UntilAsync(async () => !await IsSignedInAsync(lost), 2 * AccountCache.MaxAge, "the other node knows");
+        Assert.True(await IsSignedInAsync(owner));
+    }
+
     [Fact]
     public async Task An_open_page_of_a_hidden_topic_gets_nothing_more_after_its_reader_has_signed_out()
     {
@@ -85,6 +112,7 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
     [Theory]
     [InlineData("/account/tokens", "#make")]
     [InlineData("/account/sign-in", "#add-passkey")]
+    [InlineData("/account/two-factor", "#on")]
     public async Task Tokens_and_sign_in_methods_can_be_changed_only_shortly_after_signing_in(string path, string form)
     {
         var name = $"Again {PageTests.Unique()}";

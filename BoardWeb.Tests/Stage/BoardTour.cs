@@ -57,7 +57,9 @@ public sealed partial class BoardTour(BoardNode node, string token, WebhookRecei
         "/account",
         "/account/mail",
         "/account/sign-in",
+        "/account/sessions",
         "/account/tokens",
+        "/account/two-factor",
     ];
 
     private static readonly string[] Listings =

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Claims;
 using System.Text.Encodings.Web;
 using Connect.BoardWeb.Accounts.Passkeys;
+using Connect.BoardWeb.Accounts.TwoFactor;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Languages;
@@ -112,6 +113,9 @@ public static class Identity
             .AddSingleton<Registration>()
             .AddSingleton<SignUpRules>()
             .AddSingleton<Sessions>()
+            .AddSingleton<SessionList>()
+            .AddSingleton<SecondFactors>()
+            .AddSingleton<FormTickets>()
             .AddSingleton<PasswordResets>()
             .AddSingleton<PasskeyService>()
             .AddSingleton<Avatars>()

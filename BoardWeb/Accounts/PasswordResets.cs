@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Connect.BoardWeb.Accounts.TwoFactor;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Microsoft.AspNetCore.DataProtection;
@@ -15,6 +16,7 @@ public sealed class PasswordResets(
     IDataProtectionProvider protection,
     AccountReader accounts,
     Registration registration,
+    SecondFactors factors,
     WriteBatcher writes
 )
 {
@@ -24,21 +26,30 @@ public sealed class PasswordResets(
     /// <summary>The maximum length of a code in characters.</summary>
     private const int MaxCode = 1000;
 
+    /// <summary>The end of a code from an administrator. It also turns the second factor off. Access to a mailbox must not.</summary>
+    private const string AllFactors = " all";
+
     /// <summary>Creates a code. The log shows who created it, but not the code.</summary>
     public async Task<(string Code, WriteResult Result)> MakeAsync(AccountView account, Guid by)
     {
         var result = await writes.WriteAsync(new(next => [new NewDecision(next(), account.Id, DecisionProperty.Reset, "", by, "")]));
-        return (CreateProtector().Protect(Content(account), Lifetime), result);
+        var resetsAll = by != account.Id && await factors.OfAsync(account.Id, CancellationToken.None) is not null;
+        return (CreateProtector().Protect(Content(account) + (resetsAll ? AllFactors : ""), Lifetime), result);
     }
 
     /// <summary>Changes the password and ends all sessions; null if the code is invalid, expired or already used.</summary>
     /// <param name="revokesTokens">Also revokes all API tokens.</param>
-    public async Task<WriteResult?> RedeemAsync(string? code, string password, bool revokesTokens, CancellationToken cancel) =>
-        await OwnerAsync(code, cancel) is { } account
-            ? await registration.SetPasswordAsync(account.Id, password, revokesTokens, cancel)
-            : null;
+    public async Task<WriteResult?> RedeemAsync(string? code, string password, bool revokesTokens, CancellationToken cancel)
+    {
+        if (await OwnerAsync(code, cancel) is not var (account, resetsAll))
+            return null;
+        // First, because the code can be used again until the password has changed.
+        if (resetsAll)
+            await factors.TurnOffAsync(account.Id, cancel);
+        return await registration.SetPasswordAsync(account.Id, password, revokesTokens, cancel);
+    }
 
-    private async Task<AccountView?> OwnerAsync(string? code, CancellationToken cancel)
+    private async Task<(AccountView Account, bool ResetsAll)?> OwnerAsync(string? code, CancellationToken cancel)
     {
         if (string.IsNullOrWhiteSpace(code) || code.Length > MaxCode)
             return null;
@@ -48,8 +59,8 @@ public sealed class PasswordResets(
             return
                 Guid.TryParseExact(content.Split(' ')[0], "N", out var id)
                 && await accounts.FindAsync(id, cancel) is { } account
-                && content == Content(account)
-                ? account
+                && (content == Content(account) || content == Content(account) + AllFactors)
+                ? (account, content != Content(account))
                 : null;
         }
         catch (CryptographicException)

@@ -62,7 +62,8 @@ public sealed class Passwords : IDisposable
                     return false;
                 }
                 var subject = _browsers.SubjectOf(request, hash);
-                await _wrongPasswords.CheckAsync(subject, cancel);
+                if (await _wrongPasswords.WaitOfAsync(subject, cancel) is { } wait)
+                    throw new Web.TooManyRequestsException(T["TooManyWrongPasswords", Math.Ceiling(wait.TotalSeconds)], wait);
                 // Count it also if the client has stopped waiting.
                 if (await Task.Run(() => Verify(hash, password), CancellationToken.None))
                     return true;

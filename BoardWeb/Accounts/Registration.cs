@@ -128,8 +128,9 @@ public sealed class Registration(
         );
     }
 
+    /// <summary>Ends all sessions of the account, because a sign-in method changes.</summary>
     /// <param name="more">Creates further rows of the same transaction.</param>
-    private async Task<WriteResult> EndSessionsAsync(
+    internal async Task<WriteResult> EndSessionsAsync(
         Guid account,
         string reason,
         bool revokesTokens,

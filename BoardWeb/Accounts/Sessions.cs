@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
@@ -31,7 +32,7 @@ public sealed class Sessions(
     public void Forget(Guid account) => decisions.Add([account]);
 
     /// <summary>Starts a session with a cookie that is valid on every node.</summary>
-    public Task BeginAsync(HttpContext context, AccountView account)
+    public async Task BeginAsync(HttpContext context, AccountView account)
     {
         var now = time.GetUtcNow();
         // The time in an id can be slightly ahead of this clock. The new session must begin after the sign-out everywhere.
@@ -40,7 +41,8 @@ public sealed class Sessions(
         while (account.EndedSessions.Contains(began.ToUnixTimeMilliseconds()))
             began = began.AddMilliseconds(1);
         browsers.Remember(context, account.PasswordHash);
-        return context.SignInAsync(
+        await SaveAsync(context, account, began);
+        await context.SignInAsync(
             Identity.Of(account, CookieAuthenticationDefaults.AuthenticationScheme, now, began),
             new() { IsPersistent = true }
         );
@@ -57,19 +59,27 @@ public sealed class Sessions(
             return false;
         try
         {
-            var isFull = await accounts.FindAsync(id, CancellationToken.None) is { EndedSessions.Count: >= MaxEnded };
-            await writes.WriteAsync(
-                new(next =>
-                    [isFull ? new NewDecision(next(), id, DecisionProperty.SignedOut, "", id, "") : new NewEndedSession(next(), id, began)]
-                )
-            );
-            Forget(id);
+            await EndAsync(id, began);
             return true;
         }
         catch (DatabaseUnavailableException)
         {
             return false;
         }
+    }
+
+    /// <summary>Ends one session of an account on all nodes.</summary>
+    /// <exception cref="DatabaseUnavailableException">This could not be saved.</exception>
+    public async Task<WriteResult> EndAsync(Guid id, DateTimeOffset began)
+    {
+        var isFull = await accounts.FindAsync(id, CancellationToken.None) is { EndedSessions.Count: >= MaxEnded };
+        var result = await writes.WriteAsync(
+            new(next =>
+                [isFull ? new NewDecision(next(), id, DecisionProperty.SignedOut, "", id, "") : new NewEndedSession(next(), id, began)]
+            )
+        );
+        Forget(id);
+        return result;
     }
 
     /// <summary>The user as they are now, for a request that stays open: with their current role, or a guest if the session has
@@ -120,6 +130,33 @@ public sealed class Sessions(
         context.ReplacePrincipal(
             Identity.Of(account, CookieAuthenticationDefaults.AuthenticationScheme, time.GetUtcNow(), Identity.BeganAt(user))
         );
+    }
+
+    /// <summary>Adds a new session to the <see cref="SessionList"/>, and ends the one that it replaces in this browser.</summary>
+    private async Task SaveAsync(HttpContext context, AccountView account, DateTimeOffset began)
+    {
+        if (gate.Closed is not null || gate.SchemaStep < BoardSchema.SecondFactorStep)
+            return;
+        var (user, agent) = (context.User, context.Request.Headers.UserAgent.ToString());
+        var replaces = Identity.AccountOf(user) == account.Id && !HasEnded(user, account) && account.EndedSessions.Count < MaxEnded;
+        var replaced = replaces ? Identity.BeganAt(user) : null;
+        try
+        {
+            await writes.WriteAsync(new(next => [.. Rows(next)]));
+            if (replaces)
+                Forget(account.Id);
+        }
+        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
+        {
+            // People must be able to sign in and read, and administrators to open the console, while nothing can be written.
+        }
+
+        IEnumerable<NewRow> Rows(Func<Guid> next)
+        {
+            yield return new NewBegunSession(next(), account.Id, began, agent);
+            if (replaced is { } earlier && earlier.ToUnixTimeMilliseconds() != began.ToUnixTimeMilliseconds())
+                yield return new NewEndedSession(next(), account.Id, earlier);
+        }
     }
 
     private static async Task RejectAsync(CookieValidatePrincipalContext context)

@@ -1,7 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
-using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Dapper;
 
@@ -26,11 +25,11 @@ public sealed class WrongPasswords(BoardDatabase database, IWriteGate gate, Uuid
     public static TimeSpan DelayAfter(int wrong) =>
         wrong < MaxFree ? TimeSpan.Zero : TimeSpan.FromSeconds(Math.Min(MaxDelay.TotalSeconds, Math.Pow(2, wrong - MaxFree)));
 
-    /// <exception cref="TooManyRequestsException">The next attempt must wait.</exception>
-    public async Task CheckAsync(Guid subject, CancellationToken cancel)
+    /// <summary>How long the next attempt must wait; null if it need not.</summary>
+    public async Task<TimeSpan?> WaitOfAsync(Guid subject, CancellationToken cancel)
     {
         if (gate.SchemaStep < BoardSchema.WrongPasswordStep)
-            return;
+            return null;
         var now = time.GetUtcNow();
         var (wrong, last) = await database.ReadAsync(
             c =>
@@ -45,8 +44,9 @@ public sealed class WrongPasswords(BoardDatabase database, IWriteGate gate, Uuid
                 ),
             cancel
         );
-        if (last is not null && Uuid7.TimeOf(Ids.Of(last)) + DelayAfter(wrong) - now is { Ticks: > 0 } wait)
-            throw new TooManyRequestsException(T["TooManyWrongPasswords", Math.Ceiling(wait.TotalSeconds)], wait);
+        if (last is null || wrong < MaxFree)
+            return null;
+        return Uuid7.TimeOf(Ids.Of(last)) + DelayAfter(wrong) - now is { Ticks: > 0 } wait ? wait : null;
     }
 
     /// <summary>Counts a wrong password. If this fails, the user sees nothing of it.</summary>

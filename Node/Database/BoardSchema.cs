@@ -35,6 +35,9 @@ public static class BoardSchema
     /// <summary>The step that creates <see cref="WrongPassword"/>.</summary>
     public const int WrongPasswordStep = 6;
 
+    /// <summary>The step that creates the tables of second factors and of the list of sessions.</summary>
+    public const int SecondFactorStep = 8;
+
     /// <summary>A view of each server's own. It has one row and one column, <c>step</c>: the last step that the server has run.</summary>
     public const string StepView = "schema_step";
 

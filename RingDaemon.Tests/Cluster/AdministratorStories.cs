@@ -1,6 +1,7 @@
 using Connect.Cli.Local;
 using Connect.Node.Database;
 using Connect.Node.Ring;
+using Connect.RingDaemon.Replication.Tables;
 using Dapper;
 using Xunit;
 
@@ -217,14 +218,16 @@ public abstract class AdministratorStories(TestRing ring)
     {
         await ring.BeginAsync();
         const int olderStep = BoardSchema.EndedSessionStep - 1;
-        foreach (var node in ring.Names) // an earlier story may have signed out, but during an upgrade this table is empty
-            await ring.Administrator(node).ExecuteAsync($"SET sql_log_bin = 0; DELETE FROM {BoardSchema.EndedSession}");
+        var newer = ExpectedTables.NamesAfter(BoardSchema.Steps.Count).Except(ExpectedTables.NamesAfter(olderStep)).ToList();
+        foreach (var node in ring.Names) // an earlier story may have signed in, but during an upgrade these tables are empty
+        foreach (var table in newer)
+            await ring.Administrator(node).ExecuteAsync($"SET sql_log_bin = 0; DELETE FROM {table}");
         foreach (var part in new[] { Target.Daemon, Target.Web })
             await ring.KillAsync("n2", part);
         await ring.Administrator("n2")
             .ExecuteAsync(
                 $"""
-                SET sql_log_bin = 0; DROP TABLE {BoardSchema.EndedSession}, {BoardSchema.WrongPassword};
+                SET sql_log_bin = 0; DROP TABLE {string.Join(',', newer)};
                 DROP INDEX by_origin ON read_mark; DROP INDEX by_origin ON attention;
                 ALTER SQL SECURITY INVOKER VIEW {BoardSchema.StepView} AS SELECT {olderStep} AS step
                 """

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using Connect.BoardWeb.Data.KeyRing;
 using Microsoft.AspNetCore.DataProtection;
-using Microsoft.AspNetCore.WebUtilities;
 
 namespace Connect.BoardWeb.Integrations.Webhooks;
 
@@ -18,23 +18,8 @@ public sealed class WebhookSecrets(IDataProtectionProvider protection)
 
     public string Encrypt(string secret) => protection.CreateProtector("webhook-secret").Protect(secret);
 
-    /// <summary>Null if this node does not have the key. A revoked key still decrypts, because receivers know only this secret.</summary>
-    public string? Decrypt(string encrypted)
-    {
-        try
-        {
-            var protector = protection.CreateProtector("webhook-secret");
-            if (protector is not IPersistedDataProtector persisted)
-                return protector.Unprotect(encrypted);
-            return Encoding.UTF8.GetString(
-                persisted.DangerousUnprotect(WebEncoders.Base64UrlDecode(encrypted), ignoreRevocationErrors: true, out _, out _)
-            );
-        }
-        catch (Exception e) when (e is CryptographicException or FormatException)
-        {
-            return null;
-        }
-    }
+    /// <inheritdoc cref="StoredSecrets.DecryptStored"/>
+    public string? Decrypt(string encrypted) => protection.CreateProtector("webhook-secret").DecryptStored(encrypted);
 
     /// <summary><c>v1,SIGNATURE</c></summary>
     /// <param name="timestamp">Seconds since 1970.</param>

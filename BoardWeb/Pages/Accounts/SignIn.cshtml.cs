@@ -1,12 +1,22 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Accounts.TwoFactor;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages.Accounts;
 
-/// <summary>Signs in with name and password.</summary>
-public sealed class SignInModel(Registration registration, Sessions sessions, LastWrite lastWrite) : BoardPage(lastWrite)
+/// <summary>Signs in with name and password, and then with a code if the account has a second factor.</summary>
+public sealed class SignInModel(
+    Registration registration,
+    SecondFactors factors,
+    FormTickets tickets,
+    Sessions sessions,
+    LastWrite lastWrite
+) : BoardPage(lastWrite)
 {
+    private const string Address = "/signin";
+
     [BindProperty]
     public string? Name { get; set; }
 
@@ -24,6 +34,13 @@ public sealed class SignInModel(Registration registration, Sessions sessions, La
     [BindProperty(SupportsGet = true)]
     public string? Again { get; set; }
 
+    /// <summary>Proves that the password was right; null while the page asks for the password.</summary>
+    [BindProperty]
+    public string? Ticket { get; set; }
+
+    [BindProperty]
+    public string? Code { get; set; }
+
     protected override bool AllowsReadOnlyUsers => true;
 
     public void OnGet() => Name = User.Identity?.Name;
@@ -32,11 +49,7 @@ public sealed class SignInModel(Registration registration, Sessions sessions, La
     {
         try
         {
-            if (await registration.SignInAsync(Name ?? "", Password ?? "", Request, cancel) is { } account)
-            {
-                await sessions.BeginAsync(HttpContext, account);
-                return LocalRedirect(SafeReturn(ReturnUrl));
-            }
+            return Ticket is null ? await CheckPasswordAsync(cancel) : await CheckCodeAsync(cancel);
         }
         catch (TooManyRequestsException e)
         {
@@ -44,8 +57,36 @@ public sealed class SignInModel(Registration registration, Sessions sessions, La
             Response.Headers.RetryAfter = $"{e.Seconds}";
             return FormWithErrors(StatusCodes.Status429TooManyRequests);
         }
+    }
+
+    private async Task<IActionResult> CheckPasswordAsync(CancellationToken cancel)
+    {
         // Do not show whether the name or the password was wrong.
-        ModelState.AddModelError("", T["SignInWrong"]);
+        if (await registration.SignInAsync(Name ?? "", Password ?? "", Request, cancel) is not { } account)
+            return Wrong(T["SignInWrong"]);
+        if (await factors.OfAsync(account.Id, cancel) is null)
+            return await BeginAsync(account);
+        Ticket = tickets.Create(Address, account);
+        return Page();
+    }
+
+    private async Task<IActionResult> CheckCodeAsync(CancellationToken cancel)
+    {
+        if (await tickets.ReadAsync(Address, Ticket, cancel) is var (account, _) && await factors.OfAsync(account.Id, cancel) is { } factor)
+            return await factors.UseAsync(factor, Code, cancel) ? await BeginAsync(account) : Wrong(T["TwoFactorWrong"]);
+        Ticket = null;
+        return Wrong(T["TwoFactorSignInExpired"]);
+    }
+
+    private async Task<IActionResult> BeginAsync(AccountView account)
+    {
+        await sessions.BeginAsync(HttpContext, account);
+        return LocalRedirect(SafeReturn(ReturnUrl));
+    }
+
+    private PageResult Wrong(string fault)
+    {
+        ModelState.AddModelError("", fault);
         return FormWithErrors();
     }
 }

@@ -1,0 +1,56 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Writes;
+using Connect.Node.Database;
+using Dapper;
+using UAParser;
+
+namespace Connect.BoardWeb.Accounts;
+
+/// <param name="Browser">Like "Firefox, Linux", as the browser claimed; empty if it is unknown.</param>
+public sealed record SessionView(DateTimeOffset Began, string Browser);
+
+/// <param name="UserAgent">The HTTP header. Only its first 200 printable ASCII characters are saved.</param>
+public sealed record NewBegunSession(Guid Id, Guid Account, DateTimeOffset Began, string UserAgent) : NewRow(Id)
+{
+    private static readonly (string, string[]) TheShape = ("begun_session", ["account_id", "began_at", "user_agent"]);
+
+    public override (string, string[]) Shape => TheShape;
+
+    public override object?[] Values =>
+        [Ids.Bytes(Account), Began.ToUnixTimeMilliseconds(), string.Concat(UserAgent.Where(c => c is >= ' ' and <= '~').Take(200))];
+}
+
+/// <summary>Lists the sessions of an account that have not been ended.</summary>
+public sealed class SessionList(BoardDatabase database, TimeProvider time)
+{
+    /// <summary>The maximum number of listed sessions.</summary>
+    public const int MaxListed = 50;
+
+    private static readonly Lazy<Parser> Agents = new(() => Parser.GetDefault());
+
+    /// <summary>The latest first.</summary>
+    public async Task<IReadOnlyList<SessionView>> OfAsync(AccountView account, CancellationToken cancel)
+    {
+        var now = time.GetUtcNow();
+        var range = new
+        {
+            account = Ids.Bytes(account.Id),
+            after = Math.Max((now - Sessions.MaxAge).ToUnixTimeMilliseconds(), account.SignedOutAt?.ToUnixTimeMilliseconds() ?? 0),
+            last = (now + ValidId.MaxAhead).ToUnixTimeMilliseconds(),
+        };
+        var query = $"""
+            SELECT s.began_at, s.user_agent FROM begun_session s
+            WHERE s.account_id = @account AND s.began_at > @after AND s.began_at <= @last
+              AND NOT EXISTS (SELECT 1 FROM ended_session e WHERE e.account_id = s.account_id AND e.began_at = s.began_at)
+            ORDER BY s.began_at DESC LIMIT {MaxListed}
+            """;
+        var rows = await database.ReadAsync(
+            c => database.HasTable(c, "begun_session") ? c.Query<(long Began, string Agent)>(query, range).AsList() : [],
+            cancel
+        );
+        return [.. rows.Select(row => new SessionView(DateTimeOffset.FromUnixTimeMilliseconds(row.Began), BrowserOf(row.Agent)))];
+    }
+
+    private static string BrowserOf(string agent) =>
+        string.Join(", ", new[] { Agents.Value.ParseUserAgent(agent).Family, Agents.Value.ParseOS(agent).Family }.Except([Parser.Other]));
+}
