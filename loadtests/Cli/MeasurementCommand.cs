@@ -8,7 +8,9 @@ internal static class MeasurementCommand
 {
     private const int CouldNotMeasure = 3;
 
-    /// <summary>Runs a measurement. Starts a ring if none runs in the folder, and removes it afterwards.</summary>
+    /// <summary>
+    /// Runs a measurement. If no ring runs in the folder, it starts one and stops it afterwards. Only a new ring is deleted.
+    /// </summary>
     public static async Task<int> OnRingAsync(
         string folder,
         string engine,
@@ -18,7 +20,7 @@ internal static class MeasurementCommand
         CancellationToken cancel
     )
     {
-        var started = false;
+        var (started, isNew) = (false, !File.Exists(Path.Combine(folder, "ring.json")));
         try
         {
             if (!IsRunning(folder))
@@ -50,7 +52,7 @@ internal static class MeasurementCommand
         finally
         {
             if (started)
-                await TakeDownAsync(folder);
+                await TakeDownAsync(folder, wipes: isNew);
         }
     }
 
@@ -74,17 +76,14 @@ internal static class MeasurementCommand
         File.Exists(Path.Combine(folder, "ring.json"))
         && RingUnderTest.Open(folder).Nodes.Any(n => n.Process("daemon") is not null || n.Process("mysql") is not null);
 
-    private static async Task TakeDownAsync(string folder)
+    private static async Task TakeDownAsync(string folder, bool wipes)
     {
         try
         {
             await ConnectCommand.RunAsync(
                 TimeSpan.FromMinutes(2),
                 CancellationToken.None,
-                "down",
-                "--wipe",
-                "--data",
-                Path.GetFullPath(folder)
+                ["down", "--data", Path.GetFullPath(folder), .. wipes ? ["--wipe"] : Array.Empty<string>()]
             );
         }
         catch (MeasurementException e)
