@@ -204,6 +204,8 @@ public sealed partial class LanguageTests(MariaDbStage ring)
             "/account",
             "/account/tokens",
             "/account/sign-in",
+            "/account/sessions",
+            "/account/two-factor",
             "/files",
             $"/f/{file}",
             "/notifications",
