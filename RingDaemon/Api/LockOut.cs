@@ -32,6 +32,8 @@ public sealed class LockOut(
         "It had a copy of all data, also email addresses and hashes of passwords. Tell your users to change their passwords.",
         "Replace secrets from its settings: passwords for email, client secrets of sign-in providers, and keys of certificates.",
         "Create new secrets for webhooks, and revoke API tokens that were used through it.",
+        "Database accounts and events that it created were replicated, and still work. On each node, drop those that you do not know: "
+            + "SELECT User, Host FROM mysql.user; SELECT EVENT_SCHEMA, EVENT_NAME FROM information_schema.EVENTS",
         "Install the machine again before it joins, and give it another address: its certificate stays valid for the old one.",
     ];
 
@@ -97,7 +99,7 @@ public sealed class LockOut(
         return Results.Ok(
             new OperatorAnswer(
                 true,
-                $"{name} is locked out: the other nodes accept nothing that it knows. All users must sign in again. "
+                $"{name} is locked out: the ring has new keys and passwords. All users must sign in again, within about 10 s. "
                     + "Copy the key file of a member to all other places that need it (other machines with the CLI, backups).",
                 steps
             )
