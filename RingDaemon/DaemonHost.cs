@@ -190,7 +190,7 @@ public static class DaemonHost
                 p.GetRequiredService<IServerSessions>(),
                 p.GetRequiredService<RingCommands>(),
                 p.GetRequiredService<IAudit>(),
-                p.GetRequiredService<PasswordKeeper>().RestoreAsync
+                p.GetRequiredService<RestoreAccount>()
             ))
             .AddSingleton<INodeCheck>(p => p.GetRequiredService<BlockedWritesCheck>());
         services.AddSingleton(p => new HealthMetrics(

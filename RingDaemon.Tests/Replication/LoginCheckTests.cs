@@ -58,6 +58,24 @@ public sealed class LoginCheckTests(TestServers servers)
         );
         Assert.Equal(position, await server.Replication.PositionAsync(Cancel)); // nothing is in the binary log
 
+        string[] limits = ["WITH MAX_QUERIES_PER_HOUR 1", "WITH MAX_UPDATES_PER_HOUR 1", "WITH MAX_USER_CONNECTIONS 1", "REQUIRE X509"];
+        foreach (var limit in engine == Engine.MariaDB ? [.. limits, "WITH MAX_STATEMENT_TIME 0.000001"] : limits)
+        {
+            await server.AdminAsync($"ALTER USER connect_board, connect_daemon {limit}");
+            var repaired = new HashSet<string>();
+            await Eventually.IsTrueAsync(
+                async () => (await Check(server, RepairAsync).RunAsync(Cancel)).Problems.Count == 0 && repaired.Count == 2,
+                Soon,
+                () => Task.FromResult($"{limit}: only {string.Join(", ", repaired)} was repaired")
+            );
+
+            async Task RepairAsync(string user, string why, CancellationToken cancel)
+            {
+                await passwords.RestoreAsync(server.Accounts.All.Single(a => a.User == user), cancel);
+                repaired.Add(user);
+            }
+        }
+
         await server.AdminAsync("DROP USER connect_repair; ALTER USER connect_daemon ACCOUNT LOCK");
         Assert.Equal(
             ["connect_daemon cannot log in", "connect_repair cannot log in"],

@@ -37,12 +37,14 @@ public sealed class LoginCheck(
 
     private const string NoRights = "its rights were removed";
 
+    private const string Limited = "somebody limited its statements or connections";
+
     /// <summary>The pause after a repair that did not help. One minute.</summary>
     private static readonly TimeSpan RestoreAgain = TimeSpan.FromMinutes(1);
 
     /// <summary>Errors with which a server refuses an account: no access to the schema, wrong password, unknown host, no password, password
-    /// expired (two), account locked (MySQL, MariaDB).</summary>
-    private static readonly FrozenSet<int> Refusals = [1044, 1045, 1130, 1698, 1820, 1862, 3118, 4151];
+    /// expired (two), account locked (MySQL, MariaDB), a limit of the account was reached (two).</summary>
+    private static readonly FrozenSet<int> Refusals = [1044, 1045, 1130, 1698, 1820, 1862, 3118, 4151, 1226, 1969];
 
     /// <summary>The refusals of each server at its last check, by the name of its node.</summary>
     private readonly SortedDictionary<string, (Account Account, string Error)[]> _refused = new(StringComparer.Ordinal);
@@ -108,7 +110,12 @@ public sealed class LoginCheck(
             return new(server, "its database server accepts no new connections", reason, commands.RestartDatabase(server));
         return new(
             server,
-            error == NoRights ? $"{account.User} has no rights" : $"{account.User} cannot log in",
+            error switch
+            {
+                NoRights => $"{account.User} has no rights",
+                Limited => $"{account.User} has limits",
+                _ => $"{account.User} cannot log in",
+            },
             reason,
             // The daemon could not repair the accounts of its own server. A restart of the server restores all of them.
             server == settings.Name
@@ -123,6 +130,14 @@ public sealed class LoginCheck(
         return [.. tried.Zip(errors).Where(t => t.Second is not null).Select(t => (t.First, t.Second!))];
     }
 
+    private static string? FindRestriction(DbConnection connection)
+    {
+        if (connection.Query<string>("SHOW GRANTS").All(g => g.StartsWith("GRANT USAGE ", StringComparison.Ordinal)))
+            return NoRights;
+        var account = connection.ExecuteScalar<string>("SHOW CREATE USER CURRENT_USER()")!;
+        return account.Contains(" WITH MAX_", StringComparison.Ordinal) ? Limited : null;
+    }
+
     /// <returns>The server's error if it refuses the account. A server that does not answer is reported elsewhere.</returns>
     private async Task<string?> TryAsync(ServerAddress server, Account account, CancellationToken cancel)
     {
@@ -131,8 +146,11 @@ public sealed class LoginCheck(
         try
         {
             // On other servers, only the login matters: their own daemons check the rights.
-            var grants = await login.RunAsync(c => server.Equals(Own) ? c.Query<string>("SHOW GRANTS").AsList() : [], Deadline, cancel);
-            return grants.Count > 0 && grants.All(g => g.StartsWith("GRANT USAGE ", StringComparison.Ordinal)) ? NoRights : null;
+            return await login.RunAsync(c => server.Equals(Own) ? FindRestriction(c) : null, Deadline, cancel);
+        }
+        catch (DbException e) when (Refusals.Contains(Database.ErrorNumber(e)))
+        {
+            return e.Message;
         }
         catch (DatabaseUnavailableException e) when (e.InnerException is { } cause && Refusals.Contains(Database.ErrorNumber(cause)))
         {

@@ -38,7 +38,7 @@ internal static class NodeCheckServices
                 accounts,
                 p.GetRequiredService<IMembership>(),
                 p.GetRequiredService<RingCommands>(),
-                p.GetRequiredService<PasswordKeeper>().RestoreAsync
+                p.GetRequiredService<RestoreAccount>()
             ))
             .AddSingleton<INodeCheck>(_ => new CertificateCheck(
                 settings,
@@ -48,6 +48,13 @@ internal static class NodeCheckServices
             .AddSingleton<INodeCheck>(_ => new DiskCheck(settings, settings.Clock))
             .AddSingleton<INodeCheck>(_ => new SettingsCheck(settings))
             .AddSingleton<INodeCheck>(_ => new StateFolderCheck(settings));
+        services.AddSingleton<RestoreAccount>(p =>
+            async (user, why, cancel) =>
+            {
+                await p.GetRequiredService<PasswordKeeper>().RestoreAsync(user, why, cancel);
+                p.GetRequiredService<OwnServerWatch>().RenewSessions(); // open sessions keep some limits and rights of their account
+            }
+        );
         AddServerChecks(services, settings, accounts);
         services.AddSingleton<NodeChecks>().AddHostedService(p => p.GetRequiredService<NodeChecks>());
     }

@@ -21,6 +21,9 @@ public sealed class ServerSettingsCheck(OwnServerWatch own, NodeSettings setting
     {
         if (own.FaultBesidesTables is not null && !own.HasWrongSetting)
             return CheckResult.Passed; // status says why it is out of service
+        // With the id of another server, it skips that server's rows. The daemon starts a resync when it reads the new id.
+        if (own.Identity is { } known && (await own.Server.IdentityAsync(cancel)).ServerId != known.ServerId)
+            own.Changed();
         var faults = await own.Server.CheckSettingsAsync(cancel);
         var sessionsWereWrong = _sessionsAreWrong;
         _sessionsAreWrong = faults.Any(f => f.IsKeptBySessions);

@@ -53,16 +53,16 @@ public static class WriteFault
             // The session has been idle, or busy with the statement, for about as long as posts fail.
             .ThenBy(s => Math.Abs((s.TransactionSeconds ?? s.Seconds) - fault.Seconds))
             .ToArray();
+        var error = fault.Reason.TrimEnd('.');
+        if (seen.PreparedTransaction is { } prepared && holders is not [{ LockedRows: > 0 }, ..])
+            return Found($"{error}. Probably the lock is held by the prepared XA transaction {prepared}", $"XA ROLLBACK {prepared}");
         if (holders is not [var first, .. var others])
             return null;
         var more =
             others.Length == 0
                 ? ""
                 : $". It can also be {string.Join(" or ", others.Take(MaxOthers).Select(s => $"session {s.Id} ({s.User}@{s.Host})"))}";
-        return Found(
-            $"{fault.Reason}. {(others.Length == 0 ? "The" : "Probably the")} lock is held by {Text(first)}{more}",
-            $"KILL {first.Id}"
-        );
+        return Found($"{error}. {(others.Length == 0 ? "The" : "Probably the")} lock is held by {Text(first)}{more}", $"KILL {first.Id}");
     }
 
     private static bool IsLock(string reason) => SignsOfLock.Any(sign => reason.Contains(sign, StringComparison.OrdinalIgnoreCase));

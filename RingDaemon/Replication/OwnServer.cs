@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using System.Data.Common;
 using System.Diagnostics;
+using System.Text;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Replication.Tables;
@@ -156,7 +157,29 @@ public abstract class OwnServer : IReplicationServer, IServerSessions, IDisposab
                     transactions[id].Select(t => t.Rows).FirstOrDefault()
                 );
             });
-        return new(isReadOnly != 0, isSuper != 0, isOffline != 0, (int)most, [.. sessions]);
+        return new(isReadOnly != 0, isSuper != 0, isOffline != 0, (int)most, [.. sessions])
+        {
+            PreparedTransaction = ReadPrepared(connection),
+        };
+    }
+
+    private string? ReadPrepared(DbConnection connection)
+    {
+        try
+        {
+            using var rows = connection.ExecuteReader(_dialect is MySqlDialect ? "XA RECOVER CONVERT XID" : "XA RECOVER FORMAT='SQL'");
+            if (!rows.Read())
+                return null;
+            var id = rows[3] as string ?? Encoding.UTF8.GetString((byte[])rows[3]);
+            if (_dialect is not MySqlDialect)
+                return id;
+            var branch = "0x".Length + 2 * Convert.ToInt32(rows[1]);
+            return $"{id[..branch]},X'{id[branch..]}',{rows[0]}";
+        }
+        catch (DbException) when (connection.State == System.Data.ConnectionState.Open)
+        {
+            return null; // an older version started this server, and did not grant this right
+        }
     }
 
     /// <summary>Empty if MySQL cannot list them. That happens while a statement with a binary id waits for a lock.</summary>

@@ -22,7 +22,11 @@ public sealed record WriteObstacles(
     bool Offline,
     int MaxConnections,
     IReadOnlyList<ServerSession> Sessions
-);
+)
+{
+    /// <summary>The id of a prepared XA transaction, as SQL; null if there is none. It keeps its locks without a session.</summary>
+    public string? PreparedTransaction { get; init; }
+}
 
 /// <summary>A client's session on a database server.</summary>
 /// <param name="Id">Its number, for <c>KILL</c>.</param>

@@ -1,5 +1,6 @@
 using Connect.Node.Database;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Replication.Tables;
 
 namespace Connect.RingDaemon.Replication;
 
@@ -34,6 +35,7 @@ public static class ServerSetup
                 .Concat(Restoring(engine, schema, accounts))
                 .Concat(EndOfSessions(engine, schema, accounts))
                 .Concat(EndOfForeignChange(engine, schema))
+                .Concat(ListOfTriggers(engine, schema))
         )
             yield return statement;
         foreach (var (account, grants) in Grants(engine, schema, accounts))
@@ -44,7 +46,7 @@ public static class ServerSetup
                     ? $"IDENTIFIED WITH caching_sha2_password BY '{Plain(account.Password)}'"
                     : $"IDENTIFIED BY '{Plain(account.Password)}'";
             yield return $"CREATE USER IF NOT EXISTS {user} {password}";
-            yield return $"ALTER USER {user} {password} ACCOUNT UNLOCK";
+            yield return $"ALTER USER {user} {password} {NoLimits(engine)} ACCOUNT UNLOCK";
             // Remove rights that an older version or a donor has granted.
             yield return $"REVOKE ALL PRIVILEGES, GRANT OPTION FROM {user}";
             foreach (var grant in grants)
@@ -103,7 +105,9 @@ public static class ServerSetup
             + $"CREATE USER IF NOT EXISTS '{user.Name}'@'%' IDENTIFIED BY 'Aa1_replaced' ACCOUNT LOCK; END IF; "
         );
         var grant = users.Select(user =>
-            $"IF account = '{user.Name}' THEN " + string.Concat(user.Grants.Select(g => $"GRANT {g} TO '{user.Name}'@'%'; ")) + "END IF; "
+            $"IF account = '{user.Name}' THEN ALTER USER '{user.Name}'@'%' REQUIRE NONE {NoLimits(engine)}; "
+            + string.Concat(user.Grants.Select(g => $"GRANT {g} TO '{user.Name}'@'%'; "))
+            + "END IF; "
         );
         return Procedure(
             engine,
@@ -115,6 +119,20 @@ public static class ServerSetup
                 + $"CALL `{schema}`.{AccountPasswords.Procedure}(account, password); {string.Concat(grant)}"
         );
     }
+
+    /// <summary>A part of ALTER USER. A limit would be replicated, and stop the board on all nodes.</summary>
+    private static string NoLimits(Engine engine) =>
+        "WITH MAX_QUERIES_PER_HOUR 0 MAX_UPDATES_PER_HOUR 0 MAX_CONNECTIONS_PER_HOUR 0 MAX_USER_CONNECTIONS 0"
+        + (engine == Engine.MariaDB ? " MAX_STATEMENT_TIME 0" : "");
+
+    /// <summary>Only an account that may create triggers can see them.</summary>
+    private static IEnumerable<string> ListOfTriggers(Engine engine, string schema) =>
+        Procedure(
+            engine,
+            $"`{schema}`.{TableReader.TriggerProcedure}",
+            "",
+            $"SELECT EVENT_OBJECT_TABLE, TRIGGER_NAME FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = '{schema}' ORDER BY 2;"
+        );
 
     /// <summary>On MariaDB the daemon cannot end sessions of other accounts, but it can call a procedure that ends those of other nodes'
     /// accounts (<see cref="AccountPasswords"/>).</summary>
@@ -214,7 +232,12 @@ public static class ServerSetup
     {
         var board = $"ON `{schema}`.*";
         string[] listLogs = engine == Engine.MariaDB ? [Execute(MariaDbDialect.LogListProcedure)] : [];
-        string[] procedures = [Execute(AccountPasswords.Procedure), Execute(AccountPasswords.RestoreProcedure)];
+        string[] procedures =
+        [
+            Execute(AccountPasswords.Procedure),
+            Execute(AccountPasswords.RestoreProcedure),
+            Execute(TableReader.TriggerProcedure),
+        ];
         yield return (
             accounts.Board,
             [$"SELECT, INSERT {board}", .. BoardSchema.Changing.Select(table => $"UPDATE, DELETE ON `{schema}`.{table}")]
@@ -227,7 +250,7 @@ public static class ServerSetup
                     $"SELECT, INSERT, UPDATE {board}",
                     "SELECT ON mysql.innodb_table_stats",
                     "SELECT ON performance_schema.replication_applier_status_by_worker",
-                    "RELOAD, PROCESS, SHOW DATABASES, REPLICATION CLIENT, REPLICATION SLAVE ON *.*",
+                    "RELOAD, PROCESS, SHOW DATABASES, REPLICATION CLIENT, REPLICATION SLAVE, XA_RECOVER_ADMIN ON *.*",
                     "BINLOG_ADMIN, REPLICATION_SLAVE_ADMIN, CONNECTION_ADMIN, SYSTEM_USER, CLONE_ADMIN, SYSTEM_VARIABLES_ADMIN ON *.*",
                     .. procedures,
                 ]

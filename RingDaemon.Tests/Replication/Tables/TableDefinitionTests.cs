@@ -55,6 +55,12 @@ public sealed class TableDefinitionTests(TestServers servers)
                 "constraint known",
                 DifferenceEffect.Replication
             },
+            { "CREATE TRIGGER emptied BEFORE INSERT ON post FOR EACH ROW SET NEW.body = ''", "trigger emptied", DifferenceEffect.Posts },
+            {
+                "CREATE TABLE monitor (n INT UNSIGNED PRIMARY KEY, CONSTRAINT beats FOREIGN KEY (n) REFERENCES heartbeat (node))",
+                "foreign key beats of connect.monitor",
+                DifferenceEffect.Posts
+            },
             { "ALTER TABLE reaction ENGINE=MyISAM", "its storage engine is MyISAM", DifferenceEffect.Replication },
             { "DROP TABLE heartbeat", "table heartbeat is missing", Both },
             { "RENAME TABLE post TO old_post", "table post is missing, but old_post has the same columns", Both },

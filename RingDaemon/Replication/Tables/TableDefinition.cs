@@ -31,6 +31,9 @@ public sealed record ColumnDefinition(
 /// <param name="Columns">Separated by commas, with the length of a prefix: <c>property,value(64),id</c>.</param>
 public sealed record IndexDefinition(string Name, string Columns, bool IsUnique);
 
+/// <summary>A foreign key of a table that is not the board's.</summary>
+public sealed record ForeignKey(string Schema, string Table, string Name);
+
 /// <summary>A table of the board, as it should be or as a server has it.</summary>
 /// <param name="Columns">In their order.</param>
 /// <param name="Indexes">With the primary key, whose name is <see cref="Primary"/>.</param>
@@ -42,6 +45,12 @@ public sealed record TableDefinition(string Name, IReadOnlyList<ColumnDefinition
 
     /// <summary>Names of foreign keys and CHECK constraints. The board has none.</summary>
     public IReadOnlyList<string> Constraints { get; init; } = [];
+
+    /// <summary>Names of triggers. The board has none.</summary>
+    public IReadOnlyList<string> Triggers { get; init; } = [];
+
+    /// <summary>The foreign keys of other programs that refer to this table.</summary>
+    public IReadOnlyList<ForeignKey> References { get; init; } = [];
 
     /// <summary>The statement that creates it; empty if it was read from a server.</summary>
     public string CreateSql { get; init; } = "";

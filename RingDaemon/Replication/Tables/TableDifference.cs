@@ -1,3 +1,5 @@
+using Connect.Node.Database;
+
 namespace Connect.RingDaemon.Replication.Tables;
 
 /// <summary>What a difference does.</summary>
@@ -61,6 +63,7 @@ public sealed record TableDifference(string Table, string What, DifferenceEffect
         var table = new Comparison(expected, found);
         table.CompareColumns();
         table.CompareIndexes();
+        table.FindDependents();
         return table.Result();
     }
 
@@ -68,22 +71,38 @@ public sealed record TableDifference(string Table, string What, DifferenceEffect
     {
         private readonly List<string> _what = [];
         private readonly List<string> _clauses = [];
+        private readonly List<string> _drops = [];
         private DifferenceEffect _effect;
         private bool _lostColumn;
 
         public TableDifference? Result() =>
             _what.Count == 0
                 ? null
-                : new(
-                    expected.Name,
-                    $"table {expected.Name}: {string.Join("; ", _what)}",
-                    _effect,
-                    $"ALTER TABLE {expected.Name} {string.Join(", ", _clauses)}"
-                )
+                : new(expected.Name, $"table {expected.Name}: {string.Join("; ", _what)}", _effect, Cure)
                 {
                     LostRows = _lostColumn,
                     Renewal = _lostColumn ? $"RENAME TABLE {expected.Name} TO {expected.Name}_damaged; {expected.CreateSql}" : null,
                 };
+
+        private string Cure =>
+            string.Join("; ", _clauses.Count == 0 ? _drops : [.. _drops, $"ALTER TABLE {expected.Name} {string.Join(", ", _clauses)}"]);
+
+        /// <summary>Triggers, and foreign keys of other tables.</summary>
+        public void FindDependents()
+        {
+            foreach (var name in found.Triggers)
+            {
+                Add(DifferenceEffect.Posts, $"trigger {name} is not part of the board and can change, delay or refuse rows", null);
+                _drops.Add($"DROP TRIGGER {SqlName.Quoted(name)}");
+            }
+            // The board deletes rows only in these tables.
+            var effect = BoardSchema.Changing.Contains(expected.Name) ? DifferenceEffect.Posts : DifferenceEffect.None;
+            foreach (var (schema, table, name) in found.References)
+            {
+                Add(effect, $"foreign key {name} of {schema}.{table} refers to it and can prevent changes", null);
+                _drops.Add($"ALTER TABLE {SqlName.Quoted(schema)}.{SqlName.Quoted(table)} DROP FOREIGN KEY {SqlName.Quoted(name)}");
+            }
+        }
 
         public void CompareColumns()
         {

@@ -7,6 +7,13 @@ namespace Connect.RingDaemon.Replication.Tables;
 /// <summary>Reads the definitions of the board's tables from a server.</summary>
 public static class TableReader
 {
+    /// <summary>Returns the table and the name of each trigger in the board's schema.</summary>
+    public const string TriggerProcedure = "list_triggers";
+
+    /// <summary>The errors of a server that an older version started: no such procedure, no right to call it.</summary>
+    private const int NoProcedure = 1305,
+        NoRightToCall = 1370;
+
     private static readonly string[] Names = [.. BoardSchema.Tables, .. BoardSchema.Changing];
 
     /// <summary>The last schema step that the server has run. A server that an old version started has no such view.</summary>
@@ -29,7 +36,7 @@ public static class TableReader
                     """
                     SHOW GLOBAL STATUS WHERE Variable_name IN (
                       'Com_alter_table', 'Com_create_index', 'Com_create_table', 'Com_create_view', 'Com_drop_db', 'Com_drop_index',
-                      'Com_drop_table', 'Com_rename_table', 'Opened_table_definitions')
+                      'Com_drop_table', 'Com_rename_table', 'Com_create_trigger', 'Com_drop_trigger', 'Opened_table_definitions')
                     """
                 )
                 .Select(row => row.Count)
@@ -108,6 +115,7 @@ public static class TableReader
                 names
             )
             .ToLookup(c => c.Table, c => c.Name);
+        var (triggers, references) = (Triggers(connection), References(connection));
         return
         [
             .. connection
@@ -122,8 +130,37 @@ public static class TableReader
                 {
                     Engine = table.Engine ?? "",
                     Constraints = [.. constraints[table.Name]],
+                    Triggers = [.. triggers[table.Name]],
+                    References = [.. references[table.Name]],
                 }),
         ];
+    }
+
+    private static ILookup<string, string> Triggers(DbConnection connection)
+    {
+        List<(string Table, string Name)> found = [];
+        try
+        {
+            found.AddRange(connection.Query<(string, string)>($"CALL {TriggerProcedure}()"));
+        }
+        catch (DbException e) when (Database.ErrorNumber(e) is NoProcedure or NoRightToCall)
+        {
+            // The next start of the server creates it.
+        }
+        return found.ToLookup(t => t.Table, t => t.Name);
+    }
+
+    /// <summary>From InnoDB's own list, in which names are <c>schema/name</c>. Other lists would open the tables of all schemas.</summary>
+    private static ILookup<string, ForeignKey> References(DbConnection connection)
+    {
+        var list = connection.ServerVersion.Contains("MariaDB", StringComparison.Ordinal) ? "INNODB_SYS_FOREIGN" : "INNODB_FOREIGN";
+        return connection
+            .Query<(string Id, string From, string To)>($"SELECT ID, FOR_NAME, REF_NAME FROM information_schema.{list} ORDER BY ID")
+            .Select(key => (Name: key.Id.Split('/', 2)[^1], From: key.From.Split('/', 2), To: key.To.Split('/', 2)))
+            .Where(key => IsOfBoard(key.To) && !IsOfBoard(key.From))
+            .ToLookup(key => key.To[^1], key => new ForeignKey(key.From[0], key.From[^1], key.Name));
+
+        bool IsOfBoard(string[] table) => table[0] == connection.Database && Names.Contains(table[^1]);
     }
 
     /// <summary>MariaDB writes the default as in SQL, MySQL without quotes.</summary>
