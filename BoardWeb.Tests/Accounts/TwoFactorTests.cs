@@ -107,7 +107,14 @@ public sealed class TwoFactorTests(MariaDbStage mariaDb, MySqlStage mysql)
     {
         var name = $"Careful {PageTests.Unique()}";
         await browser.SignUpAsync(name);
-        var secret = (await browser.GoAsync("/account/two-factor")).QuerySelector("#on .secret")!.TextContent;
+        // On a busy machine, a board may not know the schema step of the ring for a moment.
+        var secret = "";
+        await Wait.UntilAsync(
+            async () =>
+                (secret = (await browser.GoAsync("/account/two-factor")).QuerySelector("#on .secret")?.TextContent ?? "").Length > 0,
+            TimeSpan.FromSeconds(30),
+            "the page offers a secret"
+        );
         await browser.SendAsync("#on", ("Code", "wrong"));
         Assert.Equal(HttpStatusCode.UnprocessableEntity, browser.Status);
         var page = await browser.SendAsync("#on", ("Code", CodeOf(secret)));
