@@ -36,7 +36,7 @@ public sealed class AccountTwoFactorModel(
     /// <summary>Empty, except directly after it was turned on.</summary>
     public IReadOnlyList<string> RecoveryCodes { get; private set; } = [];
 
-    /// <summary><see cref="Secret"/> as an SVG element.</summary>
+    /// <summary><see cref="Secret"/> as an SVG element. Screen readers get the secret as text instead.</summary>
     public HtmlString QrCode
     {
         get
@@ -44,7 +44,7 @@ public sealed class AccountTwoFactorModel(
             var link = new OtpUri(OtpType.Totp, Secret, User.Identity!.Name, Request.Host.Host);
             using var data = QRCodeGenerator.GenerateQrCode(link.ToString(), QRCodeGenerator.ECCLevel.L);
             using var svg = new SvgQRCode(data);
-            return new(svg.GetGraphic(pixelsPerModule: 4));
+            return new(svg.GetGraphic(pixelsPerModule: 4).Replace("<svg ", "<svg aria-hidden=\"true\" ", StringComparison.Ordinal));
         }
     }
 
