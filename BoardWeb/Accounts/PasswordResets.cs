@@ -26,7 +26,7 @@ public sealed class PasswordResets(
     /// <summary>The maximum length of a code in characters.</summary>
     private const int MaxCode = 1000;
 
-    /// <summary>The end of a code from an administrator. It also turns the second factor off. Access to a mailbox must not.</summary>
+    /// <summary>Marks a code that also turns the second factor off. Codes that are sent by email never have it.</summary>
     private const string AllFactors = " all";
 
     /// <summary>Creates a code. The log shows who created it, but not the code.</summary>
@@ -43,7 +43,7 @@ public sealed class PasswordResets(
     {
         if (await OwnerAsync(code, cancel) is not var (account, resetsAll))
             return null;
-        // First, because the code can be used again until the password has changed.
+        // The password changes last. If an earlier step fails, the code can be used again.
         if (resetsAll)
             await factors.TurnOffAsync(account.Id, cancel);
         return await registration.SetPasswordAsync(account.Id, password, revokesTokens, cancel);

@@ -128,7 +128,7 @@ public sealed class Registration(
         );
     }
 
-    /// <summary>Ends all sessions of the account, because a sign-in method changes.</summary>
+    /// <summary>Ends all sessions of the account.</summary>
     /// <param name="more">Creates further rows of the same transaction.</param>
     internal async Task<WriteResult> EndSessionsAsync(
         Guid account,

@@ -1,7 +1,6 @@
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Checks;
-using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Tests.Cli;
 using Xunit;
 
@@ -16,15 +15,14 @@ public sealed class PreparedTransactionTests(TestServers servers)
     {
         const string id = "'it''s', 'b', 7";
         using var server = await servers.StartAsync(engine);
-        var sessions = (IServerSessions)server.Replication;
         await server.AdminAsync($"XA START {id}; INSERT INTO connect.heartbeat VALUES (9, 'n9', 1, 1); XA END {id}; XA PREPARE {id}");
 
-        var seen = await sessions.ObstaclesAsync() with { ReadOnly = false, Sessions = [] };
+        var seen = await server.Own.ObstaclesAsync() with { ReadOnly = false, Sessions = [] };
         var problem = WriteFault.Explain("n1", new("Lock wait timeout exceeded", 3), seen, RingCommands.InFolder("/r"), [])!;
 
         Assert.Contains("XA ROLLBACK", problem.Fix, StringComparison.Ordinal);
         SuggestedCommand.AssertWorks(problem.Fix);
         await server.AdminAsync($"XA ROLLBACK {seen.PreparedTransaction}");
-        Assert.Null((await sessions.ObstaclesAsync()).PreparedTransaction);
+        Assert.Null((await server.Own.ObstaclesAsync()).PreparedTransaction);
     }
 }

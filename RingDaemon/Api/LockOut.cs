@@ -99,7 +99,8 @@ public sealed class LockOut(
         return Results.Ok(
             new OperatorAnswer(
                 true,
-                $"{name} is locked out: the ring has new keys and passwords. All users must sign in again, within about 10 s. "
+                $"{name} is locked out: the ring has new keys and passwords. All users must sign in again. "
+                    + "Their sessions end in about 10 s. "
                     + "Copy the key file of a member to all other places that need it (other machines with the CLI, backups).",
                 steps
             )

@@ -102,7 +102,7 @@ public sealed class RingController(string me, RingTimings timings)
     private ImmutableSortedDictionary<string, string> _avoided = ImmutableSortedDictionary<string, string>.Empty;
     private (RingInput.Lagging Found, TimeSpan Until)? _lagging;
 
-    /// <summary>The source that was left last, as it was then, if the only reason was its lag.</summary>
+    /// <summary>The previous source at the time of the change; null unless it was left because of its lag.</summary>
     private Member? _leftForLag;
     private View _view = Nobody;
     private string? _current;
