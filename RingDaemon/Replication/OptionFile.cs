@@ -102,6 +102,7 @@ public static class OptionFile
         if (plan.Binaries.Engine == Engine.MySQL)
         {
             Line("mysqlx", "OFF", "a second port that is not used");
+            Line("event_scheduler", "OFF", "not used, and its thread keeps a core busy while the server stops");
             Line("secure_file_priv", "NULL", "SQL statements cannot read or write files");
             Line("plugin_load_add", "mysql_clone.so", "a new node copies the data of a member with it");
             Line("plugin_load_add", "auth_socket.so", "root of this machine can log in as root, as on MariaDB");
