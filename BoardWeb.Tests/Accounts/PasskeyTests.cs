@@ -258,7 +258,7 @@ public sealed class PasskeyTests(MariaDbStage mariaDb, MySqlStage mysql, Browser
 
     private async Task<(IPage Page, ICDPSession Devices, string Device)> OpenAsync(List<string> faults, string at)
     {
-        Assert.SkipWhen(chromium.Browser is null, $"There is no browser at {BrowserTests.Chromium.Path}: set CONNECT_CHROMIUM.");
+        Assert.SkipWhen(chromium.Browser is null, BrowserProgram.Missing);
         var context = await chromium.Browser!.NewContextAsync(
             new() { ExtraHTTPHeaders = [new("X-Forwarded-For", $"198.51.100.{Random.Shared.Next(1, 255)}")] }
         );

@@ -516,8 +516,11 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
         Assert.Empty(_faults);
     }
 
-    [Fact]
-    public async Task Every_page_fits_large_and_small_screens_is_accessible_in_both_schemes_and_obeys_its_security_policy()
+    /// <summary>Only the contrast depends on the scheme, so two rows cover both schemes and both widths.</summary>
+    [Theory]
+    [InlineData(320, ColorScheme.Dark)]
+    [InlineData(1100, ColorScheme.Light, Traits = ["Run", "all"])]
+    public async Task Every_page_fits_the_screen_is_accessible_and_obeys_its_security_policy(int width, ColorScheme scheme)
     {
         var page = await OpenAsync(ring.A, new() { ReducedMotion = ReducedMotion.Reduce });
         await SignUpAsync(page, "Wide-ranging");
@@ -666,6 +669,8 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
             "/nothing",
         ];
         var barriers = new List<string>();
+        await page.SetViewportSizeAsync(width, 800);
+        await page.EmulateMediaAsync(new() { ColorScheme = scheme });
         foreach (var path in paths)
         {
             await page.GotoAsync(ring.A.Url + path);
@@ -678,18 +683,12 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
                 .Trim('/')
                 .Replace('/', '-');
             name = path == "/" ? "index" : name;
-            // Only the contrast depends on the scheme, so two runs cover both schemes and both widths.
-            foreach (var (width, scheme) in new[] { (1100, ColorScheme.Light), (320, ColorScheme.Dark) })
-            {
-                await page.SetViewportSizeAsync(width, 800);
-                await page.EmulateMediaAsync(new() { ColorScheme = scheme });
-                await ShowAsync(page, $"{width}-{name}");
-                barriers.AddRange((await BarriersAsync(page, Wcag)).Select(barrier => $"{path}, {width} px: {barrier}"));
-                Assert.True(
-                    await page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"),
-                    $"{path} is wider than {width} px"
-                );
-            }
+            await ShowAsync(page, $"{width}-{name}");
+            barriers.AddRange((await BarriersAsync(page, Wcag)).Select(barrier => $"{path}: {barrier}"));
+            Assert.True(
+                await page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"),
+                $"{path} is wider than {width} px"
+            );
         }
         Assert.True(barriers.Count == 0, string.Join('\n', barriers));
         Assert.DoesNotContain(_faults, f => !f.Contains("404", StringComparison.Ordinal) && !f.Contains("400", StringComparison.Ordinal));
@@ -718,7 +717,7 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
         await Assertions.Expect(page.Locator("#ops-old")).ToBeHiddenAsync();
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task German_pages_are_accessible()
     {
         var page = await OpenAsync(ring.A, new() { Locale = "de-DE" });
@@ -853,7 +852,7 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
         options ??= new();
         options.BaseURL = node.Url;
         options.ExtraHTTPHeaders = [new("X-Forwarded-For", $"198.51.100.{Random.Shared.Next(1, 255)}")];
-        Assert.SkipWhen(chromium.Browser is null, $"There is no browser at {Chromium.Path}: set CONNECT_CHROMIUM.");
+        Assert.SkipWhen(chromium.Browser is null, BrowserProgram.Missing);
         var context = await chromium.Browser!.NewContextAsync(options);
         context.SetDefaultTimeout(PageTimeout);
         var page = await context.NewPageAsync();
@@ -927,30 +926,17 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
     /// <summary>One browser for all tests of this class. Each test has its own profile.</summary>
     public sealed class Chromium : IAsyncLifetime
     {
-        public static string Path { get; } = Environment.GetEnvironmentVariable("CONNECT_CHROMIUM") ?? "/usr/bin/chromium";
-
-        // The browser must send requests only to the board.
-        private static readonly string[] Arguments =
-        [
-            "--no-sandbox",
-            "--disable-background-networking",
-            "--no-first-run",
-            "--disable-quic",
-            "--disable-component-update",
-            "--disable-sync",
-        ];
-
         private IPlaywright? _playwright;
 
         public IBrowser? Browser { get; private set; }
 
         public async ValueTask InitializeAsync()
         {
-            if (!File.Exists(Path))
+            if (BrowserProgram.Path is null)
                 return;
             _playwright = await Playwright.CreateAsync();
             Assertions.SetDefaultExpectTimeout(PageTimeout);
-            Browser = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = Path, Args = Arguments });
+            Browser = await BrowserProgram.LaunchAsync(_playwright);
         }
 
         public async ValueTask DisposeAsync()

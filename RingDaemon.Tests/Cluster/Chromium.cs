@@ -3,25 +3,9 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-/// <summary>The distribution's Chromium, or the program that <c>CONNECT_CHROMIUM</c> names. Every reader has a browser profile of its
-/// own.</summary>
+/// <summary>One browser. Every reader has a profile of its own.</summary>
 public sealed class Chromium : IAsyncLifetime
 {
-    private static readonly string Program = Environment.GetEnvironmentVariable("CONNECT_CHROMIUM") is { Length: > 0 } named
-        ? named
-        : "/usr/bin/chromium";
-
-    // The browser must contact only the board.
-    private static readonly string[] Arguments =
-    [
-        "--no-sandbox",
-        "--disable-background-networking",
-        "--no-first-run",
-        "--disable-quic",
-        "--disable-component-update",
-        "--disable-sync",
-    ];
-
     /// <summary>Milliseconds. Long enough for a busy machine: this only ends a test that hangs.</summary>
     private const float Timeout = 90_000;
 
@@ -30,11 +14,11 @@ public sealed class Chromium : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        if (!File.Exists(Program))
+        if (BrowserProgram.Path is null)
             return;
         _playwright = await Playwright.CreateAsync();
         Assertions.SetDefaultExpectTimeout(Timeout);
-        _browser = await _playwright.Chromium.LaunchAsync(new() { ExecutablePath = Program, Args = Arguments });
+        _browser = await BrowserProgram.LaunchAsync(_playwright);
     }
 
     public async ValueTask DisposeAsync()
@@ -47,7 +31,7 @@ public sealed class Chromium : IAsyncLifetime
     /// <summary>A new reader, whose relative addresses start at <paramref name="board"/>.</summary>
     public async Task<Reader> ReaderAsync(string board, BrowserNewContextOptions? options = null)
     {
-        Assert.SkipWhen(_browser is null, $"There is no browser at {Program}: install chromium (scripts/setup) or set CONNECT_CHROMIUM.");
+        Assert.SkipWhen(_browser is null, BrowserProgram.Missing);
         options ??= new();
         options.BaseURL = board;
         var context = await _browser.NewContextAsync(options);
