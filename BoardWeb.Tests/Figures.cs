@@ -14,8 +14,7 @@ public sealed class Figures(MariaDbStage ring, MySqlStage mysql)
     [InlineData(Engine.MySQL)]
     public async Task Latency_of_posts_over_HTTP(Engine engine)
     {
-        StageOn stage = engine == Engine.MariaDB ? ring : mysql;
-        Assert.SkipWhen(stage.Missing is not null, stage.Missing ?? "");
+        var stage = StageOn.Of(engine.ToString(), ring, mysql);
         var topic = await stage.TopicAsync();
         using var http = stage.Admin(stage.A);
         foreach (var (writers, posts) in new[] { (1, 300), (16, 1600), (64, 3200) })

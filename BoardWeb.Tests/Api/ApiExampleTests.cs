@@ -26,8 +26,7 @@ public sealed partial class ApiExampleTests(MariaDbStage mariaDb, MySqlStage mys
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Every_example_runs_without_errors(string engine)
     {
-        StageOn ring = engine == "MySQL" ? mysql : mariaDb;
-        Assert.SkipWhen(ring.Missing is not null, ring.Missing ?? "");
+        var ring = StageOn.Of(engine, mariaDb, mysql);
         var folder = Directory.CreateTempSubdirectory();
         try
         {

@@ -39,8 +39,7 @@ public sealed class WritingTests(MariaDbStage ring, MySqlStage mysql)
     public async Task The_daemon_is_asked_about_the_exact_position_of_the_commit()
     {
         await AssertPositionAsync(ring, Engine.MariaDB, "SELECT @@gtid_binlog_pos");
-        Assert.SkipWhen(mysql.Missing is not null, mysql.Missing ?? "");
-        await AssertPositionAsync(mysql, Engine.MySQL, "SELECT @@global.gtid_executed");
+        await AssertPositionAsync(mysql.Started(), Engine.MySQL, "SELECT @@global.gtid_executed");
     }
 
     /// <summary>Heartbeats and read marks can be written between the two questions. Then the next topic shows it.</summary>

@@ -27,11 +27,7 @@ public sealed class LiveTests(MariaDbStage ring, MySqlStage mysql)
     public Task A_post_written_on_one_node_appears_on_the_other() => ArrivesAsync(ring);
 
     [Fact]
-    public Task A_post_written_on_one_node_appears_on_the_other_with_MySQL()
-    {
-        Assert.SkipWhen(mysql.Missing is not null, mysql.Missing ?? "");
-        return ArrivesAsync(mysql);
-    }
+    public Task A_post_written_on_one_node_appears_on_the_other_with_MySQL() => ArrivesAsync(mysql.Started());
 
     private static async Task ArrivesAsync(StageOn stage)
     {
@@ -251,8 +247,7 @@ public sealed class LiveTests(MariaDbStage ring, MySqlStage mysql)
     [InlineData(true)]
     public async Task A_node_that_lacks_a_readers_own_post_waits_and_then_shows_a_notice(bool onMySql)
     {
-        Assert.SkipWhen(onMySql && mysql.Missing is not null, mysql.Missing ?? "");
-        StageOn stage = onMySql ? mysql : ring;
+        var stage = onMySql ? mysql.Started() : ring;
         using var http = stage.B.Client();
         await stage.TopicAsync();
         var reached = stage.A.Daemon.Asked.Last();

@@ -30,18 +30,12 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
     /// <summary>The administrator's token.</summary>
     public string Token { get; private set; } = "";
 
-    /// <summary>The reason if this machine has no such database server, else null.</summary>
-    public string? Missing { get; private set; }
-
     public string TokenFile => Path.Combine(Server.Folder, "token");
 
-    public async ValueTask InitializeAsync()
+    public virtual async ValueTask InitializeAsync() => await StartAsync();
+
+    protected async Task StartAsync()
     {
-        if (engine == Engine.MySQL && Server.MySqlPrefix is null)
-        {
-            Missing = "There is no MySQL: scripts/get-mysql fetches one, or set CONNECT_MYSQL_PREFIX.";
-            return;
-        }
         Server = await Server.StartAsync(engine);
         (Issuer, Asleep, Facebook) = (await FakeIssuer.StartAsync(), await FakeIssuer.StartAsync(), await FakeFacebook.StartAsync());
         Asleep.Sleeps = true;
@@ -56,7 +50,7 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        if (Missing is not null)
+        if (Server is null)
             return;
         await A.DisposeAsync();
         await B.DisposeAsync();
@@ -68,13 +62,8 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
     }
 
     /// <summary>Returns the boards on this engine. Skips the test if the machine has no MySQL.</summary>
-    public static StageOn Of(string engine, MariaDbStage mariaDb, MySqlStage mysql)
-    {
-        if (engine == nameof(Engine.MariaDB))
-            return mariaDb;
-        Assert.SkipWhen(mysql.Missing is not null, mysql.Missing ?? "");
-        return mysql;
-    }
+    public static StageOn Of(string engine, MariaDbStage mariaDb, MySqlStage mysql) =>
+        engine == nameof(Engine.MariaDB) ? mariaDb : mysql.Started();
 
     private SignInSettings[] SignIn() =>
         [
@@ -151,4 +140,19 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
 
 public sealed class MariaDbStage() : StageOn(Engine.MariaDB);
 
-public sealed class MySqlStage() : StageOn(Engine.MySQL);
+/// <summary>It starts when the first test needs it, because idle boards and servers also use processor time.</summary>
+public sealed class MySqlStage() : StageOn(Engine.MySQL)
+{
+    private Task? _start;
+
+    public override ValueTask InitializeAsync() => ValueTask.CompletedTask;
+
+    /// <summary>Returns the running stage. Skips the test if the machine has no MySQL.</summary>
+    public StageOn Started()
+    {
+        Assert.SkipWhen(Server.MySqlPrefix is null, "There is no MySQL: scripts/get-mysql fetches one, or set CONNECT_MYSQL_PREFIX.");
+        // The tests of this assembly run one after the other.
+        (_start ??= Task.Run(StartAsync)).GetAwaiter().GetResult();
+        return this;
+    }
+}
