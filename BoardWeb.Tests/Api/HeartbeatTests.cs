@@ -53,7 +53,7 @@ public sealed class HeartbeatTests(MariaDbStage ring)
 
     [Theory]
     [InlineData(Engine.MariaDB)]
-    [InlineData(Engine.MySQL)]
+    [InlineData(Engine.MySQL, Traits = ["Run", "all"])]
     public async Task What_keeps_posts_from_being_written_is_named_and_the_node_returns_by_itself(Engine engine)
     {
         Assert.SkipWhen(engine == Engine.MySQL && Server.MySqlPrefix is null, "There is no MySQL.");

@@ -46,7 +46,7 @@ public abstract class AdministratorStories(TestRing ring)
         await ring.EverywhereAsync();
     }
 
-    [Fact, Trait("Engine", "MariaDB")]
+    [Fact, Trait("Run", "all")]
     public async Task A_table_that_was_dropped_while_the_daemon_was_down_has_its_rows_again_when_the_node_serves()
     {
         await ring.BeginAsync();
@@ -61,7 +61,7 @@ public abstract class AdministratorStories(TestRing ring)
         await ring.EqualAsync();
     }
 
-    [Fact, Trait("Engine", "MySQL")]
+    [Fact, Trait("Run", "all")]
     public async Task Daemons_start_again_although_all_nodes_have_a_changed_table()
     {
         await ring.BeginAsync();

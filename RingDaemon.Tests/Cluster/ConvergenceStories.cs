@@ -117,7 +117,7 @@ public abstract class ConvergenceStories(TestRing ring)
         }
     }
 
-    [Fact, Trait("Engine", "MySQL")]
+    [Fact, Trait("Run", "all")]
     public async Task A_post_erased_while_a_node_is_down_is_erased_there_when_it_returns()
     {
         await ring.BeginAsync();

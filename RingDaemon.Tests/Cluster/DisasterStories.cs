@@ -106,7 +106,7 @@ public abstract class DisasterStories(TestRing ring)
         );
     }
 
-    [Fact, Trait("Engine", "MariaDB")]
+    [Fact, Trait("Run", "all")]
     public async Task A_source_that_has_purged_the_needed_logs_is_skipped_without_an_attempt()
     {
         await ring.BeginAsync();
@@ -176,7 +176,7 @@ public abstract class DisasterStories(TestRing ring)
         await ring.UntilAsync(s => s.Nodes.Single(n => n.Name == "n3").Logs is { AwaySince: null }, "n1 counts n3 as there", from: "n1");
     }
 
-    [Fact, Trait("Engine", "MySQL")]
+    [Fact, Trait("Run", "all")]
     public Task A_daemon_killed_while_it_repairs_a_restored_backup_completes_the_repair_after_its_start() =>
         CompletesAfterKillAsync(ResyncStep.NewIdentity, "n2");
 
@@ -271,7 +271,7 @@ public abstract class DisasterStories(TestRing ring)
         await RingIsHealthyAndEqualAsync();
     }
 
-    [Fact, Trait("Engine", "MySQL")]
+    [Fact, Trait("Run", "all")]
     public async Task A_server_that_returns_refuses_writes_until_its_daemon_has_checked_it()
     {
         await ring.BeginAsync();

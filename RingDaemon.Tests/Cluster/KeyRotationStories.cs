@@ -20,7 +20,7 @@ namespace Connect.RingDaemon.Tests.Cluster;
 public sealed class MariaDbKeyRotationStories(MariaDbRing ring) : KeyRotationStories(ring)
 {
     /// <summary>With one engine only: what differs between them is in <c>AccountPasswordsTests</c>.</summary>
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public Task A_locked_out_node_cannot_return_with_its_old_files_and_its_keys_open_nothing() => LockOutAsync();
 }
 
@@ -84,7 +84,7 @@ public abstract partial class KeyRotationStories(TestRing ring)
     }
 
     /// <summary>Every node has a key file of its own, as on several machines.</summary>
-    [Fact, Trait("Engine", "MariaDB")]
+    [Fact, Trait("Run", "all")]
     public async Task Any_member_completes_an_interrupted_key_rotation_if_each_node_has_a_key_file()
     {
         await ring.BeginAsync();

@@ -54,7 +54,7 @@ public sealed class MinorityStories : IAsyncDisposable
 
     [Theory]
     [InlineData(Engine.MariaDB)]
-    [InlineData(Engine.MySQL)]
+    [InlineData(Engine.MySQL, Traits = ["Run", "all"])]
     public async Task The_smaller_side_refuses_posts_stays_readable_and_equals_the_others_after_healing(Engine engine)
     {
         _place = new RingPlace(engine);

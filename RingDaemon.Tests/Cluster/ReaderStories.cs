@@ -119,9 +119,9 @@ public sealed class ReaderStories(MariaDbRing ring, Chromium chromium) : IClassF
         await ring.EqualAsync();
     }
 
-    [Theory]
+    [Theory, Trait("Run", "all")]
     [InlineData(Target.Node)]
-    [InlineData(Target.Mysql, Traits = ["Run", "all"])]
+    [InlineData(Target.Mysql)]
     public async Task A_reply_sent_to_a_node_that_has_just_failed_is_saved_once(Target what)
     {
         await ring.BeginAsync();
@@ -154,7 +154,7 @@ public sealed class ReaderStories(MariaDbRing ring, Chromium chromium) : IClassF
         await ring.EqualAsync();
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task The_operators_console_names_the_failed_node_and_the_command_that_starts_it()
     {
         await ring.BeginAsync();

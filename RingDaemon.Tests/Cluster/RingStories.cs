@@ -45,7 +45,7 @@ public abstract class RingStories(TestRing ring)
 
     /// <summary>The load balancer needs some checks to notice a killed board. Until then it lists the node, as if it had started
     /// already.</summary>
-    [Fact, Trait("Engine", "MariaDB")]
+    [Fact, Trait("Run", "all")]
     public async Task The_board_of_a_node_is_ready_when_the_start_of_the_node_ends()
     {
         await ring.BeginAsync();
@@ -61,8 +61,8 @@ public abstract class RingStories(TestRing ring)
 
     [Theory]
     [InlineData(Target.Node)]
-    [InlineData(Target.Mysql)]
-    [InlineData(Target.Web, Traits = ["Engine", "MariaDB"])]
+    [InlineData(Target.Mysql, Traits = ["Engine", "MariaDB"])]
+    [InlineData(Target.Web, Traits = ["Run", "all"])]
     [InlineData(Target.Daemon, Traits = ["Engine", "MariaDB"])]
     public async Task A_killed_process_loses_no_acknowledged_post_and_its_node_rejoins(Target what)
     {
@@ -220,7 +220,7 @@ public abstract class RingStories(TestRing ring)
         await ring.RingOfAsync("n1", "n2", "n3");
     }
 
-    [Fact, Trait("Engine", "MariaDB")]
+    [Fact, Trait("Run", "all")]
     public async Task An_unknown_server_with_another_rings_data_stays_out()
     {
         await ring.BeginAsync();
@@ -333,9 +333,9 @@ public abstract class RingStories(TestRing ring)
 
     /// <summary>Servers look for free space once a minute. An operator who has made room restarts the server and does not wait for
     /// that.</summary>
-    [Theory, Trait("Engine", "MySQL")]
+    [Theory, Trait("Run", "all")]
     [InlineData(true)]
-    [InlineData(false, Traits = ["Run", "all"])]
+    [InlineData(false)]
     public async Task A_full_disk_removes_only_its_node_from_the_ring(bool restarted)
     {
         await ring.BeginAsync();

@@ -23,7 +23,7 @@ public abstract class ReplicaStories(TestServers servers, Engine engine)
     /// <summary>Texts that a wrong digest could confuse.</summary>
     private static readonly string[] Bodies = ["", "a", "Grüße 🌍", "-", "a#b", "\0", "\\'\"`", new('x', 32 << 10), "ÿ", "é", "e\u0301"];
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task Checksum_agrees_with_CHECKSUM_TABLE_and_with_a_dump()
     {
         var pair = await PairAsync();

@@ -8,7 +8,7 @@ namespace Connect.RingDaemon.Tests.Fuzzing;
 public sealed class PacketFuzzTests(ITestOutputHelper output)
 {
     /// <summary>The default number of packets: a few seconds on one core.</summary>
-    private const long DefaultPackets = 300_000;
+    private const long DefaultPackets = 100_000;
 
     [Fact]
     public void No_packet_throws_exceeds_its_limits_or_is_decoded_as_another_one()

@@ -79,7 +79,7 @@ public abstract class SeedingStories(TestServers servers, ITestOutputHelper outp
 
     protected TestServers Servers => servers;
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_new_node_copies_a_busy_donor_without_missing_or_repeated_rows()
     {
         var donor = await servers.StartAsync(engine);

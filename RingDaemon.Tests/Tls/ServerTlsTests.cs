@@ -59,7 +59,7 @@ public sealed class ServerTlsTests(TestServers servers) : IDisposable
     }
 
     [Theory]
-    [InlineData(Engine.MySQL)]
+    [InlineData(Engine.MySQL, Traits = ["Run", "all"])]
     [InlineData(Engine.MariaDB)]
     public async Task A_new_node_copies_data_over_TLS_and_only_from_a_trusted_server(Engine engine)
     {
