@@ -83,10 +83,10 @@ public sealed class LoadBalancerUpdaterTests : IDisposable
 
         public Task RegisterAsync(string node, string host, int port, CancellationToken cancel = default) => Task.CompletedTask;
 
-        public Task SetStateAsync(string node, TrafficState state, CancellationToken cancel = default)
+        public Task<bool> SetStateAsync(string node, TrafficState state, CancellationToken cancel = default)
         {
             _states[node] = state;
-            return Task.CompletedTask;
+            return Task.FromResult(true);
         }
 
         public Task LetReadAsync(string node, string host, int port, CancellationToken cancel = default) => Task.CompletedTask;

@@ -32,7 +32,7 @@ public sealed class HaproxyRuntime(string socketPath, string backend, TimeSpan? 
             throw new LoadBalancerException($"HAProxy did not accept {host}:{port} for {node}: {answer}");
     }
 
-    public async Task SetStateAsync(string node, TrafficState state, CancellationToken cancel = default)
+    public async Task<bool> SetStateAsync(string node, TrafficState state, CancellationToken cancel = default)
     {
         var word = state switch
         {
@@ -42,6 +42,7 @@ public sealed class HaproxyRuntime(string socketPath, string backend, TimeSpan? 
         };
         await CommandAsync($"set server {Readable}/{RequireName(node)} state {word}", cancel);
         await OrderAsync($"set server {backend}/{node} state {word}", cancel);
+        return true;
     }
 
     public async Task LetReadAsync(string node, string host, int port, CancellationToken cancel = default)

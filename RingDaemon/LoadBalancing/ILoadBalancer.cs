@@ -26,6 +26,9 @@ public sealed record Backend(string Node, string Host, int Port, TrafficState St
 {
     /// <summary>Whether new readers are sent to the node.</summary>
     public bool TakesTraffic => Up && State == TrafficState.Ready;
+
+    /// <summary>Why the node gets no traffic, if the load balancer says so; otherwise empty.</summary>
+    public string Why { get; init; } = "";
 }
 
 /// <summary>The load balancer in front of the boards. Each daemon registers its own node and sets its state. All calls can be
@@ -37,8 +40,9 @@ public interface ILoadBalancer
     Task RegisterAsync(string node, string host, int port, CancellationToken cancel = default);
 
     /// <summary>Sets the state of a node.</summary>
+    /// <returns>False if the change is not made now. The caller asks again while it is wanted.</returns>
     /// <exception cref="LoadBalancerException">The load balancer cannot be reached, or does not know the node.</exception>
-    Task SetStateAsync(string node, TrafficState state, CancellationToken cancel = default);
+    Task<bool> SetStateAsync(string node, TrafficState state, CancellationToken cancel = default);
 
     /// <summary>Lets people read on this node while no node can save posts. A load balancer that has no place for such nodes does
     /// nothing.</summary>

@@ -65,8 +65,8 @@ public sealed partial class LoadBalancerUpdater(
         {
             if ((await balancer.StatesAsync(cancel)).All(s => s.Node != member || s.State == TrafficState.Maintenance))
                 return;
-            await balancer.SetStateAsync(member, TrafficState.Maintenance, cancel);
-            Log.TakenOut(log, member);
+            if (await balancer.SetStateAsync(member, TrafficState.Maintenance, cancel))
+                Log.TakenOut(log, member);
         }
         catch (Exception e) when (e is IOException or LoadBalancerException or TimeoutException or System.Net.Sockets.SocketException)
         {
@@ -122,7 +122,8 @@ public sealed partial class LoadBalancerUpdater(
                     continue; // the load balancer does not know the node, so it sends no traffic to it
                 if (now?.State == server.State && _onlyRead != server.Name)
                     continue;
-                await balancer.SetStateAsync(server.Name, server.State, cancel);
+                if (!await balancer.SetStateAsync(server.Name, server.State, cancel))
+                    continue;
                 if (_onlyRead == server.Name)
                     _onlyRead = null;
                 Log.Changed(log, server.Name, now?.State, server.State);

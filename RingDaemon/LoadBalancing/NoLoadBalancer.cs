@@ -8,7 +8,7 @@ public sealed class NoLoadBalancer : ILoadBalancer
 
     public Task RegisterAsync(string node, string host, int port, CancellationToken cancel = default) => Task.CompletedTask;
 
-    public Task SetStateAsync(string node, TrafficState state, CancellationToken cancel = default) => Task.CompletedTask;
+    public Task<bool> SetStateAsync(string node, TrafficState state, CancellationToken cancel = default) => Task.FromResult(true);
 
     public Task LetReadAsync(string node, string host, int port, CancellationToken cancel = default) => Task.CompletedTask;
 
