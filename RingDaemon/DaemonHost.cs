@@ -14,6 +14,7 @@ using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Heartbeats;
 using Connect.RingDaemon.Keys;
 using Connect.RingDaemon.LoadBalancing;
+using Connect.RingDaemon.LoadBalancing.Elb;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Replication.Acknowledgement;
@@ -118,12 +119,17 @@ public static class DaemonHost
         services.AddSingleton(trust);
         services.AddSingleton<IExchangeClient>(_ => new HttpExchangeClient(settings.Clock, trust));
         services.AddSingleton<RingMembership>().AddSingleton<IMembership>(p => p.GetRequiredService<RingMembership>());
-        services.AddSingleton<ILoadBalancer>(_ =>
+        if (settings.LoadBalancer.Kind is ElbSettings.TargetGroupKind or ElbSettings.ClassicKind)
+            services
+                .AddElb(settings)
+                .AddSingleton<INodeCheck>(p => new ElbCheck(settings.Name, p.GetRequiredService<ElasticLoadBalancer>()));
+        services.AddSingleton<ILoadBalancer>(p =>
             settings.LoadBalancer.Kind switch
             {
                 "haproxy" => new HaproxyRuntime(settings.Resolve(settings.LoadBalancer.Socket), settings.LoadBalancer.Backend),
+                ElbSettings.TargetGroupKind or ElbSettings.ClassicKind => p.GetRequiredService<ElasticLoadBalancer>(),
                 NoLoadBalancer.Kind => new NoLoadBalancer(),
-                var kind => throw new SettingsException($"loadBalancer:kind is '{kind}'; it must be haproxy or none."),
+                var kind => throw new SettingsException($"loadBalancer:kind is '{kind}'; it must be haproxy, elbv2, elb-classic or none."),
             }
         );
         services
@@ -132,7 +138,8 @@ public static class DaemonHost
             {
                 var (balancer, starter) = (p.GetRequiredService<ILoadBalancer>(), p.GetRequiredService<LoadBalancerStarter>());
                 var http = p.GetRequiredService<HttpClient>();
-                return new LoadBalancerProbe(settings.Web.PublicUrl, balancer, () => starter.Failure, http, settings.Clock);
+                Func<Task<LoadBalancerLook>>? elb = p.GetService<ElbProbe>() is { } probe ? probe.LookAsync : null;
+                return new LoadBalancerProbe(settings.Web.PublicUrl, balancer, () => starter.Failure, http, settings.Clock, elb);
             });
         services
             .AddSingleton(p => new LoadBalancerUpdater(

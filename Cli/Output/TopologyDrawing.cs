@@ -72,7 +72,11 @@ internal static class TopologyDrawing
             down.Add("daemon");
         var faults = down.Count == 0 ? "" : ", " + terminal.Bad($"{string.Join(", ", down)} down");
         return $"{terminal.State(node.State)}, {node.Engine} at {node.Mysql.Host}:{node.Mysql.Port}{faults}"
-            + (node.InLoadBalancer || report.LoadBalancer.Kind == LoadBalancerKind.None ? "" : ", " + terminal.Warn("no traffic"));
+            + (
+                node.InLoadBalancer || report.LoadBalancer is { Kind: LoadBalancerKind.None } or { Stale: true }
+                    ? ""
+                    : ", " + terminal.Warn("no traffic")
+            );
     }
 
     private static string Count(int nodes) => nodes == 1 ? "1 node" : $"{nodes} nodes";

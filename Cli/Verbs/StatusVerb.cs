@@ -88,9 +88,13 @@ internal static class StatusVerb
     }
 
     private static string Traffic(Terminal terminal, LoadBalancerStatus balancer, NodeStatus node) =>
-        node.InLoadBalancer ? "yes"
-        : balancer.Kind == LoadBalancerKind.None ? "-"
-        : terminal.Warn("no");
+        balancer switch
+        {
+            { Stale: true } => terminal.Warn("unknown"),
+            _ when node.InLoadBalancer => "yes",
+            { Kind: LoadBalancerKind.None } => "-",
+            _ => terminal.Warn("no"),
+        };
 
     private static string Up(Terminal terminal, bool up, string where) => up ? $"up {where}" : terminal.Bad($"down {where}");
 

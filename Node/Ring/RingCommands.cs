@@ -84,6 +84,9 @@ public sealed class RingCommands
             ? On(node, $"sudo {m.SqlClient} -e {Quoted(statement)}")
             : $"{_form.Program} sql {node} {Quoted(statement)} {_form.Options}";
 
+    /// <summary>What to do if Elastic Load Balancing does not send people to the boards. No command starts it.</summary>
+    public const string CheckElb = "compare the listener, health check and security groups with docs/elastic-load-balancing.md";
+
     /// <summary>The command that starts the load balancer.</summary>
     public string StartLoadBalancer() =>
         _machines is null ? Verb("start haproxy") : "on the load balancer's machine: systemctl restart haproxy";

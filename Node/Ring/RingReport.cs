@@ -47,7 +47,12 @@ public sealed record RingShape(bool Closed, IReadOnlyList<string> Order, long Vi
 
 /// <param name="Kind">What it is.</param>
 /// <param name="Up">It answers, so people reach the boards through it. True if there is none.</param>
-public sealed record LoadBalancerStatus(LoadBalancerKind Kind, bool Up);
+public sealed record LoadBalancerStatus(LoadBalancerKind Kind, bool Up)
+{
+    /// <summary>Its API does not answer, so <see cref="NodeStatus.InLoadBalancer"/> is only the last known state.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Stale { get; init; }
+}
 
 /// <summary>One node of a <see cref="RingReport"/>.</summary>
 public sealed record NodeStatus
@@ -82,6 +87,10 @@ public sealed record NodeStatus
 
     /// <summary>The load balancer sends people to it.</summary>
     public bool InLoadBalancer { get; init; }
+
+    /// <summary>Why the load balancer sends nobody to it, if the load balancer says so; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? WhyNoTraffic { get; init; }
 
     /// <summary>Its board can save posts.</summary>
     public bool Writable { get; init; }

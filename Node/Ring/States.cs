@@ -107,6 +107,13 @@ public enum LoadBalancerKind
 
     /// <summary>HAProxy.</summary>
     Haproxy,
+
+    /// <summary>A target group of AWS Elastic Load Balancing.</summary>
+    Elbv2,
+
+    /// <summary>A Classic Load Balancer of AWS.</summary>
+    [JsonStringEnumMemberName("elb-classic")]
+    ElbClassic,
 }
 
 /// <summary>Whether a node that is away can still catch up from binary logs when it comes back.</summary>

@@ -151,6 +151,8 @@ public sealed partial class NodeSettings
             yield return "senderSettleSeconds must be 0 to 3600";
         foreach (var peer in Daemon.Join.Where(j => !IsWebUrl(j)))
             yield return $"daemon:join has '{peer}', which is not an http or https address";
+        foreach (var fault in ElbSettings.Faults(LoadBalancer, Web))
+            yield return fault;
         if (Posts.BatchMilliseconds is < 0 or > 100)
             yield return "posts:batchMilliseconds must be 0 to 100";
         if (!Enum.IsDefined(Posts.Acknowledge))
@@ -393,7 +395,7 @@ public sealed class WebSettings
 
 public sealed class LoadBalancerSettings
 {
-    /// <summary><c>haproxy</c> or <c>none</c>.</summary>
+    /// <summary><c>haproxy</c>, <c>elbv2</c>, <c>elb-classic</c> or <c>none</c>.</summary>
     public string Kind { get; set; } = "none";
 
     /// <summary>The path of HAProxy's runtime socket.</summary>
@@ -405,6 +407,9 @@ public sealed class LoadBalancerSettings
     /// <summary>A program and its arguments that start the load balancer. The daemon runs it when the load balancer has ended. Leave it
     /// empty if another program, like systemd, supervises the load balancer.</summary>
     public string[] StartCommand { get; set; } = [];
+
+    /// <summary>Settings for the kinds <c>elbv2</c> and <c>elb-classic</c>.</summary>
+    public ElbSettings Elb { get; set; } = new();
 }
 
 public sealed class PostSettings

@@ -15,7 +15,7 @@ public sealed class WordsTests
         Assert.Equal(phases, Enum.GetValues<NodePhase>().Select(Written));
         string[] replication = ["unknown", "none", "running", "connecting", "stopped"];
         Assert.Equal(replication, Enum.GetValues<ReplicationState>().Select(Written));
-        Assert.Equal(["unknown", "none", "haproxy"], Enum.GetValues<LoadBalancerKind>().Select(Written));
+        Assert.Equal(["unknown", "none", "haproxy", "elbv2", "elb-classic"], Enum.GetValues<LoadBalancerKind>().Select(Written));
         Assert.Equal(["unknown", "Enough", "Soon", "None"], Enum.GetValues<LogsLeft>().Select(Written));
     }
 

@@ -7,6 +7,7 @@ using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Checks.Tables;
 using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.LoadBalancing.Elb;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication.Acknowledgement;
 using Connect.RingDaemon.Ring;
@@ -72,6 +73,9 @@ public static class DaemonEndpoints
         );
         v1.MapGet("/status", (RingObserver ring, bool? alone, CancellationToken cancel) => ring.StatusAsync(alone ?? false, cancel));
         v1.MapGet("/clock", (NodeSettings settings, TimeProvider time) => new ClockReport(settings.Name, time.GetUtcNow()));
+        v1.MapGet("/instance", (HttpContext http) =>
+            new InstanceAnswer(http.RequestServices.GetService<ElasticLoadBalancer>()?.InstanceId)
+        );
         v1.MapGet("/members", (IMembership membership) => DaemonReports.Members(membership.Current));
         v1.MapGet("/explain", Explain);
         v1.MapGet("/audit", (AuditLog audit, int? limit) => new AuditReport(audit.Newest(Math.Clamp(limit ?? 100, 1, 1000))));

@@ -75,8 +75,11 @@ public static class RingHealth
     {
         if (report.LoadBalancer.Kind == LoadBalancerKind.None)
             yield break;
+        var isElb = report.LoadBalancer.Kind is LoadBalancerKind.Elbv2 or LoadBalancerKind.ElbClassic;
         if (fault is not null)
-            yield return new("", "the load balancer does not answer", fault, commands.StartLoadBalancer());
+            yield return new("", "the load balancer does not answer", fault, isElb ? RingCommands.CheckElb : commands.StartLoadBalancer());
+        else if (report.LoadBalancer.Stale)
+            yield break;
         else if (report.Nodes.FirstOrDefault(n => n.State == NodeState.Alive) is { } alive && !report.Nodes.Any(n => n.InLoadBalancer))
             yield return new("", "the load balancer has no node to send people to", "", commands.Verb($"explain {alive.Name}"));
     }
@@ -174,7 +177,12 @@ public static class RingHealth
             yield return new(name, "is in maintenance", node.Why, commands.Verb($"maintenance off {name}"));
         else if (node.IsOutOnPurpose())
             yield return new(name, node.State == NodeState.Left ? "has left the ring" : "is leaving", node.Why, "");
-        else if (node is { State: NodeState.Alive, InLoadBalancer: false } && balancer is { Up: true, Kind: not LoadBalancerKind.None })
+        else if (node is { State: NodeState.Alive, Why: "", WhyNoTraffic: { } said } && balancer is { Stale: false })
+            yield return new(name, "gets no traffic", said, $"if this lasts longer than a minute, {RingCommands.CheckElb}");
+        else if (
+            node is { State: NodeState.Alive, InLoadBalancer: false }
+            && balancer is { Up: true, Stale: false, Kind: not LoadBalancerKind.None }
+        )
             yield return new(
                 name,
                 "gets no traffic",

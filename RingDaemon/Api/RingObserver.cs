@@ -48,16 +48,17 @@ public sealed class RingObserver(
         var report = membership.Current.Find(settings.Name) is null
             ? await FromOutsideAsync(alone, cancel)
             : await FromInsideAsync(looking, cancel);
-        var fault = (await looking).Fault;
+        var look = await looking;
+        var kind = Words.Find<LoadBalancerKind>(settings.LoadBalancer.Kind) ?? LoadBalancerKind.Unknown;
         return (
             report with
             {
-                LoadBalancer = new(Words.Find<LoadBalancerKind>(settings.LoadBalancer.Kind) ?? LoadBalancerKind.Unknown, fault is null),
+                LoadBalancer = new(kind, look.Fault is null) { Stale = look.IsStale },
                 Acknowledge = settings.Posts.Acknowledge,
                 Commands = commands.Form,
-                Warnings = [.. report.Warnings, .. ForeignDataWarnings.Of(report.Nodes)],
+                Warnings = [.. report.Warnings, .. look.Warnings, .. ForeignDataWarnings.Of(report.Nodes)],
             }
-        ).Judged(fault, commands);
+        ).Judged(look.Fault, commands);
     }
 
     /// <summary>Asks another member for its report. Null if it is unknown or does not answer.</summary>

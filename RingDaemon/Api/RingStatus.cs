@@ -23,10 +23,9 @@ public static class RingStatus
         bool converged
     )
     {
-        var inBalancer = balanced.Where(b => b.TakesTraffic).Select(b => b.Node).ToHashSet(StringComparer.Ordinal);
         var nodes = order
             .Select(name => view.Find(name)!)
-            .Select(m => NodeOf(m, answers.GetValueOrDefault(m.Name), inBalancer.Contains(m.Name)))
+            .Select(m => NodeOf(m, answers.GetValueOrDefault(m.Name), balanced.FirstOrDefault(b => b.Node == m.Name)))
             .ToArray();
         return new()
         {
@@ -37,7 +36,7 @@ public static class RingStatus
         };
     }
 
-    private static NodeStatus NodeOf(Member member, NodeReport? answer, bool inBalancer)
+    private static NodeStatus NodeOf(Member member, NodeReport? answer, Backend? backend)
     {
         var facts = member.Facts;
         var lost = member.Liveness == Liveness.Unreachable;
@@ -55,7 +54,8 @@ public static class RingStatus
             Web = new(facts.WebUrl, answer?.WebUp ?? (facts.WebUp && !lost)),
             Daemon = new(facts.DaemonUrl, answer is not null),
             ServerId = answer?.ServerId ?? facts.ServerId,
-            InLoadBalancer = inBalancer,
+            InLoadBalancer = backend is { TakesTraffic: true },
+            WhyNoTraffic = backend is { TakesTraffic: false, Why.Length: > 0 } ? backend.Why : null,
             Writable = answer?.Writable ?? false,
             Why = answer?.Why ?? (lost ? "it is stopped or frozen, or the network to it is broken" : "its daemon does not answer"),
             ReadOnly = answer?.ReadOnly,

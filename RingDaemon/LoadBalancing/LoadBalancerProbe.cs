@@ -1,21 +1,32 @@
+using Connect.Node.Ring;
+
 namespace Connect.RingDaemon.LoadBalancing;
 
 /// <summary>The result of a check of the load balancer.</summary>
 /// <param name="Fault">Why people cannot reach the boards through it; null if they can, or if there is no load balancer.</param>
 /// <param name="Backends">The nodes that it knows.</param>
-public sealed record LoadBalancerLook(string? Fault, IReadOnlyList<Backend> Backends);
+public sealed record LoadBalancerLook(string? Fault, IReadOnlyList<Backend> Backends)
+{
+    /// <summary>The load balancer's API does not answer, so <see cref="Backends"/> is the last known state.</summary>
+    public bool IsStale { get; init; }
+
+    /// <summary>What an operator should know about the load balancer.</summary>
+    public IReadOnlyList<RingProblem> Warnings { get; init; } = [];
+}
 
 /// <summary>Checks whether people can reach the boards through the load balancer. Its runtime socket and its public address must answer.
 /// The public address is checked only if it contains an IP address, because a host name may lead to a router that this machine cannot
 /// use.</summary>
 /// <param name="publicUrl">The board's public address (<c>web:publicUrl</c>); may be empty.</param>
 /// <param name="startFailure">Returns why the load balancer could not be restarted; null if there was no failure.</param>
+/// <param name="otherCheck">Replaces these checks for a load balancer that is not HAProxy.</param>
 public sealed class LoadBalancerProbe(
     string publicUrl,
     ILoadBalancer balancer,
     Func<string?> startFailure,
     HttpClient http,
-    TimeProvider time
+    TimeProvider time,
+    Func<Task<LoadBalancerLook>>? otherCheck = null
 )
 {
     /// <summary>HAProxy answers this path itself (<c>monitor-uri</c>), so a slow board does not look like a failed load balancer.</summary>
@@ -45,10 +56,16 @@ public sealed class LoadBalancerProbe(
 
     private async Task<LoadBalancerLook> LookNowAsync()
     {
+        var look = await (otherCheck ?? CheckAsync)();
+        Volatile.Write(ref _endedAt, time.GetTimestamp());
+        return look;
+    }
+
+    private async Task<LoadBalancerLook> CheckAsync()
+    {
         var address = AddressFaultAsync();
         var (fault, backends) = await StatesAsync();
         fault ??= await address;
-        Volatile.Write(ref _endedAt, time.GetTimestamp());
         return new(fault is null || startFailure() is not { } failure ? fault : $"{fault.TrimEnd('.')}. {failure}", backends);
     }
 

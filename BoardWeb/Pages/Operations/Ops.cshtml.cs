@@ -61,7 +61,7 @@ public sealed class OpsModel(IRingDaemonClient daemon, NodeSettings settings, Ti
         var parts = new List<string> { node.Source is { } source ? T["OpsSource", source, node.Replication.Word()] : T["OpsNoSource"] };
         if (node.LagSeconds is { } lag)
             parts.Add(T["OpsLag", lag]);
-        if (balancer.Kind != LoadBalancerKind.None)
+        if (balancer is { Kind: not LoadBalancerKind.None, Stale: false })
             parts.Add(node.InLoadBalancer ? T["OpsTraffic"] : T["OpsNoTraffic"]);
         foreach (var (isUp, name) in new[] { (node.Mysql.Up, node.Engine), (node.Web.Up, "BoardWeb"), (node.Daemon.Up, "RingDaemon") })
             parts.Add(isUp ? T["OpsUp", name] : T["OpsDown", name]);
