@@ -6,7 +6,7 @@ namespace Connect.RingDaemon.Tests;
 /// <summary>A node that sees no other member.</summary>
 internal sealed class NoMembership : IMembership
 {
-    public View Current { get; init; } = new(0, []);
+    public View Current { get; set; } = new(0, []);
 
     public ChannelReader<View> Views => throw new NotSupportedException();
 
