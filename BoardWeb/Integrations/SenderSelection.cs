@@ -43,10 +43,10 @@ public sealed class SenderSelection(NodeSettings settings, TimeProvider time)
         }
     }
 
-    /// <summary>The first name of all alive and suspected members; null if there are none.</summary>
+    /// <summary>The first name of all alive and suspected members whose board runs; null if there are none.</summary>
     public static string? FindSender(IEnumerable<MemberState> members) =>
         members
-            .Where(m => m.State is NodeState.Alive or NodeState.Suspect)
+            .Where(m => m is { State: NodeState.Alive or NodeState.Suspect, WebUp: true })
             .Select(m => m.Name)
             .Order(StringComparer.Ordinal)
             .FirstOrDefault();

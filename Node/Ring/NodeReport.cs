@@ -108,4 +108,5 @@ public sealed record NodeReport
 
 /// <summary>A member as another node sees it.</summary>
 /// <param name="ServerId">The <c>server_id</c> of its data.</param>
-public sealed record MemberState(string Name, NodeState State, uint ServerId);
+/// <param name="WebUp">Its board answers.</param>
+public sealed record MemberState(string Name, NodeState State, uint ServerId, bool WebUp = true);

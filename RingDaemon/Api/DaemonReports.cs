@@ -40,7 +40,7 @@ internal static class DaemonReports
             Disk = own.Disk,
             WebUp = agent.WebUp,
             Refused = join.Refusal,
-            Members = [.. view.Members.Select(m => new MemberState(m.Name, States.Of(m), m.Facts.ServerId))],
+            Members = [.. view.Members.Select(m => new MemberState(m.Name, States.Of(m), m.Facts.ServerId, m.Facts.WebUp))],
             ReadOnly = agent.ReadOnly,
             Draining = agent.OnItsWayOut,
             Quorum = agent.Quorum.ToString(),

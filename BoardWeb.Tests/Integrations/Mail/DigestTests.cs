@@ -263,6 +263,10 @@ public sealed partial class DigestTests
     }
 
     [Fact]
+    public void A_node_whose_board_is_down_is_not_the_sender() =>
+        Assert.Equal("n2", SenderSelection.FindSender([new("n1", NodeState.Alive, 1, WebUp: false), new("n2", NodeState.Alive, 2)]));
+
+    [Fact]
     public void A_node_sends_mail_only_with_a_stable_member_list_and_a_responding_daemon()
     {
         var time = new FakeTimeProvider();
@@ -541,7 +545,7 @@ public sealed partial class DigestTests
         }
     }
 
-    private static Action<NodeSettings> With(SmtpSink sink) =>
+    internal static Action<NodeSettings> With(SmtpSink sink) =>
         settings =>
         {
             var file = System.IO.Path.Combine(settings.Resolve(System.IO.Path.GetDirectoryName(settings.KeyFile)!), "mail.secret");
@@ -561,7 +565,7 @@ public sealed partial class DigestTests
         };
 
     /// <summary>Enters an address and confirms it with the link in the mail.</summary>
-    private static async Task ConfirmAsync(HttpClient who, SmtpSink sink, string address)
+    internal static async Task ConfirmAsync(HttpClient who, SmtpSink sink, string address)
     {
         (await who.PutAsJsonAsync("/api/v1/mail/address", new { address })).EnsureSuccessStatusCode();
         (await who.PostAsJsonAsync("/api/v1/mail/confirm", new { token = Token(await sink.WaitAsync(address)) })).EnsureSuccessStatusCode();
