@@ -21,5 +21,7 @@ internal static class ProblemText
         // In one line, so that it can be copied.
         if (problem.Fix.Length > 0)
             output.WriteLine($"  Fix: {problem.Fix}");
+        if (problem.Runbook is { } page)
+            output.WriteLine($"  Help: {page}");
     }
 }

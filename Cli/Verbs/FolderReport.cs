@@ -20,21 +20,21 @@ internal static class FolderReport
     {
         var up = commands.Verb("up");
         if (ring.Phase == RingPhase.Stopped)
-            return [new("", "the ring is stopped", "./connect down was used", up)];
+            return [new("", ProblemKind.RingStopped, "./connect down was used", up)];
         if (!ProcessTable.Marked(folder.Path).Any())
-            return [new("", "the ring does not run", "all its processes have ended", up)];
+            return [new("", ProblemKind.RingNotRunning, "all its processes have ended", up)];
         return [.. ring.Nodes.Select(n => DaemonProblem(n.Name, folder.Node(n.Name).Process(NodePart.Daemon).Running, commands))];
     }
 
     /// <summary>Starting a daemon that runs does not help.</summary>
     private static RingProblem DaemonProblem(string node, ProcessIdentity? daemon, RingCommands commands)
     {
-        const string Problem = "its daemon does not answer";
+        var kind = ProblemKind.SilentDaemon;
         return daemon switch
         {
-            null => new(node, Problem, "it does not run", commands.Start(node)),
-            { IsStopped: true } => new(node, Problem, "its process is frozen (SIGSTOP)", commands.Start(node)),
-            _ => new(node, Problem, "it runs, but may be busy or wait for a disk", commands.Verb($"logs {node} --what daemon")),
+            null => new(node, kind, "it does not run", commands.Start(node)),
+            { IsStopped: true } => new(node, kind, "its process is frozen (SIGSTOP)", commands.Start(node)),
+            _ => new(node, kind, "it runs, but may be busy or wait for a disk", commands.Verb($"logs {node} --what daemon")),
         };
     }
 

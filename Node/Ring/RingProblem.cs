@@ -7,6 +7,7 @@ namespace Connect.Node.Ring;
 /// <param name="Problem">What is wrong, in a few words: "cannot write".</param>
 /// <param name="Reason">Why, as far as it is known: "read_only is ON".</param>
 /// <param name="Fix">The command or step that fixes it; empty if nothing needs to be done.</param>
+[method: JsonConstructor]
 public sealed record RingProblem(string Node, string Problem, string Reason, string Fix)
 {
     /// <summary>The problem of a node that takes no posts.</summary>
@@ -17,6 +18,14 @@ public sealed record RingProblem(string Node, string Problem, string Reason, str
 
     /// <summary>The problem of a node whose database server waits for its disk.</summary>
     public const string SilentDisk = "its disk does not respond";
+
+    /// <summary>Programs create problems only with this constructor, so each has a page in the runbook.</summary>
+    public RingProblem(string node, ProblemKind kind, string reason, string fix)
+        : this(node, kind.Name, reason, fix) { }
+
+    /// <summary>The path of the page that explains it; null if only another version knows this problem.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Runbook => ProblemKind.Of(Problem)?.Runbook;
 
     /// <summary>It causes most other problems of this node, and their fixes do not help.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

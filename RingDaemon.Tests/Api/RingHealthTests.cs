@@ -1,4 +1,3 @@
-using Connect.Cli.Local;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Api;
@@ -167,20 +166,19 @@ public sealed class RingHealthTests
     }
 
     [Fact]
-    public void Every_problem_and_warning_is_in_the_documentation()
+    public void If_no_node_is_alive_nothing_is_said_about_binary_logs()
     {
-        var page = File.ReadAllText(Path.Combine(Programs.Repository, "docs/operations.md"));
-        string[] others =
-        [
-            RingProblem.SilentDisk,
-            RingProblem.WrongSetting,
-            HeartbeatReport.LagProblem,
-            TableDifferences.Problem,
-            "posts have no second copy",
-        ];
-        Assert.All(Problems.Concat(Warnings).Select(row => row.Data.Item2).Concat(others), name =>
-            Assert.Contains($"`{name.Split(':')[0]}", page, StringComparison.Ordinal)
-        );
+        var ring = With("logs");
+        ring = ring with { Nodes = [.. ring.Nodes.Select(n => n with { State = NodeState.Joining })] };
+        Assert.Empty(ring.Judged(null, Commands).Warnings);
+    }
+
+    [Fact]
+    public void If_no_node_is_alive_a_running_one_is_not_started_again()
+    {
+        var ring = Reports.Ring(1);
+        ring = ring with { Ring = ring.Ring with { Closed = false }, Nodes = [ring.Nodes[0] with { State = NodeState.Maintenance }] };
+        Assert.Equal("./connect explain n1 --data /r", Assert.Single(ring.Judged(null, Commands).Problems).Fix);
     }
 
     [Theory]

@@ -68,7 +68,8 @@ public sealed class RingReportTests
             Warnings = [new("", "one node", "", "")],
         };
         Assert.Equal(
-            """[{"node":"n1","problem":"cannot write","reason":"read_only is ON","fix":"./connect rejoin n1"}]""",
+            """[{"node":"n1","problem":"cannot write","reason":"read_only is ON","fix":"./connect rejoin n1","""
+                + "\"runbook\":\"docs/runbook/cannot-write.md\"}]",
             DaemonJson.Write(report)["problems"]!.ToJsonString()
         );
         using var output = new StringWriter();
@@ -79,6 +80,7 @@ public sealed class RingReportTests
             Problem: n1: cannot write
               Reason: read_only is ON
               Fix: ./connect rejoin n1
+              Help: docs/runbook/cannot-write.md
             Warning: one node
 
             """,

@@ -1,5 +1,6 @@
 using Connect.Node.Security;
 using Connect.RingDaemon.Checks;
+using Connect.RingDaemon.Tests.Cli;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
@@ -41,6 +42,7 @@ public sealed class CertificateCheckTests : IDisposable
         _time.Advance(TimeSpan.FromDays(10));
         var expired = (await check.RunAsync(TestContext.Current.CancellationToken)).Problems;
         Assert.All(expired, p => Assert.EndsWith("has expired", p.Problem, StringComparison.Ordinal));
+        Assert.All(expired, p => SuggestedCommand.AssertWorks(p.Fix.Split('\'')[1]));
 
         async Task<(int, int)> FoundAsync()
         {

@@ -22,7 +22,7 @@ public static class ForeignDataWarnings
         [
             new(
                 holders is [var only] ? only.Name : "",
-                "there is data on the database servers that is not the board's",
+                ProblemKind.OtherData,
                 $"{string.Join(", ", names)}{(more > 0 ? $" and {more} more" : "")}",
                 ""
             ),
@@ -43,8 +43,8 @@ public static class ForeignDataWarnings
             var where = string.Join(" and ", name);
             yield return new(
                 node.Name,
-                $"{name.Key} is missing",
-                $"it is on {where}, and the next change to it there stops replication on {node.Name}",
+                ProblemKind.OtherDataMissing.With(name.Key),
+                $"it is on {where}, and after the next change to it there, {node.Name} ignores all data that is not the board's",
                 $"copy it to {node.Name}, or drop it on {where}; in both cases after SET SESSION sql_log_bin = 0"
             );
         }

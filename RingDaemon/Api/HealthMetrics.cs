@@ -36,6 +36,10 @@ public sealed class HealthMetrics(NodeSettings settings, Func<CancellationToken,
         text.Append(CultureInfo.InvariantCulture, $"connect_ring_healthy{{node=\"{node}\"}} {(report.Healthy ? 1 : 0)}\n");
         Write("connect_ring_problem", "1 for each problem that status reports", report.Problems);
         Write("connect_ring_warning", "1 for each warning that status reports", report.Warnings);
+        text.Append("# HELP connect_ring_lag_seconds Age of the oldest data that a node lacks, measured by heartbeats\n");
+        text.Append("# TYPE connect_ring_lag_seconds gauge\n");
+        foreach (var on in report.Nodes.Where(n => n.LagSeconds is not null))
+            text.Append(CultureInfo.InvariantCulture, $"connect_ring_lag_seconds{{node=\"{node}\",on=\"{on.Name}\"}} {on.LagSeconds}\n");
         return text.ToString();
 
         void Write(string name, string help, IReadOnlyList<RingProblem> findings)
@@ -44,10 +48,13 @@ public sealed class HealthMetrics(NodeSettings settings, Func<CancellationToken,
             foreach (var (on, problem) in findings.Select(f => (f.Node, f.Problem)).Distinct())
                 text.Append(
                     CultureInfo.InvariantCulture,
-                    $"{name}{{node=\"{node}\",on=\"{Escaped(on)}\",problem=\"{Escaped(problem)}\"}} 1\n"
+                    $"{name}{{node=\"{node}\",on=\"{Escaped(on)}\",problem=\"{Escaped(problem)}\",runbook=\"{PageOf(problem)}\"}} 1\n"
                 );
         }
     }
+
+    /// <summary>The index of the runbook if only another version knows the problem.</summary>
+    private static string PageOf(string problem) => ProblemKind.Of(problem)?.Page ?? "README";
 
     private static string Escaped(string value) =>
         value

@@ -54,6 +54,7 @@ public static class RingHealth
             .. checks.Where(p => outside.Contains(p.Node)),
             .. report.Warnings,
             .. report.Nodes.SelectMany(n => WarningsOf(n, explained.Contains(n.Name) ? null : report.LoadBalancer, commands)),
+            .. AwayForLong(report.Nodes),
             .. OddMinority(report.Nodes),
             .. TooFewNodes(report, commands),
         ];
@@ -77,11 +78,11 @@ public static class RingHealth
             yield break;
         var isElb = report.LoadBalancer.Kind is LoadBalancerKind.Elbv2 or LoadBalancerKind.ElbClassic;
         if (fault is not null)
-            yield return new("", "the load balancer does not answer", fault, isElb ? RingCommands.CheckElb : commands.StartLoadBalancer());
+            yield return new("", ProblemKind.BalancerDown, fault, isElb ? RingCommands.CheckElb : commands.StartLoadBalancer());
         else if (report.LoadBalancer.Stale)
             yield break;
         else if (report.Nodes.FirstOrDefault(n => n.State == NodeState.Alive) is { } alive && !report.Nodes.Any(n => n.InLoadBalancer))
-            yield return new("", "the load balancer has no node to send people to", "", commands.Verb($"explain {alive.Name}"));
+            yield return new("", ProblemKind.BalancerEmpty, "", commands.Verb($"explain {alive.Name}"));
     }
 
     private static IEnumerable<RingProblem> OfRing(RingReport report, RingCommands commands)
@@ -91,7 +92,11 @@ public static class RingHealth
         var alive = report.Nodes.Where(n => n.State == NodeState.Alive).ToArray();
         if (alive.Length == 0)
         {
-            yield return new("", "the ring is open", "no node is alive", report.Nodes is [var first, ..] ? commands.Start(first.Name) : "");
+            // A start does not help a node that runs, for example one in maintenance.
+            var fix = report.Nodes.FirstOrDefault(n => Down(n).Count == 0) is { } running
+                ? commands.Verb($"explain {running.Name}")
+                : report.Nodes.Select(n => commands.Start(n.Name)).FirstOrDefault("");
+            yield return new("", ProblemKind.NoNodeAlive, "no node is alive", fix);
             yield break;
         }
         var broken = alive.Where(n => n.Replication != ReplicationState.Running || !Array.Exists(alive, s => s.Name == n.Source)).ToArray();
@@ -104,7 +109,7 @@ public static class RingHealth
                 : alive.Select(n => $"{n.Name} replicates from {n.Source}") // several closed rings
         );
         var look = (broken.FirstOrDefault() ?? unused.FirstOrDefault() ?? alive[0]).Name;
-        yield return new("", "the ring is open: posts of one node do not reach all others", links, commands.Verb($"explain {look}"));
+        yield return new("", ProblemKind.RingOpen, links, commands.Verb($"explain {look}"));
     }
 
     private static IEnumerable<RingProblem> OfRows(IEnumerable<NodeStatus> nodes, RingCommands commands)
@@ -114,7 +119,7 @@ public static class RingHealth
         var example = rows.Examples is [var first, ..] ? $", for example {first.Table} {first.Key}" : "";
         yield return new(
             "",
-            "rows differ between nodes",
+            ProblemKind.RowsDiffer,
             $"{rows.Count} {(rows.Count == 1 ? "row is" : "rows are")} not the same on {string.Join(", ", rows.Nodes)}{example}",
             ConflictAdvice.Next(rows.Examples, commands)
         );
@@ -126,33 +131,38 @@ public static class RingHealth
         var rejoin = commands.Verb($"rejoin {name}");
         var isPartlyUp = node is { Daemon.Up: false } && (node.Mysql.Up || node.Web.Up);
         if (node.State is NodeState.Suspect or NodeState.Unreachable && !isPartlyUp)
-            yield return new(name, "does not answer", why, commands.Start(name));
+            yield return new(name, ProblemKind.NoAnswer, why, commands.Start(name));
         else if (node.Disk is { IsFull: true } disk)
             yield return new(
                 name,
-                DiskWatch.Full,
+                ProblemKind.DiskFull,
                 disk.Reason.Replace($"{DiskWatch.Full}: ", ""),
                 RingCommands.On(name, $"free space in {disk.Folder}")
             );
         else if (node.Disk is { } lost)
-            yield return new(name, "its data folder cannot be used", lost.Reason, commands.ReplaceData(name));
+            yield return new(name, ProblemKind.LostData, lost.Reason, commands.ReplaceData(name));
         else if (Down(node) is { Count: > 0 } down)
             yield return new(
                 name,
-                $"{string.Join(" and ", down)} down",
+                ProblemKind.ProgramDown.With(string.Join(" and ", down)),
                 why.Length > 0 ? why : "it does not answer",
                 node.MysqlNeedsRestart && down.Count == 1
                     ? commands.RestartDatabase(name)
                     : commands.Restart(name, !node.Mysql.Up, !node.Daemon.Up, !node.Web.Up)
             );
         else if (node.State != NodeState.Alive)
-            yield return new(name, "is not in the ring yet", why, commands.Verb($"explain {name}"));
+            yield return new(name, ProblemKind.NotInRing, why, commands.Verb($"explain {name}"));
         else if (node is { Source: { } source, Replication: ReplicationState.Stopped })
-            yield return new(name, "replication is stopped", $"from {source}: {node.ReplicationError ?? "no error is reported"}", rejoin);
+            yield return new(
+                name,
+                ProblemKind.ReplicationStopped,
+                $"from {source}: {node.ReplicationError ?? "no error is reported"}",
+                rejoin
+            );
         else if (node is { CannotWrite: { } fault, ReadOnly: null, Draining: false })
-            yield return new(name, RingProblem.CannotWrite, fault.Reason, commands.Verb($"explain {name}"));
+            yield return new(name, ProblemKind.CannotWrite, fault.Reason, commands.Verb($"explain {name}"));
         else if (node is { Writable: false, ReadOnly: null, Draining: false })
-            yield return new(name, RingProblem.CannotWrite, why.Length > 0 ? why : "its database server is closed for writes", rejoin);
+            yield return new(name, ProblemKind.CannotWrite, why.Length > 0 ? why : "its database server is closed for writes", rejoin);
     }
 
     private static List<string> Down(NodeStatus node)
@@ -174,26 +184,30 @@ public static class RingHealth
     {
         var (name, explain) = (node.Name, commands.Verb($"explain {node.Name}"));
         if (node.State == NodeState.Maintenance)
-            yield return new(name, "is in maintenance", node.Why, commands.Verb($"maintenance off {name}"));
+            yield return new(name, ProblemKind.InMaintenance, node.Why, commands.Verb($"maintenance off {name}"));
         else if (node.IsOutOnPurpose())
-            yield return new(name, node.State == NodeState.Left ? "has left the ring" : "is leaving", node.Why, "");
+            yield return new(name, node.State == NodeState.Left ? ProblemKind.Left : ProblemKind.Leaving, node.Why, "");
         else if (node is { State: NodeState.Alive, Why: "", WhyNoTraffic: { } said } && balancer is { Stale: false })
-            yield return new(name, "gets no traffic", said, $"if this lasts longer than a minute, {RingCommands.CheckElb}");
+            yield return new(name, ProblemKind.NoTraffic, said, $"if this lasts longer than a minute, {RingCommands.CheckElb}");
         else if (
             node is { State: NodeState.Alive, InLoadBalancer: false }
             && balancer is { Up: true, Stale: false, Kind: not LoadBalancerKind.None }
         )
             yield return new(
                 name,
-                "gets no traffic",
+                ProblemKind.NoTraffic,
                 node.Why.Length > 0 ? node.Why : "the load balancer's check of its web server fails",
                 explain
             );
         if (node.ReadOnly is { } why)
-            yield return new(name, "takes no posts for now", why, explain);
-        if (node.Logs is { AwaySince: not null, Left: not LogsLeft.Enough } logs)
-            yield return new(name, "is away for long", $"{logs}", "");
+            yield return new(name, ProblemKind.ReadOnly, why, explain);
     }
+
+    /// <summary>Only serving nodes count as keepers of binary logs. While there is none, nothing is known about the logs.</summary>
+    private static IEnumerable<RingProblem> AwayForLong(IReadOnlyList<NodeStatus> nodes) =>
+        nodes
+            .Where(n => n.Logs is { AwaySince: not null, Left: not LogsLeft.Enough } && nodes.Any(o => o.State == NodeState.Alive))
+            .Select(n => new RingProblem(n.Name, ProblemKind.AwayForLong, $"{n.Logs}", ""));
 
     /// <summary>Finds members whose setting for partitions differs from that of most others. In a tie, <c>readonly</c> counts as the
     /// intended one.</summary>
@@ -208,7 +222,7 @@ public static class RingHealth
             .ThenByDescending(g => g.Key)
             .Skip(1)
             .SelectMany(g => g)
-            .Select(n => new RingProblem(n.Name, $"has minority: {n.Minority!.Value.Word()}", Reason, Fix));
+            .Select(n => new RingProblem(n.Name, ProblemKind.OddMinority.With(n.Minority!.Value.Word()), Reason, Fix));
     }
 
     /// <summary>With only one node in the ring, posts are acknowledged without a copy. Nodes that are down still count as members, because
@@ -222,7 +236,7 @@ public static class RingHealth
             yield break;
         yield return new(
             "",
-            "posts have no second copy",
+            ProblemKind.NoSecondCopy,
             $"{only.Name} is the only node in the ring, and posts:acknowledge is {report.Acknowledge.Value.Word()}",
             commands.Join()
         );

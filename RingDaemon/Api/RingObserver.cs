@@ -129,7 +129,7 @@ public sealed class RingObserver(
             .OfType<NodeReport>()
             .Select(node => new RingProblem(
                 node.Name,
-                $"cannot be reached from {settings.Name}",
+                ProblemKind.NotReached.With(settings.Name),
                 $"its daemon answers {witness.Name}, so the network between {settings.Name} and {node.Name} is probably broken or slow",
                 $"check the routes and firewalls between {settings.Name} and {node.Name}"
             )

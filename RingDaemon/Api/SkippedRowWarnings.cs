@@ -25,10 +25,12 @@ public sealed class SkippedRowWarnings(NodeSettings settings, RingCommands comma
         List<RingProblem> warnings =
         [
             .. rows.Where(r => BoardSchema.Tables.Contains(r.Table))
-                .Select(r => new RingProblem(settings.Name, $"skips row {r.Key} of {r.Table}", r.Reason, Fix(r))),
+                .Select(r => new RingProblem(settings.Name, ProblemKind.SkipsRow.With($"{r.Key} of {r.Table}"), r.Reason, Fix(r))),
         ];
         if (report.Count > rows.Count)
-            warnings.Add(new(settings.Name, $"skips {report.Count - rows.Count} more rows", "only the first ones are named", ""));
+            warnings.Add(
+                new(settings.Name, ProblemKind.SkipsMoreRows.With($"{report.Count - rows.Count}"), "only the first ones are named", "")
+            );
         _reported = new(warnings, time.GetTimestamp());
     }
 

@@ -51,7 +51,7 @@ public sealed class BinaryLogCheck(Database database, IAudit audit, RingCommands
         return CheckResult.Problem(
             new(
                 settings.Name,
-                "binary logs are missing",
+                ProblemKind.MissingLogs,
                 $"the files {names} were removed, so no node can replicate from {settings.Name}"
                     + (fault is null ? "; its daemon is repairing this" : $": {fault}"),
                 fault is null ? "" : commands.Sql(settings.Name, next is null ? "FLUSH BINARY LOGS" : $"PURGE BINARY LOGS TO '{next}'")

@@ -27,7 +27,9 @@ public sealed class CertificateCheck(NodeSettings settings, Func<CancellationTok
 
     public async Task<CheckResult> RunAsync(CancellationToken cancel)
     {
-        var issue = $"create a new one with './connect tls issue {settings.Name}' and install it (docs/several-machines.md, TLS)";
+        var hosts = new[] { new Uri(settings.Daemon.Url).IdnHost, settings.Database.Host }.Distinct(StringComparer.Ordinal);
+        var command = $"./connect tls issue {settings.Name} --host {string.Join(" --host ", hosts)} --folder CA_FOLDER";
+        var issue = $"create a new one with '{command}' and install it";
         CheckResult[] results =
         [
             Judge("certificate authority", ExpiryOf(settings.Tls.Ca), "create a new authority and new certificates for all nodes"),
@@ -43,7 +45,7 @@ public sealed class CertificateCheck(NodeSettings settings, Func<CancellationTok
             return CheckResult.Passed;
         var problem = new RingProblem(
             settings.Name,
-            left > TimeSpan.Zero ? $"{what} expires soon" : $"{what} has expired",
+            (left > TimeSpan.Zero ? ProblemKind.ExpiresSoon : ProblemKind.Expired).With(what),
             $"{(left > TimeSpan.Zero ? "it is valid until" : "it was valid until")} {end.UtcDateTime:yyyy-MM-dd HH:mm} UTC. "
                 + "After that, other nodes refuse connections to this node",
             fix

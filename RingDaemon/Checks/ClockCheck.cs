@@ -81,10 +81,15 @@ public sealed class ClockCheck(
                 : $"remove clockOffsetSeconds from the settings file of {settings.Name} and restart its daemon and its board";
         return difference.IsTooLarge
             ? CheckResult.Problem(
-                new(settings.Name, "wrong clock", $"{amount}. Nodes reject each other's messages if their clocks differ by {limit}", fix)
+                new(
+                    settings.Name,
+                    ProblemKind.WrongClock,
+                    $"{amount}. Nodes reject each other's messages if their clocks differ by {limit}",
+                    fix
+                )
             )
             : CheckResult.Warning(
-                new(settings.Name, "inaccurate clock", $"{amount}. From {limit} on, the node is excluded from the ring", fix)
+                new(settings.Name, ProblemKind.InaccurateClock, $"{amount}. From {limit} on, the node is excluded from the ring", fix)
             );
     }
 }

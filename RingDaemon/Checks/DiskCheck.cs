@@ -37,7 +37,7 @@ public sealed class DiskCheck(NodeSettings settings, TimeProvider time) : INodeC
         return CheckResult.Warning(
             new(
                 settings.Name,
-                "disk is almost full",
+                ProblemKind.DiskAlmostFull,
                 $"{free >> 20} MiB are free in {folder}{when}. Below {needed >> 20} MiB, the node leaves the ring",
                 RingCommands.On(settings.Name, "delete other files on this disk, or enlarge it")
             )

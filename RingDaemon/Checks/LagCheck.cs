@@ -76,7 +76,7 @@ public sealed class LagCheck(
         return CheckResult.Problem(
             new(
                 name,
-                HeartbeatReport.LagProblem,
+                ProblemKind.TooFarBehind,
                 lacks
                     + (verdict.Remedy == LagRemedy.LeaveSource ? $"; its source {report.Source} lacks them too" : "")
                     + (blocked is null ? "" : $"; its database server does not apply them: {held?.Reason ?? blocked}"),

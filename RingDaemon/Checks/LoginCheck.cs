@@ -107,14 +107,14 @@ public sealed class LoginCheck(
     {
         var reason = server == settings.Name ? error : $"{settings.Name} tried it: {error}";
         if (error == Full)
-            return new(server, "its database server accepts no new connections", reason, commands.RestartDatabase(server));
+            return new(server, ProblemKind.NoConnections, reason, commands.RestartDatabase(server));
         return new(
             server,
             error switch
             {
-                NoRights => $"{account.User} has no rights",
-                Limited => $"{account.User} has limits",
-                _ => $"{account.User} cannot log in",
+                NoRights => ProblemKind.NoRights.With(account.User),
+                Limited => ProblemKind.LimitedAccount.With(account.User),
+                _ => ProblemKind.CannotLogIn.With(account.User),
             },
             reason,
             // The daemon could not repair the accounts of its own server. A restart of the server restores all of them.

@@ -38,7 +38,7 @@ public sealed class ReplicationFilterCheck(
             ? CheckResult.Warning(
                 new(
                     settings.Name,
-                    "ignores changes of other schemas",
+                    ProblemKind.IgnoresSchemas,
                     $"it could not apply one: {sources.IgnoresBecause ?? "the daemon was restarted since"}. The board is not affected",
                     commands.Verb($"rejoin {settings.Name}")
                 )
@@ -69,7 +69,7 @@ public sealed class ReplicationFilterCheck(
         return CheckResult.Problem(
             new(
                 settings.Name,
-                "skips or delays changes of other nodes",
+                ProblemKind.SkipsChanges,
                 $"{evidence}. Its daemon removes this, but rows can be missing",
                 commands.Verb("checksum")
             )

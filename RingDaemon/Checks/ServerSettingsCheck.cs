@@ -36,7 +36,7 @@ public sealed class ServerSettingsCheck(OwnServerWatch own, NodeSettings setting
     private RingProblem Problem(SettingFault fault) =>
         new(
             settings.Name,
-            RingProblem.WrongSetting,
+            ProblemKind.WrongSetting,
             fault.Reason,
             fault.Sql is { } sql ? commands.Sql(settings.Name, sql) : commands.RestartDatabase(settings.Name)
         )

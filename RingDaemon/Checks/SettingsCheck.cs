@@ -16,7 +16,7 @@ public sealed class SettingsCheck(NodeSettings settings) : INodeCheck
                 : CheckResult.Warning(
                     new(
                         settings.Name,
-                        "has unknown settings",
+                        ProblemKind.UnknownSettings,
                         $"these have no effect: {string.Join(", ", settings.Unknown)}",
                         RingCommands.On(settings.Name, $"correct {settings.SettingsFile}, then restart its daemon and web server")
                     )

@@ -46,7 +46,7 @@ public sealed class SilentDiskCheck(NodeSettings settings, OwnServerWatch own, B
     private RingProblem Problem() =>
         new(
             settings.Name,
-            RingProblem.SilentDisk,
+            ProblemKind.SilentDisk,
             $"the database server waits for the disk of {Folder}, and a restart does not help",
             RingCommands.On(settings.Name, "find out with dmesg what is wrong with the disk. The node returns when the disk responds")
         )

@@ -33,7 +33,7 @@ public sealed class StateFolderCheck(NodeSettings settings) : INodeCheck
                 CheckResult.Problem(
                     new(
                         settings.Name,
-                        "cannot save its state",
+                        ProblemKind.CannotSaveState,
                         $"{e.Message} If the daemon restarts now, it may not notice that its database server has old data",
                         RingCommands.On(settings.Name, $"let the daemon's user write to {folder} and all files in it")
                     )

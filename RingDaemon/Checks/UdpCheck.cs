@@ -23,7 +23,7 @@ public sealed class UdpCheck(NodeSettings settings, IMembership membership, Func
         var ports = silent.Select(m => m.Facts.DaemonUrl).Append(settings.Daemon.Url).Select(url => new Uri(url).Port).Distinct().Order();
         return new(
             settings.Name,
-            "no UDP packets from other nodes",
+            ProblemKind.NoUdp,
             $"{string.Join(", ", silent.Select(m => m.Name))} can be reached over TCP, but not over UDP. "
                 + "Probably a firewall blocks it. Failures are noticed later than usual",
             $"allow UDP port {string.Join(", ", ports)} between the nodes"

@@ -29,7 +29,7 @@ public static class WriteFault
         IReadOnlyCollection<string> own
     )
     {
-        RingProblem Found(string reason, string sql) => new(node, RingProblem.CannotWrite, reason, commands.Sql(node, sql));
+        RingProblem Found(string reason, string sql) => new(node, ProblemKind.CannotWrite, reason, commands.Sql(node, sql));
 
         if (seen.Offline)
             return Found("offline_mode is ON, and this node's daemon did not set it", "SET GLOBAL offline_mode = OFF");

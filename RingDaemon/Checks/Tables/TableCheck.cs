@@ -83,7 +83,7 @@ public sealed class TableCheck(
         if (mustStayOut)
             await StayOutAsync(damaging, cancel);
         else if (await LacksRowsAsync(cancel))
-            return CheckResult.Problem(new(settings.Name, "is not in the ring yet", Copying, ""));
+            return CheckResult.Problem(new(settings.Name, ProblemKind.NotInRing, Copying, ""));
         else
             GoOn();
         return Findings(found, answers);
@@ -116,7 +116,7 @@ public sealed class TableCheck(
         own.Compared(_mine, null);
         Remember(damaging);
         return CheckResult.Problem(
-            new(settings.Name, TableDifferences.Problem, $"{_mine.Damaging}. Not all nodes have executed the same ALTER TABLE yet", "")
+            new(settings.Name, ProblemKind.TablesDiffer, $"{_mine.Damaging}. Not all nodes have executed the same ALTER TABLE yet", "")
         );
     }
 
@@ -207,7 +207,7 @@ public sealed class TableCheck(
             d => d.Effect.HasFlag(DifferenceEffect.Posts) || (!areAlike && d.Effect != DifferenceEffect.None),
             d => new RingProblem(
                 areAlike ? "" : settings.Name,
-                TableDifferences.Problem,
+                ProblemKind.TablesDiffer,
                 d.What + (areAlike ? " (on all nodes)" : ""),
                 commands.Sql(settings.Name, FixOf(d, areAlike))
             )

@@ -1,0 +1,96 @@
+using System.Diagnostics;
+
+namespace Connect.Node.Ring;
+
+/// <summary>A kind of problem or warning that <c>status</c> can name, and its page in the runbook. All kinds are listed here.</summary>
+public sealed class ProblemKind
+{
+    /// <summary>In a name, this stands for the words that vary.</summary>
+    private const char Gap = '…';
+
+    private static readonly List<ProblemKind> Kinds = [];
+
+    /// <summary>The kinds. Their pages explain them.</summary>
+    public static readonly ProblemKind NoAnswer = Add("does not answer", "node-down"),
+        AwayForLong = Add("is away for long", "node-down"),
+        ProgramDown = Add("… down", "program-down"),
+        NotReached = Add("cannot be reached from …", "network"),
+        NoUdp = Add("no UDP packets from other nodes", "network"),
+        DiskFull = Add("its disk is full", "disk-full"),
+        DiskAlmostFull = Add("disk is almost full", "disk-full"),
+        SilentDisk = Add(RingProblem.SilentDisk, "disk-silent"),
+        LostData = Add("its data folder cannot be used", "lost-data"),
+        NotInRing = Add("is not in the ring yet", "not-in-ring"),
+        CannotWrite = Add(RingProblem.CannotWrite, "cannot-write"),
+        TooFarBehind = Add(HeartbeatReport.LagProblem, "too-far-behind"),
+        ReplicationStopped = Add("replication is stopped", "replication-stopped"),
+        NoNodeAlive = Add("the ring is open", "ring-open"),
+        RingOpen = Add("the ring is open: posts of one node do not reach all others", "ring-open"),
+        RowsDiffer = Add("rows differ between nodes", "rows-differ"),
+        SkipsChanges = Add("skips or delays changes of other nodes", "rows-differ"),
+        TablesDiffer = Add(TableDifferences.Problem, "tables-differ"),
+        WrongSetting = Add(RingProblem.WrongSetting, "wrong-setting"),
+        MissingLogs = Add("binary logs are missing", "binary-logs"),
+        CannotLogIn = Add("… cannot log in", "accounts"),
+        NoRights = Add("… has no rights", "accounts"),
+        LimitedAccount = Add("… has limits", "accounts"),
+        NoConnections = Add("its database server accepts no new connections", "connections"),
+        WrongClock = Add("wrong clock", "clock"),
+        InaccurateClock = Add("inaccurate clock", "clock"),
+        ExpiresSoon = Add("… expires soon", "certificates"),
+        Expired = Add("… has expired", "certificates"),
+        CannotSaveState = Add("cannot save its state", "state-folder"),
+        BalancerDown = Add("the load balancer does not answer", "load-balancer"),
+        BalancerEmpty = Add("the load balancer has no node to send people to", "load-balancer"),
+        RingStopped = Add("the ring is stopped", "ring-stopped"),
+        RingNotRunning = Add("the ring does not run", "ring-stopped"),
+        SilentDaemon = Add("its daemon does not answer", "ring-stopped"),
+        InMaintenance = Add("is in maintenance", "out-of-service"),
+        Leaving = Add("is leaving", "out-of-service"),
+        Left = Add("has left the ring", "out-of-service"),
+        NoTraffic = Add("gets no traffic", "no-traffic"),
+        ReadOnly = Add("takes no posts for now", "read-only"),
+        OddMinority = Add("has minority: …", "read-only"),
+        NoSecondCopy = Add("posts have no second copy", "no-second-copy"),
+        OtherData = Add("there is data on the database servers that is not the board's", "other-data"),
+        OtherDataMissing = Add("… is missing", "other-data"),
+        IgnoresSchemas = Add("ignores changes of other schemas", "other-data"),
+        SkipsRow = Add("skips row …", "skipped-rows"),
+        SkipsMoreRows = Add("skips … more rows", "skipped-rows"),
+        UnknownSettings = Add("has unknown settings", "unknown-settings");
+
+    private ProblemKind(string name, string page) => (Name, Page) = (name, page);
+
+    /// <summary>All kinds.</summary>
+    public static IReadOnlyList<ProblemKind> All => Kinds;
+
+    /// <summary>What <c>status</c> says, like <c>… cannot log in</c>.</summary>
+    public string Name { get; }
+
+    /// <summary>The name of its page, like <c>accounts</c>.</summary>
+    public string Page { get; }
+
+    /// <summary>The path of its page, like <c>docs/runbook/accounts.md</c>.</summary>
+    public string Runbook => $"docs/runbook/{Page}.md";
+
+    /// <summary>The kind of a <see cref="RingProblem.Problem"/>; null if only another version knows it.</summary>
+    public static ProblemKind? Of(string problem) => Kinds.Find(k => k.Name == problem) ?? Kinds.Find(k => k.Surrounds(problem));
+
+    /// <summary>This kind with <paramref name="words"/> in the gap of its name.</summary>
+    public ProblemKind With(string words)
+    {
+        Debug.Assert(Name.Contains(Gap), "The name has no gap.");
+        return new(Name.Replace($"{Gap}", words, StringComparison.Ordinal), Page);
+    }
+
+    private bool Surrounds(string problem) =>
+        Name.Split(Gap) is [var before, var after]
+        && problem.StartsWith(before, StringComparison.Ordinal)
+        && problem.EndsWith(after, StringComparison.Ordinal);
+
+    private static ProblemKind Add(string name, string page)
+    {
+        Kinds.Add(new(name, page));
+        return Kinds[^1];
+    }
+}
