@@ -138,7 +138,7 @@ public sealed class FaultContext(string folder, TextWriter progress)
     }
 
     /// <summary>Starts a node that needs a repair and gives the ring time to repair it. If that fails, follows the operator's procedure for
-    /// lost data (docs/operations.md) and records it.</summary>
+    /// lost data (docs/runbook/lost-data.md) and records it.</summary>
     public async Task ReturnAsync(string node, CancellationToken cancel)
     {
         await StartAsync(node, cancel);
