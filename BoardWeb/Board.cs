@@ -13,6 +13,7 @@ using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations;
+using Connect.BoardWeb.Integrations.Alerts;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Moderation;
@@ -142,6 +143,7 @@ public static class Board
         services.AddSingleton<SenderSelection>();
         services.AddMail();
         services.AddWebhooks();
+        services.AddSingleton<AlertReceivers>().AddSingleton<AlertDelivery>().AddHostedService<AlertWatch>();
         services.AddSingleton<TopicPageReader>();
         services.AddRateLimits(settings);
         services.AddLanguages(settings);

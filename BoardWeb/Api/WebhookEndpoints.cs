@@ -9,7 +9,7 @@ using static Connect.BoardWeb.Api.ApiResponses;
 
 namespace Connect.BoardWeb.Api;
 
-/// <param name="Events"><c>post.created</c>, <c>topic.created</c>, <c>post.changed</c>, <c>report.created</c>.</param>
+/// <param name="Events"><c>post.created</c>, <c>topic.created</c>, <c>post.changed</c>, <c>report.created</c>, <c>ring.health</c>.</param>
 public sealed record NewWebhookBody(string? Url, IReadOnlyList<string>? Events);
 
 /// <param name="On">False disables the webhook.</param>

@@ -54,6 +54,10 @@ public sealed partial class NodeSettings
     /// and webhooks. 60: longer than all members need to learn of a failure.</summary>
     public int SenderSettleSeconds { get; set; } = 60;
 
+    /// <summary>The time in seconds for which a problem must last before administrators get an email and webhooks an event; 0 sends
+    /// none. 60: longer than a failover or a restart.</summary>
+    public int AlertAfterSeconds { get; set; } = 60;
+
     /// <summary>For tests only: seconds by which this node's clock is ahead (negative: behind). 0.</summary>
     public int ClockOffsetSeconds { get; set; }
 
@@ -149,6 +153,8 @@ public sealed partial class NodeSettings
             yield return fault;
         if (SenderSettleSeconds is < 0 or > 3600)
             yield return "senderSettleSeconds must be 0 to 3600";
+        if (AlertAfterSeconds is < 0 or > 3600)
+            yield return "alertAfterSeconds must be 0 to 3600";
         foreach (var peer in Daemon.Join.Where(j => !IsWebUrl(j)))
             yield return $"daemon:join has '{peer}', which is not an http or https address";
         foreach (var fault in ElbSettings.Faults(LoadBalancer, Web))

@@ -99,6 +99,14 @@ public sealed class MailComposer(
             return message;
         });
 
+    /// <summary>Creates an email with plain text.</summary>
+    public MimeMessage Plain(string name, string address, string subject, string text)
+    {
+        var message = New(name, address, subject);
+        message.Body = new TextPart("plain") { Text = text };
+        return message;
+    }
+
     private static string Others(Digest digest) =>
         digest.Items.Count == 1
             ? ""

@@ -35,6 +35,9 @@ public sealed class PendingDeliveries
 
     private const int MaxReports = 1000;
 
+    /// <summary>Events that have no row. Their attempts are recorded, but not repeated from here.</summary>
+    private const string NotQueued = $"'{WebhookEvent.Test}', '{WebhookEvent.RingHealth}'";
+
     private readonly Dictionary<long, Guid> _marks = [];
     private readonly HashSet<Guid> _reports = [];
 
@@ -88,7 +91,7 @@ public sealed class PendingDeliveries
                   MAX(r.post_id) AS post, MAX(w.subject_id) AS approved
                 FROM hook_delivery d LEFT JOIN post_revision r ON r.id = d.event_id LEFT JOIN decision w ON w.id = d.event_id
                 WHERE d.hook_id = @hook AND d.id > @lately AND d.event_id > @since AND {ValidId.Is("d.id")}
-                  AND {ValidId.Is("d.event_id")} AND d.event <> '{WebhookEvent.Test}'
+                  AND {ValidId.Is("d.event_id")} AND d.event NOT IN ({NotQueued})
                 GROUP BY d.event_id, d.origin, d.event HAVING SUM(d.outcome <> '{WebhookOutcome.Failed}') = 0
                 ORDER BY d.event_id LIMIT {MaxWaiting}
                 """,
@@ -117,7 +120,7 @@ public sealed class PendingDeliveries
                 $"""
                 SELECT outcome
                 FROM hook_delivery
-                WHERE hook_id = @hook AND id > @since AND {ValidId.Is("id")} AND event <> '{WebhookEvent.Test}'
+                WHERE hook_id = @hook AND id > @since AND {ValidId.Is("id")} AND event NOT IN ({NotQueued})
                 ORDER BY id DESC LIMIT {maxFailures}
                 """,
                 of

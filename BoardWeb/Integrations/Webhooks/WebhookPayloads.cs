@@ -116,7 +116,8 @@ public sealed class WebhookPayloads(
             url = $"{Board}/t/{post.Topic}?at={post.Id}#p-{post.Id}",
         };
 
-    private static byte[] Text(string type, DateTimeOffset at, object data) =>
+    /// <summary>The body of an event with this data.</summary>
+    public static byte[] Text(string type, DateTimeOffset at, object data) =>
         JsonSerializer.SerializeToUtf8Bytes(
             new
             {

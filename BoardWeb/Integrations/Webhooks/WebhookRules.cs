@@ -11,10 +11,13 @@ public static class WebhookEvent
         PostChanged = "post.changed",
         ReportCreated = "report.created";
 
+    /// <summary>An alert. It has no row, because it must also be sent when nothing can be written.</summary>
+    public const string RingHealth = "ring.health";
+
     /// <summary>Sent only on request.</summary>
     public const string Test = "test";
 
-    public static readonly IReadOnlyList<string> All = [PostCreated, TopicCreated, PostChanged, ReportCreated];
+    public static readonly IReadOnlyList<string> All = [PostCreated, TopicCreated, PostChanged, ReportCreated, RingHealth];
 }
 
 /// <summary>The states of a webhook.</summary>

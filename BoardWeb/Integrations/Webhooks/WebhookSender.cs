@@ -43,7 +43,8 @@ public sealed class WebhookSender(WriteBatcher writes, WebhookClient client, Web
             )
         );
 
-    private async Task<WebhookResponse> SendAsync(Webhook hook, Guid id, byte[] text, CancellationToken cancel)
+    /// <summary>Sends a body once, and records nothing.</summary>
+    public async Task<WebhookResponse> SendAsync(Webhook hook, Guid id, byte[] text, CancellationToken cancel)
     {
         var answer = await client.SendAsync(hook, id, text, cancel);
         (answer.IsAccepted ? metrics.HooksDelivered : metrics.HooksFailed).Inc();

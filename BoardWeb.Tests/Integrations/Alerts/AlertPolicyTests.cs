@@ -1,0 +1,159 @@
+using Connect.BoardWeb.Integrations.Alerts;
+using Connect.Node.Ring;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Integrations.Alerts;
+
+/// <summary>The boards of three nodes look at the ring every 10 s of virtual time, with the default settings.</summary>
+public sealed class AlertPolicyTests
+{
+    private static readonly TimeSpan Look = TimeSpan.FromSeconds(10),
+        Minute = TimeSpan.FromMinutes(1);
+
+    private static readonly string[] Names = ["n1", "n2", "n3"];
+
+    private readonly Dictionary<string, AlertPolicy> _boards = [];
+
+    /// <summary>Like <c>70 n1 Problem: n3: does not answer</c>: the second, the sender and the subject.</summary>
+    private readonly List<string> _sent = [];
+    private Alert? _last;
+    private int _second;
+
+    /// <summary>A report with these problems. Their names also decide which programs run.</summary>
+    internal static RingReport Report(params RingProblem[] problems)
+    {
+        return new()
+        {
+            Healthy = problems.Length == 0,
+            Problems = problems,
+            Nodes = [.. Names.Select(Node)],
+        };
+
+        NodeStatus Node(string name)
+        {
+            bool Has(string words) => problems.Any(p => p.Node == name && p.Problem.Contains(words, StringComparison.Ordinal));
+            var isDead = Has("does not answer");
+            return new()
+            {
+                Name = name,
+                State = isDead || Has("database server") ? NodeState.Joining : NodeState.Alive,
+                Web = new("", !isDead && !Has("board")),
+                Daemon = new("", !isDead && !Has("daemon")),
+            };
+        }
+    }
+
+    internal static RingProblem Dead(string node) => new(node, ProblemKind.NoAnswer, "it is stopped", $"./connect start {node}");
+
+    private static RingProblem Down(string node, string part) => new(node, ProblemKind.ProgramDown.With(part), "", "");
+
+    [Fact]
+    public void A_problem_that_lasts_a_minute_is_reported_once_by_one_node_and_so_is_its_end()
+    {
+        Run(3600, Dead("n3"));
+        Run(3600);
+        Assert.Equal(["70 n1 Problem: n3: does not answer", "3720 n1 Resolved: n3: does not answer"], _sent);
+    }
+
+    [Fact]
+    public void Short_problems_are_not_reported()
+    {
+        for (var i = 0; i < 20; i++)
+        {
+            Run(50, Dead("n3"));
+            Run(120);
+        }
+        Assert.Empty(_sent);
+    }
+
+    [Theory]
+    [InlineData("does not answer")]
+    [InlineData("board down")]
+    [InlineData("daemon down")]
+    [InlineData("database server down")]
+    public void The_next_node_reports_the_failure_of_the_sender_and_its_return(string problem)
+    {
+        Run(100);
+        Run(500, new RingProblem("n1", problem, "", ""));
+        Run(600);
+        Assert.Equal([$"170 n2 Problem: n1: {problem}", $"720 n2 Resolved: n1: {problem}"], _sent);
+    }
+
+    [Fact]
+    public void A_node_reports_that_all_database_servers_are_down()
+    {
+        Run(600, [.. Names.Select(n => Down(n, "database server"))]);
+        Assert.Equal(["70 n1 Problem: n1: database server down (and 2 more)"], _sent);
+    }
+
+    [Fact]
+    public void A_short_failure_of_the_sender_does_not_repeat_an_alert()
+    {
+        Run(300, Dead("n3"));
+        Run(30, Dead("n3"), Down("n1", "daemon"));
+        Run(300, Dead("n3"));
+        Assert.Single(_sent);
+    }
+
+    [Fact]
+    public void A_problem_that_comes_and_goes_quickly_is_reported_once()
+    {
+        for (var i = 0; i < 1000; i++)
+        {
+            Run(20, Dead("n3"));
+            Run(40);
+        }
+        Assert.Equal(["190 n1 Problem: n3: does not answer"], _sent);
+    }
+
+    [Fact]
+    public void A_problem_that_returns_every_ten_minutes_for_a_day_causes_few_alerts_and_its_end_is_reported()
+    {
+        for (var i = 0; i < 144; i++)
+        {
+            Run(300, Dead("n3"));
+            Run(300);
+        }
+        Assert.Equal(5, _sent.Count);
+        Run(3600);
+        Assert.EndsWith("Resolved: n3: does not answer", _sent[5], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_lasting_problem_does_not_hide_others_and_another_name_is_no_new_problem()
+    {
+        Run(300, Down("n3", "board"));
+        Run(300, Down("n3", "board and daemon"), Dead("n2"));
+        Run(300, Down("n3", "board and daemon"));
+        Assert.Equal(
+            ["70 n1 Problem: n3: board down", "370 n1 Problem: n2: does not answer", "720 n1 Resolved: n2: does not answer"],
+            _sent
+        );
+        Assert.Equal([Down("n3", "board and daemon")], _last!.Continuing);
+    }
+
+    [Fact]
+    public void Alerts_are_at_least_a_minute_apart()
+    {
+        Run(10, Dead("n3"));
+        Run(300, Dead("n3"), Dead("n2"));
+        Assert.Equal(["70 n1 Problem: n3: does not answer", "130 n1 Problem: n2: does not answer"], _sent);
+    }
+
+    private void Run(int seconds, params RingProblem[] problems)
+    {
+        var report = Report(problems);
+        for (var i = 0; i < seconds / Look.Seconds; i++)
+        {
+            _second += Look.Seconds;
+            foreach (var node in report.Nodes)
+            {
+                _boards.TryAdd(node.Name, new(node.Name, Minute, Minute));
+                if (!node.Web.Up)
+                    _boards.Remove(node.Name); // it starts again without its memory
+                else if (node.Daemon.Up && _boards[node.Name].Step(report, Look) is { } alert)
+                    _sent.Add($"{_second} {node.Name}{(_last = alert).Subject("")["[]".Length..]}");
+            }
+        }
+    }
+}
