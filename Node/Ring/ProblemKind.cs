@@ -42,6 +42,8 @@ public sealed class ProblemKind
         CannotSaveState = Add("cannot save its state", "state-folder"),
         BalancerDown = Add("the load balancer does not answer", "load-balancer"),
         BalancerEmpty = Add("the load balancer has no node to send people to", "load-balancer"),
+        BalancerApi = Add("cannot use the load balancer's API", "load-balancer"),
+        BalancerFailsOpen = Add("no node passes the load balancer's health check", "load-balancer"),
         RingStopped = Add("the ring is stopped", "ring-stopped"),
         RingNotRunning = Add("the ring does not run", "ring-stopped"),
         SilentDaemon = Add("its daemon does not answer", "ring-stopped"),

@@ -1,3 +1,4 @@
+using Connect.Node.Ring;
 using Connect.RingDaemon.LoadBalancing.Elb;
 
 namespace Connect.RingDaemon.Checks;
@@ -13,7 +14,7 @@ internal sealed class ElbCheck(string node, ElasticLoadBalancer balancer) : INod
     public Task<CheckResult> RunAsync(CancellationToken cancel) =>
         Task.FromResult(
             balancer.Fault is { } fault
-                ? CheckResult.Warning(new(node, "cannot use the load balancer's API", fault.Message, fault.Fix))
+                ? CheckResult.Warning(new(node, ProblemKind.BalancerApi, fault.Message, fault.Fix))
                 : CheckResult.Passed
         );
 }

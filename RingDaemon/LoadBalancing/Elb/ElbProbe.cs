@@ -36,7 +36,7 @@ internal sealed class ElbProbe(ElasticLoadBalancer balancer, Uri? publicUrl, Tim
     private static RingProblem FailingOpen(IEnumerable<Backend> backends) =>
         new(
             "",
-            "no node passes the load balancer's health check",
+            ProblemKind.BalancerFailsOpen,
             $"so all registered nodes get traffic{string.Concat(backends.Where(b => b.Up).Take(1).Select(b => $"; {b.Node}: {b.Why}"))}",
             RingCommands.CheckElb
         );
