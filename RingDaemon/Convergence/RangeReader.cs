@@ -76,11 +76,7 @@ public sealed class RangeReader(Database database, NodeSettings settings) : IRan
                 connection
                     .Query<(string Prefix, long Rows, ulong Digest)>(
                         $"""
-                        SELECT {Digits(digits)} AS p, COUNT(*), BIT_XOR(CAST(CONV(LEFT({TableRows.RowDigest(
-                            connection,
-                            settings,
-                            table
-                        )}, 16), 16, 10) AS UNSIGNED))
+                        SELECT {Digits(digits)} AS p, COUNT(*), {DigestOf(TableRows.RowDigest(connection, settings, table))}
                         FROM {TableRows.Quoted(settings, table)} WHERE id BETWEEN @first AND @last GROUP BY p ORDER BY p
                         """,
                         new { first = KeyPrefix.Bytes(first), last = KeyPrefix.Bytes(last) }
@@ -109,6 +105,10 @@ public sealed class RangeReader(Database database, NodeSettings settings) : IRan
             Deadline,
             cancel
         );
+
+    /// <summary>SQL for <see cref="RangeDigest.Digest"/> of a group of rows.</summary>
+    /// <param name="row">SQL for the digest of one row.</param>
+    internal static string DigestOf(string row) => $"BIT_XOR(CAST(CONV(LEFT({row}, 16), 16, 10) AS UNSIGNED))";
 
     private static string Digits(int digits) => $"LOWER(LEFT(HEX(id), {digits}))";
 

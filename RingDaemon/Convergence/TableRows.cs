@@ -302,9 +302,23 @@ public sealed class TableRows(Database database, NodeSettings settings)
 
     /// <summary>SQL for the digest of a row: SHA-256 over all columns in hexadecimal. This avoids differences between character sets, and
     /// between NULL and an empty text.</summary>
-    internal static string RowDigest(DbConnection connection, NodeSettings settings, string table)
+    internal static string RowDigest(DbConnection connection, NodeSettings settings, string table) =>
+        RowDigest(Columns(connection, settings, table));
+
+    /// <summary>The same for the columns of a definition. The table can have more of them.</summary>
+    internal static string RowDigest(TableDefinition table) =>
+        RowDigest(
+            table.Columns.Select(column => new Column
+            {
+                Name = column.Name,
+                HasFraction = column.Type.Split('(', ' ')[0] is "decimal" or "float" or "double",
+                IsLarge = column.Type == "mediumblob",
+            })
+        );
+
+    private static string RowDigest(IEnumerable<Column> columns)
     {
-        var values = Columns(connection, settings, table).Select(c => $"COALESCE({Digestible(c)}, '-')");
+        var values = columns.Select(c => $"COALESCE({Digestible(c)}, '-')");
         return $"SHA2(CONCAT_WS('#', {string.Join(", ", values)}), 256)";
     }
 

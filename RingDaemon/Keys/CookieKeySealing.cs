@@ -97,7 +97,7 @@ public sealed class CookieKeySealing(
     }
 
     /// <summary>All rows with well-formed XML. Boards skip and report the others too.</summary>
-    private static List<(string Name, XElement Xml)> Read(DbConnection connection) =>
+    internal static List<(string Name, XElement Xml)> Read(DbConnection connection) =>
         [
             .. connection
                 .Query<(string Name, string Xml)>(
