@@ -34,6 +34,13 @@ public sealed record UpOptions(string Folder)
     /// <summary>Nodes with missing or damaged data copy it again from the others.</summary>
     public bool Reseed { get; init; }
 
+    /// <summary>The server id of the first node of a new ring. The other nodes get the next ones.</summary>
+    public uint FirstServerId { get; init; } = 1;
+
+    /// <summary>Fills the empty database servers of a new ring with equal rows, before the daemons start. Null creates an empty
+    /// board.</summary>
+    public Func<IReadOnlyList<NodeSettings>, CancellationToken, Task>? Fill { get; init; }
+
     /// <summary>How long to wait until the ring is closed and the board answers.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(120);
 }

@@ -65,14 +65,14 @@ public sealed record RingDescription
     [JsonIgnore]
     public string BoardHost => Network?.Machine ?? "127.0.0.1";
 
-    public static RingDescription New(Engine engine, int port, int nodes, string cluster) =>
+    public static RingDescription New(Engine engine, int port, int nodes, string cluster, uint firstServerId = 1) =>
         new()
         {
             Engine = engine,
             Port = port,
             Cluster = cluster,
-            Nodes = [.. Enumerable.Range(1, nodes).Select(i => new RingNode($"n{i}", i, (uint)i))],
-            HighestServerId = (uint)nodes,
+            Nodes = [.. Enumerable.Range(1, nodes).Select(i => new RingNode($"n{i}", i, firstServerId + (uint)i - 1))],
+            HighestServerId = firstServerId + (uint)nodes - 1,
         };
 
     /// <exception cref="LocalRingException">There is no ring in the folder, or <c>ring.json</c> is not valid.</exception>

@@ -25,10 +25,24 @@ internal sealed class RingUp(UpOptions options, IRingProgress progress)
         }
     }
 
+    /// <summary>Checks that a new ring can be created in the folder. An interrupted creation does not count as a board.</summary>
+    /// <exception cref="LocalRingException">The folder contains a board or other files.</exception>
+    public void RefuseBoard()
+    {
+        RefuseForeignFolder();
+        if (RingDescription.TryLoad(_folder) is { Founded: true })
+            throw new LocalRingException(
+                $"{_folder.Path} already contains a board, which is never overwritten. Choose a new folder with --data, "
+                    + $"or delete the board with '{_folder.Commands.Verb("down --wipe")}'."
+            );
+    }
+
     /// <param name="unlock">Releases the folder when all programs are started, because a daemon may have to renew its database server
     /// before the ring is closed.</param>
     private async Task<LocalRing> RunAsync(Programs programs, Action unlock, CancellationToken cancel)
     {
+        if (options.Fill is not null)
+            RefuseBoard();
         var existing = RingDescription.TryLoad(_folder);
         if (existing is not null)
             RefuseRunning(existing);
@@ -85,7 +99,8 @@ internal sealed class RingUp(UpOptions options, IRingProgress progress)
             binaries.Engine,
             port,
             options.Nodes ?? UpOptions.DefaultNodes,
-            $"local-{Guid.CreateVersion7():N}"[..24]
+            $"local-{Guid.CreateVersion7():N}"[..24],
+            options.FirstServerId
         );
         return options.Namespaces ? ring with { Network = RingNetwork.Plan(_folder) } : ring;
     }
@@ -138,9 +153,14 @@ internal sealed class RingUp(UpOptions options, IRingProgress progress)
         progress.Doing("Starting database servers, daemons, web servers and the load balancer");
         foreach (var node in ring.Nodes)
             processes.Start(node, NodePart.Mysql);
+        if (options.Fill is { } fill)
+        {
+            await Task.WhenAll(ring.Nodes.Select(node => RingReadiness.ServerAnswersAsync(_folder, ring, node, options.Timeout, cancel)));
+            await fill([.. ring.Nodes.Select(node => NodeSettings.Load(_folder.Node(node.Name).SettingsFile))], cancel);
+        }
         foreach (var node in ring.Nodes)
             processes.Start(node, NodePart.Daemon);
-        var creation = ring.Founded ? Task.CompletedTask : CreateRingAsync(ring, processes, cancel);
+        var creation = ring.Founded || options.Fill is not null ? Task.CompletedTask : CreateRingAsync(ring, processes, cancel);
         foreach (var node in ring.Nodes)
             processes.Start(node, NodePart.Web);
         await Task.WhenAll([
