@@ -5,7 +5,6 @@ using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Connect.Cli;
 using Connect.Cli.Local;
 using Connect.Cli.Output;
@@ -28,7 +27,7 @@ public sealed class MariaDbKeyRotationStories(MariaDbRing ring) : KeyRotationSto
 public sealed class MySqlKeyRotationStories(MySqlRing ring) : KeyRotationStories(ring);
 
 /// <summary>The cluster key is rotated while people post and stay signed in.</summary>
-public abstract partial class KeyRotationStories(TestRing ring)
+public abstract class KeyRotationStories(TestRing ring)
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(50);
 
@@ -501,51 +500,5 @@ public abstract partial class KeyRotationStories(TestRing ring)
                 _failures.Enqueue(e.Message);
             }
         }
-    }
-
-    /// <summary>A browser without scripts: it keeps cookies and sends forms with their hidden fields.</summary>
-    private sealed partial class Visitor : IDisposable
-    {
-        public const string Password = "four words are enough";
-
-        private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, CookieContainer = new() });
-        private string _name = "";
-
-        public async Task SignUpAsync(string board, string name)
-        {
-            _name = name;
-            // For ten seconds after a lock-out, a node may replace the keys for forms. Then the user must load the form again.
-            var status = await TrySignUpAsync(board, name);
-            if (status == HttpStatusCode.BadRequest)
-                status = await TrySignUpAsync(board, name);
-            Assert.True(status == HttpStatusCode.OK && await IsSignedInAsync(board), $"{name} could not sign up: {status}");
-        }
-
-        private async Task<HttpStatusCode> TrySignUpAsync(string board, string name)
-        {
-            var form = await _http.GetStringAsync(board + "/signup", Cancel);
-            var fields = InputPattern()
-                .Matches(form[form.IndexOf("<main", StringComparison.Ordinal)..])
-                .Select(m => m.Value)
-                .ToDictionary(
-                    i => Of(i, "name"),
-                    i =>
-                        Of(i, "type") == "hidden" ? Of(i, "value")
-                        : Of(i, "type") == "password" ? Password
-                        : name
-                );
-            using var answer = await _http.PostAsync(board + "/signup", new FormUrlEncodedContent(fields), Cancel);
-            return answer.StatusCode;
-        }
-
-        public async Task<bool> IsSignedInAsync(string board) =>
-            (await _http.GetStringAsync(board + "/", Cancel)).Contains(_name, StringComparison.Ordinal);
-
-        public void Dispose() => _http.Dispose();
-
-        private static string Of(string input, string attribute) => Regex.Match(input, $"{attribute}=\"([^\"]*)\"").Groups[1].Value;
-
-        [GeneratedRegex("<input [^>]*>")]
-        private static partial Regex InputPattern();
     }
 }
