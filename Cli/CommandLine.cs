@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using System.Text.RegularExpressions;
+using Connect.Cli.Backup;
 using Connect.Cli.Daemons;
 using Connect.Cli.Local;
 using Connect.Cli.Output;
@@ -92,7 +93,7 @@ public static partial class CommandLine
         {
             UsageException or SettingsException => e.Message,
             LocalRingException or ToolException or RefusedException or DaemonUnreachableException or DaemonRefusedException => e.Message,
-            MeasurementException => e.Message,
+            MeasurementException or BackupException => e.Message,
             OperationCanceledException => "Interrupted.",
             UnauthorizedAccessException or IOException => e.Message,
             _ => null,
@@ -126,6 +127,8 @@ public static partial class CommandLine
             MaintenanceVerb.Create(),
             ChecksumVerb.Create(),
             RepairVerb.Create(),
+            BackupVerb.Create(),
+            RestoreVerb.Create(),
             ExportVerb.Create(),
             ImportVerb.Create(),
             TokenVerb.Create(),

@@ -15,13 +15,10 @@ internal static class UpVerb
 
     public static Command Create()
     {
-        var nodes = new Option<int?>("--nodes") { Description = $"Number of nodes (default: {UpOptions.DefaultNodes})" };
+        var nodes = NodesOption();
         var engine = EngineOption.Create("Database server: auto, mysql or mariadb (default: auto)");
         var data = RingTargetOptions.DataOption();
-        var port = new Option<int?>("--port")
-        {
-            Description = $"The board's port; the other ports are derived from it (default: {UpOptions.DefaultPort})",
-        };
+        var port = PortOption();
         var minority = new Option<string?>("--minority")
         {
             Description = "What nodes do that see less than a majority: stay writable or become readonly (default: writable)",
@@ -35,16 +32,6 @@ internal static class UpVerb
         {
             Description = "For tests: run each node in its own network namespace with its own address (needs root)",
         };
-        nodes.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<int?>() is < 1 or > Ports.MaxNodes)
-                result.AddError($"--nodes must be 1 to {Ports.MaxNodes}.");
-        });
-        port.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<int?>() is < Ports.Lowest or > Ports.HighestOfAll)
-                result.AddError($"--port must be {Ports.Lowest} to {Ports.HighestOfAll}.");
-        });
         var command = new Command("up", "Start a ring on this machine: database servers, daemons, web servers and a load balancer.")
         {
             nodes,
@@ -88,6 +75,31 @@ internal static class UpVerb
                 )
         );
         return command;
+    }
+
+    public static Option<int?> NodesOption()
+    {
+        var nodes = new Option<int?>("--nodes") { Description = $"Number of nodes (default: {UpOptions.DefaultNodes})" };
+        nodes.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<int?>() is < 1 or > Ports.MaxNodes)
+                result.AddError($"--nodes must be 1 to {Ports.MaxNodes}.");
+        });
+        return nodes;
+    }
+
+    public static Option<int?> PortOption()
+    {
+        var port = new Option<int?>("--port")
+        {
+            Description = $"The board's port; the other ports are derived from it (default: {UpOptions.DefaultPort})",
+        };
+        port.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<int?>() is < Ports.Lowest or > Ports.HighestOfAll)
+                result.AddError($"--port must be {Ports.Lowest} to {Ports.HighestOfAll}.");
+        });
+        return port;
     }
 
     private static async Task<int> RunAsync(ParseResult parse, UpOptions options, bool withDemo, CancellationToken cancel)

@@ -1,0 +1,54 @@
+namespace Connect.Cli.Backup;
+
+/// <summary>What <c>backup --json</c> and <c>restore --json</c> print. Other tools read it: properties can be added, not renamed or
+/// removed.</summary>
+/// <param name="File">The path or URL of the backup.</param>
+/// <param name="Bytes">Its size; 0 if it was not written.</param>
+/// <param name="CreatedAt">The time of its snapshot.</param>
+/// <param name="Node">The node that was read.</param>
+internal sealed record BackupReport(
+    string File,
+    long Bytes,
+    DateTimeOffset CreatedAt,
+    string Node,
+    int SchemaStep,
+    long Rows,
+    IReadOnlyList<BackupReport.TableDigest> Tables
+)
+{
+    /// <summary>Nothing was changed.</summary>
+    public bool DryRun { get; init; }
+
+    /// <summary>It was restored into a database server, which then had the same digests.</summary>
+    public bool Verified { get; init; }
+
+    /// <summary>The older backups that were deleted, or would be in a dry run.</summary>
+    public IReadOnlyList<string> Deleted { get; init; } = [];
+
+    /// <summary>The address of the restored board; null if none was started.</summary>
+    public string? Board { get; init; }
+
+    /// <summary>The file with the administrator's new token; null if no board was restored.</summary>
+    public string? TokenFile { get; init; }
+
+    public static BackupReport Of(BackupFile backup) => Of(backup.Header, backup.Name, backup.Bytes);
+
+    public static BackupReport Of(BackupHeader header, string file, long bytes) =>
+        new(
+            file,
+            bytes,
+            header.CreatedAt,
+            header.Node,
+            header.SchemaStep,
+            header.Rows,
+            [.. header.Tables.Select(table => new TableDigest(table.Name, table.Rows, table.Digest))]
+        );
+
+    /// <summary>The contents in one sentence.</summary>
+    public string Describe() =>
+        $"It has {Rows:N0} rows with {Tables.Where(table => table.Table == "post").Sum(table => table.Rows):N0} posts, "
+        + $"as {Node} had them at {CreatedAt.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.";
+
+    /// <inheritdoc cref="BackupTable"/>
+    internal sealed record TableDigest(string Table, long Rows, string Digest);
+}

@@ -1,0 +1,18 @@
+namespace Connect.Cli.Backup;
+
+/// <summary>A place where a backup becomes a board again.</summary>
+internal interface IRestoreTarget
+{
+    /// <summary>A description for people.</summary>
+    string Name { get; }
+
+    /// <summary>The file that gets the administrator's new token.</summary>
+    string TokenFile { get; }
+
+    /// <summary>Throws what <see cref="RestoreAsync"/> would refuse, and changes nothing.</summary>
+    Task CheckAsync(BackupFile backup, CancellationToken cancel);
+
+    /// <summary>Restores the backup and waits until the board runs. It can be repeated after an interruption.</summary>
+    /// <returns>The address of the board.</returns>
+    Task<string> RestoreAsync(BackupFile backup, CancellationToken cancel);
+}

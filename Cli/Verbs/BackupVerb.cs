@@ -1,0 +1,72 @@
+using System.CommandLine;
+using Connect.Cli.Backup;
+using Connect.Cli.Local;
+using Connect.Cli.Output;
+using Connect.Node.Settings;
+
+namespace Connect.Cli.Verbs;
+
+/// <summary><c>backup</c>: writes an encrypted copy of the whole board.</summary>
+internal static class BackupVerb
+{
+    public static Command Create()
+    {
+        var target = new Argument<string>("TARGET") { Description = "A folder, or s3://bucket/prefix" };
+        var keep = new Option<int?>("--keep") { Description = "Then delete all but the N newest backups of this ring", HelpName = "N" };
+        var verify = new Option<bool>("--verify") { Description = "Also restore it into a temporary server and compare the digests" };
+        var force = new Option<bool>("--force") { Description = "Do not ask the daemon whether the node has the current data" };
+        keep.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<int?>() is < 1)
+                result.AddError("--keep must be 1 or more.");
+        });
+        var command = new Command("backup", "Write an encrypted copy of the whole board, with files, passwords and keys. Posts continue.")
+        {
+            target,
+            keep,
+            verify,
+            force,
+        };
+        var options = new BackupOptions(command);
+        Examples.Add(
+            command,
+            ("./connect backup backups --passphrase-file secret", "write a new file into the folder backups"),
+            ("./connect backup s3://bucket/board --verify --keep 14", "prove that it can be restored, and keep 14 backups")
+        );
+        command.SetAction(
+            async (parse, cancel) =>
+            {
+                using var store = BackupStores.Open(parse.GetValue(target)!);
+                var machine = options.Machine(parse);
+                var passphrase = options.ReadPassphrase(parse);
+                var nodes = machine is null ? NodesOf(options.Folder(parse)) : [machine];
+                var node = parse.GetValue(force) ? nodes[0] : await BackupSource.ChooseAsync(nodes, cancel);
+                var report = await ProgressDisplay.RunAsync(parse.InvocationConfiguration.Error, progress =>
+                {
+                    var run = new BackupRun(node, store, passphrase, progress)
+                    {
+                        Keep = parse.GetValue(keep),
+                        Verify = parse.GetValue(verify),
+                    };
+                    return options.DryRun(parse) ? run.DryRunAsync(cancel) : run.RunAsync(cancel);
+                });
+                options.Print(parse, report, Lines(report));
+                return ExitCodes.Done;
+            }
+        );
+        return command;
+    }
+
+    private static List<NodeSettings> NodesOf(RingFolder folder) =>
+        [.. RingDescription.Load(folder).Nodes.Select(node => NodeSettings.Load(folder.Node(node.Name).SettingsFile))];
+
+    private static IEnumerable<string> Lines(BackupReport report)
+    {
+        yield return report.DryRun ? $"Would write {report.File}" : $"Wrote {report.File} ({report.Bytes:N0} bytes)";
+        yield return report.Describe();
+        if (report.Verified)
+            yield return "It was restored into a temporary server, and all digests are equal.";
+        foreach (var old in report.Deleted)
+            yield return $"{(report.DryRun ? "Would delete" : "Deleted")} {old}";
+    }
+}

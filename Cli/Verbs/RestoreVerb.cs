@@ -1,0 +1,100 @@
+using System.CommandLine;
+using Connect.Cli.Backup;
+using Connect.Cli.Local;
+using Connect.Cli.Output;
+using Connect.Node.Settings;
+
+namespace Connect.Cli.Verbs;
+
+/// <summary><c>restore</c>: creates a new ring from a backup.</summary>
+internal static class RestoreVerb
+{
+    public static Command Create()
+    {
+        var source = new Argument<string>("SOURCE") { Description = "A file, or a folder or s3://bucket/prefix for its newest backup" };
+        var verifyOnly = new Option<bool>("--verify-only") { Description = "Only restore it into a temporary server and compare digests" };
+        var (nodes, port) = (UpVerb.NodesOption(), UpVerb.PortOption());
+        var engine = EngineOption.Create("Database server of a local ring: auto, mysql or mariadb (default: auto)");
+        var command = new Command("restore", "Restore a backup: as a new local ring, or on the first node of a new ring.")
+        {
+            source,
+            verifyOnly,
+            nodes,
+            engine,
+            port,
+        };
+        var options = new BackupOptions(command);
+        Examples.Add(
+            command,
+            ("./connect restore backups --data /tmp/restored --passphrase-file secret", "start a local ring from the newest backup"),
+            ("./connect restore s3://bucket/board", "as root on a new first node: replace its empty board"),
+            ("./connect restore backups --verify-only", "prove that the newest backup can be restored")
+        );
+        command.SetAction(
+            async (parse, cancel) =>
+            {
+                var machine = options.Machine(parse);
+                var local = new UpOptions(options.Folder(parse).Path)
+                {
+                    Nodes = parse.GetValue(nodes),
+                    Engine = EngineOption.Of(parse.GetValue(engine)),
+                    Port = parse.GetValue(port),
+                };
+                if (machine is not null && local is not { Nodes: null, Engine: null, Port: null })
+                    throw new UsageException("--nodes, --engine and --port describe a local ring. Name its folder with --data DIR.");
+                var (place, name) = BackupStores.Split(parse.GetValue(source)!);
+                using var store = BackupStores.Open(place);
+                var passphrase = options.ReadPassphrase(parse);
+                name ??= await BackupStores.NewestAsync(store, cancel);
+                var (report, lines) = await ProgressDisplay.RunAsync(parse.InvocationConfiguration.Error, async progress =>
+                {
+                    progress.Doing($"Checking {store.Locate(name)}");
+                    var backup = BackupFile.Open(await store.FetchAsync(name, cancel), store.Locate(name), passphrase, cancel);
+                    if (parse.GetValue(verifyOnly))
+                        return await VerifyAsync(backup, machine?.Database.Engine ?? local.Engine, progress, cancel);
+                    IRestoreTarget target = machine is null
+                        ? new LocalRestore(local, progress)
+                        : new MachineRestore(machine, new SystemdServices(), progress);
+                    return await RestoreAsync(backup, target, options.DryRun(parse), cancel);
+                });
+                options.Print(parse, report, [lines[0], report.Describe(), .. lines[1..]]);
+                return ExitCodes.Done;
+            }
+        );
+        return command;
+    }
+
+    private static async Task<(BackupReport, string[])> VerifyAsync(
+        BackupFile backup,
+        Engine? engine,
+        IRingProgress progress,
+        CancellationToken cancel
+    )
+    {
+        await TrialRestore.RunAsync(backup, engine, progress, cancel);
+        var report = BackupReport.Of(backup) with { Verified = true, DryRun = true };
+        return (report, [$"{backup.Name} was restored into a temporary server, and all digests are equal."]);
+    }
+
+    private static async Task<(BackupReport, string[])> RestoreAsync(
+        BackupFile backup,
+        IRestoreTarget target,
+        bool dryRun,
+        CancellationToken cancel
+    )
+    {
+        await target.CheckAsync(backup, cancel);
+        var report = BackupReport.Of(backup);
+        if (dryRun)
+            return (report with { DryRun = true }, [$"Would restore {backup.Name} to {target.Name}."]);
+        report = report with { Board = await target.RestoreAsync(backup, cancel), Verified = true, TokenFile = target.TokenFile };
+        return (
+            report,
+            [
+                $"Restored {backup.Name} to {target.Name}. All digests are equal.",
+                $"The board is at {report.Board}",
+                $"A new token of the administrator is in {report.TokenFile}",
+            ]
+        );
+    }
+}
