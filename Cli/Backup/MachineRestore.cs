@@ -14,6 +14,7 @@ namespace Connect.Cli.Backup;
 /// identity, which must differ from those of the old ring. It needs root, because only the server's superuser can delete rows.</summary>
 internal sealed class MachineRestore(NodeSettings node, INodeServices services, IRingProgress progress) : IRestoreTarget
 {
+    /// <summary>It is beside the settings, because the daemon reports files in its state folder that it cannot write.</summary>
     private const string NoteFile = "restore.json";
 
     /// <summary>Much longer than a daemon needs to check its server and serve.</summary>
@@ -131,7 +132,7 @@ internal sealed class MachineRestore(NodeSettings node, INodeServices services, 
 
     private BackupException Refusal(string why) => new($"Nothing was restored on {node.Name}: {why}.");
 
-    private StateFile<RestoreNote> Note() => new(node.Resolve(node.StateFolder), NoteFile);
+    private StateFile<RestoreNote> Note() => new(node.BaseFolder, NoteFile);
 
     /// <summary>An unfinished restore.</summary>
     /// <param name="RingId">The id that the ring has when all rows are written.</param>
