@@ -44,10 +44,10 @@ internal sealed record BackupReport(
             [.. header.Tables.Select(table => new TableDigest(table.Name, table.Rows, table.Digest))]
         );
 
-    /// <summary>The contents in one sentence.</summary>
+    /// <summary>The contents in one line.</summary>
     public string Describe() =>
-        $"It has {Rows:N0} rows with {Tables.Where(table => table.Table == "post").Sum(table => table.Rows):N0} posts, "
-        + $"as {Node} had them at {CreatedAt.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.";
+        $"It has the board of {Node} at {CreatedAt.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC. "
+        + $"Posts: {Tables.Where(table => table.Table == "post").Sum(table => table.Rows):N0}. Rows in all: {Rows:N0}.";
 
     /// <inheritdoc cref="BackupTable"/>
     internal sealed record TableDigest(string Table, long Rows, string Digest);
