@@ -673,7 +673,7 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
         await page.EmulateMediaAsync(new() { ColorScheme = scheme });
         foreach (var path in paths)
         {
-            await page.GotoAsync(ring.A.Url + path);
+            await VisitAsync(page, ring.A.Url + path);
             var name = path.Replace(topic, "topic")
                 .Replace(post, "post")
                 .Replace(person, "person")
@@ -750,7 +750,7 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
             }
         )
         {
-            await page.GotoAsync(path);
+            await VisitAsync(page, path);
             Assert.Equal("de", await page.EvaluateAsync<string>("document.documentElement.lang"));
             var name =
                 path.StartsWith("/t/", StringComparison.Ordinal) ? "topic"
@@ -894,6 +894,10 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
             rules
         );
     }
+
+    /// <summary>Opens a page until it is shown. On a busy machine, the board can answer with an error page that reloads itself.</summary>
+    private static Task VisitAsync(IPage page, string address) =>
+        Wait.UntilAsync(async () => (await page.GotoAsync(address))?.Status != 503, TimeSpan.FromSeconds(90), $"{address} is shown");
 
     /// <summary>Waits until a page whose path starts with <paramref name="path"/> has loaded. Asks the page itself, because Playwright
     /// sometimes misses the load event.</summary>
