@@ -127,6 +127,9 @@ public sealed partial class NodeSettings
             yield return "database:port must be 1 to 65535";
         if (Uri.CheckHostName(Database.Host) == UriHostNameType.Unknown)
             yield return "database:host must be a host name or an address. The port is in database:port";
+        if (!Database.Tls && !Daemon.AllowPlainHttp && !IsLoopback(Database.Host))
+            yield return "database:host can be reached from other machines, but database:tls is not true. Anyone who can read the traffic "
+                + "gets all data. Set database:tls to true, or daemon:allowPlainHttp if the network is encrypted, for example by WireGuard";
         if (Database.MaxConnections is < 2 or > 64)
             yield return "database:maxConnections must be 2 to 64";
         foreach (var fault in DaemonFaults())
@@ -228,6 +231,9 @@ public sealed partial class NodeSettings
         Database.TlsCa = Database.TlsCa is { Length: > 0 } own ? Resolve(own) : Tls.Ca;
     }
 
+    private static bool IsLoopback(string host) =>
+        host == "localhost" || (IPAddress.TryParse(host, out var ip) && IPAddress.IsLoopback(ip));
+
     private static bool IsHttpUrl(string url) => Uri.TryCreate(url, UriKind.Absolute, out var u) && u.Scheme == "http";
 
     private static bool IsWebUrl(string url) => Uri.TryCreate(url, UriKind.Absolute, out var u) && u.Scheme is "http" or "https";
@@ -304,8 +310,8 @@ public sealed class DaemonSettings
     /// default.</summary>
     public string Listen { get; set; } = "";
 
-    /// <summary>Allows plain HTTP on addresses that other machines can reach. Anyone who can read the traffic gets the token that gives
-    /// full access, so use it only in a protected network. False by default.</summary>
+    /// <summary>Allows plain HTTP, and database connections without TLS, on addresses that other machines can reach. Anyone who can read
+    /// the traffic gets full access, so use it only in a protected network. False by default.</summary>
     public bool AllowPlainHttp { get; set; }
 
     /// <summary>The address on which HTTP and gossip listen.</summary>

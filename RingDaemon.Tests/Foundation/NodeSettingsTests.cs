@@ -35,6 +35,25 @@ public sealed class NodeSettingsTests : IDisposable
     }
 
     [Theory]
+    [InlineData(""" "database": { "host": "localhost" } """, true)]
+    [InlineData(""" "database": { "host": "10.0.0.11" } """, false)]
+    [InlineData(""" "database": { "host": "n1.example" } """, false)]
+    [InlineData(""" "database": { "host": "10.0.0.11", "tls": true } """, true)]
+    [InlineData(""" "database": { "host": "10.0.0.11" }, "daemon": { "allowPlainHttp": true } """, true)]
+    public void Database_traffic_between_machines_must_be_encrypted(string settings, bool isAccepted)
+    {
+        File.WriteAllText(_file, $$"""{ "name": "n1", {{settings}} }""");
+        if (isAccepted)
+            Assert.NotNull(NodeSettings.Load(_file));
+        else
+            Assert.Contains(
+                "database:tls",
+                Assert.Throws<SettingsException>(() => NodeSettings.Load(_file)).Message,
+                StringComparison.Ordinal
+            );
+    }
+
+    [Theory]
     [InlineData("{ \"name\": \"n1\" }", MinorityPolicy.Writable)]
     [InlineData("{ \"name\": \"n1\", \"minority\": \"readonly\" }", MinorityPolicy.ReadOnly)]
     [InlineData("{ \"name\": \"n1\", \"minority\": \"writable\" }", MinorityPolicy.Writable)]
