@@ -1,9 +1,10 @@
+using System.Text.RegularExpressions;
 using Connect.Node.Settings;
 
 namespace Connect.Node.Ring;
 
 /// <summary>Creates commands that operators can copy and run.</summary>
-public sealed class RingCommands
+public sealed partial class RingCommands
 {
     /// <summary>The environment variable with the ring's folder. All processes of a local ring have it.</summary>
     public const string FolderVariable = "CONNECT_RING_FOLDER";
@@ -15,6 +16,8 @@ public sealed class RingCommands
 
     /// <summary>How the commands begin and end; null for a local ring, whose commands are the same everywhere on its machine.</summary>
     public CommandForm? Form => _machines is null ? null : _form;
+
+    private bool IsInstalled => _machines is { IsInstalled: true };
 
     /// <summary>Commands for a local ring in <paramref name="folder"/>.</summary>
     public static RingCommands InFolder(string folder) => new(new("./connect", $"--data {Quoted(folder)}"), null);
@@ -35,11 +38,20 @@ public sealed class RingCommands
         );
     }
 
+    /// <summary>Commands for machines that were set up by <c>connect init</c> and <c>connect join</c>. They need no options.</summary>
+    public static RingCommands Installed(Engine engine)
+    {
+        var client = $"{(engine == Engine.MariaDB ? "mariadb" : "mysql")} -S {Installation.DataFolder}/{DatabaseSettings.Socket}";
+        return new(new(Installation.Command, ""), new(Installation.DatabaseService, client, IsInstalled: true));
+    }
+
     /// <summary>Commands for the ring of a program with these settings. The environment tells whether it is a local ring.</summary>
     public static RingCommands Of(NodeSettings settings)
     {
         if (Environment.GetEnvironmentVariable(FolderVariable) is { Length: > 0 } folder)
             return InFolder(folder);
+        if (Installation.HasThisProgram && settings.SettingsFile == Installation.SettingsFile)
+            return Installed(settings.Database.Engine);
         var database = new DatabaseSettings
         {
             Engine = settings.Database.Engine,
@@ -53,11 +65,13 @@ public sealed class RingCommands
     public static string Program(string folder) => $"dotnet {Quoted(Path.Combine(folder, "Cli.dll"))}";
 
     /// <summary>A command with a verb of the command line, like <c>explain n2</c>.</summary>
-    public string Verb(string verb) => $"{_form.Program} {verb} {_form.Options}";
+    public string Verb(string verb) => $"{_form.Program} {verb} {_form.Options}".TrimEnd();
 
     /// <summary>The command that starts a node's stopped programs.</summary>
     public string Start(string node) =>
-        _machines is { } m ? On(node, $"systemctl start {m.Server} connect-daemon connect-board") : Verb($"start {node}");
+        _machines is { } m
+            ? On(node, $"systemctl start {m.Server} connect-daemon connect-board{(IsInstalled ? $" {Installation.BalancerService}" : "")}")
+            : Verb($"start {node}");
 
     /// <summary>The command for programs of a node that do not work. A frozen process still runs, so they are restarted.</summary>
     public string Restart(string node, bool server, bool daemon, bool board)
@@ -74,9 +88,16 @@ public sealed class RingCommands
 
     /// <summary>What gives a node new data if its data folder is lost.</summary>
     public string ReplaceData(string node) =>
-        _machines is null
-            ? Verb($"start {node}")
-            : On(node, "bring back this folder, or see 'A node with lost data' in docs/several-machines.md");
+        _machines switch
+        {
+            null => Verb($"start {node}"),
+            { IsInstalled: true } => Repair(node),
+            _ => On(node, "bring back this folder, or give the node an empty database server with a new server id"),
+        };
+
+    /// <summary>What gives a node a new certificate.</summary>
+    public string RenewCertificate(string node) =>
+        IsInstalled ? Repair(node) : $"create a new one with './connect tls issue {node}' and install it (docs/several-machines.md, TLS)";
 
     /// <summary>The command that runs a statement as the superuser of a node's database server.</summary>
     public string Sql(string node, string statement) =>
@@ -85,19 +106,36 @@ public sealed class RingCommands
             : $"{_form.Program} sql {node} {Quoted(statement)} {_form.Options}";
 
     /// <summary>The command that starts the load balancer.</summary>
-    public string StartLoadBalancer() =>
-        _machines is null ? Verb("start haproxy") : "on the load balancer's machine: systemctl restart haproxy";
+    /// <param name="node">The node whose machine has the load balancer; null if that is not known.</param>
+    public string StartLoadBalancer(string? node = null) =>
+        _machines is null
+            ? Verb("start haproxy")
+            : On(node ?? "the load balancer's machine", $"systemctl restart {(IsInstalled ? Installation.BalancerService : "haproxy")}");
 
     /// <summary>What adds a node.</summary>
-    public string Join() => _machines is null ? Verb("join") : "add a node on another machine (docs/several-machines.md)";
+    public string Join() =>
+        _machines switch
+        {
+            null => Verb("join"),
+            { IsInstalled: true } => On("a machine of the ring", Verb("invite")),
+            _ => "add a node on another machine (docs/several-machines.md)",
+        };
 
     /// <summary>Changes a command that a daemon on another machine made: programs and key files are in other places here.</summary>
     public string Adapted(string fix, CommandForm made) =>
-        fix.Replace($" {made.Options}", $" {_form.Options}", StringComparison.Ordinal)
-            .Replace($"{made.Program} ", $"{_form.Program} ", StringComparison.Ordinal);
+        made.Options.Length == 0
+            ? InstalledVerb().Replace(fix, command => Verb(command.Groups[1].Value))
+            : fix.Replace($" {made.Options}", $" {_form.Options}".TrimEnd(), StringComparison.Ordinal)
+                .Replace($"{made.Program} ", $"{_form.Program} ", StringComparison.Ordinal);
 
     /// <summary>A command that must run on the machine of a node.</summary>
     public static string On(string node, string command) => $"on {node}: {command}";
+
+    private string Repair(string node) => On(node, Verb("init"));
+
+    /// <summary>A verb that can run on any machine. Those after "on NODE:" cannot.</summary>
+    [GeneratedRegex($"(?<=^|&& ){Installation.Command} (.+?)(?= && |$)")]
+    private static partial Regex InstalledVerb();
 
     /// <summary>The text as one word for the shell. SQL often has single quotes, and is easier to read between double quotes.</summary>
     private static string Quoted(string text)
@@ -111,7 +149,8 @@ public sealed class RingCommands
 
     /// <param name="Server">The service of the database server.</param>
     /// <param name="SqlClient">The SQL client with its options.</param>
-    private sealed record Machines(string Server, string SqlClient);
+    /// <param name="IsInstalled">The machines have the package.</param>
+    private sealed record Machines(string Server, string SqlClient, bool IsInstalled = false);
 }
 
 /// <summary>How the commands for a ring begin and end.</summary>

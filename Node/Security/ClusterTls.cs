@@ -32,7 +32,11 @@ public static class ClusterTls
             ? certificate
             : throw new SettingsException(
                 $"{tls.Certificate} expired on {certificate.NotAfter:yyyy-MM-dd}. "
-                    + "Create a new one with './connect tls issue', then restart the daemon."
+                    + (
+                        Installation.HasThisProgram
+                            ? "Run: connect init"
+                            : "Create a new one with './connect tls issue', then restart the daemon."
+                    )
             );
     }
 

@@ -264,7 +264,12 @@ public sealed class RingHealthTests
     [Fact]
     public void The_command_line_accepts_every_suggested_command()
     {
-        RingCommands[] all = [Commands, RingCommands.Of("dotnet /opt/connect/Cli.dll", "https://n1:7081", "/k", "/ca.crt")];
+        RingCommands[] all =
+        [
+            Commands,
+            RingCommands.Of("dotnet /opt/connect/Cli.dll", "https://n1:7081", "/k", "/ca.crt"),
+            RingCommands.Installed(Engine.MariaDB),
+        ];
         var reports = Problems.Concat(Warnings).Select(row => With(row.Data.Item1)).ToList();
         var missing = new RowDifference("post", "0a", ["n2"], new Dictionary<string, string> { ["n1"] = "1" });
         var conflict = new RowDifference(

@@ -23,7 +23,7 @@ internal static partial class SuggestedCommand
         var args = words switch
         {
             [] => null,
-            ["./connect", .. var rest] => rest,
+            ["./connect" or "connect", .. var rest] => rest,
             ["dotnet", _, .. var rest] => rest,
             _ => null,
         };

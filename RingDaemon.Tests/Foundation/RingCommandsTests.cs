@@ -36,6 +36,18 @@ public sealed class RingCommandsTests
     }
 
     [Fact]
+    public void Commands_of_installed_machines_need_options_only_on_another_computer()
+    {
+        var installed = RingCommands.Installed(Engine.MariaDB);
+        var laptop = RingCommands.Of("./connect", "https://10.0.0.12:7081", "cluster.key", null);
+        Assert.Equal("connect explain n2", installed.Verb("explain n2"));
+        Assert.Equal("on n2: systemctl restart connect-database", installed.RestartDatabase("n2"));
+        Assert.Equal(laptop.Verb("explain n2"), laptop.Adapted(installed.Verb("explain n2"), installed.Form!));
+        Assert.Equal("connect explain n2", installed.Adapted(laptop.Verb("explain n2"), laptop.Form!));
+        Assert.Equal("on n2: connect init", laptop.Adapted(installed.ReplaceData("n2"), installed.Form!));
+    }
+
+    [Fact]
     public void Commands_for_separate_machines_name_a_daemon_and_the_key_file()
     {
         var commands = RingCommands.Of(

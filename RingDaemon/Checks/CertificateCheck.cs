@@ -27,7 +27,7 @@ public sealed class CertificateCheck(NodeSettings settings, Func<CancellationTok
 
     public async Task<CheckResult> RunAsync(CancellationToken cancel)
     {
-        var issue = $"create a new one with './connect tls issue {settings.Name}' and install it (docs/several-machines.md, TLS)";
+        var issue = RingCommands.Of(settings).RenewCertificate(settings.Name);
         CheckResult[] results =
         [
             Judge("certificate authority", ExpiryOf(settings.Tls.Ca), "create a new authority and new certificates for all nodes"),
