@@ -142,7 +142,10 @@ public static class DaemonHost
                 settings.Name,
                 () => p.GetRequiredService<ClockCheck>().IsWrong,
                 p.GetRequiredService<ILogger<LoadBalancerUpdater>>()
-            ))
+            )
+            {
+                BoardPort = settings.LoadBalancer.BoardPort,
+            })
             .AddSingleton<ITrafficControl>(p => p.GetRequiredService<LoadBalancerUpdater>())
             .AddHostedService(p => p.GetRequiredService<LoadBalancerUpdater>());
         services
@@ -157,7 +160,7 @@ public static class DaemonHost
             .AddSingleton<ServerActions>()
             .AddSingleton<INodeWatches, NodeWatches>();
         var timings = new RingTimings { LongestHoldDown = TimeSpan.FromSeconds(settings.Daemon.LongestHoldDownSeconds) };
-        services.AddSingleton(new AgentCore(settings.Name, timings, settings.Minority));
+        services.AddSingleton(new AgentCore(settings.Name, timings, settings.Minority, settings.LoadBalancer.PerNode));
         services.AddSingleton<RingAgent>().AddHostedService(p => p.GetRequiredService<RingAgent>());
         services
             .AddSingleton(new StateFile<Absence[]>(state, RetentionWatch.File))

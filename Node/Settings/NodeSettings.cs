@@ -130,6 +130,8 @@ public sealed partial class NodeSettings
         if (!Database.Tls && !Daemon.AllowPlainHttp && !IsLoopback(Database.Host))
             yield return "database:host can be reached from other machines, but database:tls is not true. Anyone who can read the traffic "
                 + "gets all data. Set database:tls to true, or daemon:allowPlainHttp if the network is encrypted, for example by WireGuard";
+        if (LoadBalancer.BoardPort is < 0 or > 65535)
+            yield return "loadBalancer:boardPort must be 0 to 65535";
         if (Database.MaxConnections is < 2 or > 64)
             yield return "database:maxConnections must be 2 to 64";
         foreach (var fault in DaemonFaults())
@@ -407,6 +409,13 @@ public sealed class LoadBalancerSettings
 
     /// <summary>The name of HAProxy's backend with the boards.</summary>
     public string Backend { get; set; } = "boards";
+
+    /// <summary>True if each node has its own HAProxy. Then the daemon sets the states of all members in it. False by default: all daemons
+    /// share one load balancer.</summary>
+    public bool PerNode { get; set; }
+
+    /// <summary>The port at which the load balancer reaches each board. 0, the default: the port of its <c>web:url</c>.</summary>
+    public int BoardPort { get; set; }
 
     /// <summary>A program and its arguments that start the load balancer. The daemon runs it when the load balancer has ended. Leave it
     /// empty if another program, like systemd, supervises the load balancer.</summary>

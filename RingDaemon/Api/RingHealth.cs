@@ -1,5 +1,6 @@
 using Connect.Node.Ring;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Health;
 
 namespace Connect.RingDaemon.Api;
@@ -12,7 +13,8 @@ public static class RingHealth
     /// <param name="report">The answers of the members.</param>
     /// <param name="balancerFault">Why people cannot reach the board through the load balancer; null if they can.</param>
     /// <param name="commands">Formats the commands for this ring.</param>
-    public static RingReport Judged(this RingReport report, string? balancerFault, RingCommands commands)
+    /// <param name="balancerNode">The node whose machine has that load balancer; null if all nodes share it.</param>
+    public static RingReport Judged(this RingReport report, string? balancerFault, RingCommands commands, string? balancerNode = null)
     {
         // A check runs once a second, so it can be late to notice that posts can be written again.
         var writing = report
@@ -39,7 +41,7 @@ public static class RingHealth
         ];
         RingProblem[] problems =
         [
-            .. OfLoadBalancer(report, balancerFault, commands),
+            .. OfLoadBalancer(report, balancerFault, balancerNode, commands),
             .. ofNodes,
             // Rows of tables with different definitions cannot be compared, and a repair would damage them.
             .. Array.Exists(checks, p => p.Problem == TableDifferences.Problem)
@@ -71,12 +73,14 @@ public static class RingHealth
     private static bool IsReason(RingProblem problem, NodeStatus node) =>
         problem.Reason.Length > 0 && node.Why.Contains(problem.Reason, StringComparison.Ordinal);
 
-    private static IEnumerable<RingProblem> OfLoadBalancer(RingReport report, string? fault, RingCommands commands)
+    private static IEnumerable<RingProblem> OfLoadBalancer(RingReport report, string? fault, string? node, RingCommands commands)
     {
         if (report.LoadBalancer.Kind == LoadBalancerKind.None)
             yield break;
+        if (fault is not null && report.Problems.Any(p => p.Node == node && p.Problem == OwnBalancerCheck.Problem))
+            yield break;
         if (fault is not null)
-            yield return new("", "the load balancer does not answer", fault, commands.StartLoadBalancer());
+            yield return new("", "the load balancer does not answer", fault, commands.StartLoadBalancer(node));
         else if (report.Nodes.FirstOrDefault(n => n.State == NodeState.Alive) is { } alive && !report.Nodes.Any(n => n.InLoadBalancer))
             yield return new("", "the load balancer has no node to send people to", "", commands.Verb($"explain {alive.Name}"));
     }

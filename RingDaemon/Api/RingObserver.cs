@@ -57,7 +57,7 @@ public sealed class RingObserver(
                 Commands = commands.Form,
                 Warnings = [.. report.Warnings, .. ForeignDataWarnings.Of(report.Nodes)],
             }
-        ).Judged(fault, commands);
+        ).Judged(fault, commands, settings.LoadBalancer.PerNode ? settings.Name : null);
     }
 
     /// <summary>Asks another member for its report. Null if it is unknown or does not answer.</summary>

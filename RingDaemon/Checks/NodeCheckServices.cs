@@ -48,6 +48,8 @@ internal static class NodeCheckServices
             .AddSingleton<INodeCheck>(_ => new DiskCheck(settings, settings.Clock))
             .AddSingleton<INodeCheck>(_ => new SettingsCheck(settings))
             .AddSingleton<INodeCheck>(_ => new StateFolderCheck(settings));
+        if (settings.LoadBalancer.PerNode)
+            services.AddSingleton<INodeCheck, OwnBalancerCheck>();
         services.AddSingleton<RestoreAccount>(p =>
             async (user, why, cancel) =>
             {

@@ -39,10 +39,13 @@ public sealed partial class LoadBalancerUpdater(
     private readonly long _began = Stopwatch.GetTimestamp();
     private string? _fault;
     private long _answered = Stopwatch.GetTimestamp();
-    private long _letReadAt;
+    private readonly Dictionary<string, long> _letReadAt = [];
 
-    /// <summary>The node that can only be read. HAProxy reports its state as maintenance.</summary>
-    private string? _onlyRead;
+    /// <summary>The nodes that can only be read. HAProxy reports their state as maintenance.</summary>
+    private readonly HashSet<string> _onlyRead = [];
+
+    /// <inheritdoc cref="Node.Settings.LoadBalancerSettings.BoardPort"/>
+    public int BoardPort { get; init; }
 
     public void Want(IReadOnlyDictionary<string, TrafficState> states, View view, bool reserve = false)
     {
@@ -112,19 +115,18 @@ public sealed partial class LoadBalancerUpdater(
                     && !await AnswersAsync(server.Web, "/health/ready", cancel)
                 )
                 {
-                    complete = false;
+                    complete &= server.Name != me; // other members are asked only once a second
                     await LetReadAsync(server, cancel);
                     continue;
                 }
-                if (server.State == TrafficState.Ready && (now is null || now.Host != server.Web.Host || now.Port != server.Web.Port))
-                    await balancer.RegisterAsync(server.Name, server.Web.Host, server.Web.Port, cancel);
+                if (server.State == TrafficState.Ready && (now is null || now.Host != server.Web.Host || now.Port != PortOf(server)))
+                    await balancer.RegisterAsync(server.Name, server.Web.Host, PortOf(server), cancel);
                 else if (now is null)
                     continue; // the load balancer does not know the node, so it sends no traffic to it
-                if (now?.State == server.State && _onlyRead != server.Name)
+                if (now?.State == server.State && !_onlyRead.Contains(server.Name))
                     continue;
                 await balancer.SetStateAsync(server.Name, server.State, cancel);
-                if (_onlyRead == server.Name)
-                    _onlyRead = null;
+                _onlyRead.Remove(server.Name);
                 Log.Changed(log, server.Name, now?.State, server.State);
             }
             // While all nodes get traffic, there are no connections to close.
@@ -153,6 +155,8 @@ public sealed partial class LoadBalancerUpdater(
         return complete;
     }
 
+    private int PortOf(WantedServer server) => BoardPort > 0 ? BoardPort : server.Web.Port;
+
     private WantedServer InReserve(WantedServer server, WantedState wanted, Dictionary<string, Backend> there)
     {
         if (server.State != TrafficState.Ready)
@@ -171,13 +175,13 @@ public sealed partial class LoadBalancerUpdater(
     /// second.</summary>
     private async Task LetReadAsync(WantedServer server, CancellationToken cancel)
     {
-        if (Stopwatch.GetElapsedTime(_letReadAt) < Compare)
+        if (Stopwatch.GetElapsedTime(_letReadAt.GetValueOrDefault(server.Name)) < Compare)
             return;
-        _letReadAt = Stopwatch.GetTimestamp();
+        _letReadAt[server.Name] = Stopwatch.GetTimestamp();
         if (!await AnswersAsync(server.Web, "/health/readable", cancel))
             return;
-        await balancer.LetReadAsync(server.Name, server.Web.Host, server.Web.Port, cancel);
-        _onlyRead = server.Name;
+        await balancer.LetReadAsync(server.Name, server.Web.Host, PortOf(server), cancel);
+        _onlyRead.Add(server.Name);
     }
 
     private async Task<bool> AnswersAsync(Uri web, string path, CancellationToken cancel)

@@ -40,7 +40,8 @@ public static class TrafficPolicy
         return wanted;
     }
 
-    private static TrafficState StateOf(Member self, bool onItsWayOut, bool followed) =>
+    /// <summary>The state that a member sets for itself. The parameters are those of <see cref="Wanted"/>.</summary>
+    public static TrafficState StateOf(Member self, bool onItsWayOut, bool followed) =>
         self switch
         {
             { Liveness: Liveness.Left } => TrafficState.Maintenance,

@@ -11,7 +11,8 @@ namespace Connect.RingDaemon.Daemon;
 /// Decides what a node does, from the results of its checks. Pure: time and results come in, effects go out. <see cref="RingAgent"/>
 /// carries them out. Each rule has its own type, and this class calls them in the right order.
 /// </summary>
-public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy minority = MinorityPolicy.Writable)
+/// <param name="ownsBalancer">No other node controls this node's load balancer.</param>
+public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy minority = MinorityPolicy.Writable, bool ownsBalancer = false)
 {
     /// <summary>The time between two <see cref="AgentInput.Tick"/> inputs.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
@@ -43,6 +44,7 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
     private readonly MinorityRule _minority = new(minority);
     private readonly Draining _draining = new(me);
     private readonly SuccessorRule _successor = new(me);
+    private readonly MemberTraffic _memberTraffic = new(me);
     private readonly WatchedMember _watched = new(me);
     private readonly BrokenLinks _links = new(timings);
     private NameList _linksWatched = NameList.None;
@@ -464,13 +466,10 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
             _effects.Add(new AgentEffect.WatchMember(watched));
         }
         var getsReaders = _successor.IsFollowed && readable;
-        _effects.Add(
-            new AgentEffect.SetTraffic(
-                TrafficPolicy.Wanted(_view, _controller.Plan.Order, me, _draining.IsWanted, getsReaders, readOnly is not null),
-                _view,
-                readOnly is not null
-            )
-        );
+        var traffic = TrafficPolicy.Wanted(_view, _controller.Plan.Order, me, _draining.IsWanted, getsReaders, readOnly is not null);
+        if (ownsBalancer)
+            traffic = _memberTraffic.Judge(_now, _view, traffic.TryGetValue(me, out var own) ? own : null);
+        _effects.Add(new AgentEffect.SetTraffic(traffic, _view, readOnly is not null && !ownsBalancer));
         Report = new(
             _life.Phase,
             _life.Why,
