@@ -168,6 +168,7 @@ public static class DaemonHost
             .AddHostedService(p => p.GetRequiredService<RetentionWatch>());
         services
             .AddSingleton<IOwnData, OwnData>()
+            .AddSingleton<Invitations>()
             .AddSingleton<JoinCalls>()
             .AddSingleton<IJoinCalls>(p => p.GetRequiredService<JoinCalls>());
         services.AddSingleton<RingJoin>().AddHostedService(p => p.GetRequiredService<RingJoin>());

@@ -7,8 +7,16 @@ namespace Connect.RingDaemon.Tests.Api;
 /// <summary>Every call that a daemon answers, taken from its own routes: what is added later is tried as well.</summary>
 public sealed class EndpointSecurityTests : IAsyncLifetime
 {
-    /// <summary>What a stranger may call: that it runs, its figures, and what is sealed.</summary>
-    private static readonly string[] Open = ["GET /health/live", "GET /metrics", "POST /v1/exchange", "POST /v1/join"];
+    /// <summary>What a stranger may call: that it runs, its figures, what is sealed, and what needs a join code.</summary>
+    private static readonly string[] Open =
+    [
+        "GET /health/live",
+        "GET /metrics",
+        "POST /v1/exchange",
+        "POST /v1/join",
+        "GET /v1/introduction",
+        "POST /v1/enroll",
+    ];
 
     private readonly DaemonAlone _daemon = new();
 
@@ -19,7 +27,7 @@ public sealed class EndpointSecurityTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _daemon.DisposeAsync();
 
     [Fact]
-    public async Task Every_call_but_the_open_four_needs_theToken()
+    public async Task Every_call_but_the_open_ones_needs_the_token()
     {
         var routes = _daemon.Routes();
         Assert.True(routes.Count >= 20, string.Join(", ", routes));

@@ -47,6 +47,7 @@ public static class DaemonEndpoints
             .WithMetadata(AllowWithoutToken.Instance);
 
         var v1 = app.MapGroup("/v1");
+        v1.MapEnrollment();
         v1.MapKeys();
         v1.MapPasswords();
         v1.MapPresence();

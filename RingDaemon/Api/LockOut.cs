@@ -35,6 +35,8 @@ public sealed class LockOut(
         "Database accounts and events that it created were replicated, and still work. On each node, drop those that you do not know: "
             + "SELECT User, Host FROM mysql.user; SELECT EVENT_SCHEMA, EVENT_NAME FROM information_schema.EVENTS",
         "Install the machine again before it joins, and give it another address: its certificate stays valid for the old one.",
+        "If it was set up by init or join, its root could read the key of the certificate authority. Replace the authority "
+            + "(docs/several-machines.md, TLS).",
     ];
 
     /// <summary>The step that is running; null if there is none.</summary>
