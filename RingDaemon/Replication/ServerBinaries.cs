@@ -89,6 +89,7 @@ public sealed record ServerBinaries
                 "--auth-root-authentication-method=socket",
                 "--skip-test-db",
                 "--skip-name-resolve",
+                "--force", // otherwise it fails on a machine that cannot resolve its own name
                 .. BaseFolder is null ? [] : new[] { $"--basedir={BaseFolder}" },
                 .. asRoot,
             ]
