@@ -16,27 +16,28 @@ public sealed class RenewServerTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
-    [InlineData("mariadbd", "[mariadbd]\nserver_id = 70001\ngtid_domain_id = 70001\n", "stop mariadb\nstart mariadb\n")]
-    [InlineData("mysqld", "[mysqld]\nserver_id = 70001\n", "stop mysql\nstart mysql\n")]
-    public async Task A_request_of_the_daemon_restarts_the_server_with_a_new_identity(string server, string identity, string services)
+    [InlineData("server_id = 3\ngtid_domain_id = 3\n", "server_id = 70001\ngtid_domain_id = 70001\n")]
+    [InlineData("server_id = 3\n", "server_id = 70001\n")]
+    public async Task A_request_of_the_daemon_restarts_the_server_with_a_new_identity(string before, string after)
     {
-        Stub(server, $"echo 'datadir {_folder.Path}/'");
-        await File.WriteAllTextAsync(_folder.At("auto.cnf"), "the old UUID", TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(_folder.At("options"), $"datadir = {_folder.Path}\n{before}");
+        await File.WriteAllTextAsync(_folder.At("auto.cnf"), "the old UUID");
         Assert.Equal(0, await RunAsync("request-renewal"));
         Assert.Equal(0, await RunAsync("renew-server", _folder.At("renew-server.request")));
-        Assert.Equal(identity, Read("identity.cnf"));
-        Assert.Equal(services, Read("services"));
-        Assert.Equal(server == "mariadbd", File.Exists(_folder.At("auto.cnf")));
+        Assert.Equal($"datadir = {_folder.Path}\n{after}", Read("options"));
+        Assert.Equal("stop connect-database\nstart connect-database\n", Read("services"));
+        Assert.False(File.Exists(_folder.At("auto.cnf")));
         Assert.False(File.Exists(_folder.At("renew-server.request")));
     }
 
     [Fact]
     public async Task A_request_that_is_not_two_numbers_changes_nothing()
     {
-        Stub("mariadbd", $"echo 'datadir {_folder.Path}/'");
-        await File.WriteAllTextAsync(_folder.At("request"), "7\\nuser=root 8\n", TestContext.Current.CancellationToken);
+        var options = $"datadir = {_folder.Path}\nserver_id = 8\n";
+        await File.WriteAllTextAsync(_folder.At("options"), options);
+        await File.WriteAllTextAsync(_folder.At("request"), "7\\nuser=root 8\n");
         Assert.Equal(2, await RunAsync("renew-server", _folder.At("request")));
-        Assert.False(File.Exists(_folder.At("identity.cnf")));
+        Assert.Equal(options, Read("options"));
         Assert.False(File.Exists(_folder.At("services")));
     }
 
@@ -53,7 +54,7 @@ public sealed class RenewServerTests : IDisposable
         var start = new ProcessStartInfo(Path.Combine(Programs.Repository, "config", script), arguments);
         start.Environment["PATH"] = $"{_folder.Path}:/usr/bin:/bin";
         start.Environment["STATE_DIRECTORY"] = _folder.Path;
-        start.Environment["CONNECT_IDENTITY_FILE"] = _folder.At("identity.cnf");
+        start.Environment["CONNECT_OPTION_FILE"] = _folder.At("options");
         start.Environment[IdentityRenewal.OfferedId] = "70001";
         start.Environment[IdentityRenewal.RetiredId] = "3";
         using var process = Process.Start(start)!;
