@@ -46,7 +46,7 @@ public static partial class CommandLine
             foreach (var fault in parse.Errors)
                 configuration.Error.WriteLine($"connect: {InvalidValue().Replace(fault.Message, "'$1' is not a valid value for $2.")}");
             var path = string.Join(' ', Path(parse.CommandResult.Command));
-            configuration.Error.WriteLine($"'./connect {(path.Length > 0 ? path + " " : "")}--help' shows the usage.");
+            configuration.Error.WriteLine($"'{Examples.Launcher} {(path.Length > 0 ? path + " " : "")}--help' shows the usage.");
             return ExitCodes.Usage;
         }
         if (FindEmpty(parse) is { } empty)
@@ -118,6 +118,8 @@ public static partial class CommandLine
             MembersVerb.Create(),
             ExplainVerb.Create(),
             AuditVerb.Create(),
+            InitVerb.Create(),
+            InviteVerb.Create(),
             JoinVerb.Create(),
             LeaveVerb.Create(),
             ForgetVerb.Create(),

@@ -98,10 +98,17 @@ internal sealed class HaproxyProcess(RingFolder folder, RingDescription ring)
         // Derived from the cluster's key, so that cookies stay valid after a restart of HAProxy.
         var cookieKey = Convert.ToHexStringLower(ClusterKeys.Derive(ClusterKeys.Load(folder.KeyFile).Primary, "haproxy-cookie"))[..32];
         var named = ring.Nodes.Select(n => $"  server {n.Name} {ring.HostOf(n)}:{ring.PortsOf(n).Web} check disabled");
-        var next = ring.Nodes.Max(n => n.Index) + 1;
+        return Configuration(folder.HaproxySocket, $"{ring.BoardHost}:{ring.Port}", cookieKey, named, ring.Nodes.Max(n => n.Index) + 1);
+    }
+
+    /// <summary>Fills in <c>config/haproxy.cfg</c>, which explains the values.</summary>
+    /// <param name="named">A <c>server</c> line for each known node.</param>
+    /// <param name="next">The number of the first free slot.</param>
+    public static string Configuration(string socket, string bind, string cookieKey, IEnumerable<string> named, int next)
+    {
         return File.ReadAllText(Programs.Configuration("haproxy.cfg"))
-            .Replace("%SOCKET%", Quoted(folder.HaproxySocket), StringComparison.Ordinal)
-            .Replace("%BIND%", $"{ring.BoardHost}:{ring.Port}", StringComparison.Ordinal)
+            .Replace("%SOCKET%", Quoted(socket), StringComparison.Ordinal)
+            .Replace("%BIND%", bind, StringComparison.Ordinal)
             .Replace("%COOKIE_KEY%", cookieKey, StringComparison.Ordinal)
             .Replace("%ERROR_PAGE%", Quoted(Programs.Configuration("unavailable.html")), StringComparison.Ordinal)
             .Replace("%SERVERS%", string.Join('\n', named), StringComparison.Ordinal)

@@ -1,4 +1,5 @@
 using Connect.Node.Ring;
+using Connect.Node.Settings;
 
 namespace Connect.Cli.Local;
 
@@ -12,7 +13,9 @@ public sealed record Programs(string Cli, string Daemon, string Board)
     public static string Repository => Above("Connect.sln") ?? Environment.CurrentDirectory;
 
     /// <summary>What people type to start the command line.</summary>
-    public static string Launcher =>
+    public static string Launcher => Installation.HasThisProgram ? Installation.Command : LauncherOfBuild;
+
+    private static string LauncherOfBuild =>
         File.Exists(Path.Combine(Repository, "connect")) ? "./connect" : RingCommands.Program(AppContext.BaseDirectory);
 
     /// <summary>
@@ -45,8 +48,8 @@ public sealed record Programs(string Cli, string Daemon, string Board)
     {
         var path = new[]
         {
-            Path.Combine(Repository, "config", name),
             Path.Combine(AppContext.BaseDirectory, "config", name),
+            Path.Combine(Repository, "config", name),
         }.FirstOrDefault(File.Exists);
         return path ?? throw new LocalRingException($"config/{name} not found. Run this from a checkout of Connect.");
     }

@@ -19,10 +19,8 @@ internal static partial class ServerPrograms
     /// <exception cref="LocalRingException">No database server was found or could be downloaded.</exception>
     public static async Task<ServerBinaries> FindAsync(Engine? wanted, IRingProgress progress, CancellationToken cancel)
     {
-        if (wanted is null or Engine.MySQL && await InstalledMySqlAsync(cancel) is { } mysql)
-            return mysql;
-        if (wanted is null or Engine.MariaDB && await InstalledMariaDbAsync(cancel) is { } mariadb)
-            return mariadb;
+        if (await InstalledAsync(wanted, cancel) is { } installed)
+            return installed;
         if (wanted is null or Engine.MySQL && await PrivateMySqlAsync(cancel) is { } unpacked)
             return unpacked;
         if (wanted is Engine.MySQL)
@@ -38,6 +36,15 @@ internal static partial class ServerPrograms
                 $"MariaDB {OldestMariaDb} or later was not found on PATH. "
                     + "Install it (apt-get install mariadb-server-core), or use --engine mysql."
             );
+    }
+
+    /// <summary>The server that is installed on this machine; null if there is none, or it is too old.</summary>
+    /// <param name="wanted">The engine; null for the first one found: MySQL, then MariaDB.</param>
+    public static async Task<ServerBinaries?> InstalledAsync(Engine? wanted, CancellationToken cancel)
+    {
+        if (wanted is null or Engine.MySQL && await InstalledMySqlAsync(cancel) is { } mysql)
+            return mysql;
+        return wanted is null or Engine.MariaDB ? await InstalledMariaDbAsync(cancel) : null;
     }
 
     /// <summary>The full path of a program; null if it is neither in PATH nor in a system folder.</summary>

@@ -35,7 +35,9 @@ internal sealed class BoardTargetOptions
     /// <exception cref="UsageException">An option is missing.</exception>
     public async Task<(string Url, string Token)> ReadAsync(ParseResult parse, CancellationToken cancel)
     {
+        var isHere = _ring.NamesThisMachine(parse);
         var file = parse.GetValue(_tokenFile)
+            ?? (isHere && File.Exists(Installation.TokenFile) ? Installation.TokenFile : null)
             ?? (
                 _ring.NamesDaemon(parse)
                     ? throw new UsageException("An administrator's token is needed. Name the file that contains it with --token-file FILE.")
@@ -44,6 +46,8 @@ internal sealed class BoardTargetOptions
         var url = parse.GetValue(_board);
         if (url is not null && !(Uri.TryCreate(url, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https"))
             throw new UsageException($"--board must be an address like http://127.0.0.1:8080, not '{url}'.");
+        if (url is null && isHere)
+            url = InstalledNode.Settings().Web.Url;
         if (url is null)
         {
             var ring = _ring.Connect(parse);

@@ -3,6 +3,7 @@ using Connect.Cli.Local;
 using Connect.Cli.Output;
 using Connect.Node.Ring;
 using Connect.Node.Security;
+using Connect.Node.Settings;
 
 namespace Connect.Cli.Targets;
 
@@ -68,13 +69,28 @@ internal sealed class RingTargetOptions
     }
 
     /// <summary>The folder in <c>--data</c>, or the default one.</summary>
-    public static RingFolder Folder(string? data) => new(data ?? DefaultFolder);
+    /// <exception cref="UsageException">This machine is a node. The command would start or change a second board.</exception>
+    public static RingFolder Folder(string? data) =>
+        data is null && InstalledNode.Exists
+            ? throw new UsageException(
+                "This command is for a local ring (--data DIR), but this machine is a node. "
+                    + "Use connect init to start its services, systemctl to stop them, and journalctl -u 'connect-*' to read their logs."
+            )
+            : new(data ?? DefaultFolder);
 
     public bool Json(ParseResult parse) => _withJson && parse.GetValue(_json);
 
     public string? Data(ParseResult parse) => parse.GetValue(_data);
 
-    public bool NamesDaemon(ParseResult parse) => parse.GetValue(_node) is not null;
+    /// <summary>Whether the command goes to a daemon on a machine, and not to a local ring.</summary>
+    public bool NamesDaemon(ParseResult parse) => parse.GetValue(_node) is not null || NamesThisMachine(parse);
+
+    /// <summary>Whether the command goes to the node that is installed on this machine.</summary>
+    public bool NamesThisMachine(ParseResult parse) =>
+        parse.GetValue(_node) is null
+        && parse.GetValue(_data) is null
+        && Installation.HasThisProgram
+        && (InstalledNode.Exists || !Directory.Exists(DefaultFolder));
 
     public string? KeyFile(ParseResult parse) => parse.GetValue(_keyFile);
 
@@ -86,6 +102,12 @@ internal sealed class RingTargetOptions
             throw new UsageException("--node and --data cannot be used together. Use one of them to name the ring.");
         if (node is not null && !(Uri.TryCreate(node, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https"))
             throw new UsageException($"--node must be a daemon's address like http://10.0.0.5:7081, not '{node}'.");
+        var hasKey = keyFile is not null || Environment.GetEnvironmentVariable("CONNECT_KEY_FILE") is { Length: > 0 };
+        if (NamesThisMachine(parse) || (node is not null && !hasKey && InstalledNode.Exists))
+        {
+            var here = InstalledNode.Connect(parse.InvocationConfiguration.Error, node);
+            return here with { KeyFile = keyFile ?? here.KeyFile, CaFile = parse.GetValue(_ca) ?? here.CaFile };
+        }
         var folder = node is null ? Folder(data) : null;
         var ring = folder is null ? null : RingDescription.Load(folder);
         keyFile ??= Environment.GetEnvironmentVariable("CONNECT_KEY_FILE") is { Length: > 0 } named

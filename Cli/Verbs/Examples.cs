@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using System.Runtime.CompilerServices;
+using Connect.Node.Settings;
 
 namespace Connect.Cli.Verbs;
 
@@ -9,6 +10,9 @@ namespace Connect.Cli.Verbs;
 internal static class Examples
 {
     private static readonly ConditionalWeakTable<Command, (string Line, string Does)[]> Known = [];
+
+    /// <summary>What people type to start the command line. Examples are written with <c>./connect</c>.</summary>
+    public static string Launcher => Installation.HasThisProgram ? Installation.Command : "./connect";
 
     public static Command Add(Command command, params (string Line, string Does)[] examples)
     {
@@ -30,14 +34,14 @@ internal sealed class HelpWithExamples(HelpAction usual) : SynchronousCommandLin
         var result = usual.Invoke(parseResult);
         parseResult.InvocationConfiguration.Output = output;
         // Show ./connect instead of the name of the program.
-        output.Write(text.ToString().Replace($"  {RootCommand.ExecutableName} ", "  ./connect ", StringComparison.Ordinal));
+        output.Write(text.ToString().Replace($"  {RootCommand.ExecutableName} ", $"  {Examples.Launcher} ", StringComparison.Ordinal));
         var examples = Examples.Of(parseResult.CommandResult.Command);
         if (examples.Length == 0)
             return result;
         var width = examples.Max(e => e.Line.Length);
         output.WriteLine("Examples:");
         foreach (var (line, does) in examples)
-            output.WriteLine($"  {line.PadRight(width)}  {does}");
+            output.WriteLine($"  {line.PadRight(width).Replace("./connect", Examples.Launcher, StringComparison.Ordinal)}  {does}");
         output.WriteLine();
         return result;
     }

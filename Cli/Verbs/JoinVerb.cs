@@ -2,30 +2,49 @@ using System.CommandLine;
 using Connect.Cli.Local;
 using Connect.Cli.Output;
 using Connect.Cli.Targets;
+using Connect.Node.Security;
 
 namespace Connect.Cli.Verbs;
 
-/// <summary><c>join</c>: adds a node to a local ring.</summary>
+/// <summary><c>join</c>: makes this machine a node of a ring, or adds a node to a local ring.</summary>
 internal static class JoinVerb
 {
     public static Command Create()
     {
         var engine = EngineOption.Create("Database server of the new node; it must be the same as the ring's (default: the ring's)");
         var dryRun = RingTargetOptions.DryRunOption();
-        var wait = RingTargetOptions.WaitOption(seconds: 180);
-        var command = new Command("join", "Add a node. It first copies the ring's data, then it gets traffic.") { engine, dryRun, wait };
+        var wait = RingTargetOptions.WaitOption(MachineOptions.WaitSeconds);
+        var host = new Argument<string?>("HOST")
+        {
+            Arity = ArgumentArity.ZeroOrOne,
+            Description = "Address of the machine that made the code (without it: add a node to a local ring)",
+        };
+        var code = new Option<string?>("--code") { Description = "The code from connect init or connect invite", HelpName = "CODE" };
+        var command = new Command("join", "Add a node. It first copies the ring's data, then it gets traffic.") { host, code };
+        var machine = MachineOptions.AddTo(command, engine, dryRun, wait);
         var options = RingTargetOptions.AddTo(command);
-        Examples.Add(command, ("./connect join", "add a node to the local ring"), ("./connect join --dry-run", "show what would be added"));
+        Examples.Add(
+            command,
+            ("./connect join 10.0.0.11 --code CODE", "make this machine a node; connect invite prints this command"),
+            ("./connect join", "add a node to the local ring"),
+            ("./connect join --dry-run", "show what would be added")
+        );
         command.SetAction(
             async (parse, cancel) =>
             {
-                if (options.NamesDaemon(parse))
+                if (parse.GetValue(host) is { } member)
+                {
+                    if (options.Data(parse) is not null || options.Json(parse))
+                        throw new UsageException("--data and --json are for a local ring. Leave them out, or leave HOST out.");
+                    var parsed = JoinCode.Parse(parse.GetValue(code) ?? "")
+                        ?? throw new UsageException("--code is missing or incomplete. Copy the whole command that connect invite prints.");
+                    return await InitVerb.RunAsync(parse, machine.Read(parse), new(member, parsed), cancel);
+                }
+                if (options.NamesDaemon(parse) || parse.GetValue(code) is not null || machine.AreUsed(parse))
                 {
                     throw new UsageException(
-                        "To add another machine, put this ring's daemon address into daemon:join of that machine's node.json "
-                            + "(config/node.sample.json), copy the cluster's key there, and start its daemon. "
-                            + "docs/several-machines.md describes the steps. "
-                            + "Without --node, join adds a node to a local ring."
+                        "To add a machine, run connect invite on a machine of the ring. Then run the command that it prints on the new "
+                            + "machine: connect join HOST --code CODE"
                     );
                 }
                 var ring = LocalRing.Open(RingTargetOptions.Folder(options.Data(parse)).Path);

@@ -105,7 +105,7 @@ internal static class LoadVerb
                     throw new UsageException("--keep-constant cannot be used with --inject or --ramp-to.");
                 if (parse.GetValue(target) is not null && parse.GetValue(data) is not null)
                     throw new UsageException("--target and --data cannot be used together. Use one of them to name the board.");
-                var board = Target(parse.GetValue(target), RingTargetOptions.Folder(parse.GetValue(data)), parse.GetValue(tokenFile));
+                var board = Target(parse.GetValue(target), parse.GetValue(data), parse.GetValue(tokenFile));
                 if (chosen.HasPosts && board.Token is null)
                     throw new UsageException($"'{chosen.Name}' posts. Name a file with an administrator's token: --token-file FILE.");
                 var (before, length) = (Seconds(warmUp), Seconds(during));
@@ -161,9 +161,9 @@ internal static class LoadVerb
 
     /// <exception cref="UsageException">The address or the file of the token is wrong.</exception>
     /// <exception cref="LocalRingException">No board is named, and there is no local ring.</exception>
-    private static LoadTarget Target(string? url, RingFolder folder, string? tokenFile)
+    private static LoadTarget Target(string? url, string? data, string? tokenFile)
     {
-        if (url is null)
+        if (url is null && RingTargetOptions.Folder(data) is var folder)
             return new(
                 RingDescription.Load(folder).BoardUrl,
                 SecretFile.Read(tokenFile ?? folder.TokenFile).Trim(),

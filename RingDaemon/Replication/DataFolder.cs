@@ -14,6 +14,9 @@ public static class DataFolder
     /// cref="InitialiseAsync"/>.</summary>
     public static bool IsInitialised(string folder) => Directory.Exists(Path.Combine(folder, "mysql")) && !File.Exists(Marker(folder));
 
+    /// <summary>Whether the folder is left from an interrupted <see cref="InitialiseAsync"/>.</summary>
+    public static bool WasInterrupted(string folder) => File.Exists(Marker(folder));
+
     /// <summary>The folder for the server's temporary tables, beside its data folder. It must not be shared: when MariaDB starts, it
     /// deletes all files named <c>#sql...</c> in its tmpdir, also those of other servers.</summary>
     public static string TemporaryFolder(string folder) => Path.GetFullPath(folder).TrimEnd('/') + ".tmp";

@@ -26,6 +26,9 @@ public sealed record ServerPlan(ServerBinaries Binaries, string DataFolder, stri
     /// allows writes.</summary>
     public bool OpenFromStart { get; init; }
 
+    /// <summary>The server runs as root. By default, it runs as the user of this process.</summary>
+    public bool AsRoot { get; init; } = Environment.IsPrivilegedProcess;
+
     /// <summary>An operator's own lines, added at the end.</summary>
     public IReadOnlyList<string> Extra { get; init; } = [];
 }
@@ -95,7 +98,7 @@ public static class OptionFile
             Path.GetFullPath(plan.InitFile),
             "sets schema and accounts at every start, because a copied folder has the passwords of another node"
         );
-        if (Environment.IsPrivilegedProcess)
+        if (plan.AsRoot)
             Line("user", "root", "without this, the server refuses to run as root");
         Line("bind_address", plan.BindAddress);
         Line("port", plan.Port);

@@ -35,11 +35,14 @@ public sealed partial class IdentityRenewal(
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>A random number of two billion, because two nodes can need a new id at the same time without reaching each other.</summary>
+    public static uint RandomServerId() => (uint)RandomNumberGenerator.GetInt32(10_000, int.MaxValue);
+
+    /// <summary>A <see cref="RandomServerId"/> that no member has.</summary>
     public uint NewServerId()
     {
         while (true)
         {
-            var id = (uint)RandomNumberGenerator.GetInt32(10_000, int.MaxValue);
+            var id = RandomServerId();
             if (membership.Current.Members.All(m => m.Facts.ServerId != id))
                 return id;
         }

@@ -1,0 +1,60 @@
+using System.Net;
+using Connect.Node.Settings;
+using Connect.RingDaemon.Replication;
+
+namespace Connect.Cli.Machines;
+
+/// <summary>What this machine's node is, or will be.</summary>
+/// <param name="Name">The node's name.</param>
+/// <param name="Address">The address at which the other machines reach this one.</param>
+/// <param name="PublicUrl">The address that users type.</param>
+/// <param name="Server">The programs of the database server.</param>
+internal sealed record MachinePlan(string Name, IPAddress Address, Uri PublicUrl, ServerBinaries Server)
+{
+    public const int DatabasePort = 3306;
+
+    public const int DaemonPort = 7081;
+
+    public const int BoardPort = 8081;
+
+    /// <summary>The port at which the members' load balancers reach this machine's board, with TLS.</summary>
+    public const int BoardTlsPort = 8444;
+
+    /// <summary>The port that redirects to HTTPS.</summary>
+    public const int HttpPort = 80;
+
+    /// <summary>The TCP ports that the other machines use.</summary>
+    public static IReadOnlyList<int> MemberPorts { get; } = [DatabasePort, DaemonPort, BoardPort, BoardTlsPort];
+
+    /// <summary>The ring's name.</summary>
+    public string Cluster { get; init; } = "connect";
+
+    public MinorityPolicy Minority { get; init; }
+
+    /// <summary>The certificate for <see cref="PublicUrl"/>; null without HTTPS.</summary>
+    public PublicCertificate? Certificate { get; init; }
+
+    /// <summary>The machine is not a node yet.</summary>
+    public bool IsNew { get; init; }
+
+    /// <summary>The ring does not exist yet, and this node creates it.</summary>
+    public bool IsFounder { get; init; }
+
+    /// <summary>The daemons that are asked for the ring's data; empty if the node has the data, or creates the ring.</summary>
+    public IReadOnlyList<string> Donors { get; init; } = [];
+
+    public bool IsHttps => PublicUrl.Scheme == Uri.UriSchemeHttps;
+
+    /// <summary><see cref="PublicUrl"/> without a slash at the end.</summary>
+    public string Board => PublicUrl.GetLeftPart(UriPartial.Authority);
+
+    /// <summary>The TCP ports that users use.</summary>
+    public IReadOnlyList<int> PublicPorts => PortsOf(PublicUrl);
+
+    /// <summary>The TCP ports that users use with this public address.</summary>
+    public static IReadOnlyList<int> PortsOf(Uri publicUrl) =>
+        publicUrl.Scheme == Uri.UriSchemeHttps ? [HttpPort, publicUrl.Port] : [publicUrl.Port];
+
+    /// <summary>The address of the daemon on a machine.</summary>
+    public static string DaemonAt(IPAddress address) => $"https://{address}:{DaemonPort}";
+}

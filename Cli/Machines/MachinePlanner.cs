@@ -1,0 +1,92 @@
+using System.Net;
+using Connect.Cli.Local;
+using Connect.Node.Settings;
+using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Gossip;
+using Connect.RingDaemon.Membership;
+using Connect.RingDaemon.Replication;
+
+namespace Connect.Cli.Machines;
+
+/// <summary>Makes a plan from the operator's options and from what this machine has. It changes nothing.</summary>
+/// <param name="request">The options.</param>
+/// <param name="current">The settings of this machine's node; null if it has none.</param>
+internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current)
+{
+    /// <summary>The plan for the first node of a new ring.</summary>
+    public async Task<MachinePlan> FounderAsync(CancellationToken cancel)
+    {
+        var address = request.Address ?? Preconditions.FindAddress(null);
+        return await PlanAsync("n1", address, new($"http://{address}"), request.Engine, cancel) with { IsFounder = true };
+    }
+
+    /// <summary>The address that this machine has in the ring of a member.</summary>
+    public IPAddress AddressTowards(IPAddress member) =>
+        current is null ? request.Address ?? Preconditions.FindAddress(member) : CurrentAddress();
+
+    /// <summary>The plan for a node that gets its name and secrets from a member.</summary>
+    public async Task<MachinePlan> NewcomerAsync(IPAddress member, Introduction ring, Enrollment enrollment, CancellationToken cancel)
+    {
+        var address = AddressTowards(member);
+        var url = new UriBuilder(enrollment.PublicUrl);
+        // Without a common name or address, users type the address of any machine.
+        if (url.Host == member.ToString())
+            url.Host = address.ToString();
+        var plan = current is null ? await PlanAsync(enrollment.Name, address, url.Uri, ring.Engine, cancel) : await CurrentAsync(cancel);
+        return plan with { Cluster = enrollment.Cluster, Minority = enrollment.Minority, Donors = [MachinePlan.DaemonAt(member)] };
+    }
+
+    /// <summary>The plan for the node that this machine already is.</summary>
+    public async Task<MachinePlan> CurrentAsync(CancellationToken cancel)
+    {
+        var plan = await PlanAsync(current!.Name, CurrentAddress(), new(current.Web.LinksBegin), current.Database.Engine, cancel);
+        return plan with
+        {
+            IsFounder = current.Daemon.Founder,
+            Donors = MachineDatabase.IsUsable(plan.Server.Engine) ? [] : KnownMembers(),
+        };
+    }
+
+    private IPAddress CurrentAddress()
+    {
+        if (current!.Database.DataFolder != Installation.DataFolder || !IPAddress.TryParse(current.Database.Host, out var address))
+            throw new SettingsException(
+                $"{Installation.SettingsFile} was not created by init or join, or database:host or database:dataFolder was changed. "
+                    + "Nothing was changed."
+            );
+        return request.Address is null || request.Address.Equals(address)
+            ? address
+            : throw new SettingsException(
+                $"This machine is the node {current.Name} with the address {address}. To change it, remove the node and join again."
+            );
+    }
+
+    /// <summary>The first node has no members in its settings, but its daemon has saved them.</summary>
+    private string[] KnownMembers()
+    {
+        var saved = new MembershipStore(Installation.StateFolder).Load(out _);
+        string[] others =
+        [
+            .. saved.Where(m => m.Liveness != Liveness.Left && m.Facts.Name != current!.Name).Select(m => m.Facts.DaemonUrl),
+        ];
+        return others.Length > 0 ? others : current!.Daemon.Join;
+    }
+
+    private async Task<MachinePlan> PlanAsync(string name, IPAddress address, Uri url, Engine? engine, CancellationToken cancel)
+    {
+        var plan = new MachinePlan(name, address, request.PublicUrl ?? url, await ServerAsync(engine, cancel)) { IsNew = current is null };
+        return plan with { Certificate = request.Certificate ?? (plan.IsHttps ? PublicCertificate.Remembered : null) };
+    }
+
+    private async Task<ServerBinaries> ServerAsync(Engine? engine, CancellationToken cancel)
+    {
+        if (request.Engine is { } wanted && wanted != engine)
+            throw new SettingsException($"This ring runs on {engine}. A {wanted} server cannot replicate with it. Leave --engine out.");
+        return await ServerPrograms.InstalledAsync(engine, cancel)
+            ?? throw new SettingsException(
+                engine == Engine.MySQL
+                    ? "This ring needs MySQL 8.4 or later, which is not installed. Install its server, then run the command again."
+                    : "This ring needs MariaDB 10.11 or later, which is not installed. Run: apt-get install mariadb-server-core"
+            );
+    }
+}

@@ -1,0 +1,81 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Connect.Node.Settings;
+
+namespace Connect.Cli.Machines;
+
+/// <summary>This machine's <c>node.json</c>. The operator may edit it, so later only single values are changed.</summary>
+internal static class MachineSettings
+{
+    public const string KeyFile = Installation.StateFolder + "/cluster.key";
+
+    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
+
+    /// <summary>The settings of a new node.</summary>
+    public static string Text(MachinePlan plan) =>
+        TextOf(
+            new JsonObject
+            {
+                ["name"] = plan.Name,
+                ["cluster"] = plan.Cluster,
+                ["minority"] = plan.Minority.ToString().ToLowerInvariant(),
+                ["stateFolder"] = Installation.StateFolder,
+                ["keyFile"] = KeyFile,
+                ["database"] = new JsonObject
+                {
+                    ["engine"] = plan.Server.Engine.ToString(),
+                    ["host"] = plan.Address.ToString(),
+                    ["port"] = MachinePlan.DatabasePort,
+                    ["tls"] = true,
+                    ["dataFolder"] = Installation.DataFolder,
+                    ["accountsFile"] = MachineDatabase.AccountsFile,
+                    ["renewCommand"] = new JsonArray($"{Installation.ProgramFolder}/config/request-renewal"),
+                },
+                ["daemon"] = new JsonObject
+                {
+                    ["url"] = MachinePlan.DaemonAt(plan.Address),
+                    ["founder"] = plan.IsFounder,
+                    ["join"] = JsonSerializer.SerializeToNode(plan.Donors),
+                },
+                ["tls"] = new JsonObject
+                {
+                    ["ca"] = NodeCertificate.AuthorityFile,
+                    ["certificate"] = NodeCertificate.FileOf(plan),
+                    ["key"] = NodeCertificate.KeyFileOf(plan),
+                },
+                ["web"] = new JsonObject
+                {
+                    ["url"] = $"http://{plan.Address}:{MachinePlan.BoardPort}",
+                    ["publicUrl"] = plan.Board,
+                    // Requests of all load balancers arrive through the one on this machine.
+                    ["trustedProxies"] = new JsonArray(plan.Address.ToString()),
+                    ["searchFile"] = "/var/cache/connect-board/search.db",
+                },
+                ["loadBalancer"] = new JsonObject
+                {
+                    ["kind"] = "haproxy",
+                    ["socket"] = MachineBalancer.RuntimeSocket,
+                    ["perNode"] = true,
+                    ["boardPort"] = MachinePlan.BoardTlsPort,
+                },
+            }
+        );
+
+    /// <summary>Sets one value, unless the file has it. Comments in the file are lost then.</summary>
+    /// <param name="readers">The services that must be restarted afterwards.</param>
+    public static async Task SetAsync<T>(MachineChanges changes, string section, string name, T value, params string[] readers)
+    {
+        var file = JsonNode.Parse(
+            await File.ReadAllTextAsync(Installation.SettingsFile),
+            new() { PropertyNameCaseInsensitive = true },
+            new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true }
+        )!;
+        var (group, wanted) = (file[section] ??= new JsonObject(), JsonSerializer.SerializeToNode(value));
+        if (JsonNode.DeepEquals(group[name], wanted))
+            return;
+        group[name] = wanted;
+        await changes.WriteAsync(Installation.SettingsFile, TextOf(file), null, readers);
+    }
+
+    private static string TextOf(JsonNode settings) => settings.ToJsonString(Indented) + "\n";
+}

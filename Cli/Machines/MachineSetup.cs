@@ -1,0 +1,188 @@
+using Connect.Cli.Local;
+using Connect.Cli.Targets;
+using Connect.Node.Security;
+using Connect.Node.Settings;
+using Connect.RingDaemon.Gossip;
+
+namespace Connect.Cli.Machines;
+
+/// <summary>Makes this machine a node. It checks everything first. Then it writes the secrets and the settings. All other files follow from
+/// these, so a second run finishes an interrupted one, and repairs what is missing.</summary>
+internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
+{
+    private static readonly string[] Secrets =
+    [
+        NodeCertificate.AuthorityFile,
+        NodeCertificate.AuthorityKeyFile,
+        MachineSettings.KeyFile,
+        MachineDatabase.AccountsFile,
+    ];
+
+    /// <param name="inviter">The member through which this machine joins; null to create a ring or to repair the node.</param>
+    /// <returns>The node, and the changes that were made. In a dry run: those that would be made.</returns>
+    /// <exception cref="SettingsException">A precondition is not met, or the node does not start. The message says what to do.</exception>
+    public async Task<(MachinePlan Plan, IReadOnlyList<string> Changes)> RunAsync(Inviter? inviter, CancellationToken cancel)
+    {
+        Preconditions.RequireSystem();
+        using var turn = TakeTurn();
+        progress.Doing("Checking this machine");
+        var current = InstalledNode.Exists ? InstalledNode.Settings() : null;
+        if (inviter is not null && current is not null)
+            RequireSameRing(inviter, current);
+        var (plan, writeSecrets) = await PlanAsync(inviter, current, cancel);
+        if (request.DryRun && writeSecrets is not null)
+            return (plan, StepsOf(plan));
+        var changes = new MachineChanges(request.DryRun, progress, cancel);
+        if (writeSecrets is not null)
+            await CreateAsync(plan, writeSecrets, changes, cancel);
+        await ApplyAsync(plan, changes, cancel);
+        if (request.DryRun)
+            return (plan, changes.Done);
+        if (plan.IsFounder)
+            await CreateRingAsync(changes, cancel);
+        if (request.Wait > TimeSpan.Zero)
+            await new MachineReadiness(plan.Name, progress).WaitAsync(request.Wait, cancel);
+        return (plan, changes.Done);
+    }
+
+    /// <returns>The checked plan, and what writes the secrets; null if the machine has them.</returns>
+    private async Task<(MachinePlan, Func<Task>?)> PlanAsync(Inviter? inviter, NodeSettings? current, CancellationToken cancel)
+    {
+        var planner = new MachinePlanner(request, current);
+        var missing = Array.Find(Secrets, file => !File.Exists(file));
+        if (current is not null && missing is null)
+        {
+            var plan = await planner.CurrentAsync(cancel);
+            if (inviter is not null && !plan.IsFounder && !MachineDatabase.IsUsable(plan.Server.Engine))
+                plan = plan with { Donors = [MachinePlan.DaemonAt(await inviter.AddressAsync(cancel))] };
+            await Preconditions.RequireAsync(plan, current, null, cancel);
+            return (plan, null);
+        }
+        if (inviter is not null)
+            return await PlanEnrollmentAsync(inviter, planner, current, cancel);
+        if (current is not null)
+            throw new SettingsException(
+                $"{missing} is missing. Run connect invite on another member, and the command that it prints here."
+            );
+        var founder = await planner.FounderAsync(cancel);
+        await Preconditions.RequireAsync(founder, null, null, cancel);
+        return (founder, () => CreateSecretsAsync(founder));
+    }
+
+    private static async Task<(MachinePlan, Func<Task>?)> PlanEnrollmentAsync(
+        Inviter inviter,
+        MachinePlanner planner,
+        NodeSettings? current,
+        CancellationToken cancel
+    )
+    {
+        var member = await inviter.AddressAsync(cancel);
+        var daemon = MachinePlan.DaemonAt(member);
+        var ring = await inviter.IntroductionAsync(daemon, cancel);
+        var own = MachinePlan.DaemonAt(planner.AddressTowards(member));
+        var plan = await planner.NewcomerAsync(member, ring, await inviter.EnrollAsync(daemon, ring, own, dryRun: true, cancel), cancel);
+        await Preconditions.RequireAsync(plan, current, member, cancel);
+        return (plan, EnrollAsync);
+
+        // The code is used here, so Ctrl-C must not stop it.
+        async Task EnrollAsync()
+        {
+            var enrollment = await inviter.EnrollAsync(daemon, ring, own, dryRun: false, CancellationToken.None);
+            if (plan.IsNew && enrollment.Name != plan.Name)
+                throw new SettingsException($"Another machine has just joined as {plan.Name}. Run connect invite again for this one.");
+            var secrets = enrollment.Secrets!;
+            var key = inviter.Code.Open(secrets.SealedAuthorityKey) ?? throw new SettingsException($"The answer of {member} is damaged.");
+            SecretFile.Write(NodeCertificate.AuthorityFile, ring.Authority);
+            SecretFile.Write(NodeCertificate.AuthorityKeyFile, key);
+            SecretFile.Write(MachineSettings.KeyFile, secrets.KeyFile);
+            secrets.Accounts.Save(MachineDatabase.AccountsFile);
+        }
+    }
+
+    /// <summary>Without settings and data, existing secrets are left from an interrupted run or an earlier node.</summary>
+    private static Task CreateSecretsAsync(MachinePlan plan)
+    {
+        File.Delete(NodeCertificate.AuthorityFile);
+        File.Delete(NodeCertificate.AuthorityKeyFile);
+        new CertificateAuthority(Installation.SettingsFolder, TimeProvider.System).Create(plan.Cluster);
+        ClusterKeys.Create(MachineSettings.KeyFile);
+        DatabaseAccounts.Generate().Save(MachineDatabase.AccountsFile);
+        return Task.CompletedTask;
+    }
+
+    private static async Task CreateAsync(MachinePlan plan, Func<Task> writeSecrets, MachineChanges changes, CancellationToken cancel)
+    {
+        // After the archive was unpacked, nothing else has done this.
+        await Services.RunAsync(["systemd-sysusers", "connect.conf"], cancel);
+        await Services.RunAsync(["systemctl", "daemon-reload"], cancel);
+        Directory.CreateDirectory(Installation.SettingsFolder).UnixFileMode = MachineChanges.OpenFolder;
+        // An earlier node of this machine must not bring its members and its request to leave into the new ring.
+        if (plan.IsNew && File.Exists(new MembershipStore(Installation.StateFolder).Path))
+        {
+            var kept = $"{Installation.StateFolder}.old-{DateTime.UtcNow:yyyyMMdd-HHmmss}";
+            await changes.DoAsync($"Move the state of an earlier node to {kept}", () => Directory.Move(Installation.StateFolder, kept));
+        }
+        Directory.CreateDirectory(Installation.StateFolder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        await changes.DoAsync("Write keys and passwords", writeSecrets, [.. Services.Programs]);
+        if (!plan.IsNew)
+            return;
+        plan.Certificate?.Remember();
+        await changes.WriteAsync(Installation.SettingsFile, MachineSettings.Text(plan), null);
+    }
+
+    private static async Task ApplyAsync(MachinePlan plan, MachineChanges changes, CancellationToken cancel)
+    {
+        changes.Publish(Installation.SettingsFile);
+        if (plan.Certificate is { } certificate && certificate != PublicCertificate.Remembered)
+            await changes.DoAsync($"Use the certificate {certificate.Chain}", certificate.Remember);
+        await MachineSettings.SetAsync(changes, "web", "publicUrl", plan.Board, Installation.DaemonService, Installation.BoardService);
+        if (plan.Donors.Count > 0)
+            await MachineSettings.SetAsync(changes, "daemon", "join", plan.Donors, Installation.DaemonService);
+        await changes.GiveAsync(MachineChanges.NodeUser, Installation.StateFolder, MachineSettings.KeyFile, MachineDatabase.AccountsFile);
+        await NodeCertificate.ApplyAsync(plan, changes);
+        await MachineDatabase.ApplyAsync(plan, changes, cancel);
+        await MachineBalancer.ApplyAsync(plan, changes);
+        await Services.StartAsync(changes, cancel);
+    }
+
+    private static async Task CreateRingAsync(MachineChanges changes, CancellationToken cancel)
+    {
+        string[] found = ["found", "--settings", Installation.SettingsFile, "--token-file", Installation.TokenFile];
+        await changes.DoAsync("Create the board", () =>
+            Services.RunAsync([Environment.ProcessPath!, Programs.Find().Board, .. found], cancel)
+        );
+        // Otherwise the node would start a new board after it has lost its data.
+        await MachineSettings.SetAsync(changes, "daemon", "founder", false);
+    }
+
+    private static void RequireSameRing(Inviter inviter, NodeSettings current)
+    {
+        if (File.Exists(NodeCertificate.AuthorityFile) && inviter.AuthorityIn(File.ReadAllText(NodeCertificate.AuthorityFile)) is null)
+            throw new SettingsException(
+                $"This machine is the node {current.Name} of another ring. Nothing was changed. To use it for the new ring, "
+                    + $"see 'Remove a machine' in {Installation.ProgramFolder}/docs/several-machines.md."
+            );
+    }
+
+    private static string[] StepsOf(MachinePlan plan) =>
+        [
+            plan.IsFounder ? "Create the ring's keys, passwords and certificate authority" : "Get the ring's keys and passwords",
+            $"Write the files of {plan.Name} ({plan.Address}) to {Installation.SettingsFolder} and {Installation.StateFolder}",
+            $"Run {plan.Server.Engine} {plan.Server.Version} with its data in {Installation.DataFolder}",
+            $"Enable and start {string.Join(", ", Services.Programs)}",
+            plan.IsFounder ? $"Create the board at {plan.Board}" : $"Copy the ring's data, and serve the board at {plan.Board}",
+        ];
+
+    private static FileStream TakeTurn()
+    {
+        Directory.CreateDirectory(Services.RunFolder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        try
+        {
+            return new(Path.Combine(Services.RunFolder, "lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        }
+        catch (IOException e)
+        {
+            throw new SettingsException("Another connect init or connect join runs on this machine. Wait until it ends.", e);
+        }
+    }
+}

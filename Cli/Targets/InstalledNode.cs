@@ -1,0 +1,33 @@
+using Connect.Cli.Output;
+using Connect.Node.Ring;
+using Connect.Node.Settings;
+
+namespace Connect.Cli.Targets;
+
+/// <summary>The node on this machine. Commands from the package use it if no option names another ring.</summary>
+internal static class InstalledNode
+{
+    public static bool Exists => Installation.HasThisProgram && File.Exists(Installation.SettingsFile);
+
+    /// <exception cref="UsageException">This machine is not a node.</exception>
+    /// <exception cref="SettingsException">Its settings are invalid.</exception>
+    public static NodeSettings Settings() =>
+        Exists
+            ? NodeSettings.Load(Installation.SettingsFile)
+            : throw new UsageException(
+                "This machine is not a node. Create a ring with connect init, or run connect invite on a machine of a ring."
+            );
+
+    /// <summary>Connects to the node's ring, with its key and its certificate authority.</summary>
+    /// <param name="messages">Receives messages for people.</param>
+    /// <param name="daemon">The daemon to ask; null for that of this machine.</param>
+    /// <exception cref="UsageException">This machine is not a node, or this user cannot read the key.</exception>
+    public static RingConnection Connect(TextWriter messages, string? daemon = null)
+    {
+        var settings = Settings();
+        var keyFile = settings.Resolve(settings.KeyFile);
+        if (!Environment.IsPrivilegedProcess && !File.Exists(keyFile))
+            throw new UsageException($"Only root can read {keyFile}. Run this command with sudo.");
+        return new(null, null, [daemon ?? settings.Daemon.Url], keyFile, settings.Tls.Ca, RingCommands.Of(settings), messages);
+    }
+}

@@ -1,0 +1,58 @@
+using System.CommandLine;
+using Connect.Cli.Machines;
+using Connect.Cli.Output;
+using Connect.Cli.Targets;
+using Connect.Node.Settings;
+
+namespace Connect.Cli.Verbs;
+
+/// <summary><c>init</c>: makes this machine the first node of a ring, or repairs its node.</summary>
+internal static class InitVerb
+{
+    public static Command Create()
+    {
+        var command = new Command("init", "Make this machine the first node of a ring. On a machine that is a node: repair and start it.");
+        var options = MachineOptions.AddTo(
+            command,
+            EngineOption.Create("Database server (default: the installed one)"),
+            RingTargetOptions.DryRunOption(),
+            RingTargetOptions.WaitOption(MachineOptions.WaitSeconds)
+        );
+        Examples.Add(
+            command,
+            ("./connect init", "create a ring; the board is at this machine's address"),
+            ("./connect init --public-url https://board.example --certificate chain.pem --key key.pem", "the same with HTTPS")
+        );
+        command.SetAction((parse, cancel) => RunAsync(parse, options.Read(parse), null, cancel));
+        return command;
+    }
+
+    /// <summary>Sets up this machine and prints the result.</summary>
+    /// <param name="inviter">The member through which it joins; null for <c>init</c>.</param>
+    public static async Task<int> RunAsync(ParseResult parse, SetupRequest request, Inviter? inviter, CancellationToken cancel)
+    {
+        var output = parse.InvocationConfiguration.Output;
+        var (plan, changes) = await ProgressDisplay.RunAsync(parse.InvocationConfiguration.Error, progress =>
+            new MachineSetup(request, progress).RunAsync(inviter, cancel)
+        );
+        if (changes.Count == 0)
+            output.WriteLine("Nothing had to be changed.");
+        else if (request.DryRun)
+            output.WriteLine($"Nothing was changed. These steps would be done:\n  {string.Join("\n  ", changes)}");
+        if (!request.DryRun)
+            output.WriteLine($"This machine is the node {plan.Name}. The board is at {plan.Board}");
+        if (plan.IsFounder || inviter is not null || request.PublicUrl is not null)
+        {
+            output.WriteLine("\nOpen these ports in the firewall:");
+            output.WriteLine($"  for everybody:                TCP {string.Join(", ", plan.PublicPorts)}");
+            output.WriteLine(
+                $"  only for the ring's machines: TCP {string.Join(", ", MachinePlan.MemberPorts)} and UDP {MachinePlan.DaemonPort}"
+            );
+        }
+        if (!plan.IsFounder || request.DryRun)
+            return ExitCodes.Done;
+        output.WriteLine($"\nSign in as administrator. The password is in {Installation.TokenFile}.\n");
+        await InviteVerb.WriteAsync(output, cancel);
+        return ExitCodes.Done;
+    }
+}

@@ -1,0 +1,75 @@
+using System.CommandLine;
+using System.Net;
+using System.Net.Sockets;
+using Connect.Cli.Machines;
+using Connect.Cli.Output;
+
+namespace Connect.Cli.Verbs;
+
+/// <summary>The options that <c>init</c> and <c>join HOST</c> share.</summary>
+internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun, Option<int> wait)
+{
+    /// <summary>The default of <c>--wait</c>. A new node copies all data first.</summary>
+    public const int WaitSeconds = 600;
+
+    private readonly Option<string?> _address = new("--address")
+    {
+        Description = "This machine's IPv4 address, as the other machines reach it (default: found automatically)",
+        HelpName = "ADDRESS",
+    };
+    private readonly Option<string?> _publicUrl = new("--public-url")
+    {
+        Description = "The address that users type (default: the ring's, or http://ADDRESS)",
+        HelpName = "URL",
+    };
+    private readonly Option<string?> _certificate = new("--certificate")
+    {
+        Description = "Certificate with its chain (PEM), for a public URL with https",
+        HelpName = "FILE",
+    };
+    private readonly Option<string?> _key = new("--key") { Description = "The certificate's private key (PEM)", HelpName = "FILE" };
+
+    private Option<string?>[] Own => [_address, _publicUrl, _certificate, _key];
+
+    /// <summary>Adds the options to a command, also the three that it has created itself.</summary>
+    public static MachineOptions AddTo(Command command, Option<string?> engine, Option<bool> dryRun, Option<int> wait)
+    {
+        var options = new MachineOptions(engine, dryRun, wait);
+        foreach (var option in (Option[])[.. options.Own, engine, dryRun, wait])
+            command.Options.Add(option);
+        return options;
+    }
+
+    /// <summary>Whether an option is used that has no meaning for a local ring.</summary>
+    public bool AreUsed(ParseResult parse) => Own.Any(option => parse.GetValue(option) is not null);
+
+    /// <exception cref="UsageException">A value is not valid.</exception>
+    public SetupRequest Read(ParseResult parse)
+    {
+        var (certificate, key) = (parse.GetValue(_certificate), parse.GetValue(_key));
+        if ((certificate is null) != (key is null))
+            throw new UsageException("--certificate and --key must be used together.");
+        return new(
+            parse.GetValue(_address) is { } address ? AddressOf(address) : null,
+            parse.GetValue(_publicUrl) is { } url ? UrlOf(url) : null,
+            certificate is null ? null : new(Path.GetFullPath(certificate), Path.GetFullPath(key!)),
+            EngineOption.Of(parse.GetValue(engine)),
+            parse.GetValue(dryRun),
+            TimeSpan.FromSeconds(parse.GetValue(wait))
+        );
+    }
+
+    private static IPAddress AddressOf(string text) =>
+        IPAddress.TryParse(text, out var address)
+        && address.AddressFamily == AddressFamily.InterNetwork
+        && address.ToString() == text
+        && !IPAddress.IsLoopback(address)
+            ? address
+            : throw new UsageException($"--address must be an IPv4 address that other machines can reach, like 10.0.0.11, not '{text}'.");
+
+    private static Uri UrlOf(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url)
+        && url is { Scheme: "http" or "https", PathAndQuery: "/", Fragment: "", UserInfo: "", Port: > 0 }
+            ? url
+            : throw new UsageException($"--public-url must be an address without a path, like https://board.example, not '{text}'.");
+}
