@@ -1,0 +1,257 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Http.Json;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Connect.Cli.Local;
+using Connect.Cli.Machines;
+using Connect.Node.Ring;
+using Connect.Node.Settings;
+
+namespace Connect.RingDaemon.Tests.Machines;
+
+/// <summary>What an operator does with the package, on three machines. It is one story, because machines are expensive.</summary>
+[Trait("Run", "all")]
+public sealed partial class InstallationStory(ITestOutputHelper output) : IAsyncDisposable
+{
+    private const string Install = "apt-get install --yes --no-install-recommends /shared/connect_*.deb";
+    private const string Https = "--certificate /shared/board.crt --key /shared/board.key";
+
+    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(5);
+
+    /// <summary>Each check starts a program in a container.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+
+    /// <summary>Each request needs a TLS handshake.</summary>
+    private static readonly TimeSpan RequestPause = TimeSpan.FromMilliseconds(200);
+
+    private readonly ThreeMachines _machines = new();
+    private readonly Dictionary<string, string> _posts = [];
+    private string _token = "";
+
+    private Container First => _machines.All[0];
+
+    private Container Second => _machines.All[1];
+
+    private Container Third => _machines.All[2];
+
+    public ValueTask DisposeAsync() => _machines.DisposeAsync();
+
+    [Fact]
+    public async Task Three_fresh_machines_become_a_ring_and_keep_its_data()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "Containers need root.");
+        Assert.SkipUnless(ServerPrograms.OnPath("systemd-nspawn") is not null, "systemd-nspawn is missing. Run scripts/setup --all");
+        Func<Task>[] chapters =
+        [
+            _machines.BootAsync,
+            Three_commands_a_machine_make_a_healthy_ring,
+            Traffic_is_encrypted,
+            A_second_run_changes_nothing_but_loads_a_renewed_certificate,
+            The_first_machine_is_killed_and_comes_back,
+            A_machine_that_lost_its_data_is_repaired_by_the_command_that_status_suggests,
+            A_server_with_an_old_copy_of_its_data_gets_a_new_identity,
+            Reinstalling_and_removing_keep_the_data,
+            A_machine_that_lost_everything_joins_again_with_its_name,
+        ];
+        foreach (var chapter in chapters)
+        {
+            var clock = Stopwatch.StartNew();
+            await chapter();
+            output.WriteLine($"{clock.Elapsed.TotalSeconds, 4:0} s  {chapter.Method.Name}");
+        }
+    }
+
+    private async Task Three_commands_a_machine_make_a_healthy_ring()
+    {
+        await Task.WhenAll(_machines.All.Select(machine => machine.RunAsync(Install)));
+        var join = JoinCommand().Match(await First.RunAsync($"connect init --public-url https://{ThreeMachines.BoardName} {Https}")).Value;
+        await RefusedAsync(Second, $"{join[..^32]}{new string('0', 32)} {Https}", "does not accept this code");
+        await RefusedAsync(Second, $"{join[..^65]}{new string('0', 32)}{join[^33..]} {Https}", "The code was not sent");
+        await RefusedAsync(Second, join, "needs a certificate");
+        await Second.RunAsync($"{join} {Https} --dry-run; test ! -e /etc/connect");
+        await Second.RunAsync($"{join} {Https}");
+        await RefusedAsync(Third, $"{join} {Https}", "does not accept this code");
+        await Third.RunAsync($"{JoinCommand().Match(await Second.RunAsync("connect invite")).Value} {Https}");
+        Assert.Equal(["n1", "n2", "n3"], (await HealthyAsync()).Ring.Order);
+        _token = (await First.RunAsync($"cat {Installation.TokenFile}")).Trim();
+        await PostAsync(First);
+        await AllPostsAreAtAsync(Third);
+    }
+
+    private async Task Traffic_is_encrypted()
+    {
+        var replica = await Second.RunAsync($"mariadb -S {Installation.DataFolder}/server.sock -e 'SHOW REPLICA STATUS\\G'");
+        Assert.Contains("Master_SSL_Verify_Server_Cert: Yes", replica, StringComparison.Ordinal);
+        var accounts = JsonNode.Parse(await First.RunAsync($"cat {MachineDatabase.AccountsFile}"))!;
+        var login = $"MYSQL_PWD={accounts["peer"]!["password"]} mariadb -h {First.Address} -u connect_peer -e 'DO 1'";
+        await Second.RunAsync($"{login} --ssl");
+        Assert.NotEqual(0, (await Second.TryAsync($"{login} --skip-ssl")).ExitCode);
+
+        // A board trusts the headers that come through this port, so it needs the certificate of a member.
+        var request =
+            "printf 'GET /health/live HTTP/1.0\\r\\n\\r\\n' | "
+            + $"openssl s_client -quiet -connect {First.Address}:{MachinePlan.BoardTlsPort}";
+        Assert.Contains("certificate required", (await Second.TryAsync(request)).Output, StringComparison.Ordinal);
+        var asMember = await Second.TryAsync($"{request} -cert /etc/connect/n2.crt -key /etc/connect/n2.key");
+        Assert.Contains("200 OK", asMember.Output, StringComparison.Ordinal);
+
+        // Every board knows that the user has HTTPS, also through the load balancer of another machine.
+        using var browser = _machines.BrowserAt(Second);
+        var served = new HashSet<string>();
+        await UntilAsync(async () =>
+        {
+            using var page = await browser.GetAsync("/");
+            if (page.IsSuccessStatusCode && page.Headers.Contains("Strict-Transport-Security"))
+                served.UnionWith(page.Headers.GetValues("X-Connect-Node"));
+            return served.Count == 3;
+        });
+        using var plain = await browser.GetAsync($"http://{Second.Address}/channels");
+        Assert.Equal($"https://{ThreeMachines.BoardName}/channels", plain.Headers.Location?.ToString());
+    }
+
+    private async Task A_second_run_changes_nothing_but_loads_a_renewed_certificate()
+    {
+        const string Processes = "systemctl show --property MainPID connect-database connect-daemon connect-board connect-balancer";
+        var before = await First.RunAsync(Processes);
+        Assert.Contains("Nothing had to be changed", await First.RunAsync("connect init"), StringComparison.Ordinal);
+        using var renewed = X509Certificate2.CreateFromPem(_machines.RenewCertificate());
+        await First.RunAsync("connect init");
+        await UntilAsync(async () =>
+        {
+            using var client = new TcpClient(First.Address, 443);
+            await using var tls = new SslStream(client.GetStream());
+            var options = _machines.BrowserTrust();
+            options.TargetHost = ThreeMachines.BoardName;
+            await tls.AuthenticateAsClientAsync(options).WaitAsync(Deadline);
+            return tls.RemoteCertificate!.GetCertHashString() == renewed.Thumbprint;
+        });
+        Assert.Equal(before, await First.RunAsync(Processes));
+    }
+
+    private async Task The_first_machine_is_killed_and_comes_back()
+    {
+        await First.KillAsync();
+        await StatusAsync(Third, status =>
+            status.Ring.Closed && status.Nodes[0] is { State: NodeState.Unreachable, InLoadBalancer: false }
+        );
+        await PostAsync(Second);
+        await AllPostsAreAtAsync(Third);
+        await First.BootAsync();
+        await HealthyAsync();
+        await AllPostsAreAtAsync(First);
+    }
+
+    private async Task A_machine_that_lost_its_data_is_repaired_by_the_command_that_status_suggests()
+    {
+        var before = (await HealthyAsync()).Nodes[0].ServerId;
+        await First.RunAsync($"systemctl stop connect-database; rm -r {Installation.DataFolder}");
+        await StatusAsync(Second, status => status.Problems.Any(problem => problem.Fix == "on n1: connect init"));
+        await First.RunAsync("connect init");
+        Assert.NotEqual(before, (await HealthyAsync()).Nodes[0].ServerId);
+        await AllPostsAreAtAsync(First);
+    }
+
+    private async Task A_server_with_an_old_copy_of_its_data_gets_a_new_identity()
+    {
+        const string Data = Installation.DataFolder;
+        await Second.RunAsync($"systemctl stop connect-database; cp -a {Data} /root/old; systemctl start connect-database");
+        var before = (await HealthyAsync()).Nodes[1].ServerId;
+        await PostAsync(Second);
+        await Second.RunAsync($"systemctl stop connect-database; rm -r {Data}; mv /root/old {Data}; systemctl start connect-database");
+        await StatusAsync(First, status => status.Healthy && status.Nodes[1].ServerId != before);
+        await AllPostsAreAtAsync(Second);
+    }
+
+    private async Task Reinstalling_and_removing_keep_the_data()
+    {
+        var before = (await HealthyAsync()).Nodes[2].ServerId;
+        await Third.RunAsync($"{Install} --reinstall");
+        await HealthyAsync();
+        await Third.RunAsync("apt-get purge --yes connect; test ! -e /opt/connect");
+        Assert.Equal("", await Third.RunAsync("systemctl list-units --no-legend --state active,activating 'connect-*'"));
+        await PostAsync(First);
+        await Third.RunAsync("tar -xzf /shared/connect_*.tar.gz -C /; connect init");
+        Assert.Equal(before, (await HealthyAsync()).Nodes[2].ServerId);
+        await AllPostsAreAtAsync(Third);
+        await UntilAsync(async () => (await Third.TryAsync("connect checksum")).ExitCode == 0);
+    }
+
+    private async Task A_machine_that_lost_everything_joins_again_with_its_name()
+    {
+        await First.RunAsync("systemctl stop 'connect-*'; rm -r /etc/connect /var/lib/connect /var/lib/connect-database");
+        await First.RunAsync($"{JoinCommand().Match(await Third.RunAsync("connect invite")).Value} {Https}");
+        Assert.Equal(["n1", "n2", "n3"], (await HealthyAsync()).Ring.Order);
+        await AllPostsAreAtAsync(First);
+    }
+
+    private static async Task RefusedAsync(Container machine, string command, string reason)
+    {
+        var result = await machine.TryAsync(command);
+        Assert.Contains(reason, result.Output, StringComparison.Ordinal);
+        Assert.Equal(1, result.ExitCode);
+        await machine.RunAsync("test ! -e /etc/connect");
+    }
+
+    /// <summary>Waits until the ring is healthy, and the load balancer of the first machine sends users to all three nodes.</summary>
+    private Task<RingReport> HealthyAsync() =>
+        StatusAsync(First, status => status.Healthy && status.Nodes.Count(n => n.InLoadBalancer) == 3);
+
+    private static async Task<RingReport> StatusAsync(Container machine, Func<RingReport, bool> isWanted)
+    {
+        var last = "";
+        var found = await Eventually.TrueAsync(
+            async _ => (last = (await machine.TryAsync("connect status --json 2>/dev/null")).Output).StartsWith('{') && isWanted(Read()),
+            Deadline,
+            Pause,
+            default
+        );
+        Assert.True(found, $"The status on {machine.Address} is not as expected:\n{last}");
+        return Read();
+
+        RingReport Read() => JsonNode.Parse(last)!.Read<RingReport>();
+    }
+
+    /// <summary>Starts a topic through the load balancer of a machine. Like a client, it tries again while a failure is handled.</summary>
+    private async Task PostAsync(Container machine)
+    {
+        using var browser = _machines.BrowserAt(machine);
+        var text = $"Post {Guid.NewGuid():N}";
+        browser.DefaultRequestHeaders.Authorization = new("Bearer", _token);
+        browser.DefaultRequestHeaders.Add("Idempotency-Key", Guid.NewGuid().ToString());
+        await UntilAsync(async () =>
+        {
+            using var answer = await browser.PostAsJsonAsync("/api/v1/channels/general/topics", new { title = text, body = text });
+            if (answer.StatusCode != HttpStatusCode.Created)
+                return false;
+            _posts[(await answer.Content.ReadFromJsonAsync<JsonObject>())!["id"]!.ToString()] = text;
+            return true;
+        });
+    }
+
+    /// <summary>Reads all posts through the load balancer of a machine, until that machine's own node has served each of them.</summary>
+    private async Task AllPostsAreAtAsync(Container machine)
+    {
+        using var browser = _machines.BrowserAt(machine);
+        browser.DefaultRequestHeaders.Authorization = new("Bearer", _token);
+        foreach (var (topic, text) in _posts)
+        {
+            await UntilAsync(async () =>
+            {
+                using var page = await browser.GetAsync($"/api/v1/topics/{topic}/posts");
+                return page.IsSuccessStatusCode
+                    && page.Headers.GetValues("X-Connect-Node").Single() == $"n{machine.Address[^1]}"
+                    && (await page.Content.ReadAsStringAsync()).Contains(text, StringComparison.Ordinal);
+            });
+        }
+    }
+
+    private static async Task UntilAsync(Func<Task<bool>> condition) =>
+        Assert.True(await Eventually.TrueAsync(_ => condition(), Deadline, RequestPause, default), "It did not become true.");
+
+    [GeneratedRegex(@"connect join \S+ --code \S+")]
+    private static partial Regex JoinCommand();
+}
