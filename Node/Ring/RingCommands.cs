@@ -34,7 +34,7 @@ public sealed partial class RingCommands
         var socket = database?.DataFolder is { } data ? $" -S {Quoted(Path.Combine(data, DatabaseSettings.Socket))}" : "";
         return new(
             new(program, $"--node {url} --key-file {Quoted(keyFile)}{(ca is { Length: > 0 } ? $" --ca {Quoted(ca)}" : "")}"),
-            new(service, service + socket)
+            new(service, $"sudo {service}{socket}")
         );
     }
 
@@ -102,7 +102,7 @@ public sealed partial class RingCommands
     /// <summary>The command that runs a statement as the superuser of a node's database server.</summary>
     public string Sql(string node, string statement) =>
         _machines is { } m
-            ? On(node, $"sudo {m.SqlClient} -e {Quoted(statement)}")
+            ? On(node, $"{m.SqlClient} -e {Quoted(statement)}")
             : $"{_form.Program} sql {node} {Quoted(statement)} {_form.Options}";
 
     /// <summary>The command that starts the load balancer.</summary>
