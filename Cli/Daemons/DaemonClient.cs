@@ -22,11 +22,14 @@ public sealed class DaemonClient(string url, string? token, string? caFile = nul
 
     private static readonly TimeSpan ToConnect = TimeSpan.FromSeconds(2);
 
+    /// <summary>The first TLS handshake of a process loads the system's certificates, which takes seconds on a busy machine.</summary>
+    private static readonly TimeSpan ToConnectWithTls = TimeSpan.FromSeconds(5);
+
     /// <summary>The deadline of an operator action. 70 s, longer than the daemon waits for its completion.</summary>
     public static readonly TimeSpan ActionDeadline = TimeSpan.FromSeconds(70);
 
-    private static readonly HttpClient Plain = Connect(ClusterTls.Trust(null)),
-        Public = Connect(new());
+    private static readonly HttpClient Plain = Connect(ClusterTls.Trust(null), ToConnect),
+        Public = Connect(new(), ToConnect);
 
     /// <summary>HTTP clients by certificate authority.</summary>
     private static readonly ConcurrentDictionary<string, HttpClient> Trusting = new(StringComparer.Ordinal);
@@ -34,7 +37,7 @@ public sealed class DaemonClient(string url, string? token, string? caFile = nul
     private HttpClient Http =>
         IsBoard ? Public
         : caFile is null ? Plain
-        : Trusting.GetOrAdd(caFile, file => Connect(ClusterTls.Trust(file)));
+        : Trusting.GetOrAdd(caFile, file => Connect(ClusterTls.Trust(file), ToConnectWithTls));
 
     /// <summary>True for the API of a board. Its certificate is for users, so the authorities of this system are trusted.</summary>
     public bool IsBoard { get; init; }
@@ -50,12 +53,12 @@ public sealed class DaemonClient(string url, string? token, string? caFile = nul
     public Task<JsonNode> PostAsync(string path, JsonNode body, CancellationToken cancel, TimeSpan? deadline = null) =>
         SendAsync(HttpMethod.Post, path, body, deadline ?? ActionDeadline, cancel);
 
-    private static HttpClient Connect(SslClientAuthenticationOptions tls) =>
+    private static HttpClient Connect(SslClientAuthenticationOptions tls, TimeSpan toConnect) =>
         new(
             new SocketsHttpHandler
             {
                 UseProxy = false,
-                ConnectTimeout = ToConnect,
+                ConnectTimeout = toConnect,
                 SslOptions = tls,
             }
         )
@@ -87,7 +90,8 @@ public sealed class DaemonClient(string url, string? token, string? caFile = nul
         }
         catch (OperationCanceledException e) when (e.InnerException is TimeoutException && !limit.IsCancellationRequested)
         {
-            throw new DaemonUnreachableException($"{Url} cannot be reached: no connection within {ToConnect.TotalSeconds:0} s.", e);
+            var waited = IsBoard || caFile is null ? ToConnect : ToConnectWithTls;
+            throw new DaemonUnreachableException($"{Url} cannot be reached: no connection within {waited.TotalSeconds:0} s.", e);
         }
         catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
         {

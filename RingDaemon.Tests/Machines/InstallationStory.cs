@@ -56,6 +56,7 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
             A_server_with_an_old_copy_of_its_data_gets_a_new_identity,
             Reinstalling_and_removing_keep_the_data,
             A_machine_that_lost_everything_joins_again_with_its_name,
+            A_machine_leaves,
         ];
         foreach (var chapter in chapters)
         {
@@ -186,6 +187,12 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
         await First.RunAsync($"{JoinCommand().Match(await Third.RunAsync("connect invite")).Value} {Https}");
         Assert.Equal(["n1", "n2", "n3"], (await HealthyAsync()).Ring.Order);
         await AllPostsAreAtAsync(First);
+    }
+
+    private async Task A_machine_leaves()
+    {
+        await UntilAsync(async () => (await Third.TryAsync("connect leave --yes")).ExitCode == 0);
+        await StatusAsync(First, status => status.Healthy && status.Nodes.Count(n => n.InLoadBalancer) == 2);
     }
 
     private static async Task RefusedAsync(Container machine, string command, string reason)
