@@ -1,3 +1,4 @@
+using Connect.Node.Settings;
 using Connect.RingDaemon.Replication;
 
 namespace Connect.Cli.Backup;
@@ -23,7 +24,7 @@ internal sealed class SystemdServices : INodeServices
 
     private static async Task RunAsync(string verb, CancellationToken cancel)
     {
-        string[] command = ["systemctl", verb, "connect-board", "connect-daemon"];
+        string[] command = ["systemctl", verb, Installation.BoardService, Installation.DaemonService];
         var result = await Tool.RunAsync(command, Deadline, cancel);
         if (result.ExitCode != 0)
             throw new BackupException($"'{string.Join(' ', command)}' failed. Fix this, then restore again: {result.Output.Trim()}");

@@ -1,4 +1,5 @@
 using Connect.Node.Ring;
+using Connect.Node.Settings;
 
 namespace Connect.Cli.Output;
 
@@ -22,6 +23,6 @@ internal static class ProblemText
         if (problem.Fix.Length > 0)
             output.WriteLine($"  Fix: {problem.Fix}");
         if (problem.Runbook is { } page)
-            output.WriteLine($"  Help: {page}");
+            output.WriteLine($"  Help: {(Installation.HasThisProgram ? Path.Combine(Installation.ProgramFolder, page) : page)}");
     }
 }

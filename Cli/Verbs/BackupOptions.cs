@@ -11,8 +11,6 @@ namespace Connect.Cli.Verbs;
 /// <summary>The options that <c>backup</c> and <c>restore</c> share.</summary>
 internal sealed class BackupOptions
 {
-    private const string MachineSettings = "/etc/connect/node.json";
-
     private readonly Option<string?> _passphrase = new("--passphrase-file")
     {
         Description = $"File with the passphrase, mode 600 (default: the passphrase in ${Passphrase.Variable})",
@@ -20,7 +18,7 @@ internal sealed class BackupOptions
     };
     private readonly Option<string?> _settings = new("--settings")
     {
-        Description = $"Settings of the node on this machine (default: {MachineSettings}, if it exists)",
+        Description = $"Settings of the node on this machine (default: {Installation.SettingsFile} if the package is installed)",
         HelpName = "FILE",
     };
     private readonly Option<string?> _data = RingTargetOptions.DataOption();
@@ -42,13 +40,13 @@ internal sealed class BackupOptions
     public RingFolder Folder(ParseResult parse) => RingTargetOptions.Folder(parse.GetValue(_data));
 
     /// <summary>The node on this machine; null for a local ring.</summary>
-    /// <exception cref="UsageException">The options name both.</exception>
+    /// <exception cref="UsageException">The options name both, or this machine has the package and is no node.</exception>
     public NodeSettings? Machine(ParseResult parse) =>
         (parse.GetValue(_settings), parse.GetValue(_data)) switch
         {
             (not null, not null) => throw new UsageException("--settings and --data cannot be used together. Use one of them."),
             ({ } file, null) => NodeSettings.Load(file),
-            (null, null) when File.Exists(MachineSettings) => NodeSettings.Load(MachineSettings),
+            (null, null) when Installation.HasThisProgram => InstalledNode.Settings(),
             _ => null,
         };
 

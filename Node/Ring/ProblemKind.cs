@@ -41,6 +41,7 @@ public sealed class ProblemKind
         Expired = Add("… has expired", "certificates"),
         CannotSaveState = Add("cannot save its state", "state-folder"),
         BalancerDown = Add("the load balancer does not answer", "load-balancer"),
+        OwnBalancerDown = Add("its load balancer is down", "load-balancer"),
         BalancerEmpty = Add("the load balancer has no node to send people to", "load-balancer"),
         BalancerApi = Add("cannot use the load balancer's API", "load-balancer"),
         BalancerFailsOpen = Add("no node passes the load balancer's health check", "load-balancer"),

@@ -69,6 +69,8 @@ public sealed partial class ElbSettings
             yield return "loadBalancer:elb:endpoint must be an https address without a path, or be empty to use the region's endpoint";
         if (web.PublicUrl.Length == 0)
             yield return $"loadBalancer:kind is {kind}, so web:publicUrl must be the address that users type, like https://board.example";
+        if (balancer.PerNode || balancer.BoardPort != 0)
+            yield return $"loadBalancer:kind is {kind}, so remove loadBalancer:perNode and loadBalancer:boardPort: they are for HAProxy";
         if (balancer.StartCommand.Length > 0)
             yield return $"loadBalancer:kind is {kind}, so loadBalancer:startCommand must be empty: AWS runs the load balancer";
     }

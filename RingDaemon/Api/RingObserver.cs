@@ -58,7 +58,7 @@ public sealed class RingObserver(
                 Commands = commands.Form,
                 Warnings = [.. report.Warnings, .. look.Warnings, .. ForeignDataWarnings.Of(report.Nodes)],
             }
-        ).Judged(look.Fault, commands);
+        ).Judged(look.Fault, commands, settings.LoadBalancer.PerNode ? settings.Name : null);
     }
 
     /// <summary>Asks another member for its report. Null if it is unknown or does not answer.</summary>

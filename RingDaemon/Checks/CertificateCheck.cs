@@ -28,8 +28,7 @@ public sealed class CertificateCheck(NodeSettings settings, Func<CancellationTok
     public async Task<CheckResult> RunAsync(CancellationToken cancel)
     {
         var hosts = new[] { new Uri(settings.Daemon.Url).IdnHost, settings.Database.Host }.Distinct(StringComparer.Ordinal);
-        var command = $"./connect tls issue {settings.Name} --host {string.Join(" --host ", hosts)} --folder CA_FOLDER";
-        var issue = $"create a new one with '{command}' and install it";
+        var issue = RingCommands.Of(settings).RenewCertificate(settings.Name, hosts);
         CheckResult[] results =
         [
             Judge("certificate authority", ExpiryOf(settings.Tls.Ca), "create a new authority and new certificates for all nodes"),
