@@ -293,6 +293,17 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         Assert.Contains(place.Word, (await place.Outsider.GetAsync($"/t/{to}")).Text, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_export_of_own_data_has_no_title_that_a_moderator_wrote()
+    {
+        await using var place = await Place.CreateAsync(ring, "everybody");
+        await place.LetOutsiderWriteAsync();
+        await place.MoveAsync(place.Topic, new { title = place.Word, channel = "general" });
+        var (_, export) = await place.Outsider.GetAsync("/api/v1/account/export");
+        Assert.Contains("My topic", export, StringComparison.Ordinal);
+        Assert.DoesNotContain(place.Word, export, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("MariaDB")]
     [InlineData("MySQL", Traits = ["Run", "all"])]

@@ -128,6 +128,16 @@ internal sealed partial record ArchivedKind(string Name, string Table, string Au
             _ => "TRUE",
         };
 
+    /// <summary>
+    /// An SQL condition for the rows <c>x</c> that an export of the data of <c>@author</c> contains. A topic that a moderator split off has
+    /// the author of its first post. But the moderator wrote its title, and it can be private.
+    /// </summary>
+    public string IsOwn =>
+        Table == "topic"
+            ? $"x.{Author} = @author AND NOT EXISTS "
+                + $"(SELECT 1 FROM decision g WHERE g.subject_id = x.id AND g.property = '{DecisionProperty.SplitFrom}')"
+            : $"x.{Author} = @author";
+
     private static string IsSharedFile(string file)
     {
         var used = $"EXISTS (SELECT 1 FROM file_use w JOIN topic y ON y.id = w.topic_id WHERE w.file_id = {file}";

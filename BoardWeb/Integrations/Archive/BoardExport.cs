@@ -125,7 +125,7 @@ public sealed class BoardExport(BoardDatabase database, BoardImport boardImport,
             kind,
             $"""
             x.id > @after {(until is null ? "" : "AND x.id <= @until")} {(
-                author is null ? "" : $"AND x.{kind.Author} = @author"
+                author is null ? "" : $"AND {kind.IsOwn}"
             )} AND {kind.Counts} {(withoutConversations ? $"AND {kind.IsShared}" : "")} ORDER BY x.id LIMIT {PageRows}
             """,
             new
