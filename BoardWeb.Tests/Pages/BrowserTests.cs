@@ -400,6 +400,32 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
     }
 
     [Fact]
+    public async Task A_posted_text_that_the_browser_fills_in_again_is_no_draft()
+    {
+        var page = await OpenAsync(ring.A);
+        await SignUpAsync(page, "Ann");
+        await VisitAsync(page, $"/t/{await ring.TopicAsync()}");
+        await page.Locator("form .actions .hint").WaitForAsync(new() { State = WaitForSelectorState.Attached }); // added by the script
+        // As after "Back", the form gets its text without an input event. Then the user types, and leaves the page again.
+        var requests = await page.GetByLabel("Your reply")
+            .EvaluateAsync<int[]>(
+                """
+                text => {
+                  let requests = 0;
+                  window.fetch = address => { requests += address === '/write/draft'; return new Promise(() => {}); };
+                  Object.defineProperty(document, 'hidden', { value: true });
+                  const leave = () => { document.dispatchEvent(new Event('visibilitychange')); return requests; };
+                  text.value = 'Already posted';
+                  const untouched = leave();
+                  text.dispatchEvent(new Event('input', { bubbles: true }));
+                  return [untouched, leave()];
+                }
+                """
+            );
+        Assert.Equal([0, 1], requests);
+    }
+
+    [Fact]
     public async Task Names_files_formats_and_quotes_are_inserted_where_the_author_writes()
     {
         var page = await OpenAsync(ring.A);

@@ -140,10 +140,12 @@ function keepDraft(form, text, tell) {
   form.addEventListener('submit', () => {
     sent = true;
     clearTimeout(timer);
+    timer = undefined;
     request?.abort();
   });
   addEventListener('pageshow', () => { sent = false; });
-  document.addEventListener('visibilitychange', () => { if (document.hidden) save(true); });
+  // Only a change that waits is saved. After "Back", the browser fills the form with the text that was already posted.
+  document.addEventListener('visibilitychange', () => { if (document.hidden && timer) save(true); });
 }
 
 // --- Formatting -----------------------------------------------------------------------------------------------------------
