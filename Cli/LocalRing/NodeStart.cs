@@ -1,4 +1,5 @@
 using Connect.Node.Settings;
+using Connect.RingDaemon.Health;
 using Connect.RingDaemon.Replication;
 
 namespace Connect.Cli.Local;
@@ -41,7 +42,8 @@ internal sealed class NodeStart(RingFolder folder, IRingProgress progress)
     {
         var place = folder.Node(node.Name);
         // A server whose data folder was deleted goes on running, and can save nothing.
-        if (!Directory.Exists(place.Data) && ProcessHandle.Find(place.Process(NodePart.Mysql)) is { } server)
+        var isDeleted = !Directory.Exists(place.Data) || DiskWatch.IsEmptied(place.Data);
+        if (isDeleted && ProcessHandle.Find(place.Process(NodePart.Mysql)) is { } server)
             await server.StopAsync(TimeSpan.FromSeconds(5));
         var serverRuns = place.Process(NodePart.Mysql).Running is not null;
         var missing = serverRuns ? [] : DataCheck.Missing(ring.Engine, place.Data);

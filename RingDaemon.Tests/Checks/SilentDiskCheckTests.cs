@@ -40,6 +40,7 @@ public sealed class SilentDiskCheckTests
         )!;
         try
         {
+            Directory.CreateDirectory(Path.Combine(data, "mysql"));
             var server = new FakeServer();
             var settings = new NodeSettings { Name = "n2", Database = { DataFolder = data, MinFreeBytes = 0 } };
             var own = new OwnServerWatch(server, settings.Database, TimeProvider.System);

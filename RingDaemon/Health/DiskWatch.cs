@@ -20,6 +20,8 @@ public static class DiskWatch
             return new(folder, IsFull: false, $"its data folder {folder} is gone");
         try
         {
+            if (IsEmptied(folder))
+                return new(folder, IsFull: false, $"the files in its data folder {folder} are gone");
             var free = new DriveInfo(folder).AvailableFreeSpace;
             return free >= minFreeBytes
                 ? null
@@ -28,6 +30,21 @@ public static class DiskWatch
         catch (IOException e)
         {
             return new(folder, IsFull: false, $"its disk cannot be read: {e.Message}");
+        }
+    }
+
+    /// <summary>Whether the files that every server has were deleted. A running server does not notice this, and loses all that it
+    /// writes.</summary>
+    public static bool IsEmptied(string folder)
+    {
+        try
+        {
+            // Listing shows whether this user may look into the folder at all.
+            return !Path.Exists(Path.Combine(folder, "mysql")) && !Directory.EnumerateFiles(folder, "ibdata1*").Any();
+        }
+        catch (UnauthorizedAccessException)
+        {
+            return false;
         }
     }
 }
