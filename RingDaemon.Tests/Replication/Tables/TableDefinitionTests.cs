@@ -49,12 +49,8 @@ public sealed class TableDefinitionTests(TestServers servers)
             { "CREATE UNIQUE INDEX one ON account (name_key)", "unique index one (name_key)", DifferenceEffect.Replication },
             { "CREATE INDEX more ON post (author_id)", "index more (author_id) is not part of the board", DifferenceEffect.None },
             { "DROP INDEX by_topic ON post", "index by_topic (topic_id,id) is missing", DifferenceEffect.None },
-            { "ALTER TABLE post ADD CONSTRAINT short CHECK (LENGTH(body) < 99)", "constraint short", DifferenceEffect.Replication },
-            {
-                "ALTER TABLE post ADD CONSTRAINT known FOREIGN KEY (topic_id) REFERENCES topic (id)",
-                "constraint known",
-                DifferenceEffect.Replication
-            },
+            { "ALTER TABLE post ADD CONSTRAINT short CHECK (LENGTH(body) < 99)", "constraint short", Both },
+            { "ALTER TABLE post ADD CONSTRAINT known FOREIGN KEY (topic_id) REFERENCES topic (id)", "constraint known", Both },
             { "CREATE TRIGGER emptied BEFORE INSERT ON post FOR EACH ROW SET NEW.body = ''", "trigger emptied", DifferenceEffect.Posts },
             {
                 "CREATE TABLE monitor (n INT UNSIGNED PRIMARY KEY, CONSTRAINT beats FOREIGN KEY (n) REFERENCES heartbeat (node))",
@@ -90,6 +86,14 @@ public sealed class TableDefinitionTests(TestServers servers)
             var left = await FindAsync(server);
             Assert.True(left.Count == 0, $"{change}: {difference.Cure} leaves {string.Join(", ", left)}");
             changes = await server.Board.RunAsync(TableReader.Changes, Soon);
+        }
+        if (engine == Engine.MariaDB)
+        {
+            await server.AdminAsync("USE connect; ALTER TABLE post ADD SYSTEM VERSIONING");
+            var versioned = Assert.Single(await FindAsync(server));
+            Assert.Equal(DifferenceEffect.Replication, versioned.Effect);
+            await server.AdminAsync($"USE connect; {versioned.Cure}");
+            Assert.Empty(await FindAsync(server));
         }
         await server.AdminAsync("USE connect; ALTER TABLE post DROP COLUMN in_reply_to");
         await server.AdminAsync($"USE connect; {Assert.Single(await FindAsync(server)).Renewal}");

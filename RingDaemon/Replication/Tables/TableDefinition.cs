@@ -43,6 +43,9 @@ public sealed record TableDefinition(string Name, IReadOnlyList<ColumnDefinition
 
     public string Engine { get; init; } = "InnoDB";
 
+    /// <summary>MariaDB keeps its old rows (system versioning).</summary>
+    public bool IsVersioned { get; init; }
+
     /// <summary>Names of foreign keys and CHECK constraints. The board has none.</summary>
     public IReadOnlyList<string> Constraints { get; init; } = [];
 

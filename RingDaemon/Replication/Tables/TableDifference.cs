@@ -168,10 +168,12 @@ public sealed record TableDifference(string Table, string What, DifferenceEffect
                     $"its storage engine is {found.Engine}, but must be {expected.Engine}",
                     $"ENGINE={expected.Engine}"
                 );
+            if (found.IsVersioned)
+                Add(DifferenceEffect.Replication, "it has system versioning, which adds hidden columns", "DROP SYSTEM VERSIONING");
             foreach (var name in found.Constraints)
                 Add(
-                    DifferenceEffect.Replication,
-                    $"constraint {name} is not part of the board and can refuse rows of other nodes",
+                    DifferenceEffect.Replication | DifferenceEffect.Posts,
+                    $"constraint {name} is not part of the board and can refuse rows",
                     $"DROP CONSTRAINT {SqlName.Quoted(name)}"
                 );
             foreach (var index in found.Indexes.Where(f => !expected.Indexes.Any(e => e == f)))

@@ -119,9 +119,9 @@ public static class TableReader
         return
         [
             .. connection
-                .Query<(string Name, string? Engine)>(
+                .Query<(string Name, string? Engine, string Type)>(
                     """
-                    SELECT TABLE_NAME, ENGINE FROM information_schema.TABLES
+                    SELECT TABLE_NAME, ENGINE, TABLE_TYPE FROM information_schema.TABLES
                     WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME IN @names AND TABLE_TYPE <> 'VIEW' ORDER BY TABLE_NAME
                     """,
                     names
@@ -129,6 +129,7 @@ public static class TableReader
                 .Select(table => new TableDefinition(table.Name, [.. columns[table.Name]], [.. indexes[table.Name]])
                 {
                     Engine = table.Engine ?? "",
+                    IsVersioned = table.Type == "SYSTEM VERSIONED",
                     Constraints = [.. constraints[table.Name]],
                     Triggers = [.. triggers[table.Name]],
                     References = [.. references[table.Name]],
