@@ -53,6 +53,7 @@ internal static class RequiredSettings
         WhileStopped("replica_preserve_commit_order", "ON", "transactions of a node could be applied in the wrong order"),
         AtMost("replica_net_timeout", 10, 8, "a silent source would be noticed after a minute"),
         AtLeast("replica_max_allowed_packet", 64 * MiB, 1024 * MiB, "a large transaction would stop replication"),
+        new("transaction_read_only", "OFF", "replication would stop at its next start"),
         new("super_read_only", "OFF", "the board could not write here"),
         new("binlog_group_commit_sync_delay", "0", "each post would wait for other posts") { OnlyCostsTime = true },
     ];
@@ -69,6 +70,7 @@ internal static class RequiredSettings
             null // open sessions would go on with the wrong one
         ),
         WhileStopped("gtid_ignore_duplicates", "ON", "transactions that arrive twice would be executed twice"),
+        new("tx_read_only", "OFF", "replication would stop at its next start"),
         new("gtid_strict_mode", "OFF", "a source that is behind in one domain would refuse this node"),
         new("slave_exec_mode", "IDEMPOTENT", "a row that is already there would stop replication"),
         AtMost("slave_net_timeout", 10, 4, "a silent source would be noticed after a minute"),
