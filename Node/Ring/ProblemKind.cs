@@ -28,6 +28,7 @@ public sealed class ProblemKind
         RingOpen = Add("the ring is open: posts of one node do not reach all others", "ring-open"),
         RowsDiffer = Add("rows differ between nodes", "rows-differ"),
         SkipsChanges = Add("skips or delays changes of other nodes", "rows-differ"),
+        RowsDeleted = Add("rows of … were deleted", "rows-deleted"),
         TablesDiffer = Add(TableDifferences.Problem, "tables-differ"),
         WrongSetting = Add(RingProblem.WrongSetting, "wrong-setting"),
         MissingLogs = Add("binary logs are missing", "binary-logs"),

@@ -222,6 +222,11 @@ public abstract class AdministratorStories(TestRing ring)
         foreach (var node in ring.Names) // an earlier story may have signed in, but during an upgrade these tables are empty
         foreach (var table in newer)
             await ring.Administrator(node).ExecuteAsync($"SET sql_log_bin = 0; DELETE FROM {table}");
+        foreach (var node in new[] { "n1", "n3" }) // their daemons would report the deleted rows
+        {
+            await ring.KillAsync(node, Target.Daemon);
+            await ring.StartAsync(node);
+        }
         foreach (var part in new[] { Target.Daemon, Target.Web })
             await ring.KillAsync("n2", part);
         await ring.Administrator("n2")

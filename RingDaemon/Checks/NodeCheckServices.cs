@@ -1,11 +1,13 @@
 using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Checks.Tables;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Keys;
 using Connect.RingDaemon.Membership;
+using Connect.RingDaemon.Replication;
 using Dapper;
 
 namespace Connect.RingDaemon.Checks;
@@ -50,13 +52,6 @@ internal static class NodeCheckServices
             .AddSingleton<INodeCheck>(_ => new StateFolderCheck(settings));
         if (settings.LoadBalancer.PerNode)
             services.AddSingleton<INodeCheck, OwnBalancerCheck>();
-        services.AddSingleton<RestoreAccount>(p =>
-            async (user, why, cancel) =>
-            {
-                await p.GetRequiredService<PasswordKeeper>().RestoreAsync(user, why, cancel);
-                p.GetRequiredService<OwnServerWatch>().RenewSessions(); // open sessions keep some limits and rights of their account
-            }
-        );
         AddServerChecks(services, settings, accounts);
         services.AddSingleton<NodeChecks>().AddHostedService(p => p.GetRequiredService<NodeChecks>());
     }
@@ -64,19 +59,36 @@ internal static class NodeCheckServices
     /// <summary>The checks that look for what somebody changed on the own database server by hand.</summary>
     private static void AddServerChecks(IServiceCollection services, NodeSettings settings, DatabaseAccounts accounts)
     {
-        var server = new Database(
-            new(settings.Database.Host, settings.Database.Port),
-            accounts.Daemon,
-            settings.Database.Schema,
-            settings.Database.ServerTls(),
-            maxThreads: 1,
-            driverSeconds: 5
+        Database NewConnection() =>
+            new(
+                new(settings.Database.Host, settings.Database.Port),
+                accounts.Daemon,
+                settings.Database.Schema,
+                settings.Database.ServerTls(),
+                maxThreads: 1,
+                driverSeconds: 5
+            );
+        var server = NewConnection();
+        services.AddSingleton<RestoreAccount>(p =>
+            async (user, why, cancel) =>
+            {
+                if (await AccountPasswords.DropAnonymousAsync(server, cancel) is { } dropped)
+                    p.GetRequiredService<IAudit>().Add($"drop {dropped}", $"an account without a name hides {user}: {why}", "done");
+                await p.GetRequiredService<PasswordKeeper>().RestoreAsync(user, why, cancel);
+                p.GetRequiredService<OwnServerWatch>().RenewSessions(); // open sessions keep some limits and rights of their account
+            }
         );
         services
             .AddSingleton<OtherNodes>()
             .AddSingleton<TableRecovery>()
             .AddSingleton(p => new TableWatch(server, settings.Database.Schema, p.GetRequiredService<OwnServerWatch>(), settings.Clock))
             .AddSingleton<INodeCheck, TableCheck>()
+            .AddSingleton<INodeCheck>(p => new DeletedRowsCheck(
+                NewConnection(),
+                () => p.GetRequiredService<OwnServerWatch>().Identity,
+                p.GetRequiredService<RingCommands>(),
+                settings
+            ))
             .AddSingleton<INodeCheck, ReplicationFilterCheck>()
             .AddSingleton<INodeCheck, ServerSettingsCheck>()
             .AddSingleton<INodeCheck, SilentDiskCheck>()

@@ -23,7 +23,26 @@ public sealed class AccountPasswords(DatabaseSettings settings, Account daemon)
     /// On MySQL the daemon can end them itself.</summary>
     public const string EndSessionsProcedure = "end_sessions";
 
+    /// <summary>Drops the accounts without a name, and returns them as one text: <c>CALL drop_anonymous()</c>.</summary>
+    public const string DropAnonymousProcedure = "drop_anonymous";
+
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
+
+    /// <summary>Drops accounts like <c>''@'127.0.0.1'</c>. The server uses them instead of all accounts of the board.</summary>
+    /// <param name="open">A connection of the daemon that is already open, because no new login succeeds.</param>
+    /// <param name="cancel">Ends the call.</param>
+    /// <returns>The dropped accounts; null if there were none, or if the call failed.</returns>
+    public static async Task<string?> DropAnonymousAsync(Database open, CancellationToken cancel)
+    {
+        try
+        {
+            return await open.RunAsync(c => c.ExecuteScalar<string?>($"CALL {DropAnonymousProcedure}()"), Deadline, cancel);
+        }
+        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
+        {
+            return null; // an older version started the server, or the daemon's own account must be repaired first
+        }
+    }
 
     /// <summary>Whether the init file of the server has created the procedure. Older versions did not.</summary>
     /// <exception cref="DatabaseUnavailableException">The server does not answer, or refuses the login.</exception>

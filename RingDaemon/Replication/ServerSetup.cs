@@ -33,6 +33,7 @@ public static class ServerSetup
         foreach (
             var statement in PasswordChanges(engine, schema, accounts)
                 .Concat(Restoring(engine, schema, accounts))
+                .Concat(DropOfAnonymous(engine, schema))
                 .Concat(EndOfSessions(engine, schema, accounts))
                 .Concat(EndOfForeignChange(engine, schema))
                 .Concat(ListOfTriggers(engine, schema))
@@ -119,6 +120,19 @@ public static class ServerSetup
                 + $"CALL `{schema}`.{AccountPasswords.Procedure}(account, password); {string.Concat(grant)}"
         );
     }
+
+    /// <summary>The session is used for other work afterwards, so it gets its binary log back, also after an error.</summary>
+    private static IEnumerable<string> DropOfAnonymous(Engine engine, string schema) =>
+        Procedure(
+            engine,
+            $"`{schema}`.{AccountPasswords.DropAnonymousProcedure}",
+            "",
+            "DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN SET SESSION sql_log_bin = 1; RESIGNAL; END; "
+                + "SET @anonymous = (SELECT GROUP_CONCAT(QUOTE(u.User), '@', QUOTE(u.Host)) FROM mysql.user u WHERE u.User = ''); "
+                + "IF @anonymous IS NOT NULL THEN SET SESSION sql_log_bin = 0; SET @drop = CONCAT('DROP USER ', @anonymous); "
+                + "PREPARE drop_them FROM @drop; EXECUTE drop_them; DEALLOCATE PREPARE drop_them; SET SESSION sql_log_bin = 1; END IF; "
+                + "SELECT CAST(@anonymous AS CHAR);"
+        );
 
     /// <summary>A part of ALTER USER. A limit would be replicated, and stop the board on all nodes.</summary>
     private static string NoLimits(Engine engine) =>
@@ -236,6 +250,7 @@ public static class ServerSetup
         [
             Execute(AccountPasswords.Procedure),
             Execute(AccountPasswords.RestoreProcedure),
+            Execute(AccountPasswords.DropAnonymousProcedure),
             Execute(TableReader.TriggerProcedure),
         ];
         yield return (
