@@ -23,7 +23,7 @@ public sealed partial class ApiExampleTests(MariaDbStage mariaDb, MySqlStage mys
     ];
 
     [Theory]
-    [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
+    [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
     public async Task Every_example_runs_without_errors(string engine)
     {
         var ring = StageOn.Of(engine, mariaDb, mysql);

@@ -12,8 +12,6 @@ namespace Connect.BoardWeb.Tests.Api;
 /// run.</summary>
 public sealed class HttpFuzzTests(MariaDbStage stage)
 {
-    private const int Requests = 1500;
-
     private static readonly string[] Bodies =
     [
         "{}",
@@ -54,8 +52,10 @@ public sealed class HttpFuzzTests(MariaDbStage stage)
         Assert.Equal(HttpStatusCode.BadRequest, (await http.SendAsync(request)).StatusCode);
     }
 
-    [Fact]
-    public async Task Mutated_requests_cause_no_server_error_and_the_board_stays_ready()
+    [Theory]
+    [InlineData(500)]
+    [InlineData(1500, Traits = ["Run", "all"])]
+    public async Task Mutated_requests_cause_no_server_error_and_the_board_stays_ready(int requests)
     {
         var seed = Environment.GetEnvironmentVariable("CONNECT_FUZZ_SEED") is { Length: > 0 } value
             ? int.Parse(value)
@@ -74,7 +74,7 @@ public sealed class HttpFuzzTests(MariaDbStage stage)
             .ToList();
         Assert.True(routes.Count > 15, $"only {routes.Count} routes");
         var answered = 0;
-        for (var i = 0; i < Requests; i++)
+        for (var i = 0; i < requests; i++)
         {
             var random = new Random(seed + i);
             var (request, mustAnswer) = Request(random, routes, topic);
@@ -87,7 +87,7 @@ public sealed class HttpFuzzTests(MariaDbStage stage)
             if (status > 1)
                 answered++;
         }
-        Assert.True(answered > Requests / 3, $"only {answered} of {Requests} were answered: the fuzzer asks for nothing");
+        Assert.True(answered > requests / 3, $"only {answered} of {requests} were answered: the fuzzer asks for nothing");
         using var admin = stage.Admin(stage.A);
         Assert.Equal(HttpStatusCode.OK, (await admin.GetAsync($"/t/{topic}")).StatusCode);
         await stage.A.ReadyAsync();

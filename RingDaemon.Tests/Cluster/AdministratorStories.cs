@@ -213,7 +213,7 @@ public abstract class AdministratorStories(TestRing ring)
     }
 
     /// <summary>Operators restart the programs of a node one after the other. Another start of the server may be days away.</summary>
-    [Fact, Trait("Engine", "MariaDB")]
+    [Fact, Trait("Run", "all")]
     public async Task An_upgraded_node_serves_before_its_server_has_the_new_tables_and_gets_them_at_the_next_start()
     {
         await ring.BeginAsync();

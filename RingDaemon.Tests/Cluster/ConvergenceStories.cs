@@ -48,7 +48,7 @@ public abstract class ConvergenceStories(TestRing ring)
     }
 
     /// <summary>Imported rows keep their ids and times and belong to no node, so two imports of a mail make equal rows.</summary>
-    [Fact, Trait("Engine", "MariaDB")]
+    [Fact, Trait("Run", "all")]
     public async Task Two_nodes_that_import_the_same_mails_at_the_same_time_create_the_same_rows()
     {
         await ring.BeginAsync();

@@ -89,7 +89,7 @@ public abstract class DisasterStories(TestRing ring)
             Assert.True(await HasChannelAsync(node, "never-sent"), $"{node} lacks the row that only n2 had");
     }
 
-    [Fact, Trait("Engine", "MySQL")]
+    [Fact, Trait("Run", "all")]
     public async Task A_node_whose_missing_logs_are_purged_everywhere_catches_up_by_copying_rows()
     {
         await ring.BeginAsync();
@@ -248,7 +248,7 @@ public abstract class DisasterStories(TestRing ring)
         await ring.HealthyAsync();
     }
 
-    [Fact, Trait("Engine", "MariaDB")]
+    [Fact, Trait("Run", "all")]
     public async Task A_server_that_starts_with_another_servers_identity_gets_a_new_one()
     {
         await ring.BeginAsync();

@@ -10,11 +10,11 @@ namespace Connect.RingDaemon.Tests.Cluster;
 public sealed class NemesisStories
 {
     /// <summary>Faults that have a story of their own are in the last two rows.</summary>
-    [Theory]
+    [Theory, Trait("Run", "all")]
     [InlineData(Engine.MariaDB, "halves", "repoint-crash", "power-loss")]
-    [InlineData(Engine.MySQL, "cut-one-way", "relay-corrupt", "clock", Traits = ["Run", "all"])]
-    [InlineData(Engine.MariaDB, "kill-node", "isolate", "data-deleted", Traits = ["Run", "all"])]
-    [InlineData(Engine.MySQL, "stop-node", "kill-mysql", "kill-haproxy", "open-transaction", Traits = ["Run", "all"])]
+    [InlineData(Engine.MySQL, "cut-one-way", "relay-corrupt", "clock")]
+    [InlineData(Engine.MariaDB, "kill-node", "isolate", "data-deleted")]
+    [InlineData(Engine.MySQL, "stop-node", "kill-mysql", "kill-haproxy", "open-transaction")]
     public async Task A_ring_survives_several_faults_in_a_row(Engine engine, params string[] kinds)
     {
         var story = new StringWriter();

@@ -63,7 +63,7 @@ public abstract class RingStories(TestRing ring)
     [InlineData(Target.Node)]
     [InlineData(Target.Mysql, Traits = ["Engine", "MariaDB"])]
     [InlineData(Target.Web, Traits = ["Run", "all"])]
-    [InlineData(Target.Daemon, Traits = ["Engine", "MariaDB"])]
+    [InlineData(Target.Daemon, Traits = ["Run", "all"])]
     public async Task A_killed_process_loses_no_acknowledged_post_and_its_node_rejoins(Target what)
     {
         await ring.BeginAsync();

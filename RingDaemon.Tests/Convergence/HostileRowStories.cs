@@ -15,6 +15,7 @@ using Dapper;
 
 namespace Connect.RingDaemon.Tests.Convergence;
 
+[Trait("Run", "all")]
 public sealed class MariaDbHostileRowTests(TestServers servers) : HostileRowStories(servers, Engine.MariaDB);
 
 [Trait("Run", "all")]

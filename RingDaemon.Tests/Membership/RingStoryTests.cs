@@ -408,9 +408,11 @@ public sealed class RingStoryTests(ITestOutputHelper output)
     private static void AssertNobodyWasLost(World world, ulong seed) =>
         Assert.True(!Lost(world).Any(), $"seed {seed}: {string.Join(", ", Lost(world))}\n{string.Join('\n', world.Notes.TakeLast(30))}");
 
+    /// <summary>Only <c>scripts/test --all</c> uses more than the first 30 seeds.</summary>
     private static void Each(int seeds, Action<ulong> story)
     {
-        for (var seed = 1UL; seed <= (ulong)seeds; seed++)
+        var last = Environment.GetEnvironmentVariable("CONNECT_ALL_SEEDS") is null ? Math.Min(seeds, 30) : seeds;
+        for (var seed = 1UL; seed <= (ulong)last; seed++)
             story(seed);
     }
 }

@@ -5,7 +5,7 @@ using Xunit;
 namespace Connect.RingDaemon.Tests.Simulation;
 
 /// <summary>Tests the simulator's checkers: each planted bug is found by the right checker within a stated number of seeds.</summary>
-[Collection("quiet")]
+[Collection("quiet"), Trait("Run", "all")]
 public class PlantedBugTests
 {
     public static TheoryData<string> Found => [.. PlantedBugs.All.Where(p => p.Within > 0).Select(p => p.Name)];
