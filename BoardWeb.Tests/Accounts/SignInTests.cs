@@ -94,7 +94,7 @@ public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
     public async Task An_invalid_ID_token_does_not_sign_in(string what)
     {
         var (_, name) = Person(mariaDb, "example");
-        using var anotherKey = RSA.Create(2048);
+        using var anotherKey = what == "another key" ? FakeIssuer.NewKey() : null;
         try
         {
             mariaDb.Issuer.ChangeClaims = what switch
@@ -122,7 +122,7 @@ public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
                     ),
                 "another key" => (_, c) =>
                     FakeIssuer.Jwt("""{"alg":"RS256","kid":"one","typ":"JWT"}""", c, b =>
-                        anotherKey.SignData(b, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
+                        anotherKey!.SignData(b, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
                     ),
                 "changed after it was signed" => Changed,
                 _ => null,

@@ -23,7 +23,7 @@ public sealed class FakeIssuer : IAsyncDisposable
         Rs256 = ["RS256"];
 
     private readonly WebApplication _app;
-    private readonly RSA _key = RSA.Create(2048);
+    private readonly RSA _key = NewKey();
     private readonly ConcurrentDictionary<string, (string Challenge, string Nonce, string Redirect, string Subject, string Name)> _codes =
         new();
 
@@ -100,6 +100,15 @@ public sealed class FakeIssuer : IAsyncDisposable
         app.MapPost("/token", issuer.TokenAsync);
         await app.StartAsync();
         return issuer;
+    }
+
+    /// <summary>.NET generates a key when it is first used. That can take longer than a board waits for the issuer, so it is done
+    /// here.</summary>
+    public static RSA NewKey()
+    {
+        var key = RSA.Create(2048);
+        _ = key.ExportParameters(includePrivateParameters: false);
+        return key;
     }
 
     public static string Jwt(string header, Dictionary<string, object> claims, Func<byte[], byte[]> sign)
