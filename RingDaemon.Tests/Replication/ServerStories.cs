@@ -47,6 +47,43 @@ public abstract class ServerStories(TestServers servers, Engine engine)
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(2);
 
     [Fact]
+    public async Task Replication_continues_after_its_system_tables_were_dropped_on_all_servers()
+    {
+        var pair = await servers.StartManyAsync(engine, 2);
+        using var first = pair[0];
+        using var second = pair[1];
+        await Task.WhenAll(RingStories.PointAsync(first, second), RingStories.PointAsync(second, first));
+        await second.WriteAsync(2);
+        await RingStories.EqualAsync(pair);
+
+        await first.AdminAsync(
+            engine == Engine.MariaDB
+                ? "DROP TABLE mysql.gtid_slave_pos"
+                : "DROP TABLE mysql.slave_master_info, mysql.slave_relay_log_info, mysql.slave_worker_info"
+        );
+        await Task.WhenAll(first.WriteAsync(2), second.WriteAsync(2));
+
+        // Like the daemon, this repeats a change of the source until it works.
+        async Task<bool> ReplicatesAsync(TestServer replica, TestServer source)
+        {
+            try
+            {
+                await RingStories.PointAsync(replica, source);
+                await source.WriteAsync(1);
+                return await replica.Replication.WaitForAsync(await source.Replication.PositionAsync(), TimeSpan.FromSeconds(1));
+            }
+            catch (Exception e) when (e is DbException or DatabaseUnavailableException)
+            {
+                return false;
+            }
+        }
+        // The second time, the server has certainly executed the statement.
+        foreach (var (replica, source) in new[] { (second, first), (first, second), (second, first) })
+            await Eventually.IsTrueAsync(() => ReplicatesAsync(replica, source), Soon, async () => await replica.Log());
+        await RingStories.EqualAsync(pair);
+    }
+
+    [Fact]
     public async Task Global_settings_that_somebody_changed_do_not_change_what_new_sessions_read_and_write()
     {
         using var server = await servers.StartAsync(engine);

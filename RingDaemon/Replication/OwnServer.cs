@@ -83,6 +83,8 @@ public abstract class OwnServer : IReplicationServer, IServerSessions, IDisposab
             connection =>
             {
                 Drain(connection, applyReceived, cancel);
+                if (!ReadStatus(connection).Applying) // so a normal failover does not wait for this
+                    ReplicationTables.Restore(connection, Schema);
                 try
                 {
                     PointWithRetry(connection, source, replication, tls, lacking);

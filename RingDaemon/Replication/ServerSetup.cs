@@ -37,6 +37,7 @@ public static class ServerSetup
                 .Concat(EndOfSessions(engine, schema, accounts))
                 .Concat(EndOfForeignChange(engine, schema))
                 .Concat(ListOfTriggers(engine, schema))
+                .Concat(Procedure(engine, $"`{schema}`.{ReplicationTables.Procedure}", "", ReplicationTables.Body(engine)))
         )
             yield return statement;
         foreach (var (account, grants) in Grants(engine, schema, accounts))
@@ -252,6 +253,7 @@ public static class ServerSetup
             Execute(AccountPasswords.RestoreProcedure),
             Execute(AccountPasswords.DropAnonymousProcedure),
             Execute(TableReader.TriggerProcedure),
+            Execute(ReplicationTables.Procedure),
         ];
         yield return (
             accounts.Board,
