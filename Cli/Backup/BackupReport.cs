@@ -31,6 +31,9 @@ internal sealed record BackupReport(
     /// <summary>The file with the administrator's new token; null if no board was restored.</summary>
     public string? TokenFile { get; init; }
 
+    /// <summary>What <c>--binary-logs</c> added; null without this option.</summary>
+    public ReplayResult? FromLogs { get; init; }
+
     public static BackupReport Of(BackupFile backup) => Of(backup.Header, backup.Name, backup.Bytes);
 
     public static BackupReport Of(BackupHeader header, string file, long bytes) =>

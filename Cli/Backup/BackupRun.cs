@@ -53,7 +53,7 @@ internal sealed class BackupRun(NodeSettings node, IBackupStore store, Passphras
     }
 
     private BoardSnapshot Snapshot(DbConnection connection, CancellationToken cancel) =>
-        new(connection, node.Name, ClusterKeys.Load(node.Resolve(node.KeyFile)), cancel);
+        new(connection, node.Name, node.Database.Engine, ClusterKeys.Load(node.Resolve(node.KeyFile)), cancel);
 
     private void Write(BoardSnapshot snapshot, string path)
     {

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Xml.Linq;
 using Connect.Node.Database;
 using Connect.Node.Security;
+using Connect.Node.Settings;
 using Connect.RingDaemon.Keys;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Replication.Tables;
@@ -22,14 +23,16 @@ internal sealed class BoardSnapshot
     private readonly CancellationToken _cancel;
 
     /// <summary>Begins the snapshot and computes the digests of all tables.</summary>
+    /// <param name="engine">The engine of the server.</param>
     /// <param name="keys">The cluster's keys.</param>
     /// <exception cref="BackupException">The server has no complete board, or one of a newer version.</exception>
-    public BoardSnapshot(DbConnection connection, string node, ClusterKeys keys, CancellationToken cancel)
+    public BoardSnapshot(DbConnection connection, string node, Engine engine, ClusterKeys keys, CancellationToken cancel)
     {
         (_connection, _cancel) = (connection, cancel);
         var step = TableReader.SchemaStep(connection, connection.Database);
         if (step > BoardSchema.Steps.Count)
             throw new BackupException($"{node} runs a newer version of Connect than this command. Use the command of that version.");
+        var executed = Dialect.Of(engine).Executed(connection);
         connection.Execute("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
         if (BelongingQuery.Rings(connection, connection.Database) is not [var ring])
             throw new BackupException($"The table ring of {node} must have exactly one row. Take the backup on another node.");
@@ -41,25 +44,33 @@ internal sealed class BoardSnapshot
             RingId = Uuid7.FromBytes(ring.Id),
             Node = node,
             SchemaStep = step,
+            Position = new(engine, connection.Database, executed.ToString()),
             ClusterKeyIds = [.. keys.Keys.Select(key => key.Id)],
             ServerIds = [.. connection.Query<uint>($"SELECT DISTINCT node FROM post{members}")],
             SealingKey = sealing.Secret,
             CookieKeys = ReadCookieKeys(node, keys, sealing),
-            Tables = [.. ExpectedTables.After(step).Where(t => !LeftOut.Contains(t.Name)).Select(t => BoardServer.Digest(connection, t))],
+            Tables = Digests(connection, step),
         };
     }
 
     public BackupHeader Header { get; }
 
+    /// <summary>The tables that belong into a backup of this schema step.</summary>
+    public static BackupTable[] Digests(DbConnection connection, int step) =>
+        [.. ExpectedTables.After(step).Where(t => !LeftOut.Contains(t.Name)).Select(t => BoardServer.Digest(connection, t))];
+
+    /// <summary>The rows of a table in this snapshot.</summary>
+    public IEnumerable<byte[]?[]> Rows(BackupTable table) => Rows(_connection, table, _cancel);
+
     /// <summary>The rows of a table, sorted by id. Texts are not decoded, so also malformed ones are copied exactly.</summary>
-    public IEnumerable<byte[]?[]> Rows(BackupTable table)
+    public static IEnumerable<byte[]?[]> Rows(DbConnection connection, BackupTable table, CancellationToken cancel)
     {
         var values = string.Join(", ", table.Columns.Select(column => $"CAST(`{column}` AS BINARY)"));
         var last = Array.Empty<byte>();
         for (var read = PageRows; read == PageRows; )
         {
-            _cancel.ThrowIfCancellationRequested();
-            using var page = _connection.ExecuteReader(
+            cancel.ThrowIfCancellationRequested();
+            using var page = connection.ExecuteReader(
                 $"SELECT {values} FROM `{table.Name}` WHERE id > @last ORDER BY id LIMIT {PageRows}",
                 new { last }
             );

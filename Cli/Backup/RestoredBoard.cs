@@ -53,23 +53,31 @@ internal sealed class RestoredBoard
         server.RunAsync(
             connection =>
             {
-                RequireEmpty(connection, server.Name);
-                connection.Execute("SET SESSION sql_log_bin = 0");
-                var inserter = new RowInserter(connection);
-                _backup.Read(
-                    (table, row) =>
-                    {
-                        cancel.ThrowIfCancellationRequested();
-                        inserter.Add(table, row);
-                    }
-                );
-                inserter.Flush();
-                CompareDigests(connection, server.Name);
+                InsertRows(connection, server.Name, _backup, cancel);
                 cancel.ThrowIfCancellationRequested();
                 Complete(connection);
             },
             cancel
         );
+
+    /// <summary>Inserts only the rows of the backup, and compares the digests. The session writes no binary log afterwards.</summary>
+    /// <param name="server">The name of the server, for messages.</param>
+    /// <exception cref="BackupException">The server is not empty, or has other digests.</exception>
+    public static void InsertRows(DbConnection connection, string server, BackupFile backup, CancellationToken cancel)
+    {
+        RequireEmpty(connection, server);
+        connection.Execute("SET SESSION sql_log_bin = 0");
+        var inserter = new RowInserter(connection);
+        backup.Read(
+            (table, row) =>
+            {
+                cancel.ThrowIfCancellationRequested();
+                inserter.Add(table, row);
+            }
+        );
+        inserter.Flush();
+        CompareDigests(connection, server, backup.Header);
+    }
 
     private static void RequireEmpty(DbConnection connection, string server)
     {
@@ -81,10 +89,10 @@ internal sealed class RestoredBoard
     }
 
     /// <summary>Columns of later schema steps have their defaults, and are not compared.</summary>
-    private void CompareDigests(DbConnection connection, string server)
+    private static void CompareDigests(DbConnection connection, string server, BackupHeader header)
     {
-        var definitions = ExpectedTables.After(_backup.Header.SchemaStep).ToDictionary(table => table.Name);
-        foreach (var saved in _backup.Header.Tables)
+        var definitions = ExpectedTables.After(header.SchemaStep).ToDictionary(table => table.Name);
+        foreach (var saved in header.Tables)
         {
             var found = BoardServer.Digest(connection, definitions[saved.Name]);
             if ((found.Rows, found.Digest) != (saved.Rows, saved.Digest))

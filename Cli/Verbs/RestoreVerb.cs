@@ -24,10 +24,12 @@ internal static class RestoreVerb
             port,
         };
         var options = new BackupOptions(command);
+        var logOptions = new BinaryLogOptions(command);
         Examples.Add(
             command,
             ("./connect restore backups --data /tmp/restored --passphrase-file secret", "start a local ring from the newest backup"),
             ("./connect restore s3://bucket/board", "as root on a new first node: replace its empty board"),
+            ("./connect restore backups --binary-logs old/n1/data", "also restore what was written after the backup"),
             ("./connect restore backups --verify-only", "prove that the newest backup can be restored")
         );
         command.SetAction(
@@ -42,6 +44,7 @@ internal static class RestoreVerb
                 };
                 if (machine is not null && local is not { Nodes: null, Engine: null, Port: null })
                     throw new UsageException("--nodes, --engine and --port describe a local ring. Name its folder with --data DIR.");
+                using var logs = logOptions.Read(parse);
                 var (place, name) = BackupStores.Split(parse.GetValue(source)!);
                 using var store = BackupStores.Open(place);
                 var passphrase = options.ReadPassphrase(parse);
@@ -50,14 +53,19 @@ internal static class RestoreVerb
                 {
                     progress.Doing($"Checking {store.Locate(name)}");
                     var backup = BackupFile.Open(await store.FetchAsync(name, cancel), store.Locate(name), passphrase, cancel);
-                    if (parse.GetValue(verifyOnly))
-                        return await VerifyAsync(backup, machine?.Database.Engine ?? local.Engine, progress, cancel);
                     IRestoreTarget target = machine is null
                         ? new LocalRestore(local, progress)
                         : new MachineRestore(machine, new SystemdServices(), progress);
+                    if (!parse.GetValue(verifyOnly))
+                        await target.CheckAsync(backup, cancel);
+                    if (logs is not null)
+                        backup = await logs.ExtendAsync(backup, passphrase, progress, cancel);
+                    if (parse.GetValue(verifyOnly))
+                        return await VerifyAsync(backup, machine?.Database.Engine ?? local.Engine, progress, cancel);
                     return await RestoreAsync(backup, target, options.DryRun(parse), cancel);
                 });
-                options.Print(parse, report, [lines[0], report.Describe(), .. lines[1..]]);
+                report = report with { FromLogs = logs?.Result };
+                options.Print(parse, report, [lines[0], report.Describe(), .. logs?.Result?.Describe() ?? [], .. lines[1..]]);
                 return ExitCodes.Done;
             }
         );
@@ -83,7 +91,6 @@ internal static class RestoreVerb
         CancellationToken cancel
     )
     {
-        await target.CheckAsync(backup, cancel);
         var report = BackupReport.Of(backup);
         if (dryRun)
             return (report with { DryRun = true }, [$"Would restore {backup.Name} to {target.Name}."]);

@@ -1,6 +1,7 @@
 using System.Xml.Linq;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Backup;
+using Connect.Cli.Local;
 using Connect.Node.Database;
 using Connect.Node.Security;
 using Connect.Node.Settings;
@@ -60,6 +61,43 @@ public sealed class SnapshotTests(TestServers servers) : IDisposable
         Assert.Equal(await from.DigestAsync(), await to.DigestAsync());
     }
 
+    [Theory, Trait("Run", "all")]
+    [InlineData(Engine.MariaDB)]
+    [InlineData(Engine.MySQL)]
+    public async Task Binary_logs_add_the_posts_after_a_backup_until_a_time_or_to_their_end_although_they_were_deleted(Engine engine)
+    {
+        using var server = await BoardAsync(engine);
+        await server.WriteAsync(2);
+        var backup = await BackUpAsync(server, meanwhile: () => server.WriteAsync(3).GetAwaiter().GetResult());
+        await server.AdminAsync("FLUSH BINARY LOGS");
+        var middle = await server.NewestLogAsync();
+        await server.WriteAsync(4);
+        await server.AdminAsync("FLUSH BINARY LOGS");
+        // Statements get the time of their session, so no test has to wait for the clock.
+        var later = DateTimeOffset.UtcNow.AddHours(1);
+        await server.AdminAsync(
+            $"""
+            USE connect; CREATE TABLE mine (id INT PRIMARY KEY); INSERT INTO mine VALUES (1); DELETE FROM post; TRUNCATE post;
+            SET TIMESTAMP = {later.AddMinutes(1).ToUnixTimeSeconds()};
+            INSERT INTO post (id, node, topic_id, author_id, body) VALUES (0x{Guid.CreateVersion7():N}, 1, '', '', 'it''s late \\\\ 🙂');
+            SET TIMESTAMP = DEFAULT; DROP TABLE post
+            """
+        );
+        async Task<(long Posts, bool HasGaps)> ReplayAsync(DateTimeOffset? until = null, bool allowGaps = false)
+        {
+            using var logs = new LogReplay(server.DataFolder) { Until = until, AllowGaps = allowGaps };
+            var extended = await logs.ExtendAsync(backup, Cheap, SilentProgress.Instance, default);
+            return (extended.Header.Tables.Single(table => table.Name == "post").Rows, logs.Result!.MissingTransactions > 0);
+        }
+        Assert.Equal((10, false), await ReplayAsync());
+        Assert.Equal((9, false), await ReplayAsync(later));
+
+        File.Delete(Path.Combine(server.DataFolder, middle));
+        var gap = await Assert.ThrowsAsync<BackupException>(() => ReplayAsync());
+        Assert.Contains("--allow-gaps", gap.Message, StringComparison.Ordinal);
+        Assert.Equal((6, true), await ReplayAsync(allowGaps: true));
+    }
+
     private static BoardServer ServerOf(TestServer server) => new("n1", server.Settings.Database, server.Accounts.Daemon);
 
     private async Task<TestServer> BoardAsync(Engine engine)
@@ -84,7 +122,7 @@ public sealed class SnapshotTests(TestServers servers) : IDisposable
             .RunAsync(
                 connection =>
                 {
-                    var snapshot = new BoardSnapshot(connection, "n1", _oldKeys, default);
+                    var snapshot = new BoardSnapshot(connection, "n1", server.Settings.Database.Engine, _oldKeys, default);
                     meanwhile();
                     BackupWriter.Write(path, Cheap, snapshot.Header, snapshot.Rows);
                 },

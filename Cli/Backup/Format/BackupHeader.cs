@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Connect.Node.Settings;
 
 namespace Connect.Cli.Backup;
 
@@ -22,6 +23,9 @@ internal sealed record BackupHeader
     /// <summary>The last schema step that this server had run.</summary>
     public required int SchemaStep { get; init; }
 
+    /// <summary>Where the binary logs continue. Null if an older version took the backup.</summary>
+    public BackupPosition? Position { get; init; }
+
     public required IReadOnlyList<BackupTable> Tables { get; init; }
 
     /// <summary>The names of the ring's cluster keys. The keys are not in the backup, and a restored ring must have others.</summary>
@@ -39,6 +43,15 @@ internal sealed record BackupHeader
     [JsonIgnore]
     public long Rows => Tables.Sum(table => table.Rows);
 }
+
+/// <summary>The place of a backup in the binary logs of its ring.</summary>
+/// <param name="Schema">The name of the board's schema in the logs.</param>
+/// <param name="Executed">The GTIDs of the server immediately before the snapshot.</param>
+internal sealed record BackupPosition(
+    [property: JsonConverter(typeof(JsonStringEnumConverter))] Engine Engine,
+    string Schema,
+    string Executed
+);
 
 /// <summary>A table in a backup.</summary>
 /// <param name="Digest">16 hexadecimal digits, as <c>checksum</c> prints them. The database server computed them in the snapshot.</param>

@@ -1,0 +1,92 @@
+using System.Data.Common;
+using System.Text.RegularExpressions;
+using Connect.Cli.Local;
+using Connect.Node.Database;
+using Connect.RingDaemon.Replication;
+
+namespace Connect.Cli.Backup;
+
+/// <summary>Makes a newer backup from a backup and the binary logs of an old node. Disposing deletes the newer backup.</summary>
+/// <param name="folder">The folder with the files <c>binlog.NNNNNN</c>.</param>
+internal sealed partial class LogReplay(string folder) : IDisposable
+{
+    private DirectoryInfo? _temporary;
+
+    /// <summary>The logs are read up to the first transaction at or after this time; null reads all.</summary>
+    public DateTimeOffset? Until { get; init; }
+
+    /// <summary>Missing transactions are only reported.</summary>
+    public bool AllowGaps { get; init; }
+
+    /// <summary>Null until <see cref="ExtendAsync"/> has succeeded.</summary>
+    public ReplayResult? Result { get; private set; }
+
+    /// <returns>A temporary file with the rows of the backup and the newer rows of the logs.</returns>
+    /// <exception cref="BackupException">The logs cannot be read, or do not continue this backup.</exception>
+    public async Task<BackupFile> ExtendAsync(BackupFile backup, Passphrase passphrase, IRingProgress progress, CancellationToken cancel)
+    {
+        if (backup.Header.Position is not { } position)
+            throw new BackupException($"{backup.Name} is from an older version and has no position. Restore it without --binary-logs.");
+        if (Until < backup.Header.CreatedAt)
+            throw new BackupException($"{backup.Name} was taken after the time of --until. Name an older backup.");
+        var files = Files();
+        var binaries = await ServerPrograms.FindAsync(position.Engine, progress, cancel);
+        var path = Path.Combine((_temporary ??= Directory.CreateTempSubdirectory("connect-replay-")).FullName, "extended.age");
+
+        void Combine(DbConnection connection, string server)
+        {
+            RestoredBoard.InsertRows(connection, server, backup, cancel);
+            var applier = new InsertApplier(connection, position);
+            LogPrinter.Read(binaries.LogReader(), Arguments(position, connection.Database, files), applier.Take, cancel);
+            CheckComplete(applier);
+            var header = backup.Header with
+            {
+                CreatedAt = applier.LastTime > backup.Header.CreatedAt ? applier.LastTime : backup.Header.CreatedAt,
+                SchemaStep = BoardSchema.Steps.Count,
+                Position = null,
+                ServerIds = [.. backup.Header.ServerIds.Union(applier.ServerIds)],
+                Tables = BoardSnapshot.Digests(connection, BoardSchema.Steps.Count),
+            };
+            BackupWriter.Write(path, passphrase, header, table => BoardSnapshot.Rows(connection, table, cancel));
+            Result = new(header.Rows - backup.Header.Rows, applier.Missing);
+        }
+
+        progress.Doing($"Applying the binary logs in {folder} to a temporary {binaries.Engine} server");
+        await TemporaryServer.RunAsync(binaries, server => server.RunAsync(c => Combine(c, server.Name), cancel), cancel);
+        return BackupFile.Open(path, backup.Name, passphrase, cancel);
+    }
+
+    public void Dispose() => _temporary?.Delete(recursive: true);
+
+    [GeneratedRegex(@"^binlog\.[0-9]{6,}$")]
+    private static partial Regex LogName();
+
+    private string[] Files()
+    {
+        var all = Directory.Exists(folder) ? Directory.GetFiles(Path.GetFullPath(folder)) : [];
+        string[] logs = [.. all.Where(f => LogName().IsMatch(Path.GetFileName(f))).OrderBy(f => f.Length).ThenBy(f => f)];
+        return logs.Length > 0
+            ? logs
+            : throw new BackupException(
+                $"{folder} has no files like binlog.000001. Name the data folder of an old node's database server."
+            );
+    }
+
+    private IEnumerable<string> Arguments(BackupPosition position, string schema, string[] files) =>
+        [
+            $"--rewrite-db={position.Schema}->{schema}",
+            // The program would stop at a gap without saying how large it is.
+            .. position.Engine == Node.Settings.Engine.MariaDB ? ["--skip-gtid-strict-mode"] : Array.Empty<string>(),
+            .. Until is { } until ? [$"--stop-datetime={until.UtcDateTime:yyyy-MM-dd HH:mm:ss}"] : Array.Empty<string>(),
+            .. files,
+        ];
+
+    private void CheckComplete(InsertApplier applier)
+    {
+        if (applier.Missing > 0 && !AllowGaps)
+            throw new BackupException(
+                $"{applier.Missing:N0} transactions after the backup are missing in the logs in {folder}. Nothing was restored. "
+                    + "Use the logs of another node of the same ring, a newer backup, or --allow-gaps."
+            );
+    }
+}
