@@ -307,6 +307,16 @@ public sealed class RingHealthTests
         Assert.False((Reports.Ring(3) with { Problems = [found] }).Judged(null, Commands).Healthy);
     }
 
+    [Theory]
+    [InlineData("n1 n2", "./connect repair")]
+    [InlineData("n1 n2 n3", "no node has these rows, so restore a backup")]
+    public void A_repair_is_only_suggested_if_a_node_still_has_the_deleted_rows(string nodes, string fix)
+    {
+        var found = nodes.Split(' ').Select(node => new RingProblem(node, ProblemKind.RowsDeleted.With("post"), "", "./connect repair"));
+        var report = (Reports.Ring(3) with { Problems = [.. found] }).Judged(null, Commands);
+        Assert.Equal(fix, Assert.Single(report.Problems.Select(p => p.Fix).Distinct()));
+    }
+
     private static RingReport With(string trouble)
     {
         var ring = Reports.Ring(3);

@@ -9,6 +9,8 @@ namespace Connect.RingDaemon.Api;
 /// codes, the metrics and the board's console show its findings.</summary>
 public static class RingHealth
 {
+    private const string RestoreBackup = "no node has these rows, so restore a backup";
+
     /// <summary>Adds problems and warnings to a report that may already have some.</summary>
     /// <param name="report">The answers of the members.</param>
     /// <param name="balancerFault">Why people cannot reach the board through the load balancer; null if they can.</param>
@@ -33,7 +35,7 @@ public static class RingHealth
         var outside = report.Nodes.Where(n => n.IsOutOnPurpose()).Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
         RingProblem[] ofNodes =
         [
-            .. checks.Where(p => !outside.Contains(p.Node)),
+            .. checks.Where(p => !outside.Contains(p.Node)).Select(p => IsLostEverywhere(p, report) ? p with { Fix = RestoreBackup } : p),
             .. report
                 .Nodes.Where(n => !n.IsOutOnPurpose() && !IsExplained(n, checks))
                 .SelectMany(n => ProblemsOf(n, commands))
@@ -64,6 +66,13 @@ public static class RingHealth
     }
 
     private static bool IsOutOnPurpose(this NodeStatus node) => node.State is NodeState.Maintenance or NodeState.Leaving or NodeState.Left;
+
+    /// <summary>Every member reports the same deleted rows, so <c>repair</c> has no node to copy them from.</summary>
+    private static bool IsLostEverywhere(RingProblem problem, RingReport report) =>
+        ProblemKind.Of(problem.Problem) == ProblemKind.RowsDeleted
+        && report
+            .Nodes.Where(n => n.State != NodeState.Left)
+            .All(n => report.Problems.Any(p => p.Node == n.Name && p.Problem == problem.Problem));
 
     /// <summary>The node's own checks have found why it is out of service, and how to fix that.</summary>
     private static bool IsExplained(NodeStatus node, IReadOnlyList<RingProblem> found) =>

@@ -64,10 +64,5 @@ public sealed class DeletedRowsCheck(Database database, Func<ServerIdentity?> id
     }
 
     private RingProblem Problem(KeyValuePair<string, string> oldest) =>
-        new(
-            settings.Name,
-            ProblemKind.RowsDeleted.With(oldest.Key),
-            $"its oldest row, {oldest.Value}, is gone. If no other node has the rows, only a backup has them",
-            commands.Verb("repair")
-        );
+        new(settings.Name, ProblemKind.RowsDeleted.With(oldest.Key), $"its oldest row, {oldest.Value}, is gone", commands.Verb("repair"));
 }
