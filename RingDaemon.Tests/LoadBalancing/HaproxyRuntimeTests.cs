@@ -293,6 +293,14 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
             socket.Dispose();
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task A_connection_that_sends_no_request_is_closed_without_an_answer()
+    {
+        using var socket = From("127.0.0.1");
+        await socket.ConnectAsync(IPAddress.Loopback, _port, Cancel);
+        Assert.Equal(0, await socket.ReceiveAsync(new byte[1], Cancel).AsTask().WaitAsync(2 * Deadline, Cancel));
+    }
+
     [Fact]
     public async Task A_dead_or_frozen_HAProxy_is_reported_with_the_reason()
     {
