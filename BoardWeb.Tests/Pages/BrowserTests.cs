@@ -803,6 +803,25 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
     }
 
     [Fact]
+    public async Task One_key_leads_through_all_unread_topics_and_then_says_that_everything_is_read()
+    {
+        var page = await OpenAsync(ring.A);
+        await SignUpAsync(page, "Catchup");
+        var older = await ring.TopicAsync("Unread by key, older");
+        var newer = await ring.TopicAsync("Unread by key, newer");
+        await page.GotoAsync("/");
+        foreach (var topic in new[] { newer, older })
+        {
+            await page.Keyboard.PressAsync("u");
+            await ArriveAsync(page, $"/t/{topic}");
+            await page.WaitForLoadStateAsync();
+        }
+        await page.Keyboard.PressAsync("u");
+        await page.GetByText("You have read everything.").WaitForAsync();
+        Assert.Contains($"/t/{older}", page.Url, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Keyboard_shortcuts_work_except_in_text_fields_and_when_disabled()
     {
         var page = await OpenAsync(ring.A);

@@ -60,12 +60,18 @@ function search() {
 
 // Goes through all unread posts of the board. Guests have none. Without a link there were none when the page was loaded; the browser stays
 // on this page if there are still none.
-function unread() {
+async function unread() {
   const link = document.getElementById('next-unread');
+  if (link || !document.querySelector('.me')) return go(link?.href);
   // What was read on this page may not be saved yet. While a button announces new posts, the last one has not been seen.
   const last = document.getElementById('arrived')?.hidden && document.getElementById('posts')?.lastElementChild?.dataset.id;
   const left = last ? `&topic=${location.pathname.split('/')[2]}&upTo=${last}` : '';
-  go(link?.href ?? (document.querySelector('.me') && '/unread?handler=next&stay=1' + left));
+  const next = '/unread?handler=next' + left;
+  const answer = await fetch(next + '&stay=1', { redirect: 'manual' }).catch(() => null);
+  if (answer?.status !== 204) return go(next);
+  const status = document.getElementById('all-read');
+  status.textContent = status.dataset.text;
+  setTimeout(() => status.textContent = '', 3000);
 }
 
 function go(address) {
