@@ -40,6 +40,8 @@ public abstract class BackupStories(Engine engine) : IDisposable
     {
         await using var ring = new OwnRing(engine, nodes: 2);
         await ring.UpAsync();
+        await ring.PostAsync(ring.BoardOf("n1"), "the first post", confirmed: true);
+        await ring.PostAsync(ring.BoardOf("n2"), "before the backup", confirmed: true);
         using var ann = new Visitor();
         await ann.SignUpAsync(ring.BoardOf("n1"), "Annabel");
         using var program = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new(ring.Balancer) };
@@ -47,7 +49,6 @@ public abstract class BackupStories(Engine engine) : IDisposable
         var text = RandomNumberGenerator.GetHexString(150_000);
         using var upload = await program.PostAsync("/api/v1/files?name=notes.txt", new StringContent(text), Cancel);
         var file = (string)(await upload.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(Cancel))!["address"]!;
-        await ring.PostAsync(ring.BoardOf("n2"), "before the backup", confirmed: true);
 
         BackupReport backup;
         await using (var posts = new SteadyPosts(ring, postsPerSecond: 10))

@@ -11,6 +11,7 @@ using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Convergence;
+using Connect.RingDaemon.Tests.Local;
 using Dapper;
 using Xunit;
 
@@ -52,7 +53,8 @@ public abstract class ConvergenceStories(TestRing ring)
     public async Task Two_nodes_that_import_the_same_mails_at_the_same_time_create_the_same_rows()
     {
         await ring.BeginAsync();
-        var file = Path.Combine(ring.Folder, "list.mbox");
+        using var temporary = new TemporaryFolder();
+        var file = temporary.At("list.mbox");
         await File.WriteAllTextAsync(
             file,
             string.Concat(

@@ -146,13 +146,18 @@ public sealed class MinorityStories : IAsyncDisposable
         return why;
     }
 
-    private async Task ReadableAsync(string node)
-    {
-        Assert.Equal(HttpStatusCode.OK, await StatusOfAsync(BoardOf(node) + "/health/ready"));
-        using var page = await _http.GetAsync($"{BoardOf(node)}/t/{_topic}", Cancel);
-        Assert.Equal(HttpStatusCode.OK, page.StatusCode);
-        Assert.Contains("is read-only", await page.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
-    }
+    private Task ReadableAsync(string node) =>
+        Eventually.IsTrueAsync(
+            async () =>
+            {
+                using var page = await _http.GetAsync($"{BoardOf(node)}/t/{_topic}", Cancel);
+                return page.StatusCode == HttpStatusCode.OK
+                    && (await page.Content.ReadAsStringAsync(Cancel)).Contains("is read-only", StringComparison.Ordinal)
+                    && await StatusOfAsync(BoardOf(node) + "/health/ready") == HttpStatusCode.OK;
+            },
+            RingDeadline,
+            () => Task.FromResult($"{node} is not ready, or shows no page that says that it is read-only.")
+        );
 
     private async Task TakesPostsAsync(string board, string body, HttpStatusCode wanted)
     {

@@ -213,8 +213,11 @@ public abstract class RingStories(TestRing ring)
             StringComparison.Ordinal
         );
         // A node outside the ring reports the ring's status as the members see it.
-        var status = await ring.UntilAsync(s => s.Nodes.Count == 3, "n2 knows the ring", from: "n2");
-        Assert.Contains("connect.ring is empty", status.Nodes.Single(n => n.Name == "n2").Why, StringComparison.Ordinal);
+        await ring.UntilAsync(
+            s => s.Nodes.Count == 3 && s.Nodes.Single(n => n.Name == "n2").Why.Contains("connect.ring is empty", StringComparison.Ordinal),
+            "n2 knows the ring and its own fault",
+            from: "n2"
+        );
 
         await ring.Administrator("n2").ExecuteAsync($"SET SESSION sql_log_bin = 0; INSERT INTO ring VALUES {row}");
         await ring.RingOfAsync("n1", "n2", "n3");
