@@ -19,10 +19,13 @@ var root = new RootCommand(
     SelfTestVerb.Create(),
 };
 var parsed = root.Parse(args);
+
+// After Ctrl-C, a measurement needs time to stop its servers. The default is 2 s.
+var invocation = new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromMinutes(2) };
 return parsed.Errors.Count > 0
     ? await parsed.InvokeAsync() switch
     {
         1 => 2,
         var code => code,
     }
-    : await parsed.InvokeAsync();
+    : await parsed.InvokeAsync(invocation);
