@@ -16,6 +16,7 @@ var root = new RootCommand(
     IdleVerb.Create(),
     ChecksumVerb.Create(),
     UpVerb.Create(),
+    CompareVerb.Create(),
     SelfTestVerb.Create(),
 };
 var parsed = root.Parse(args);

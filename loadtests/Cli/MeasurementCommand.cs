@@ -56,6 +56,21 @@ internal static class MeasurementCommand
         }
     }
 
+    /// <summary>Runs a measurement that starts and stops its own servers.</summary>
+    /// <returns>The exit code.</returns>
+    public static async Task<int> UntilInterruptedAsync(Func<Task<int>> measure, CancellationToken cancel)
+    {
+        try
+        {
+            return await measure();
+        }
+        catch (Exception) when (cancel.IsCancellationRequested) // Ctrl-C also reaches child processes, which then fail in their own ways
+        {
+            await Console.Error.WriteLineAsync("Interrupted. The servers were stopped, and no result was written.");
+            return CouldNotMeasure;
+        }
+    }
+
     /// <summary>Saves and prints a result.</summary>
     /// <returns>The exit code.</returns>
     public static int Store(StoredResult result, string folder, string body)

@@ -21,9 +21,14 @@ public sealed class ProbeReader : IDisposable
     private Guid _newest;
 
     public ProbeReader(RingMember node, BoardTopic topic)
+        : this(node.OpenDatabase(), topic.Id) { }
+
+    /// <param name="database">A server with the table <c>post</c>. The reader disposes it.</param>
+    /// <param name="topic">A topic in which only one node writes.</param>
+    public ProbeReader(Database database, Guid topic)
     {
-        (_database, _topic) = (node.OpenDatabase(), Uuid7.ToBytes(topic.Id));
-        _thread = new($"probe reader {node.Name}", Interval, Sample);
+        (_database, _topic) = (database, Uuid7.ToBytes(topic));
+        _thread = new($"probe reader {database.Server}", Interval, Sample);
     }
 
     public void Start() => _thread.Start();

@@ -30,8 +30,12 @@ public static class LedgerCheck
             async () =>
             {
                 var stored = new Dictionary<string, IReadOnlyCollection<StoredPost>>();
+                var deadline = reading ?? QueryDeadline;
                 foreach (var node in ring.Nodes)
-                    stored[node.Name] = await ReadAsync(node, topic, reading ?? QueryDeadline, cancel);
+                {
+                    using var database = node.OpenDatabase((int)deadline.TotalSeconds);
+                    stored[node.Name] = await ReadAsync(database, topic, deadline, cancel);
+                }
                 return stored;
             },
             ledger,
@@ -78,15 +82,10 @@ public static class LedgerCheck
         }
     }
 
-    private static async Task<IReadOnlyCollection<StoredPost>> ReadAsync(
-        RingMember node,
-        Guid topic,
-        TimeSpan deadline,
-        CancellationToken cancel
-    )
-    {
-        using var database = node.OpenDatabase((int)deadline.TotalSeconds);
-        return await database.RunAsync(
+    /// <summary>Reads the posts of a topic from one server.</summary>
+    /// <exception cref="DatabaseUnavailableException">The server does not answer in time.</exception>
+    public static Task<StoredPost[]> ReadAsync(Database database, Guid topic, TimeSpan deadline, CancellationToken cancel) =>
+        database.RunAsync(
             connection =>
                 connection
                     .Query<(byte[] Id, string Body, string? RequestKey)>(
@@ -98,5 +97,4 @@ public static class LedgerCheck
             deadline,
             cancel
         );
-    }
 }

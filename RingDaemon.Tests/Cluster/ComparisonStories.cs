@@ -1,0 +1,34 @@
+using Connect.LoadTests.Comparison;
+using Connect.LoadTests.Load;
+using Connect.LoadTests.Ring;
+using Connect.Node.Settings;
+
+namespace Connect.RingDaemon.Tests.Cluster;
+
+/// <summary>The systems of scripts/compare on real servers. No times are checked.</summary>
+[Collection("rings with wires"), Trait("Run", "all")]
+public sealed class ComparisonStories
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("galera")]
+    [InlineData("group-replication")]
+    public async Task A_compared_system_replicates_every_write_and_leaves_no_process(string name)
+    {
+        using var place = new RingPlace(Engine.MariaDB);
+        RingProcess[] processes;
+        await using (var cluster = ComparedSystem.All.Single(s => s.Name == name).Create(place.Port))
+        {
+            await cluster.StartAsync(Cancel);
+            processes = [.. cluster.Nodes.SelectMany(n => n.Processes)];
+            Assert.Equal(3, processes.Count(p => p.IsAlive));
+            foreach (var node in cluster.Nodes)
+                Assert.Equal(Outcome.Ok, (await node.WriteAsync()).Outcome);
+            await cluster.CaughtUpAsync(Cancel);
+            Assert.Equal((3, 0), (cluster.Ledger.Acknowledged.Count, await cluster.LostAsync(cluster.Nodes, Cancel)));
+            cluster.Nodes[1].Send(KillSignal.Stop);
+        }
+        Assert.DoesNotContain(processes, p => p.IsAlive);
+    }
+}

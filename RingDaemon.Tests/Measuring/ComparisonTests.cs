@@ -1,0 +1,66 @@
+using System.Xml.Linq;
+using Connect.LoadTests.Comparison;
+using Connect.LoadTests.Load;
+using Connect.LoadTests.Results;
+
+namespace Connect.RingDaemon.Tests.Measuring;
+
+public sealed class ComparisonTests
+{
+    [Theory]
+    [InlineData(new[] { -5, 6.0, 7, 9 }, "6.00")] // counted from the fault, not from the last event before it
+    [InlineData(new[] { 8, 0.1, 7, 9 }, "6.90")] // a last answer just after the fault does not hide the pause
+    [InlineData(new[] { 1.0, 2, 11 }, "more than 8.00")]
+    [InlineData(new double[0], "more than 10.00")]
+    public void A_pause_is_the_longest_time_without_an_event_after_the_fault(double[] events, string seconds) =>
+        Assert.Equal(seconds, LongestPause.Of(events, end: 10).ToString());
+
+    [Fact]
+    public void A_node_that_waits_is_reported_although_the_other_one_accepts_writes()
+    {
+        var outage = new Outage(3, 10, [Times(-3, 0).Concat(Times(2, 10)).ToArray(), Times(-3, 10)], Times(1.5, 10), 0);
+        Assert.Equal((0.25, 2, 1.5), (outage.BothNodes.Seconds, outage.OneNode.Seconds, outage.DataFlow.Seconds));
+        Assert.Equal((8, 8), (outage.RateBefore, outage.RateAfterwards));
+        Assert.Equal([8, 8, 8, 4, 4, 8], outage.PerSecond.Take(6));
+    }
+
+    [Fact]
+    public void The_rate_afterwards_is_zero_if_writes_never_resume() =>
+        Assert.Equal(0, new Outage(3, 10, [Times(-3, 2), Times(-3, 2)], [], 0).RateAfterwards);
+
+    [Theory]
+    [InlineData(800, 0, true)]
+    [InlineData(799, 0, false)]
+    [InlineData(2000, 1, false)]
+    public void Connect_passes_with_four_fifths_of_the_rate_of_Galera_and_no_lost_post(double rate, int lost, bool passes) =>
+        Assert.Equal(passes, Report(Measured("galera", 1000, 0), Measured("connect", rate, lost)).Verdicts().All(v => v.Passed));
+
+    [Fact]
+    public void A_system_that_could_not_be_measured_has_no_ratio_and_no_line()
+    {
+        var report = Report(new("galera", "Galera", []), Measured("connect", 800, 0));
+        Assert.Null(report.Ratio);
+        Assert.Contains("64 clients | - | **800** |", report.Body("chart.svg"));
+        var lines = XDocument.Parse(report.Chart()!).Descendants().Where(e => e.Attribute("class") is not null);
+        Assert.Equal("connect", Assert.Single(lines).Value);
+    }
+
+    [Fact]
+    public async Task A_run_that_fails_makes_the_result_void_and_says_why()
+    {
+        var series = new RunSeries(TextWriter.Null);
+        Assert.Null(await series.RunAsync<string>("Galera", () => throw new IOException("No space.\nmore"), CancellationToken.None));
+        Assert.Contains("Galera failed: No space", series.Void);
+    }
+
+    /// <summary>Four events per second.</summary>
+    private static double[] Times(double from, double to) => [.. Enumerable.Range(0, (int)((to - from) * 4)).Select(i => from + i / 4.0)];
+
+    private static ComparisonReport Report(params SystemNumbers[] systems) => new(new(64, 1, 1, 3, ["kill"], 10), "ext4", systems);
+
+    private static SystemNumbers Measured(string name, double rate, int lost)
+    {
+        var outage = new Outage(3, 10, [Times(-3, 10), Times(-3, 10)], Times(-3, 10), 0);
+        return new(name, name, [new("10.11", new([1, rate, 9000], Summary.None, 0, 0, 0), "kill", outage, 100, lost)]);
+    }
+}

@@ -1,0 +1,105 @@
+using Connect.LoadTests.Load;
+using Connect.LoadTests.Posting;
+using Connect.LoadTests.Ring;
+using Connect.Node.Database;
+using Dapper;
+
+namespace Connect.LoadTests.Comparison;
+
+/// <summary>A node of a compared system.</summary>
+/// <param name="Topic">The topic of all writes that are sent to this node.</param>
+/// <param name="WriteAsync">Writes one post or row, and records its acknowledgement in the ledger. Thread-safe.</param>
+/// <param name="OpenDatabase">Opens a connection to the node's server, which has the table <c>post</c>.</param>
+/// <param name="Processes">All processes of the node.</param>
+public sealed record ClusterNode(
+    string Name,
+    Guid Topic,
+    Func<Task<Response>> WriteAsync,
+    Func<Database> OpenDatabase,
+    IReadOnlyList<RingProcess> Processes
+)
+{
+    /// <summary>Sends a signal to all processes.</summary>
+    public void Send(KillSignal signal)
+    {
+        foreach (var process in Processes.Where(p => p.IsAlive))
+            process.Send(signal);
+    }
+}
+
+/// <summary>The nodes of a compared system. Disposing stops them and deletes their data, also if the start has failed.</summary>
+public abstract class Cluster : IAsyncDisposable
+{
+    /// <summary>The time for reading all rows of a server, and for missing rows to arrive. 30 s.</summary>
+    protected static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>Empty before the start. In a ring, each node replicates from the one before it.</summary>
+    public IReadOnlyList<ClusterNode> Nodes { get; protected set; } = [];
+
+    /// <summary>All acknowledged writes.</summary>
+    public Ledger Ledger { get; } = new();
+
+    /// <summary>Writes on the nodes in turn. The caller adds the load.</summary>
+    public Scenario Writes => Scenario.Create("writes", context => Nodes[(int)(context.Number % Nodes.Count)].WriteAsync());
+
+    /// <summary>Returns when all nodes accept writes.</summary>
+    /// <exception cref="MeasurementException">The system did not start.</exception>
+    public abstract Task StartAsync(CancellationToken cancel);
+
+    /// <summary>The version that the first database server reports.</summary>
+    public Task<string> VersionAsync(CancellationToken cancel) => ScalarAsync<string>(Nodes[0], "SELECT VERSION()", cancel);
+
+    /// <summary>Waits until every node has at least as many rows as were acknowledged.</summary>
+    /// <exception cref="MeasurementException">A node did not catch up.</exception>
+    public async Task CaughtUpAsync(CancellationToken cancel)
+    {
+        foreach (var node in Nodes)
+        {
+            var (known, deadline) = (-1L, 0L);
+            await Poll.UntilAsync($"{node.Name} has all rows", HasAllAsync, cancel);
+
+            async Task<bool> HasAllAsync()
+            {
+                var rows = await ScalarAsync<long>(node, "SELECT COUNT(*) FROM post", cancel);
+                if (rows > known)
+                    (known, deadline) = (rows, Clock.After(Clock.Now, ReadTimeout));
+                else if (Clock.Now > deadline)
+                    throw new MeasurementException($"{node.Name} lacks rows, and got none for {ReadTimeout.TotalSeconds:0} s.");
+                return rows >= Ledger.Acknowledged.Count;
+            }
+        }
+    }
+
+    /// <summary>The number of acknowledged writes that at least one of these nodes lacks.</summary>
+    /// <exception cref="DatabaseUnavailableException">A server does not answer.</exception>
+    public async Task<int> LostAsync(IReadOnlyList<ClusterNode> on, CancellationToken cancel)
+    {
+        var verdict = await LedgerCheck.RunAsync(
+            async () =>
+            {
+                var stored = new Dictionary<string, IReadOnlyCollection<StoredPost>>();
+                foreach (var node in on)
+                {
+                    using var database = node.OpenDatabase();
+                    var posts = new List<StoredPost>();
+                    foreach (var writer in Nodes)
+                        posts.AddRange(await LedgerCheck.ReadAsync(database, writer.Topic, ReadTimeout, cancel));
+                    stored[node.Name] = posts;
+                }
+                return stored;
+            },
+            Ledger,
+            ReadTimeout,
+            cancel
+        );
+        return verdict.Lost.DistinctBy(l => l.Token).Count();
+    }
+
+    public abstract ValueTask DisposeAsync();
+
+    private static async Task<T> ScalarAsync<T>(ClusterNode node, string sql, CancellationToken cancel)
+    {
+        using var database = node.OpenDatabase();
+        return await database.RunAsync(c => c.QuerySingle<T>(sql), ReadTimeout, cancel);
+    }
+}

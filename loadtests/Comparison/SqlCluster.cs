@@ -1,0 +1,69 @@
+using System.Data.Common;
+using System.Security.Cryptography;
+using Connect.LoadTests.Load;
+using Connect.LoadTests.Peers;
+using Connect.LoadTests.Posting;
+using Connect.Node.Database;
+using Connect.Node.Settings;
+using Dapper;
+
+namespace Connect.LoadTests.Comparison;
+
+/// <summary>Plain database servers. A write is one INSERT of the row that a board writes for a post.</summary>
+/// <param name="engine">The engine of all servers.</param>
+/// <param name="port">The port before that of the first server.</param>
+/// <param name="start">Starts the servers and connects them.</param>
+public sealed class SqlCluster(Engine engine, int port, Func<PlainServers, CancellationToken, Task> start) : Cluster
+{
+    private const string Insert =
+        "INSERT INTO post (id, node, topic_id, author_id, body, request_key) VALUES (@id, @node, @topic, @topic, @body, @key)";
+
+    private readonly List<Database> _writers = [];
+
+    public PlainServers Servers { get; } = new(engine, port);
+
+    public override async Task StartAsync(CancellationToken cancel)
+    {
+        await start(Servers, cancel);
+        Nodes = [.. Servers.All.Select((server, index) => NodeOf(server, index + 1))];
+    }
+
+    public override ValueTask DisposeAsync()
+    {
+        _writers.ForEach(writer => writer.Dispose());
+        Servers.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    private ClusterNode NodeOf(PlainServer server, int node)
+    {
+        var ids = new Uuid7(TimeProvider.System);
+        var (name, topic) = ($"n{node}", ids.Next());
+        var writer = server.Open(Throughput.MaxClients, PostingClient.Timeout);
+        _writers.Add(writer);
+        return new(name, topic, WriteAsync, () => server.Open(connections: 1, ReadTimeout), [server.Process]);
+
+        async Task<Response> WriteAsync()
+        {
+            var (id, token) = (ids.Next(), LedgerJudge.NewToken());
+            var row = new
+            {
+                id = Uuid7.ToBytes(id),
+                node,
+                topic = Uuid7.ToBytes(topic),
+                body = $"Measured: {token}",
+                key = RandomNumberGenerator.GetBytes(32),
+            };
+            try
+            {
+                await writer.RunAsync(c => c.Execute(Insert, row), PostingClient.Timeout);
+            }
+            catch (Exception e) when (e is DatabaseUnavailableException or DbException or ObjectDisposedException)
+            {
+                return Response.Fail($"error {Database.ErrorNumber(e)}");
+            }
+            Ledger.Add(new Acknowledged(token, token, id, name, Clock.Now, Status: 201, Attempts: 1));
+            return Response.Ok();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using Connect.LoadTests.Ring;
+using Dapper;
+
+namespace Connect.LoadTests.Peers;
+
+/// <summary>Starts three MySQL servers as a group in which all members accept writes, with default time-outs.</summary>
+public static class GroupReplication
+{
+    private const int Size = 3;
+
+    /// <summary>The distance from a server's port to its port for the group.</summary>
+    private const int GroupPorts = 10;
+
+    private const string OnlineMembers = "SELECT COUNT(*) FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE'";
+
+    /// <exception cref="MeasurementException">The group did not start.</exception>
+    public static async Task StartAsync(PlainServers servers, CancellationToken cancel)
+    {
+        string Address(int number) => $"127.0.0.1:{servers.Port + number + GroupPorts}";
+        var group = Guid.NewGuid();
+        await servers.StartAsync(
+            Size,
+            number =>
+                [
+                    "plugin_load_add = group_replication.so",
+                    $"group_replication_group_name = {group}",
+                    $"group_replication_local_address = {Address(number)}",
+                    $"group_replication_group_seeds = {Address(1)}",
+                    $"group_replication_bootstrap_group = {(number == 1 ? "ON" : "OFF")}",
+                    "group_replication_start_on_boot = OFF",
+                    "group_replication_single_primary_mode = OFF",
+                    "group_replication_enforce_update_everywhere_checks = ON",
+                    "group_replication_recovery_get_public_key = ON",
+                    $"replica_parallel_workers = {servers.Appliers}",
+                    "report_host = 127.0.0.1",
+                ],
+            cancel
+        );
+        for (var size = 1; size <= Size; size++)
+        {
+            var joining = servers.All[size - 1];
+            await joining.RunAsync(
+                c =>
+                    c.Execute(
+                        "START GROUP_REPLICATION USER = @User, PASSWORD = @Password",
+                        new { joining.Account.User, joining.Account.Password }
+                    ),
+                cancel
+            );
+            foreach (var server in servers.All.Take(size))
+                await server.UntilAsync(
+                    $"is in a group of {size}",
+                    () => server.RunAsync(c => c.ExecuteScalar<int>(OnlineMembers) == size, cancel),
+                    cancel
+                );
+        }
+    }
+}

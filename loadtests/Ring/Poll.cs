@@ -1,0 +1,25 @@
+using Connect.LoadTests.Load;
+
+namespace Connect.LoadTests.Ring;
+
+/// <summary>Waits for a condition.</summary>
+public static class Poll
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A wait that takes longer has failed. It is long enough for a busy machine. 120 s.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(120);
+
+    /// <param name="what">The condition in words, for the error.</param>
+    /// <exception cref="MeasurementException">The condition was not met in time.</exception>
+    public static async Task UntilAsync(string what, Func<Task<bool>> condition, CancellationToken cancel)
+    {
+        var deadline = Clock.After(Clock.Now, Timeout);
+        while (!await condition())
+        {
+            if (Clock.Now > deadline)
+                throw new MeasurementException($"Waited {Timeout.TotalSeconds:0} s in vain until {what}.");
+            await Task.Delay(Interval, cancel);
+        }
+    }
+}
