@@ -17,6 +17,7 @@ var root = new RootCommand(
     ChecksumVerb.Create(),
     UpVerb.Create(),
     CompareVerb.Create(),
+    ScaleVerb.Create(),
     SelfTestVerb.Create(),
 };
 var parsed = root.Parse(args);
