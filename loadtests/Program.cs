@@ -18,6 +18,7 @@ var root = new RootCommand(
     UpVerb.Create(),
     CompareVerb.Create(),
     ScaleVerb.Create(),
+    SecondSourceVerb.Create(),
     SelfTestVerb.Create(),
 };
 var parsed = root.Parse(args);
