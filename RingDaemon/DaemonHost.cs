@@ -6,6 +6,7 @@ using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Api;
+using Connect.RingDaemon.Api.History;
 using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Convergence;
@@ -233,6 +234,8 @@ public static class DaemonHost
         });
         services.AddSingleton<MemberClient>();
         services.AddPresence();
+        services.AddConsole();
+        services.AddHostedService(p => p.GetRequiredService<HistoryRecorder>());
         services.AddSingleton<BoardHeartbeats>();
         var own = new ServerAddress(settings.Database.Host, settings.Database.Port);
         var tables = new Database(

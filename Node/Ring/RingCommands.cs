@@ -9,6 +9,9 @@ public sealed partial class RingCommands
     /// <summary>The environment variable with the ring's folder. All processes of a local ring have it.</summary>
     public const string FolderVariable = "CONNECT_RING_FOLDER";
 
+    /// <summary>What starts the command line for a local ring.</summary>
+    public const string Launcher = "./connect";
+
     private readonly CommandForm _form;
     private readonly Machines? _machines;
 
@@ -20,7 +23,7 @@ public sealed partial class RingCommands
     private bool IsInstalled => _machines is { IsInstalled: true };
 
     /// <summary>Commands for a local ring in <paramref name="folder"/>.</summary>
-    public static RingCommands InFolder(string folder) => new(new("./connect", $"--data {Quoted(folder)}"), null);
+    public static RingCommands InFolder(string folder) => new(new(Launcher, $"--data {Quoted(folder)}"), null);
 
     /// <summary>Commands for the ring of the daemon at <paramref name="url"/>, for nodes on separate machines.</summary>
     /// <param name="program">What starts the command line, as it is typed.</param>

@@ -114,12 +114,16 @@ public sealed partial class NodeSettings
     [GeneratedRegex("^Failed to convert .* at '([^']*)' to type ")]
     private static partial Regex SettingName();
 
+    /// <summary>Whether a node can have this name.</summary>
+    public static bool IsName(string name) =>
+        name.Length is > 0 and <= 32 && name.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-');
+
     /// <summary>Makes a path from these settings absolute.</summary>
     public string Resolve(string path) => Path.GetFullPath(path, BaseFolder);
 
     private IEnumerable<string> Faults()
     {
-        if (Name.Length is 0 or > 32 || !Name.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-'))
+        if (!IsName(Name))
             yield return "name must be 1 to 32 characters: a-z, 0-9 and '-'";
         if (Cluster.Length is 0 or > 64)
             yield return "cluster must be 1 to 64 characters";

@@ -53,6 +53,7 @@ public static class DaemonEndpoints
         v1.MapPasswords();
         v1.MapPresence();
         v1.MapHeartbeats();
+        v1.MapConsole();
         v1.MapGet(
             "/node",
             async (
@@ -72,7 +73,9 @@ public static class DaemonEndpoints
         v1.MapGet("/nodes/{name}", async (RingObserver ring, string name, CancellationToken cancel) =>
             await ring.ReportOfAsync(name, cancel) is { } report ? Results.Ok(report) : Results.NotFound()
         );
-        v1.MapGet("/status", (RingObserver ring, bool? alone, CancellationToken cancel) => ring.StatusAsync(alone ?? false, cancel));
+        v1.MapGet("/status", (RingObserver ring, bool? alone, bool? quick, CancellationToken cancel) =>
+            quick == true ? ring.QuickStatusAsync(cancel) : ring.StatusAsync(alone ?? false, cancel)
+        );
         v1.MapGet("/clock", (NodeSettings settings, TimeProvider time) => new ClockReport(settings.Name, time.GetUtcNow()));
         v1.MapGet("/instance", (HttpContext http) =>
             new InstanceAnswer(http.RequestServices.GetService<ElasticLoadBalancer>()?.InstanceId)

@@ -42,12 +42,17 @@ public sealed class RingObserver(
     /// <summary>The status of the ring.</summary>
     /// <param name="alone">A node that has not joined reports only itself. Otherwise it also asks the members in its settings.</param>
     /// <param name="cancel">Ends the call.</param>
-    public async Task<RingReport> StatusAsync(bool alone, CancellationToken cancel)
+    public Task<RingReport> StatusAsync(bool alone, CancellationToken cancel) => StatusAsync(alone, ConvergeTimeout, cancel);
+
+    /// <summary>The status after asking each member only once. While posts are written, it is seldom converged.</summary>
+    public Task<RingReport> QuickStatusAsync(CancellationToken cancel) => StatusAsync(alone: false, TimeSpan.Zero, cancel);
+
+    private async Task<RingReport> StatusAsync(bool alone, TimeSpan convergeTimeout, CancellationToken cancel)
     {
         var looking = balancer.LookAsync(cancel);
         var report = membership.Current.Find(settings.Name) is null
             ? await FromOutsideAsync(alone, cancel)
-            : await FromInsideAsync(looking, cancel);
+            : await FromInsideAsync(looking, convergeTimeout, cancel);
         var look = await looking;
         var kind = Words.Find<LoadBalancerKind>(settings.LoadBalancer.Kind) ?? LoadBalancerKind.Unknown;
         return (
@@ -78,7 +83,7 @@ public sealed class RingObserver(
         return RingStatus.FromOutside(Board, me, [.. (await answers).OfType<RingReport>()]) with { Problems = [], Warnings = [] };
     }
 
-    private async Task<RingReport> FromInsideAsync(Task<LoadBalancerLook> looking, CancellationToken cancel)
+    private async Task<RingReport> FromInsideAsync(Task<LoadBalancerLook> looking, TimeSpan convergeTimeout, CancellationToken cancel)
     {
         var started = time.GetTimestamp();
         var view = membership.Current;
@@ -98,7 +103,7 @@ public sealed class RingObserver(
                 .Values.Where(a => a.MysqlUp && !(a.Position is { } p && GtidSet.Parse(engine, p).Contains(goal)))
                 .ToArray();
             converged = behind.Length == 0;
-            if (converged || time.GetElapsedTime(started) > ConvergeTimeout)
+            if (converged || time.GetElapsedTime(started) >= convergeTimeout)
                 break;
             await Task.Delay(RetryInterval, time, cancel);
             foreach (var (name, answer) in await AnswersAsync(view, cancel))

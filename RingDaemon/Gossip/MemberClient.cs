@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
 using System.Text.Json;
@@ -5,6 +6,7 @@ using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Audit;
+using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.RingDaemon.Gossip;
 
@@ -13,10 +15,20 @@ public sealed class MemberClient(HttpClient http, IClusterKeys keys, NodeSetting
 {
     public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
-    public Task<T?> GetAsync<T>(string daemonUrl, string path, TimeSpan deadline, CancellationToken cancel)
-        where T : class => SendAsync<T>(new(HttpMethod.Get, new Uri(new Uri(daemonUrl), path)), deadline, cancel);
+    public async Task<T?> GetAsync<T>(string daemonUrl, string path, TimeSpan deadline, CancellationToken cancel)
+        where T : class => (await SendAsync<T>(new(HttpMethod.Get, new Uri(new Uri(daemonUrl), path)), deadline, cancel)).Answer;
 
-    public Task<T?> PostAsync<T>(string daemonUrl, string path, object body, TimeSpan deadline, CancellationToken cancel)
+    public async Task<T?> PostAsync<T>(string daemonUrl, string path, object body, TimeSpan deadline, CancellationToken cancel)
+        where T : class => (await OrderAsync<T>(daemonUrl, path, body, deadline, cancel)).Answer;
+
+    /// <summary>As <see cref="PostAsync"/>, with the reason if the daemon refuses the call in its current state.</summary>
+    public Task<(T? Answer, string? Refusal)> OrderAsync<T>(
+        string daemonUrl,
+        string path,
+        object body,
+        TimeSpan deadline,
+        CancellationToken cancel
+    )
         where T : class =>
         SendAsync<T>(
             new(HttpMethod.Post, new Uri(new Uri(daemonUrl), path)) { Content = JsonContent.Create(body, options: Json) },
@@ -24,13 +36,13 @@ public sealed class MemberClient(HttpClient http, IClusterKeys keys, NodeSetting
             cancel
         );
 
-    private async Task<T?> SendAsync<T>(HttpRequestMessage request, TimeSpan deadline, CancellationToken cancel)
+    private async Task<(T? Answer, string? Refusal)> SendAsync<T>(HttpRequestMessage request, TimeSpan deadline, CancellationToken cancel)
         where T : class
     {
         using var _ = request;
         // An address with http by mistake must not make this node send the token unencrypted.
         if (request.RequestUri is { Scheme: "http", IsLoopback: false } && !settings.Daemon.AllowPlainHttp)
-            return null;
+            return default;
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         timeout.CancelAfter(deadline);
         if (Requester.Current is { } name)
@@ -39,14 +51,16 @@ public sealed class MemberClient(HttpClient http, IClusterKeys keys, NodeSetting
         try
         {
             using var response = await http.SendAsync(request, timeout.Token);
-            return response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<T>(Json, timeout.Token) : null;
+            if (response.StatusCode == HttpStatusCode.Conflict)
+                return (null, (await response.Content.ReadFromJsonAsync<ProblemDetails>(Json, timeout.Token))?.Detail);
+            return (response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<T>(Json, timeout.Token) : null, null);
         }
         catch (Exception e)
             when (e is HttpRequestException or JsonException or IOException
                 || (e is OperationCanceledException && !cancel.IsCancellationRequested)
             )
         {
-            return null;
+            return default;
         }
     }
 }
