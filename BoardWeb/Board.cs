@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Api;
@@ -150,6 +151,7 @@ public static class Board
         GuestPageCache.Add(services);
         services.AddSingleton<IGuestPageVersions, GuestPageVersions>();
         services.AddHealth();
+        services.AddSingleton<ConsoleClient>().AddSingleton<TrafficMeter>().AddHostedService<TrafficReporter>();
         services.AddProblemDetails(o => o.CustomizeProblemDetails = c => c.ProblemDetails.Extensions["node"] = settings.Name);
         services.AddApiDescription();
         services.Configure<RouteHandlerOptions>(o => o.ThrowOnBadRequest = true);
@@ -176,11 +178,14 @@ public static class Board
     private static void UsePipeline(WebApplication app, NodeSettings settings)
     {
         var metrics = app.Services.GetRequiredService<BoardMetrics>();
+        var traffic = app.Services.GetRequiredService<TrafficMeter>();
         app.Use(
             async (context, next) =>
             {
+                var began = Stopwatch.GetTimestamp();
                 await next(context);
                 metrics.Answered(context.Response.StatusCode);
+                traffic.Answered(context, Stopwatch.GetElapsedTime(began));
             }
         );
         app.UseForwardedHeaders();

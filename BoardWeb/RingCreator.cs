@@ -187,8 +187,5 @@ public static class RingCreator
         public Task<NodeReport> NodeAsync(CancellationToken cancel) => throw new RingDaemonException("The daemon is not running yet.");
 
         public Task<RingReport> RingAsync(CancellationToken cancel) => throw new RingDaemonException("The daemon is not running yet.");
-
-        public Task<AuditReport> AuditAsync(int limit, CancellationToken cancel) =>
-            throw new RingDaemonException("The daemon is not running yet.");
     }
 }

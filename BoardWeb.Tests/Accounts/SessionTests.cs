@@ -91,7 +91,7 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
         var name = $"Daily {PageTests.Unique()}";
         await mariaDb.MemberAsync(name);
         using var browser = new PlainBrowser(mariaDb.A.Url);
-        await BeginEarlierAsync(browser, name, TimeSpan.FromDays(days));
+        await BeginEarlierAsync(mariaDb.A, browser, name, TimeSpan.FromDays(days));
         Assert.Equal(isValid, await IsSignedInAsync(browser));
     }
 
@@ -122,7 +122,7 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(path, reader.Path);
 
         // A form that was opened in time is not accepted much later.
-        await BeginEarlierAsync(reader, name, TimeSpan.FromMinutes(21));
+        await BeginEarlierAsync(mariaDb.A, reader, name, TimeSpan.FromMinutes(21));
         await reader.SendAsync(form, ("Label", "permanent access"));
         Assert.StartsWith("/signin?again=1", reader.Path, StringComparison.Ordinal);
         var page = await reader.GoAsync(path);
@@ -165,7 +165,7 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
         using var admin = mariaDb.Admin(mariaDb.A);
         var ban = new { until = DateTimeOffset.UtcNow.AddDays(1), reason = "spam" };
         (await admin.PutAsJsonAsync($"/api/v1/accounts/{account}/ban", ban)).EnsureSuccessStatusCode();
-        await BeginEarlierAsync(reader, name, TimeSpan.FromMinutes(21));
+        await BeginEarlierAsync(mariaDb.A, reader, name, TimeSpan.FromMinutes(21));
         await reader.GoAsync("/account/tokens");
         Assert.StartsWith("/signin?again=1", reader.Path, StringComparison.Ordinal);
         await reader.SendAsync("main form", ("Password", PlainBrowser.Password));
@@ -183,18 +183,18 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
         using var admin = mariaDb.Admin(mariaDb.A);
         (await admin.PutAsJsonAsync($"/api/v1/accounts/{account}/role", new { role = "administrator" })).EnsureSuccessStatusCode();
         using var browser = new PlainBrowser(mariaDb.A.Url);
-        await BeginEarlierAsync(browser, name, TimeSpan.FromMinutes(21));
+        await BeginEarlierAsync(mariaDb.A, browser, name, TimeSpan.FromMinutes(21));
         await browser.GoAsync("/u/administrator");
         await browser.SendAsync(form);
         Assert.StartsWith("/signin?again=1", browser.Path, StringComparison.Ordinal);
     }
 
     /// <summary>Gives the browser a valid cookie of a session that began earlier.</summary>
-    private async Task BeginEarlierAsync(PlainBrowser browser, string name, TimeSpan earlier)
+    internal static async Task BeginEarlierAsync(BoardNode node, PlainBrowser browser, string name, TimeSpan earlier)
     {
-        var account = (await mariaDb.A.Service<AccountReader>().NamedAsync(name, CancellationToken.None))[0];
+        var account = (await node.Service<AccountReader>().NamedAsync(name, CancellationToken.None))[0];
         var (scheme, now) = (CookieAuthenticationDefaults.AuthenticationScheme, DateTimeOffset.UtcNow);
-        var cookies = mariaDb.A.Service<IOptionsMonitor<CookieAuthenticationOptions>>().Get(scheme);
+        var cookies = node.Service<IOptionsMonitor<CookieAuthenticationOptions>>().Get(scheme);
         var user = Identity.Of(account, scheme, now, now - earlier);
         var ticket = new AuthenticationTicket(user, new() { IssuedUtc = now, ExpiresUtc = now.AddDays(1) }, scheme);
         browser.SetCookie("connect", cookies.TicketDataFormat.Protect(ticket));

@@ -186,6 +186,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
         (await admin.PostAsync($"/api/v1/hooks/{hook}/test", null)).EnsureSuccessStatusCode();
         await reader.GoAsync("/account/tokens");
         foreign.AddRange(Foreign(await reader.SendAsync("#make", ("Label", "Probe"), ("Scopes", "read")), "/account/tokens, made"));
+        ring.A.Daemon.Ring = OpsTests.With("silent");
         string[] paths =
         [
             "/",
@@ -232,6 +233,10 @@ public sealed partial class LanguageTests(MariaDbStage ring)
             "/moderation/words",
             "/hooks",
             $"/hooks/{hook}",
+            "/ops",
+            "/ops/nodes/n2",
+            "/ops/audit",
+            "/ops/do/leave/n1",
             "/language",
             "/nothing",
             "/error/403",

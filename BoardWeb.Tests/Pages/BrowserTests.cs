@@ -640,6 +640,7 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
         (await admin.PatchAsJsonAsync($"/api/v1/hooks/{hook}", new { on = false })).EnsureSuccessStatusCode();
         (await admin.PostAsync($"/api/v1/hooks/{hook}/test", null)).EnsureSuccessStatusCode();
         ring.A.Daemon.Ring = OpsTests.With("silent");
+        ring.A.Daemon.History.Merge([OpsTests.Busy("n1")]);
         ring.A.Daemon.Audit =
         [
             new(DateTimeOffset.UtcNow, "n1", "bridge n2", "a_very_long_word_" + new string('e', 80), "replicates from n3"),
@@ -680,6 +681,9 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
             "/moderation/log",
             "/moderation/words",
             "/ops",
+            "/ops/nodes/n1",
+            "/ops/audit",
+            "/ops/do/leave/n1",
             "/search",
             "/search?q=paragraph",
             "/language",
@@ -730,11 +734,18 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
         await page.Locator("main").GetByRole(AriaRole.Button, new() { Name = "Sign in", Exact = true }).ClickAsync();
         await Assertions.Expect(page.Locator(".me")).ToHaveTextAsync("administrator");
         ring.A.Daemon.Ring = OpsTests.Well();
+        ring.A.Daemon.History.Merge([OpsTests.Busy("n1")]);
         await page.GotoAsync("/ops");
         await Assertions.Expect(page.Locator(".verdict.well")).ToBeVisibleAsync();
+        await Assertions.Expect(page.Locator(".chart canvas")).ToHaveCountAsync(7);
+        var focused = page.Locator("#nodes [data-node=n3] a").First;
+        await focused.FocusAsync();
         await ShowAsync(page, "ops-well");
         ring.A.Daemon.Ring = OpsTests.With("silent");
         await Assertions.Expect(page.Locator(".findings .ill code")).ToHaveTextAsync("./connect start n2 --data /ring");
+        await Assertions.Expect(page.Locator("#drawing .node.down .name")).ToHaveTextAsync("n2");
+        await Assertions.Expect(focused).ToBeFocusedAsync();
+        Assert.Empty(_faults);
         await ShowAsync(page, "ops-ill");
         await Assertions.Expect(page.Locator("#ops-old")).ToBeHiddenAsync();
         await page.Context.SetOfflineAsync(true);

@@ -4,7 +4,10 @@ using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Api;
+using Connect.RingDaemon.Api.History;
+using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Gossip;
+using Connect.RingDaemon.Heartbeats;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Presence;
 using Microsoft.AspNetCore.Builder;
@@ -14,8 +17,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Connect.BoardWeb.Tests.Stage;
 
-/// <summary>A fake daemon for one board, over real HTTP. Only presence (who has which topic open) uses the code of the real
-/// daemon.</summary>
+/// <summary>A fake daemon for one board, over real HTTP. Only presence (who has which topic open) and the calls for the console use the
+/// code of the real daemon.</summary>
 public sealed class FakeDaemon : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -64,6 +67,18 @@ public sealed class FakeDaemon : IAsyncDisposable
     /// <summary>The rows that a copy must contain, for each question.</summary>
     public ConcurrentQueue<RowKey[]> Proofs { get; } = new();
 
+    /// <summary>The actions of operators that it got.</summary>
+    public ConcurrentQueue<(string Action, bool? On, bool DryRun, string? By)> Orders { get; } = new();
+
+    /// <summary>Why it refuses actions of operators; null if it accepts them.</summary>
+    public string? Refusal { get; set; }
+
+    /// <summary>The figures for the console's charts.</summary>
+    public RingHistory History => _app.Services.GetRequiredService<RingHistory>();
+
+    /// <summary>It records a step only when a test says so.</summary>
+    public HistoryRecorder Recorder => _app.Services.GetRequiredService<HistoryRecorder>();
+
     /// <summary>Sends presence to the other daemons.</summary>
     public PresenceRelay Relay => _app.Services.GetRequiredService<PresenceRelay>();
 
@@ -82,11 +97,13 @@ public sealed class FakeDaemon : IAsyncDisposable
                 .AddSingleton<IClusterKeys>(keys);
             services.AddSingleton(_ => new HttpClient(new SocketsHttpHandler { UseProxy = false })).AddSingleton<MemberClient>();
             services.AddPresence();
+            services.AddSingleton<BoardHeartbeats>().AddConsole();
         });
         var (daemon, token) = (new FakeDaemon(app, url, neighbours), keys.ApiToken);
         app.Use(
             (context, next) =>
             {
+                Requester.Current = context.Request.Headers[OperatorName.Header];
                 if (context.Request.Headers.Authorization == $"Bearer {token}" && !daemon.Broken)
                     return next(context);
                 context.Response.StatusCode = daemon.Broken ? 500 : 401;
@@ -125,7 +142,16 @@ public sealed class FakeDaemon : IAsyncDisposable
             daemon.Heartbeats = report;
             return new { taken = true };
         });
+        app.MapGet("/v1/explain", () => new ExplainReport { Considered = [new("n1", true, "it is the predecessor")] });
+        app.MapPost("/v1/{action}", (string action, OrderBody body) =>
+        {
+            daemon.Orders.Enqueue((action, body.On, body.DryRun, Requester.Current));
+            return daemon.Refusal is { } why
+                ? Results.Problem(why, statusCode: 409)
+                : Results.Ok(new OperatorAnswer(!body.DryRun, $"{settings.Name} answers.", [$"a step of {action}"]));
+        });
         app.MapGroup("/v1").MapPresence();
+        app.MapGroup("/v1").MapConsole();
         await app.StartAsync();
         return daemon;
     }
@@ -181,6 +207,8 @@ public sealed class FakeDaemon : IAsyncDisposable
 
         public Task LeaveAsync(TimeSpan deadline) => Task.CompletedTask;
     }
+
+    private sealed record OrderBody(bool? On, bool DryRun);
 
     private sealed record AckBody(string Position, RowKey[] Rows, string Level, int WaitMilliseconds);
 }

@@ -25,6 +25,9 @@ public static class Times
 
     public static string Date(DateTimeOffset time) => time.UtcDateTime.ToString(T["Format.Date"], CultureInfo.CurrentCulture);
 
+    /// <summary>Hours and minutes, for the heads of columns.</summary>
+    public static string Clock(DateTimeOffset time) => time.UtcDateTime.ToString("HH:mm", CultureInfo.InvariantCulture);
+
     /// <summary>For a date input.</summary>
     public static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 

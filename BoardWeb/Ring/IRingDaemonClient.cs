@@ -33,10 +33,6 @@ public interface IRingDaemonClient
     /// <summary>The state of the whole ring. The daemon asks every member.</summary>
     /// <exception cref="RingDaemonException">The daemon did not answer within 4 s.</exception>
     Task<RingReport> RingAsync(CancellationToken cancel);
-
-    /// <summary>The latest actions of the daemon.</summary>
-    /// <exception cref="RingDaemonException">The daemon did not answer within a second.</exception>
-    Task<AuditReport> AuditAsync(int limit, CancellationToken cancel);
 }
 
 /// <summary>The daemon could not be reached, or answered with an error.</summary>

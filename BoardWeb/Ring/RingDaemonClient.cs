@@ -97,12 +97,9 @@ public sealed class RingDaemonClient : IRingDaemonClient, IDisposable
     public Task<RingReport> RingAsync(CancellationToken cancel) =>
         AskAsync<RingReport>(() => new HttpRequestMessage(HttpMethod.Get, "/v1/status"), RingDeadline, cancel);
 
-    public Task<AuditReport> AuditAsync(int limit, CancellationToken cancel) =>
-        AskAsync<AuditReport>(() => new HttpRequestMessage(HttpMethod.Get, $"/v1/audit?limit={limit}"), NodeDeadline, cancel);
-
     public void Dispose() => _http.Dispose();
 
-    private async Task<T> AskAsync<T>(Func<HttpRequestMessage> ask, TimeSpan deadline, CancellationToken cancel)
+    internal async Task<T> AskAsync<T>(Func<HttpRequestMessage> ask, TimeSpan deadline, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(deadline);

@@ -1,5 +1,4 @@
 using Connect.Cli.Local;
-using Connect.Node.Settings;
 using Microsoft.Playwright;
 using Xunit;
 
@@ -152,31 +151,6 @@ public sealed class ReaderStories(MariaDbRing ring, Chromium chromium) : IClassF
             await Assertions.Expect(reader.Posts).ToHaveCountAsync(2);
         }
         await ring.EqualAsync();
-    }
-
-    [Fact, Trait("Run", "all")]
-    public async Task The_operators_console_names_the_failed_node_and_the_command_that_starts_it()
-    {
-        await ring.BeginAsync();
-        await using var operators = await chromium.ReaderAsync(ring.BoardOf("n1"));
-        await operators.SignInAsync("administrator", SecretFile.Read(ring.Local.Folder.TokenFile).Trim());
-        await operators.Page.GotoAsync("/ops");
-        await Assertions.Expect(operators.Page.Locator(".verdict.well")).ToBeVisibleAsync();
-        await ring.KillAsync("n2");
-        // The console refreshes itself.
-        await Assertions
-            .Expect(operators.Page.Locator(".findings .ill").Filter(new() { HasText = "n2:" }).Locator("code"))
-            .ToHaveTextAsync($"./connect start n2 --data {ring.Local.Folder.Path}");
-        await Assertions
-            .Expect(operators.Page.Locator(".nodes li:has(b:text-is('n3'))"))
-            .ToContainTextAsync("replicates from n1 (running)");
-        if (Screenshots is not null)
-        {
-            await operators.Page.SetViewportSizeAsync(900, 760);
-            await operators.Page.ScreenshotAsync(new() { Path = Path.Combine(Screenshots, "console.png"), FullPage = true });
-        }
-        await ring.StartAsync("n2");
-        await Assertions.Expect(operators.Page.Locator(".verdict.well")).ToBeVisibleAsync();
     }
 
     private static string Named(string name) => $"{name} {Guid.NewGuid().ToString("N")[..6]}";

@@ -173,29 +173,6 @@ function showReaders(event) {
 // Pages of older posts get no new posts, but their readers are counted too.
 const showReadersOnly = () => openStream(() => here.dataset.live, { here: showReaders });
 
-// --- Status page -----------------------------------------------------------------------------------------------------------
-
-function scheduleRefresh(part) {
-  setTimeout(async () => {
-    if (!document.hidden) await refresh(part);
-    scheduleRefresh(part);
-  }, part.dataset.every * 1000);
-}
-
-async function refresh(part) {
-  const old = document.getElementById('ops-old');
-  try {
-    const answer = await fetch(location.href, { signal: AbortSignal.timeout(10000) });
-    const fresh = new DOMParser().parseFromString(await answer.text(), 'text/html').getElementById(part.id);
-    old.hidden = answer.ok && fresh !== null;
-    if (!old.hidden) return;
-    localTimes(fresh);
-    part.replaceChildren(...fresh.childNodes);
-  } catch {
-    old.hidden = false;
-  }
-}
-
 // --- People --------------------------------------------------------------------------------------------------------------
 
 // Shows a few lines about somebody when the mouse rests on a name. The same is on the page that the name leads to.
@@ -303,6 +280,4 @@ menu?.addEventListener('keydown', event => {
   menu.open = false;
   menu.firstElementChild.focus();
 });
-const ops = document.getElementById('ops');
-if (ops) scheduleRefresh(ops);
 document.querySelectorAll('main form').forEach(preventDoubleSubmit);

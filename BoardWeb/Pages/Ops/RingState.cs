@@ -1,0 +1,119 @@
+using Connect.BoardWeb.Languages;
+using Connect.Node.Ring;
+
+namespace Connect.BoardWeb.Pages.Ops;
+
+/// <summary>Puts the daemon's findings into the words of the console. Only the daemon judges what is a problem.</summary>
+/// <param name="Report">The state of the ring.</param>
+/// <param name="Figures">The newest figures of the nodes.</param>
+/// <param name="Now">The time of the report.</param>
+public sealed record RingState(RingReport Report, IReadOnlyList<NodeFigures> Figures, DateTimeOffset Now)
+{
+    /// <summary>What the state means for users.</summary>
+    public string Summary => Report.Healthy ? T["OpsHealthy"] : $"{Effect} {T.Count("OpsProblems", Report.Problems.Count)}";
+
+    /// <summary>Whether the posts of every node reach all others.</summary>
+    public string Shape => Report.Ring.Closed ? T["OpsRingClosed"] : T["OpsRingOpen"];
+
+    private string Effect => CanPost ? T["OpsCanPost"] : T["OpsCannotPost"];
+
+    private bool CanPost => Report.LoadBalancer.Up && Report.Nodes.Any(n => n is { Writable: true, Web.Up: true } && !LacksTraffic(n));
+
+    public NodeStatus? Find(string? name) => Report.Nodes.FirstOrDefault(n => n.Name == name);
+
+    /// <summary>The problems and then the warnings: those of the ring and of one node, or all if <paramref name="node"/> is null.</summary>
+    public IEnumerable<(RingProblem Finding, bool IsProblem)> Findings(string? node) =>
+        Report
+            .Problems.Select(p => (Finding: p, IsProblem: true))
+            .Concat(Report.Warnings.Select(w => (Finding: w, IsProblem: false)))
+            .Where(f => node is null || f.Finding.Node.Length == 0 || f.Finding.Node == node);
+
+    /// <summary>The newest figures of a node; null if its board does not run.</summary>
+    public Sample? FiguresOf(NodeStatus node) => node.Web.Up ? Figures.FirstOrDefault(f => f.Node == node.Name)?.Now : null;
+
+    /// <summary>The style of a node: <c>well</c>, <c>ill</c>, <c>down</c>, or <c>out</c> (of service, without a problem).</summary>
+    public string StyleOf(NodeStatus node) =>
+        node switch
+        {
+            { State: NodeState.Suspect or NodeState.Unreachable } or { Mysql.Up: false } => "down",
+            _ when HasProblem(node) => "ill",
+            { State: NodeState.Alive } when !LacksTraffic(node) => "well",
+            _ => "out",
+        };
+
+    /// <summary>The state of a node in one or two words.</summary>
+    public string WordFor(NodeStatus node) =>
+        node.State switch
+        {
+            NodeState.Maintenance => T["OpsStateMaintenance"],
+            NodeState.Leaving or NodeState.Left => T["OpsStateLeaving"],
+            _ when StyleOf(node) == "down" => T["OpsStateDown"],
+            NodeState.Joining => T["OpsStateJoining"],
+            _ when HasProblem(node) => T["OpsStateProblem"],
+            NodeState.Alive => LacksTraffic(node) ? T["OpsStateNoTraffic"] : T["OpsStateHealthy"],
+            _ => T["OpsStateUnknown"],
+        };
+
+    /// <summary>As <see cref="WordFor"/>, with the time since a node went down.</summary>
+    public string StateOf(NodeStatus node) =>
+        StyleOf(node) == "down" && node.Logs?.AwaySince is { } since && (Now - since).TotalMinutes >= 1
+            ? $"{WordFor(node)} ({Times.Ago(since, Now)})"
+            : WordFor(node);
+
+    /// <summary>The node that a node gets its data from; null if it has none or is down.</summary>
+    public NodeStatus? SourceOf(NodeStatus node) => StyleOf(node) == "down" ? null : Find(node.Source);
+
+    /// <summary>The source of a node, and the state of the link unless it works.</summary>
+    public string LinkOf(NodeStatus node) =>
+        (SourceOf(node), node.Replication) switch
+        {
+            (null, _) => Figure.None,
+            ({ } source, ReplicationState.Running) => source.Name,
+            ({ } source, ReplicationState.Connecting) => T["OpsLinkConnecting", source.Name],
+            ({ } source, _) => T["OpsLinkStopped", source.Name],
+        };
+
+    /// <summary>How far a node is behind.</summary>
+    public string LagOf(NodeStatus node) => SourceOf(node) is not null && node.LagSeconds is { } lag ? T["OpsSeconds", lag] : Figure.None;
+
+    /// <summary>The action that does what the fix of a finding says; null if the operator must type it.</summary>
+    public ConsoleOrder? FixOf(RingProblem finding) =>
+        Array.Find<ConsoleOrder>(
+            [
+                new(ConsoleAction.Rejoin, finding.Node),
+                new(ConsoleAction.MaintenanceOff, finding.Node),
+                new(ConsoleAction.Repair),
+                new(ConsoleAction.Checksum),
+            ],
+            order => IsCommand(finding.Fix, order.Verb)
+        );
+
+    /// <summary>The node whose page shows more about a finding; null if there is none.</summary>
+    public NodeStatus? SubjectOf(RingProblem finding) =>
+        Find(finding.Node) ?? Report.Nodes.FirstOrDefault(n => IsCommand(finding.Fix, $"explain {n.Name}"));
+
+    /// <summary>The actions that a node can do now, the most common one first.</summary>
+    public static IEnumerable<ConsoleOrder> ActionsOf(NodeStatus node)
+    {
+        if (!node.Daemon.Up || node.State is NodeState.Leaving or NodeState.Left)
+            yield break;
+        yield return new(node.State == NodeState.Maintenance ? ConsoleAction.MaintenanceOff : ConsoleAction.MaintenanceOn, node.Name);
+        yield return new(ConsoleAction.Rejoin, node.Name);
+        yield return new(ConsoleAction.Leave, node.Name);
+    }
+
+    private bool HasProblem(NodeStatus node) => Report.Problems.Any(p => p.Node == node.Name);
+
+    private bool LacksTraffic(NodeStatus node) =>
+        Report.LoadBalancer is { Kind: not LoadBalancerKind.None, Stale: false } && !node.InLoadBalancer;
+
+    /// <summary>The fix is this verb and nothing else, except for the options that name the ring. Those differ between nodes.</summary>
+    private bool IsCommand(string fix, string verb)
+    {
+        var command = $"{Report.Commands?.Program ?? RingCommands.Launcher} {verb}";
+        var hasOptions =
+            fix.StartsWith($"{command} --data ", StringComparison.Ordinal)
+            || fix.StartsWith($"{command} --node ", StringComparison.Ordinal);
+        return fix == command || (hasOptions && !fix.Contains(" && ", StringComparison.Ordinal));
+    }
+}

@@ -1,0 +1,71 @@
+using Connect.Node.Ring;
+using Connect.Node.Security;
+using Connect.Node.Settings;
+
+namespace Connect.BoardWeb.Ring;
+
+/// <summary>
+/// The console's calls to this node's daemon. They have their own connections, so slow actions never delay the acknowledgement of posts.
+/// All methods throw <see cref="RingDaemonException"/> if the daemon does not answer in time.
+/// </summary>
+public sealed class ConsoleClient(NodeSettings settings, IClusterKeys keys) : IDisposable
+{
+    /// <summary>The daemon waits up to 1.5 s for other members.</summary>
+    private static readonly TimeSpan ReadDeadline = TimeSpan.FromSeconds(4);
+
+    /// <summary>The daemon records a step 1.5 s after its end.</summary>
+    private static readonly TimeSpan TrafficDeadline = TimeSpan.FromSeconds(1);
+
+    private readonly RingDaemonClient _daemon = new(settings, keys);
+
+    /// <summary>The state of the ring, without waiting for the nodes to converge.</summary>
+    public Task<RingReport> RingAsync(CancellationToken cancel) => GetAsync<RingReport>("/v1/status?quick=true", cancel);
+
+    /// <summary>The figures of all nodes.</summary>
+    public Task<HistoryReport> HistoryAsync(HistoryRange range, CancellationToken cancel) =>
+        GetAsync<HistoryReport>($"/v1/console/history?range={range.Word()}", cancel);
+
+    /// <summary>The newest entries of the audit logs.</summary>
+    /// <param name="limit">1 to 200.</param>
+    /// <param name="node">Only this node's entries; null for all.</param>
+    /// <param name="requested">Only what an operator requested.</param>
+    /// <param name="cancel">Ends the call.</param>
+    public Task<MergedAuditReport> AuditAsync(int limit, string? node, bool requested, CancellationToken cancel) =>
+        GetAsync<MergedAuditReport>(
+            $"/v1/console/audit?limit={limit}&requested={requested}{(node is null ? "" : $"&node={Uri.EscapeDataString(node)}")}",
+            cancel
+        );
+
+    /// <summary>Why a node uses its source. It also throws if that node does not answer.</summary>
+    public Task<ExplainReport> ExplainAsync(string node, CancellationToken cancel) =>
+        GetAsync<ExplainReport>($"/v1/console/explain?node={Uri.EscapeDataString(node)}", cancel);
+
+    /// <summary>Runs an action or its dry run.</summary>
+    /// <param name="request">The action.</param>
+    /// <param name="by">The name for the audit log (<see cref="OperatorName"/>).</param>
+    /// <param name="cancel">Ends the wait.</param>
+    public Task<ConsoleAnswer> RunAsync(ConsoleRequest request, string by, CancellationToken cancel) =>
+        _daemon.AskAsync<ConsoleAnswer>(
+            () =>
+                new(HttpMethod.Post, "/v1/console/actions")
+                {
+                    Content = JsonContent.Create(request),
+                    Headers = { { OperatorName.Header, by } },
+                },
+            ConsoleOrder.Deadline + ReadDeadline,
+            cancel
+        );
+
+    /// <summary>Sends this board's figures for the step that has just ended.</summary>
+    public Task SendTrafficAsync(Sample traffic, CancellationToken cancel) =>
+        _daemon.AskAsync<object>(
+            () => new(HttpMethod.Post, "/v1/traffic") { Content = JsonContent.Create(traffic) },
+            TrafficDeadline,
+            cancel
+        );
+
+    public void Dispose() => _daemon.Dispose();
+
+    private Task<T> GetAsync<T>(string path, CancellationToken cancel) =>
+        _daemon.AskAsync<T>(() => new(HttpMethod.Get, path), ReadDeadline, cancel);
+}
