@@ -176,6 +176,7 @@ public static class DaemonHost
         services
             .AddSingleton<IOwnData, OwnData>()
             .AddSingleton<Invitations>()
+            .AddSingleton<UpgradeLock>()
             .AddSingleton<JoinCalls>()
             .AddSingleton<IJoinCalls>(p => p.GetRequiredService<JoinCalls>());
         services.AddSingleton<RingJoin>().AddHostedService(p => p.GetRequiredService<RingJoin>());

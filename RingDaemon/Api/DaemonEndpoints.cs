@@ -49,6 +49,7 @@ public static class DaemonEndpoints
 
         var v1 = app.MapGroup("/v1");
         v1.MapEnrollment();
+        v1.MapUpgrades();
         v1.MapKeys();
         v1.MapPasswords();
         v1.MapPresence();

@@ -21,7 +21,8 @@ public sealed class NodeObserver(
     BlockedWritesCheck blocked,
     SkippedRowWarnings skipped,
     BoardHeartbeats heartbeats,
-    ForeignDataWatch foreign
+    ForeignDataWatch foreign,
+    UpgradeLock upgrade
 )
 {
     /// <summary>The report about this node.</summary>
@@ -48,7 +49,10 @@ public sealed class NodeObserver(
             && await blocked.FindCauseAsync(fault, cancel) is { } cause
         )
             problems = [.. problems, cause];
-        return DaemonReports.Node(settings.Name, membership.Current, agent.Report, own, join, position) with
+        var report = DaemonReports.Node(settings.Name, membership.Current, agent.Report, own, join, position);
+        if (report.Serving && upgrade.Diverts)
+            report = report with { Serving = false, Why = "it is about to be upgraded" };
+        return report with
         {
             Compared = check.Last,
             Minority = settings.Minority,
