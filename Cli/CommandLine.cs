@@ -6,6 +6,7 @@ using Connect.Cli.Backup;
 using Connect.Cli.Daemons;
 using Connect.Cli.Local;
 using Connect.Cli.Output;
+using Connect.Cli.Upgrades;
 using Connect.Cli.Verbs;
 using Connect.LoadTests.Ring;
 using Connect.Node.Settings;
@@ -93,7 +94,7 @@ public static partial class CommandLine
         {
             UsageException or SettingsException => e.Message,
             LocalRingException or ToolException or RefusedException or DaemonUnreachableException or DaemonRefusedException => e.Message,
-            MeasurementException or BackupException => e.Message,
+            MeasurementException or BackupException or UpgradeException => e.Message,
             OperationCanceledException => "Interrupted.",
             UnauthorizedAccessException or IOException => e.Message,
             _ => null,
@@ -127,6 +128,7 @@ public static partial class CommandLine
             LockOutVerb.Create(),
             RejoinVerb.Create(),
             MaintenanceVerb.Create(),
+            UpgradeVerb.Create(),
             ChecksumVerb.Create(),
             RepairVerb.Create(),
             BackupVerb.Create(),

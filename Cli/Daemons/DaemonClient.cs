@@ -51,7 +51,12 @@ public sealed class DaemonClient(string url, string? token, string? caFile = nul
 
     /// <inheritdoc cref="GetAsync"/>
     public Task<JsonNode> PostAsync(string path, JsonNode body, CancellationToken cancel, TimeSpan? deadline = null) =>
-        SendAsync(HttpMethod.Post, path, body, deadline ?? ActionDeadline, cancel);
+        SendAsync(HttpMethod.Post, path, JsonContent.Create(body), deadline ?? ActionDeadline, cancel);
+
+    /// <summary>Posts the contents of a file.</summary>
+    /// <inheritdoc cref="GetAsync"/>
+    public Task<JsonNode> UploadAsync(string path, string file, TimeSpan deadline, CancellationToken cancel) =>
+        SendAsync(HttpMethod.Post, path, new StreamContent(File.OpenRead(file)), deadline, cancel);
 
     private static HttpClient Connect(SslClientAuthenticationOptions tls, TimeSpan toConnect) =>
         new(
@@ -66,14 +71,14 @@ public sealed class DaemonClient(string url, string? token, string? caFile = nul
             Timeout = Timeout.InfiniteTimeSpan,
         };
 
-    private async Task<JsonNode> SendAsync(HttpMethod method, string path, JsonNode? body, TimeSpan deadline, CancellationToken cancel)
+    private async Task<JsonNode> SendAsync(HttpMethod method, string path, HttpContent? body, TimeSpan deadline, CancellationToken cancel)
     {
-        using var request = new HttpRequestMessage(method, Url + path);
+        using var request = new HttpRequestMessage(method, Url + path) { Content = body };
+        // A daemon refuses a large body without reading it. Its reason would be lost if the body were already being sent.
+        request.Headers.ExpectContinue = body is StreamContent;
         if (token is not null)
             request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
         request.Headers.Add(OperatorName.Header, OperatorName.OfThisProcess);
-        if (body is not null)
-            request.Content = JsonContent.Create(body);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(deadline);
         try

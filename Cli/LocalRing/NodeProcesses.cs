@@ -51,11 +51,12 @@ internal sealed class NodeProcesses(RingFolder folder, RingDescription ring, Ser
             DataFolder.ForgetSocket(place.Data);
             DataFolder.ForgetMissingLogs(place.Data);
         }
+        var own = Programs.OfNode(folder, node.Name) ?? programs;
         IReadOnlyList<string> command = part switch
         {
             NodePart.Mysql => [binaries.Start(place.OptionFile).Executable, .. binaries.Start(place.OptionFile).Arguments],
-            NodePart.Daemon => ["dotnet", programs.Daemon, "--settings", place.SettingsFile],
-            _ => ["dotnet", programs.Board, "--settings", place.SettingsFile],
+            NodePart.Daemon => ["dotnet", own.Daemon, "--settings", place.SettingsFile],
+            _ => ["dotnet", own.Board, "--settings", place.SettingsFile],
         };
         return ProcessHandle.Start(
             new([.. RingNetwork.CommandOn(ring, node), .. command], place.Log(part), folder.Path)

@@ -54,7 +54,12 @@ public sealed record Programs(string Cli, string Daemon, string Board)
         return path ?? throw new LocalRingException($"config/{name} not found. Run this from a checkout of Connect.");
     }
 
-    private static Programs In(string folder) =>
+    /// <summary>The programs of the release that <c>upgrade</c> has given a node of a local ring; null if it has none.</summary>
+    public static Programs? OfNode(RingFolder ring, string node) =>
+        ring.Node(node).Release is { } version ? In(ring.Release(version)) : null;
+
+    /// <summary>The programs in one folder. They may not exist.</summary>
+    public static Programs In(string folder) =>
         new(Path.Combine(folder, "Cli.dll"), Path.Combine(folder, "RingDaemon.dll"), Path.Combine(folder, "BoardWeb.dll"));
 
     private static string? Above(string file)

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Connect.Node.Ring;
 using Connect.Node.Security;
+using Connect.Node.Settings;
 
 namespace Connect.Cli.Local;
 
@@ -32,6 +33,9 @@ public sealed class RingFolder
 
     public string GuardLog => At("guard.log");
 
+    /// <summary>The releases that <c>upgrade</c> has unpacked.</summary>
+    public string ReleasesFolder => At("releases");
+
     public string HaproxyFolder => At("haproxy");
 
     public string HaproxyLog => System.IO.Path.Combine(HaproxyFolder, "haproxy.log");
@@ -54,6 +58,9 @@ public sealed class RingFolder
     public bool Exists => File.Exists(DescriptionFile);
 
     public NodeFolder Node(string name) => new(At(name));
+
+    /// <summary>The folder with the programs of a version.</summary>
+    public string Release(string version) => System.IO.Path.Combine(ReleasesFolder, version);
 
     /// <summary>The names of the nodes. If <c>ring.json</c> is not valid, those that have settings here.</summary>
     public IReadOnlyList<string> NodeNames() =>
@@ -100,6 +107,7 @@ public sealed class RingFolder
         foreach (var left in Directory.EnumerateDirectories(Path, "n*.left"))
             DeleteFolder(left);
         DeleteFolder(HaproxyFolder);
+        DeleteFolder(ReleasesFolder);
         if (System.IO.Path.GetDirectoryName(HaproxySocket) is { } sockets && sockets != HaproxyFolder)
             DeleteFolder(sockets);
         foreach (var file in (string[])[KeyFile, ClusterKeyFile.LockOf(KeyFile), TokenFile, GuardLog, DescriptionFile])
@@ -134,6 +142,16 @@ public sealed class NodeFolder(string path)
     public string DamagedData => At("data.damaged");
 
     public string State => At("state");
+
+    /// <summary>The version that <c>upgrade</c> has given the node; null if it runs the programs of the command that starts it.</summary>
+    public string? Release
+    {
+        get => File.Exists(At("release")) && File.ReadAllText(At("release")) is { Length: > 0 } version ? version : null;
+        set => SecretFile.Write(At("release"), value ?? "");
+    }
+
+    /// <summary>Exists while <see cref="Release"/> is on trial, and contains its previous value.</summary>
+    public string TrialFile => At("release.before");
 
     public string Log(NodePart part) => System.IO.Path.Combine(path, "log", Word(part) + ".log");
 

@@ -344,7 +344,7 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
     public async Task<HttpResponseMessage> GetAsync(string url) => await _http.GetAsync(url, Cancel);
 
     /// <summary>Creates the story's topic once, also if several posts ask for it at the same time.</summary>
-    private async Task<string> TopicAsync(string board)
+    public async Task<string> TopicAsync(string board)
     {
         if (_topic is not null)
             return _topic;

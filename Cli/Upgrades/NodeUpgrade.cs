@@ -1,0 +1,142 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using Connect.Cli.Local;
+using Connect.Node.Ring;
+
+namespace Connect.Cli.Upgrades;
+
+/// <summary>Changes the version of one node: drain, install, verify, keep.</summary>
+internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInstaller installer, UpgradeLease lease, IRingProgress progress)
+{
+    /// <summary>The time for requests that a load balancer has already sent to the node. A write takes at most 2 s.</summary>
+    private static readonly TimeSpan LastRequests = TimeSpan.FromSeconds(2);
+
+    /// <summary>A new version must serve this long without a problem. Boards write a heartbeat about once a second.</summary>
+    private static readonly TimeSpan Observation = TimeSpan.FromSeconds(5);
+
+    /// <summary>The first page of a board that has just started can take seconds.</summary>
+    private static readonly HttpClient Pages = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false })
+    {
+        Timeout = TimeSpan.FromSeconds(30),
+    };
+
+    private CancellationToken Cancel => lease.Held;
+
+    /// <summary>A rollback must also work while other nodes have problems, because the new version can be their cause.</summary>
+    private bool IsRollback => lease.Journal.Failure is not null;
+
+    /// <exception cref="UpgradeException">A step failed. <see cref="RestoreAsync"/> must follow.</exception>
+    public async Task RunAsync(string from, string to)
+    {
+        await DrainAsync();
+        progress.Doing($"Installing {to} on {name}");
+        await installer.InstallAsync(name, to, Cancel);
+        progress.Doing($"Waiting for {name} to start");
+        await UntilAsync(() => StartedAsync(to));
+        progress.Doing($"Verifying {name}");
+        await UntilAsync(EndMaintenanceAsync);
+        long? since = null;
+        await UntilAsync(async () =>
+        {
+            var statuses = await members.StatusesAsync(Cancel);
+            var missing = IsRollback ? ServiceRules.Serves(statuses, name) : ServiceRules.WholeRing(statuses);
+            since = missing is null ? since ?? Stopwatch.GetTimestamp() : null;
+            return since is { } start && Stopwatch.GetElapsedTime(start) >= Observation ? null : missing ?? "it does not serve steadily";
+        });
+        await installer.KeepAsync(name, Cancel);
+        await lease.SaveAsync(lease.Journal with { Node = null }, (name, $"{name} went from {from} to {to}"));
+    }
+
+    /// <summary>Undoes an unfinished <see cref="RunAsync"/>, also one of another command, and puts the node back into service.</summary>
+    /// <exception cref="UpgradeException">The node does not serve.</exception>
+    public async Task RestoreAsync()
+    {
+        progress.Doing($"Restoring {name}");
+        if (await installer.IsOnTrialAsync(name, Cancel))
+        {
+            await DrainIfPossibleAsync();
+            await installer.UndoAsync(name, Cancel);
+        }
+        await lease.SaveAsync(lease.Journal with { Diverts = false });
+        await members.UntilAsync(EndMaintenanceAsync, Cancel);
+        await members.UntilAsync(async () => ServiceRules.Serves(await members.StatusesAsync(Cancel), name), Cancel);
+        await lease.SaveAsync(lease.Journal with { Node = null }, (name, $"{name} was put back into service after an unfinished step"));
+    }
+
+    /// <summary>Maintenance refuses posts before load balancers have noticed it. So the traffic is diverted first.</summary>
+    private async Task DrainAsync()
+    {
+        progress.Doing($"Draining {name}");
+        var isAlone = members.Names.Count == 1;
+        if (!isAlone)
+            await members.UntilAsync(
+                async () => ServiceRules.IsReplaceable(await members.StatusesAsync(Cancel), members.Names, name),
+                Cancel
+            );
+        await members.UntilAsync(
+            async () =>
+            {
+                // Another node must know it too, because this one may not start again.
+                var stored = await lease.SaveAsync(lease.Journal with { Node = name, Diverts = !isAlone });
+                return stored.Contains(name) && (isAlone || stored.Count > 1) ? null : "the daemons do not store the journal";
+            },
+            Cancel
+        );
+        if (isAlone)
+            return;
+        await members.UntilAsync(async () => ServiceRules.IsDiverted(await members.StatusesAsync(Cancel), name), Cancel);
+        await Task.Delay(LastRequests, Cancel);
+        await members.UntilAsync(() => MaintenanceAsync(on: true), Cancel);
+        await lease.SaveAsync(lease.Journal with { Diverts = false });
+    }
+
+    /// <summary>A broken version may be unable to drain. Its database server keeps all posts nevertheless.</summary>
+    private async Task DrainIfPossibleAsync()
+    {
+        try
+        {
+            if ((await NodeAsync()).State == NodeState.Alive)
+                await DrainAsync();
+        }
+        catch (Exception e) when (e is UpgradeException || UpgradeMembers.IsSilence(e))
+        {
+            progress.Doing($"Continuing without draining {name}");
+        }
+    }
+
+    /// <summary>Waits for a version on trial, but not after it has failed.</summary>
+    private Task UntilAsync(Func<Task<string?>> missing) =>
+        members.UntilAsync(
+            async () => await installer.FaultAsync(name, Cancel) is { } fault ? throw new UpgradeException(fault) : await missing(),
+            Cancel
+        );
+
+    private async Task<string?> StartedAsync(string version)
+    {
+        if ((await members.ReportAsync(name, Cancel)).Version is var running && running != version)
+            return $"it still runs {running}";
+        if ((await NodeAsync()).MysqlFault is { } fault)
+            return $"its database server cannot be used: {fault}";
+        try
+        {
+            using var page = await Pages.GetAsync(members.BoardOf(name), Cancel);
+            return (int)page.StatusCode < 500 ? null : $"its front page has the status {(int)page.StatusCode}";
+        }
+        catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !Cancel.IsCancellationRequested)
+        {
+            return $"its board does not answer at {members.BoardOf(name)}";
+        }
+    }
+
+    private async Task<NodeReport> NodeAsync() =>
+        (await members.Daemon(name).GetAsync("/v1/node?position=false", Cancel)).Read<NodeReport>();
+
+    private Task<string?> EndMaintenanceAsync() => MaintenanceAsync(on: false);
+
+    private async Task<string?> MaintenanceAsync(bool on)
+    {
+        var body = new JsonObject { ["on"] = on, ["dryRun"] = false };
+        var answer = (await members.Daemon(name).PostAsync("/v1/maintenance", body, Cancel)).Read<OperatorAnswer>();
+        return answer.Done ? null : answer.Message;
+    }
+}
