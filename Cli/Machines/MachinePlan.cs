@@ -24,7 +24,18 @@ internal sealed record MachinePlan(string Name, IPAddress Address, Uri PublicUrl
     public const int HttpPort = 80;
 
     /// <summary>The TCP ports that the other machines use.</summary>
-    public static IReadOnlyList<int> MemberPorts { get; } = [DatabasePort, DaemonPort, BoardPort, BoardTlsPort];
+    public IReadOnlyList<int> MemberPorts =>
+        UsesElb ? [DatabasePort, DaemonPort, BoardPort] : [DatabasePort, DaemonPort, BoardPort, BoardTlsPort];
+
+    /// <summary>Users come through Elastic Load Balancing. The machine then has no HAProxy, no public port and no public
+    /// certificate.</summary>
+    public bool UsesElb { get; init; }
+
+    /// <summary>The target group for the settings of a new node; null if it has its own HAProxy.</summary>
+    public TargetGroup? TargetGroup { get; init; }
+
+    /// <summary>The services with a process, in the order of their start.</summary>
+    public IReadOnlyList<string> Programs => [.. Services.Programs.Where(service => !UsesElb || service != Installation.BalancerService)];
 
     /// <summary>The ring's name.</summary>
     public string Cluster { get; init; } = "connect";
@@ -49,7 +60,7 @@ internal sealed record MachinePlan(string Name, IPAddress Address, Uri PublicUrl
     public string Board => PublicUrl.GetLeftPart(UriPartial.Authority);
 
     /// <summary>The TCP ports that users use.</summary>
-    public IReadOnlyList<int> PublicPorts => PortsOf(PublicUrl);
+    public IReadOnlyList<int> PublicPorts => UsesElb ? [] : PortsOf(PublicUrl);
 
     /// <summary>The TCP ports that users use with this public address.</summary>
     public static IReadOnlyList<int> PortsOf(Uri publicUrl) =>

@@ -16,6 +16,8 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
     /// <summary>The plan for the first node of a new ring.</summary>
     public async Task<MachinePlan> FounderAsync(CancellationToken cancel)
     {
+        if (request is { TargetGroup: not null, PublicUrl: null })
+            throw new SettingsException("With --target-group, name the address of the load balancer in --public-url. Nothing was changed.");
         var address = request.Address ?? Preconditions.FindAddress(null);
         return await PlanAsync("n1", address, new($"http://{address}"), request.Engine, cancel) with { IsFounder = true };
     }
@@ -75,7 +77,20 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
     private async Task<MachinePlan> PlanAsync(string name, IPAddress address, Uri url, Engine? engine, CancellationToken cancel)
     {
         var plan = new MachinePlan(name, address, request.PublicUrl ?? url, await ServerAsync(engine, cancel)) { IsNew = current is null };
-        return plan with { Certificate = request.Certificate ?? (plan.IsHttps ? PublicCertificate.Remembered : null) };
+        if (request.TargetGroup is { } group && current is not null && current.LoadBalancer.Elb.TargetGroupArn != group.Arn)
+            throw new SettingsException(
+                $"--target-group is for a new node. To change the load balancer of {name}, edit {Installation.SettingsFile}."
+            );
+        return request.TargetGroup is not null || current?.LoadBalancer.Kind is ElbSettings.TargetGroupKind or ElbSettings.ClassicKind
+            ? plan with
+            {
+                UsesElb = true,
+                TargetGroup = request.TargetGroup,
+            }
+            : plan with
+            {
+                Certificate = request.Certificate ?? (plan.IsHttps ? PublicCertificate.Remembered : null),
+            };
     }
 
     private async Task<ServerBinaries> ServerAsync(Engine? engine, CancellationToken cancel)

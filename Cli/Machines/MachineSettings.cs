@@ -47,17 +47,11 @@ internal static class MachineSettings
                 {
                     ["url"] = $"http://{plan.Address}:{MachinePlan.BoardPort}",
                     ["publicUrl"] = plan.Board,
-                    // Requests of all load balancers arrive through the one on this machine.
-                    ["trustedProxies"] = new JsonArray(plan.Address.ToString()),
+                    // With HAProxy, requests of all load balancers arrive through the one on this machine.
+                    ["trustedProxies"] = JsonSerializer.SerializeToNode(plan.TargetGroup?.Proxies ?? [plan.Address.ToString()]),
                     ["searchFile"] = "/var/cache/connect-board/search.db",
                 },
-                ["loadBalancer"] = new JsonObject
-                {
-                    ["kind"] = "haproxy",
-                    ["socket"] = MachineBalancer.RuntimeSocket,
-                    ["perNode"] = true,
-                    ["boardPort"] = MachinePlan.BoardTlsPort,
-                },
+                ["loadBalancer"] = plan.TargetGroup is { } group ? Elb(group) : OwnHaproxy(),
             }
         );
 
@@ -76,6 +70,22 @@ internal static class MachineSettings
         group[name] = wanted;
         await changes.WriteAsync(Installation.SettingsFile, TextOf(file), null, readers);
     }
+
+    private static JsonObject OwnHaproxy() =>
+        new()
+        {
+            ["kind"] = "haproxy",
+            ["socket"] = MachineBalancer.RuntimeSocket,
+            ["perNode"] = true,
+            ["boardPort"] = MachinePlan.BoardTlsPort,
+        };
+
+    private static JsonObject Elb(TargetGroup group) =>
+        new()
+        {
+            ["kind"] = ElbSettings.TargetGroupKind,
+            ["elb"] = new JsonObject { ["targetGroupArn"] = group.Arn },
+        };
 
     private static string TextOf(JsonNode settings) => settings.ToJsonString(Indented) + "\n";
 }

@@ -141,8 +141,9 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
         await changes.GiveAsync(MachineChanges.NodeUser, Installation.StateFolder, MachineSettings.KeyFile, MachineDatabase.AccountsFile);
         await NodeCertificate.ApplyAsync(plan, changes);
         await MachineDatabase.ApplyAsync(plan, changes, cancel);
-        await MachineBalancer.ApplyAsync(plan, changes);
-        await Services.StartAsync(changes, cancel);
+        if (!plan.UsesElb)
+            await MachineBalancer.ApplyAsync(plan, changes);
+        await Services.StartAsync(plan, changes, cancel);
     }
 
     private static async Task CreateRingAsync(MachineChanges changes, CancellationToken cancel)
@@ -169,7 +170,7 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
             plan.IsFounder ? "Create the ring's keys, passwords and certificate authority" : "Get the ring's keys and passwords",
             $"Write the files of {plan.Name} ({plan.Address}) to {Installation.SettingsFolder} and {Installation.StateFolder}",
             $"Run {plan.Server.Engine} {plan.Server.Version} with its data in {Installation.DataFolder}",
-            $"Enable and start {string.Join(", ", Services.Programs)}",
+            $"Enable and start {string.Join(", ", plan.Programs)}",
             plan.IsFounder ? $"Create the board at {plan.Board}" : $"Copy the ring's data, and serve the board at {plan.Board}",
         ];
 

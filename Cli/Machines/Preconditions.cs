@@ -52,24 +52,22 @@ internal static class Preconditions
     /// <exception cref="SettingsException">The message lists all faults.</exception>
     public static async Task RequireAsync(MachinePlan plan, NodeSettings? current, IPAddress? member, CancellationToken cancel)
     {
-        List<string> faults = [.. OfBoardAddress(plan), .. OfData(plan, current)];
-        if (!File.Exists("/usr/sbin/haproxy"))
+        List<string> faults = [.. plan.UsesElb ? [] : OfBoardAddress(plan), .. OfData(plan, current)];
+        if (!plan.UsesElb && !File.Exists("/usr/sbin/haproxy"))
             faults.Add("HAProxy is not installed. Run: apt-get install haproxy");
         if (OwnAddresses().Contains(plan.Address))
             faults.AddRange(await OfPortsAsync(plan, current, cancel));
         else
             faults.Add($"{plan.Address} is not an address of this machine. {DescribeAddresses()}");
         if (member is not null)
-            faults.AddRange(
-                (await Task.WhenAll(MachinePlan.MemberPorts.Select(port => OfMemberAsync(member, port, cancel)))).OfType<string>()
-            );
+            faults.AddRange((await Task.WhenAll(plan.MemberPorts.Select(port => OfMemberAsync(member, port, cancel)))).OfType<string>());
         if (faults.Count > 0)
             throw new SettingsException($"Nothing was changed. Fix this, then run the command again:\n- {string.Join("\n- ", faults)}");
     }
 
     private static IEnumerable<string> OfBoardAddress(MachinePlan plan)
     {
-        if (plan.PublicPorts.Concat(MachinePlan.MemberPorts).CountBy(port => port).Any(port => port.Value > 1))
+        if (plan.PublicPorts.Concat(plan.MemberPorts).CountBy(port => port).Any(port => port.Value > 1))
             yield return $"Connect needs port {plan.PublicUrl.Port} for something else. Use another port in --public-url.";
         if (plan.IsHttps && plan.Certificate is null)
             yield return $"{plan.Board} needs a certificate. Add --certificate FILE --key FILE.";

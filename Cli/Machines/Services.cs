@@ -17,7 +17,8 @@ internal static class Services
     public static IReadOnlyList<string> Programs { get; } =
     [Installation.DatabaseService, Installation.BalancerService, Installation.DaemonService, Installation.BoardService];
 
-    private static IEnumerable<string> Units => Programs.Append("connect-renew.path");
+    /// <summary>The units that wait for requests of the daemon.</summary>
+    private static readonly string[] Watches = ["connect-renew.path", "connect-install.path"];
 
     public static async Task<bool> IsActiveAsync(string unit, CancellationToken cancel) =>
         await PropertyAsync(unit, "ActiveState", cancel) is "active" or "activating" or "reloading";
@@ -30,9 +31,9 @@ internal static class Services
     public static void MarkOutdated(string unit) => File.WriteAllText(MarkOf(unit), "");
 
     /// <summary>Enables and starts all services, and restarts the outdated ones. HAProxy is only reloaded.</summary>
-    public static async Task StartAsync(MachineChanges changes, CancellationToken cancel)
+    public static async Task StartAsync(MachinePlan plan, MachineChanges changes, CancellationToken cancel)
     {
-        foreach (var unit in Units)
+        foreach (var unit in plan.Programs.Concat(Watches))
         {
             if (await PropertyAsync(unit, "UnitFileState", cancel) != "enabled")
                 await changes.DoAsync($"Enable {unit}", () => RunAsync(["systemctl", "enable", unit], cancel));

@@ -17,4 +17,13 @@ internal sealed record SetupRequest(
     Engine? Engine,
     bool DryRun,
     TimeSpan Wait
-);
+)
+{
+    /// <summary>The load balancer on AWS that a new node uses instead of its own HAProxy.</summary>
+    public TargetGroup? TargetGroup { get; init; }
+}
+
+/// <summary>A target group of Elastic Load Balancing with the target type <c>ip</c>.</summary>
+/// <param name="Arn">Its ARN.</param>
+/// <param name="Proxies">The networks from which its load balancer connects.</param>
+internal sealed record TargetGroup(string Arn, IReadOnlyList<string> Proxies);

@@ -44,10 +44,12 @@ internal static class InitVerb
         if (plan.IsFounder || inviter is not null || request.PublicUrl is not null)
         {
             output.WriteLine("\nOpen these ports in the firewall:");
-            output.WriteLine($"  for everybody:                TCP {string.Join(", ", plan.PublicPorts)}");
             output.WriteLine(
-                $"  only for the ring's machines: TCP {string.Join(", ", MachinePlan.MemberPorts)} and UDP {MachinePlan.DaemonPort}"
+                plan.UsesElb
+                    ? $"  for the load balancer:        TCP {MachinePlan.BoardPort}"
+                    : $"  for everybody:                TCP {string.Join(", ", plan.PublicPorts)}"
             );
+            output.WriteLine($"  only for the ring's machines: TCP {string.Join(", ", plan.MemberPorts)} and UDP {MachinePlan.DaemonPort}");
         }
         if (!plan.IsFounder || request.DryRun)
             return ExitCodes.Done;

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Connect.Cli.Machines;
 using Connect.Cli.Output;
+using Connect.Node.Settings;
 
 namespace Connect.Cli.Verbs;
 
@@ -28,8 +29,18 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
         HelpName = "FILE",
     };
     private readonly Option<string?> _key = new("--key") { Description = "The certificate's private key (PEM)", HelpName = "FILE" };
+    private readonly Option<string?> _targetGroup = new("--target-group")
+    {
+        Description = "Use this target group of Elastic Load Balancing (type ip) instead of HAProxy",
+        HelpName = "ARN",
+    };
+    private readonly Option<string?> _proxies = new("--trusted-proxies")
+    {
+        Description = "For --target-group: the subnets of the load balancer, like 10.0.0.0/24,10.0.1.0/24",
+        HelpName = "NETWORKS",
+    };
 
-    private Option<string?>[] Own => [_address, _publicUrl, _certificate, _key];
+    private Option<string?>[] Own => [_address, _publicUrl, _certificate, _key, _targetGroup, _proxies];
 
     /// <summary>Adds the options to a command, also the three that it has created itself.</summary>
     public static MachineOptions AddTo(Command command, Option<string?> engine, Option<bool> dryRun, Option<int> wait)
@@ -56,7 +67,26 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
             EngineOption.Of(parse.GetValue(engine)),
             parse.GetValue(dryRun),
             TimeSpan.FromSeconds(parse.GetValue(wait))
-        );
+        )
+        {
+            TargetGroup = TargetGroupOf(parse),
+        };
+    }
+
+    private TargetGroup? TargetGroupOf(ParseResult parse)
+    {
+        var (arn, proxies) = (parse.GetValue(_targetGroup), parse.GetValue(_proxies)?.Split(','));
+        if (arn is null && proxies is null)
+            return null;
+        if (arn is null || proxies is null)
+            throw new UsageException("--target-group and --trusted-proxies must be used together.");
+        if (parse.GetValue(_certificate) is not null)
+            throw new UsageException("With --target-group, the load balancer has the certificate. Leave --certificate and --key out.");
+        if (!ElbSettings.IsTargetGroupArn(arn))
+            throw new UsageException("--target-group must look like arn:aws:elasticloadbalancing:REGION:ACCOUNT:targetgroup/NAME/ID");
+        return Array.Find(proxies, proxy => NodeSettings.NetworkOf(proxy) is null) is { } wrong
+            ? throw new UsageException($"--trusted-proxies has '{wrong}', which is not a network like 10.0.0.0/24.")
+            : new(arn, proxies);
     }
 
     private static IPAddress AddressOf(string text) =>

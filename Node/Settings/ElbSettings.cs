@@ -51,6 +51,9 @@ public sealed partial class ElbSettings
     /// <summary>Whether a text has the form of an EC2 instance id.</summary>
     public static bool IsInstanceId(string? text) => text is not null && Instance().IsMatch(text);
 
+    /// <summary>Whether a text has the form of a target group's ARN.</summary>
+    public static bool IsTargetGroupArn(string text) => Arn().IsMatch(text);
+
     /// <summary>Describes invalid values, for an operator.</summary>
     public static IEnumerable<string> Faults(LoadBalancerSettings balancer, WebSettings web)
     {
@@ -77,7 +80,7 @@ public sealed partial class ElbSettings
 
     private IEnumerable<string> TargetGroupFaults(WebSettings web)
     {
-        if (!Arn().IsMatch(TargetGroupArn))
+        if (!IsTargetGroupArn(TargetGroupArn))
             yield return "loadBalancer:elb:targetGroupArn must look like arn:aws:elasticloadbalancing:REGION:ACCOUNT:targetgroup/NAME/ID";
         else if (Region.Length > 0 && Region != RegionOf(TargetGroupKind))
             yield return "loadBalancer:elb:region is not the region in loadBalancer:elb:targetGroupArn. Remove it";

@@ -71,6 +71,15 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("init --address 10.11")]
     [InlineData("init --public-url https://board.example/forum")]
     [InlineData("init --certificate chain.pem")]
+    [InlineData("init --target-group arn:aws:elasticloadbalancing:eu-west-1:123456789012:targetgroup/connect/01")]
+    [InlineData("init --target-group arn:aws:elasticloadbalancing:eu-west-1:123456789012:targetgroup/connect/01 --trusted-proxies vpc")]
+    [InlineData("init --target-group connect --trusted-proxies 10.0.0.0/24")]
+    [InlineData("upgrade 1.2")]
+    [InlineData("upgrade /proc/version")]
+    [InlineData("upgrade /proc")]
+    [InlineData("upgrade --wait 0")]
+    [InlineData("upgrade --from /tmp --git /tmp")]
+    [InlineData("upgrade --git https://name:secret@git.example/releases")]
     [InlineData("invite")]
     [InlineData("load")]
     [InlineData("load sleep")]
@@ -144,6 +153,18 @@ public sealed class CommandLineTests : IDisposable
         var (code, _, error) = await RunAsync([.. line.Split(' '), "--data", _temporary.Path]);
         Assert.Equal(ExitCodes.Failed, code);
         Assert.Contains("./connect up", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_answers_for_a_machine_can_come_from_a_file()
+    {
+        File.WriteAllText(_temporary.At("answers"), "10.0.0.11 --code CODE\n# a comment\n--certificate \"/my files/chain.pem\"\n");
+        var parse = CommandLine.Parse("join", $"@{_temporary.At("answers")}");
+        Assert.Empty(parse.Errors);
+        Assert.Equal(
+            ("10.0.0.11", "CODE", "/my files/chain.pem"),
+            (parse.GetValue<string>("HOST"), parse.GetValue<string>("--code"), parse.GetValue<string>("--certificate"))
+        );
     }
 
     [Fact]
@@ -289,6 +310,7 @@ public sealed class CommandLineTests : IDisposable
     [InlineData("invite")]
     [InlineData("key rotate")]
     [InlineData("lock-out")]
+    [InlineData("upgrade")]
     public async Task Every_verb_shows_examples(string verb)
     {
         var (code, output, _) = await RunAsync([.. verb.Split(' '), "--help"]);
