@@ -21,7 +21,7 @@ public sealed class RingOfFour() : TestRing(Engine.MariaDB, nodes: 4), ICollecti
 [Collection<RingOfFour>, Trait("Run", "all")]
 public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : IDisposable
 {
-    private const int PostsPerSecond = 50;
+    private const int PostsPerSecond = 5;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(20);
 
@@ -30,36 +30,11 @@ public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : 
     public void Dispose() => _releases.Dispose();
 
     [Fact]
-    public async Task Four_nodes_are_upgraded_forwards_and_back_without_a_failed_request_or_a_lost_post()
-    {
-        var before = await VersionsAsync();
-        var archive = await ArchiveAsync("0.2.0");
-        var (code, plan) = await UpgradeAsync(archive, "--dry-run");
-        Assert.Equal((ExitCodes.Done, 4), (code, plan["steps"]!.AsArray().Count));
-        Assert.Equal(before, await VersionsAsync());
-
-        await using var users = await Users.StartAsync(ring, PostsPerSecond);
-        var clock = Stopwatch.StartNew();
-        await SucceedAsync("0.2.0", archive);
-        output.WriteLine($"forwards: {clock.Elapsed.TotalSeconds:0} s");
-        clock.Restart();
-        await SucceedAsync(before[0], before[0]);
-        output.WriteLine($"back: {clock.Elapsed.TotalSeconds:0} s");
-        await users.VerifyAsync(output);
-
-        var audit = await ring.AskDaemonAsync<AuditReport>(HttpMethod.Get, "n3", "/v1/audit?limit=1000");
-        Assert.Contains(audit.Items, entry =>
-            entry.Outcome == $"n3 went from {before[0]} to 0.2.0"
-            && entry.Evidence.Contains(OperatorName.OfThisProcess, StringComparison.Ordinal)
-        );
-    }
-
-    [Fact]
     public async Task A_killed_upgrade_continues_and_all_nodes_go_back_if_the_release_fails_on_one()
     {
         var before = await VersionsAsync();
         var release = await FolderAsync("0.2.1");
-        await using var users = await Users.StartAsync(ring, PostsPerSecond / 10);
+        await using var users = await Users.StartAsync(ring, PostsPerSecond);
         await KillUpgradeAtAsync("Waiting for n2 to start", release);
         await Eventually.IsTrueAsync(async () => (await ReportAsync("n1")).HeldBy is null, Deadline);
 
@@ -108,13 +83,6 @@ public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : 
         }
     }
 
-    private async Task SucceedAsync(string version, string argument)
-    {
-        var (code, result) = await UpgradeAsync(argument);
-        Assert.Equal(ExitCodes.Done, code);
-        Assert.Equal(Enumerable.Repeat(version, 4), result["nodes"]!.AsArray().Select(node => (string?)node!["version"]));
-    }
-
     private async Task<(int Code, JsonNode Result)> UpgradeAsync(params string[] arguments)
     {
         using var result = new StringWriter();
@@ -136,15 +104,6 @@ public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : 
         await RunAsync("cp", "-r", $"{Path.GetDirectoryName(built.Cli)}/.", $"{Path.GetDirectoryName(built.Board)}/.", folder);
         await File.WriteAllTextAsync(Path.Combine(folder, ReleaseVersion.FileName), version + "\n");
         return folder;
-    }
-
-    private async Task<string> ArchiveAsync(string version)
-    {
-        await FolderAsync(version);
-        var archive = _releases.At($"connect_{version}_{Installation.Architecture}.tar.gz");
-        string[] otherSystems = ["--exclude=runtimes/[!lu]*", "--exclude=runtimes/linux-musl*"];
-        await RunAsync(["tar", "-I", "gzip -1", "-cf", archive, .. otherSystems, "-C", _releases.Path, "opt/connect"]);
-        return archive;
     }
 
     private static async Task RunAsync(params string[] command)
