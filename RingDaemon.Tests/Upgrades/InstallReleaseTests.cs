@@ -7,7 +7,7 @@ using Connect.RingDaemon.Tests.Local;
 namespace Connect.RingDaemon.Tests.Upgrades;
 
 /// <summary>What the script that runs as root accepts from a daemon, which an attacker could control. The machine runs 0.1.5 from the
-/// archive. <c>InstallationStory</c> tests the installation itself.</summary>
+/// archive.</summary>
 public sealed class InstallReleaseTests : IDisposable
 {
     private const string Id = "0123456789abcdef0123456789abcdef";
