@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Tests.Stage;
@@ -9,13 +10,19 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Publishing;
 
-/// <summary>How many SQL statements and transactions writing needs. Statements before the transaction are counted.</summary>
+/// <summary>How many SQL statements and transactions writing needs.</summary>
 public sealed class PostStatementTests(MariaDbStage ring)
 {
-    [Fact]
-    public async Task A_post_needs_one_transaction_and_no_statement_before_it()
+    /// <summary>A transaction inserts the post and the read mark, and a query returns its position. A key adds a check.</summary>
+    [Theory]
+    [InlineData(false, 5)]
+    [InlineData(true, 6)]
+    public async Task A_post_needs_one_round_trip_and_one_transaction(bool hasKey, int statementsInIt)
     {
         var writes = ring.A.Service<WriteBatcher>();
+        var writer = await ring
+            .A.Service<BoardDatabase>()
+            .Writer.RunAsync(_ => Environment.CurrentManagedThreadId, TimeSpan.FromMinutes(1));
         var topic = await ring.TopicAsync();
         using var http = ring.Admin(ring.A);
         var most = await LeastAsync(async () =>
@@ -23,7 +30,10 @@ public sealed class PostStatementTests(MariaDbStage ring)
             var before = writes.Commits;
             Guid id;
             IReadOnlyCollection<string> statements;
-            using (var trace = new SqlTrace())
+            http.DefaultRequestHeaders.Remove("Idempotency-Key");
+            if (hasKey)
+                http.DefaultRequestHeaders.Add("Idempotency-Key", $"{Guid.NewGuid()}");
+            using (var trace = new SqlTrace(writer))
                 (id, statements) = ((await PostAsync(http, topic)).GetProperty("id").GetGuid(), trace.Statements);
             // The author has read the topic up to this post. This is saved in the same transaction.
             Assert.Equal(
@@ -34,7 +44,8 @@ public sealed class PostStatementTests(MariaDbStage ring)
             );
             return (statements, writes.Commits - before);
         });
-        Assert.True(most is { Statements.Count: 0, Commits: 1 }, $"{most.Commits} transactions; {string.Join("\n\n", most.Statements)}");
+        Assert.True(most is { Statements.Count: 1, Commits: 1 }, $"{most.Commits} transactions; {string.Join("\n\n", most.Statements)}");
+        Assert.Equal(statementsInIt, most.Statements.Single().Split(';').Length);
     }
 
     [Fact]

@@ -13,7 +13,8 @@ public sealed class SqlTrace : IDisposable
     private readonly ActivityListener _listener;
     private readonly ConcurrentQueue<string> _statements = new();
 
-    public SqlTrace()
+    /// <param name="thread">Also records the statements of the thread with this id; null for none.</param>
+    public SqlTrace(int? thread = null)
     {
         _activity.SetIdFormat(ActivityIdFormat.W3C);
         _activity.Start();
@@ -21,16 +22,19 @@ public sealed class SqlTrace : IDisposable
         {
             ShouldListenTo = source => source.Name == "MySqlConnector",
             Sample = (ref options) =>
-                options.Parent.TraceId == _activity.TraceId ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
+                IsRecorded(options.Parent.TraceId) ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
             ActivityStopped = call =>
             {
-                if (call.TraceId == _activity.TraceId && call.OperationName == "Execute")
+                if (IsRecorded(call.TraceId) && call.OperationName == "Execute")
                     _statements.Enqueue((string?)call.GetTagItem("db.query.text") ?? (string?)call.GetTagItem("db.statement") ?? "?");
             },
         };
         ActivitySource.AddActivityListener(_listener);
+
+        bool IsRecorded(ActivityTraceId trace) => trace == _activity.TraceId || Environment.CurrentManagedThreadId == thread;
     }
 
+    /// <summary>One entry for each round trip. It can have several statements.</summary>
     public IReadOnlyCollection<string> Statements => _statements;
 
     public void Dispose()

@@ -34,6 +34,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <summary>ER_OPTION_PREVENTS_STATEMENT: the server is read-only.</summary>
     private const int ReadOnlyError = 1290;
 
+    /// <summary>ER_SUBQUERY_NO_1_ROW: a subquery returned more than one row.</summary>
+    private const int SeveralRowsError = 1242;
+
     private readonly BoardDatabase _database;
     private readonly IRingDaemonClient _daemon;
     private readonly IWriteGate _gate;
@@ -273,9 +276,11 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             && Exists(connection, first)
         )
             return new(ExecutedPosition(connection), ExecutedPosition(connection));
+        if (InsertIfAllNew(connection, batch) is { } position)
+            return new(position, "");
         CheckUniqueValues(connection, batch);
         var inserts = batch.Where(p => p.Inserts).SelectMany(p => p.Rows).ToList();
-        var own = inserts.Count == 0 ? "" : Insert(connection, inserts);
+        var own = inserts.Count == 0 ? "" : Insert(connection, inserts, []);
         return new(own, batch.Exists(p => p.Existing is not null) ? ExecutedPosition(connection) : "");
     }
 
@@ -305,6 +310,22 @@ public sealed class WriteBatcher : IHostedService, IDisposable
 
     private string ExecutedPosition(DbConnection connection) => LocalServer.Executed(connection, _database.Engine).ToString();
 
+    /// <summary>The usual case, in one round trip: no unique value exists yet. Null if one may exist; nothing was written then.</summary>
+    private string? InsertIfAllNew(DbConnection connection, List<Pending> batch)
+    {
+        var unique = batch.Select(p => p.Write.UniqueValue).OfType<UniqueValue>().ToList();
+        if (batch.Exists(p => !p.Inserts || p.Rows.Count == 0) || unique.DistinctBy(u => u.Key).Count() < unique.Count)
+            return null;
+        try
+        {
+            return Insert(connection, [.. batch.SelectMany(p => p.Rows)], unique);
+        }
+        catch (DbException e) when (Database.ErrorNumber(e) == SeveralRowsError)
+        {
+            return null;
+        }
+    }
+
     private static void CheckUniqueValues(DbConnection connection, List<Pending> batch)
     {
         foreach (
@@ -331,10 +352,17 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         }
     }
 
-    private string Insert(DbConnection connection, List<NewRow> rows)
+    /// <param name="absent">If one of these values exists, the server stops with <see cref="SeveralRowsError"/> before the
+    /// transaction.</param>
+    private string Insert(DbConnection connection, List<NewRow> rows, List<UniqueValue> absent)
     {
         using var command = connection.CreateCommand();
-        var sql = new StringBuilder("START TRANSACTION;");
+        var sql = new StringBuilder();
+        foreach (var values in absent.GroupBy(u => (u.Table, u.Column), u => u.Value))
+            sql.Append($"SELECT (SELECT 1 UNION ALL SELECT 1 FROM {values.Key.Table} WHERE {values.Key.Column} IN (")
+                .AppendJoin(',', values.Select(Bind))
+                .Append(")) INTO @absent;");
+        sql.Append("START TRANSACTION;");
         // Copies of posts have more columns than imported ones.
         foreach (var table in rows.GroupBy(r => (r.Shape.Table, r.IsImported, r.Shape.Columns.Length)))
         {
