@@ -16,19 +16,24 @@ public sealed class PostPages(PostReader posts, TopicDirectory directory, ReadAc
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(2);
 
     private readonly BoundedCache<(Guid Topic, PageFrom From, Guid? Post), PostPage> _known = new(MaxBytes, time);
+    private readonly SharedWork<(Guid Topic, PageFrom From, Guid? Post, long Version), PostPage> _reading = new();
 
     /// <inheritdoc cref="PostReader.PageAsync"/>
     public async Task<PostPage> ReadAsync(Guid topic, PageFrom from, Guid? post, ClaimsPrincipal user, CancellationToken cancel)
     {
-        var (key, version) = ((topic, from, post), (await directory.CurrentAsync(cancel)).VersionOf(topic));
-        if (_known.Find(key, version) is not ({ } page, var age) || age > MaxAge)
-        {
-            page = await posts.UncheckedPageAsync(topic, from, post, null, cancel);
-            if (page.Posts.Count > 0)
-                _known.Put(key, page, version, page.Posts.Sum(p => p.Bytes));
-        }
+        var version = (await directory.CurrentAsync(cancel)).VersionOf(topic);
+        if (_known.Find((topic, from, post), version) is not ({ } page, var age) || age > MaxAge)
+            page = await _reading.RunAsync((topic, from, post, version), () => ReadNewAsync(topic, from, post, version), cancel);
         if (page.DependsOnReader && !Identity.MayModerate(user))
             return await posts.PageAsync(topic, from, post, user, cancel);
         return await access.VisibleAsync(page, user, cancel);
+    }
+
+    private async Task<PostPage> ReadNewAsync(Guid topic, PageFrom from, Guid? post, long version)
+    {
+        var page = await posts.UncheckedPageAsync(topic, from, post, null, CancellationToken.None);
+        if (page.Posts.Count > 0)
+            _known.Put((topic, from, post), page, version, page.Posts.Sum(p => p.Bytes));
+        return page;
     }
 }

@@ -63,6 +63,8 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
     /// <summary>The displayed names of authors; null if the account has not arrived yet.</summary>
     private readonly BoundedCache<Guid, string?> _names = new(MaxKnown, time);
 
+    private readonly SharedWork<SequenceKey<(Guid Topic, long Version)>, Dictionary<Guid, TopicActivity>> _reading = new();
+
     /// <summary>The activity of these topics. Topics without public posts are left out.</summary>
     public async Task<IReadOnlyDictionary<Guid, TopicActivity>> OfAsync(IReadOnlyCollection<Guid> topics, CancellationToken cancel)
     {
@@ -75,13 +77,16 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
                 found[topic] = known.Value.Activity;
         List<Guid> missing = [.. versions.Keys.Where(t => !found.ContainsKey(t))];
         if (missing.Count > 0)
-            foreach (var (topic, activity) in await database.ReadAsync(c => Read(c, missing), cancel))
+            foreach (var (topic, activity) in await ReadAsync(missing, versions, cancel))
             {
                 found[topic] = activity;
                 _known.Put(topic, (versions[topic], activity));
             }
         return await WithParticipantsAsync(found, cancel);
     }
+
+    private Task<Dictionary<Guid, TopicActivity>> ReadAsync(List<Guid> topics, Dictionary<Guid, long> versions, CancellationToken cancel) =>
+        _reading.RunAsync(new([.. topics.Select(t => (t, versions[t]))]), () => database.ReadAsync(c => Read(c, topics)), cancel);
 
     private async Task<Dictionary<Guid, TopicActivity>> WithParticipantsAsync(
         Dictionary<Guid, TopicActivity> topics,

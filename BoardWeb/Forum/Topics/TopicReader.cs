@@ -84,6 +84,8 @@ public sealed class TopicReader(
     /// <summary>Topics as they were at a version of <see cref="TopicTable.StateVersionOf"/>.</summary>
     private readonly BoundedCache<Guid, TopicView> _known = new(MaxKnown, time);
 
+    private readonly SharedWork<SequenceKey<(Guid Topic, Guid Latest, long Version)>, List<TopicView>> _reading = new();
+
     /// <summary>
     /// The topics of a channel that the user can see, latest activity first. <paramref name="before"/> is the <see
     /// cref="TopicView.LastPost"/> of the last one on the previous page. Pinned topics are not included (<see cref="PinnedAsync"/>). Hidden
@@ -146,13 +148,20 @@ public sealed class TopicReader(
                 views[place.Topic] = known.Value;
         var missing = places.Where(p => !views.ContainsKey(p.Topic)).ToDictionary(p => p.Topic, p => p.Latest);
         if (missing.Count > 0)
-            foreach (var view in await database.ReadAsync(c => Views(c, missing), cancel))
+            foreach (var view in await ReadAsync(missing, versions, cancel))
             {
                 views[view.Id] = view;
                 _known.Put(view.Id, view, versions[view.Id]);
             }
         return [.. places.Select(p => views.GetValueOrDefault(p.Topic)).OfType<TopicView>().Where(v => IsSeenBy(v, user))];
     }
+
+    private Task<List<TopicView>> ReadAsync(Dictionary<Guid, Guid> latest, Dictionary<Guid, long> versions, CancellationToken cancel) =>
+        _reading.RunAsync(
+            new([.. latest.Select(t => (t.Key, t.Value, versions[t.Key]))]),
+            () => database.ReadAsync(c => Views(c, latest)),
+            cancel
+        );
 
     /// <summary>Hidden topics are visible to moderators only; topics that are held for review also to their authors.</summary>
     private static bool IsSeenBy(TopicView topic, ClaimsPrincipal user) =>

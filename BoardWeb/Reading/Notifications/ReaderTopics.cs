@@ -34,6 +34,7 @@ public sealed class ReaderTopics(BoardDatabase database, TopicDirectory director
     /// <summary>After this time all entries are removed. A repair adds rows with old ids, which are not noticed. Ten minutes.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
 
+    private readonly SharedWork<(long Origin, Guid After, Guid Newest), List<Row>> _arriving = new();
     private volatile Table? _table;
 
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
@@ -74,7 +75,11 @@ public sealed class ReaderTopics(BoardDatabase database, TopicDirectory director
             var after = table.Seen[origin];
             if (after >= last)
                 continue;
-            var rows = await database.ReadAsync(c => Arrived(c, origin, after, last), cancel);
+            var rows = await _arriving.RunAsync(
+                (origin, after, last),
+                () => database.ReadAsync(c => Arrived(c, origin, after, last)),
+                cancel
+            );
             if (rows.Count >= MaxArrived)
                 return _table = new(newest, time.GetTimestamp());
             Add(table, rows);

@@ -85,11 +85,12 @@ public sealed class Unread(
     /// <summary>The unread posts after a reader's mark, if there are more than <see cref="TopicActivity.Recent"/>. About 8 MB.</summary>
     private readonly BoundedCache<(Guid Account, Guid Topic, Guid Mark), UnreadPosts> _counted = new(50_000, time);
 
+    private readonly SharedWork<Watermarks, Latest> _reading = new();
     private volatile Latest? _latest;
 
     /// <summary>The unread posts of each of these topics. Topics without unread posts are left out.</summary>
     public Task<Dictionary<Guid, UnreadPosts>> OfAsync(Guid account, IReadOnlyCollection<TopicView> topics, CancellationToken cancel) =>
-        OfAsync(account, [.. topics.Select(t => new Candidate(t.Id, t.Channel, t.LastPost))], int.MaxValue, cancel);
+        OfAsync(account, [.. topics.Select(t => new Candidate(t.Id, t.Channel, t.LastPost))], int.MaxValue, countsAll: true, cancel);
 
     /// <summary>The unread posts among the latest <see cref="MaxRecent"/> posts of the board.</summary>
     public async Task<UnreadSummary> SummaryAsync(ClaimsPrincipal user, CancellationToken cancel)
@@ -126,6 +127,7 @@ public sealed class Unread(
             account,
             [.. latest.Select(p => new Candidate(p.Topic, Conversations.Channel, p.Latest))],
             int.MaxValue,
+            countsAll: true,
             cancel
         );
         return [.. latest.Where(p => posts.ContainsKey(p.Topic)).Select(p => (p, posts[p.Topic]))];
@@ -143,7 +145,7 @@ public sealed class Unread(
         var table = await directory.CurrentAsync(cancel);
         var newest = table.Recent(Viewer.Of(user), null, 1).Select(t => t.Latest).FirstOrDefault();
         var read = _allRead.Find(account) is { } known && known.Age < MaxAllReadAge ? known.Value : account;
-        var found = await TopicsAsync(user, null, OfferedTopics, read, MaxOffered, cancel);
+        var found = await TopicsAsync(user, null, OfferedTopics, read, MaxOffered, countsAll: false, cancel);
         if (found.Count == 0 && read == account && newest != Guid.Empty)
             _allRead.Put(account, Uuid7.LowestAt(Uuid7.TimeOf(newest) - MaxDelay));
         return found.Exists(t => t.Topic.Topic != except);
@@ -161,16 +163,18 @@ public sealed class Unread(
         Identity.AccountOf(user)
             is not { } account
             ? []
-            : await TopicsAsync(user, before, limit, account, MaxCompared, cancel);
+            : await TopicsAsync(user, before, limit, account, MaxCompared, countsAll: true, cancel);
 
     /// <param name="read">Topics without later posts are left out.</param>
     /// <param name="most">The maximum number of topics that are compared.</param>
+    /// <param name="countsAll">False if it only matters which topics have unread posts.</param>
     private async Task<List<(TopicPlace Topic, UnreadPosts Posts)>> TopicsAsync(
         ClaimsPrincipal user,
         Guid? before,
         int limit,
         Guid read,
         int most,
+        bool countsAll,
         CancellationToken cancel
     )
     {
@@ -189,6 +193,7 @@ public sealed class Unread(
                     account,
                     [.. newer.Select(t => new Candidate(t.Topic, table.ChannelOf(t.Topic), t.Latest))],
                     limit,
+                    countsAll,
                     cancel
                 );
                 found.AddRange(newer.Where(t => posts.ContainsKey(t.Topic)).Select(t => (t, posts[t.Topic])));
@@ -201,10 +206,12 @@ public sealed class Unread(
     }
 
     /// <param name="limit">The maximum number of topics whose posts are counted, in the given order.</param>
+    /// <param name="countsAll">If false, a number can be too low. Then most topics need no query.</param>
     private async Task<Dictionary<Guid, UnreadPosts>> OfAsync(
         Guid account,
         IReadOnlyCollection<Candidate> topics,
         int limit,
+        bool countsAll,
         CancellationToken cancel
     )
     {
@@ -220,9 +227,10 @@ public sealed class Unread(
             {
                 var (all, recent) = (active[topic.Id].Posts, active[topic.Id].Recent);
                 var later = recent.TakeWhile(p => p.Id.CompareTo(topic.Mark) > 0).ToList();
-                if (later.Count == recent.Count && all > recent.Count)
+                var unread = later.FindAll(p => p.Author != account);
+                if (later.Count == recent.Count && all > recent.Count && (countsAll || unread.Count == 0))
                     longer.Add(topic);
-                else if (later.Where(p => p.Author != account).ToList() is { Count: > 0 } unread)
+                else if (unread.Count > 0)
                     found[topic.Id] = new(unread[^1].Id, unread.Count);
             }
             if (longer.Count > 0)
@@ -308,7 +316,7 @@ public sealed class Unread(
         var seen = await directory.SeenAsync(cancel);
         return _latest is { } known && time.GetElapsedTime(known.Since) < (ReferenceEquals(known.Seen, seen) ? MaxLatestAge : CacheDuration)
             ? known
-            : await database.ReadAsync(c => LatestOf(c, seen), cancel);
+            : await _reading.RunAsync(seen, () => database.ReadAsync(c => LatestOf(c, seen)), cancel);
     }
 
     /// <param name="seen">What this node had received before the query.</param>
