@@ -1,3 +1,6 @@
+using System.Net.Http.Json;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Tests.Stage;
 using Xunit;
 
@@ -6,7 +9,8 @@ namespace Connect.BoardWeb.Tests.Pages;
 /// <summary>Channels, topics, people and rights come from memory. Each page would need dozens of statements otherwise.</summary>
 public sealed class StatementCountTests(MariaDbStage ring)
 {
-    /// <summary>The reader has unread topics, as most readers have.</summary>
+    /// <summary>The reader has unread topics, as most readers have. One statement asks whether anything has arrived. Simultaneous requests
+    /// share it.</summary>
     [Fact]
     public async Task Pages_and_posts_of_a_member_need_few_SQL_statements()
     {
@@ -18,15 +22,31 @@ public sealed class StatementCountTests(MariaDbStage ring)
         await MeasureAsync("/", 1);
         await MeasureAsync("/c/general", 1);
         await MeasureAsync("/unread", 1);
-        await MeasureAsync($"/t/{topic}", 2);
+        await MeasureAsync($"/t/{topic}", 1);
         await MeasureAsync("/notifications", 3);
         await MeasureAsync(profile, 2);
+        // A post in a long unread topic is read once for all pages. It is not counted for each reader.
+        var busy = await ring.TopicAsync("A busy topic");
+        using var admin = ring.Admin(ring.A);
+        using var other = new PlainBrowser(ring.A.Url);
+        await other.SignUpAsync($"Other {PageTests.Unique()}");
+        for (var i = 0; i < TopicActivity.MaxRecent; i++)
+            await PostElsewhereAsync();
+        await CountAsync("a topic after a post elsewhere", 1, async () =>
+        {
+            await PostElsewhereAsync();
+            await other.GoAsync($"/t/{topic}");
+            return () => reader.GoAsync($"/t/{topic}");
+        });
         var post = 0;
-        await CountAsync("a post", 24, async () =>
+        await CountAsync("a post from a form, and the next page", 1, async () =>
         {
             await reader.GoAsync($"/t/{topic}");
             return () => reader.SendAsync("#reply", ("Body", $"Post {post++}"));
         });
+
+        async Task PostElsewhereAsync() =>
+            (await admin.PostAsJsonAsync($"/api/v1/topics/{busy}/posts", new { body = "elsewhere" })).EnsureSuccessStatusCode();
 
         Task MeasureAsync(string page, int most) => CountAsync(page, most, () => Task.FromResult<Func<Task>>(() => reader.GoAsync(page)));
     }
@@ -36,7 +56,7 @@ public sealed class StatementCountTests(MariaDbStage ring)
     private static async Task CountAsync(string what, int most, Func<Task<Func<Task>>> prepare)
     {
         IReadOnlyCollection<string>? least = null;
-        for (var i = 0; i < 20 && !(least?.Count <= most); i++)
+        for (var i = 0; i < RateLimits.PostBurst - 1 && !(least?.Count <= most); i++)
         {
             var request = await prepare();
             using var trace = new SqlTrace();

@@ -124,6 +124,28 @@ public sealed class GuestPageCacheTests(MariaDbStage ring)
     }
 
     [Fact]
+    public async Task A_cached_topic_needs_no_SQL_statements_after_a_reply_in_another_topic()
+    {
+        var (topic, other, inARow) = (await ring.TopicAsync(), await ring.TopicAsync(), 0);
+        using var guest = Guest();
+        using var admin = ring.Admin(ring.A);
+        await Wait.UntilAsync(
+            async () =>
+            {
+                await ReadAsync(guest, $"/t/{topic}");
+                (await admin.PostAsJsonAsync($"/api/v1/topics/{other}/posts", new { body = "elsewhere" })).EnsureSuccessStatusCode();
+                using var trace = new SqlTrace();
+                await ReadAsync(guest, $"/t/{topic}");
+                // Once can be luck, because the board also looks for new posts every second.
+                inARow = trace.Statements.Count == 0 ? inARow + 1 : 0;
+                return inARow == 3;
+            },
+            TimeSpan.FromSeconds(20),
+            "three pages in a row need no statement"
+        );
+    }
+
+    [Fact]
     public async Task Guests_never_get_a_page_that_was_rendered_for_a_member()
     {
         var topic = await ring.TopicAsync();

@@ -24,12 +24,12 @@ public sealed class GuestPageVersions(
 {
     public async ValueTask<object> NowAsync(HttpContext context, GuestPageAttribute page)
     {
-        var (table, seen) = await directory.RecentAsync(context.RequestAborted);
         var topic = Guid.TryParse(context.GetRouteValue("id") as string, out var id) ? id : (Guid?)null;
+        var (table, seen) = await directory.RecentAsync(topic, context.RequestAborted);
         return new PageVersion(
             topic is { } shown ? table.VersionOf(shown) : seen,
             table.Decisions,
-            page.ShowsAccounts ? writes.VisibleCommits : 0,
+            page.ShowsAccounts ? writes.Visible.Count : 0,
             avatars.Changes,
             context.RequestServices.GetRequiredService<BoardSettings>(),
             readers.IsOn ? readers.Known(topic ?? PresenceWatch.Board) : null,

@@ -408,6 +408,8 @@ file sealed record NewPost(Guid Id, Guid Topic, Guid Author, Guid? InReplyTo, st
     public override object?[] Values =>
         [Uuid7.ToBytes(Topic), Uuid7.ToBytes(Author), InReplyTo is { } reply ? Uuid7.ToBytes(reply) : null, Body, RequestKey];
 
+    public override Guid? PostedIn => Topic;
+
     // A character has up to three bytes in UTF-8. Escaping can double them.
     public override int Size => 300 + Body.Length * 3;
 }

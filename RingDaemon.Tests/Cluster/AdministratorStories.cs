@@ -233,7 +233,7 @@ public abstract class AdministratorStories(TestRing ring)
             .ExecuteAsync(
                 $"""
                 SET sql_log_bin = 0; DROP TABLE {string.Join(',', newer)};
-                DROP INDEX by_origin ON read_mark; DROP INDEX by_origin ON attention;
+                DROP INDEX by_origin ON read_mark; DROP INDEX by_origin ON attention; DROP INDEX by_origin ON draft;
                 ALTER SQL SECURITY INVOKER VIEW {BoardSchema.StepView} AS SELECT {olderStep} AS step
                 """
             );

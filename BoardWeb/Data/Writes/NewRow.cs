@@ -17,6 +17,9 @@ public abstract record NewRow(Guid Id)
 
     /// <summary>The approximate size in the network packet, in bytes.</summary>
     public virtual int Size => 200;
+
+    /// <summary>The topic of a new post; null for other rows.</summary>
+    public virtual Guid? PostedIn => null;
 }
 
 public sealed record NewRing(Guid Id, string Name) : NewRow(Id)

@@ -51,7 +51,6 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     private Task _loop = Task.CompletedTask;
     private Pending? _leftOver;
     private long _commits,
-        _visibleCommits,
         _decisions;
 
     // Used only on the database thread of the writer.
@@ -84,8 +83,8 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <summary>The number of transactions committed through this node since its start.</summary>
     public long Commits => Interlocked.Read(ref _commits);
 
-    /// <summary>The number of those that others can notice. What somebody has read is not.</summary>
-    public long VisibleCommits => Interlocked.Read(ref _visibleCommits);
+    /// <summary>Those that others can notice. What somebody has read is not.</summary>
+    public VisibleChanges Visible { get; } = new();
 
     /// <summary>The number of those that changed who can see or write what: decisions, and new channels and participants.</summary>
     public long Decisions => Interlocked.Read(ref _decisions);
@@ -420,8 +419,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         _metrics.Posts.Inc(batch.Where(p => p.Inserts).Sum(p => p.Rows.Count(r => !r.IsImported && r.Shape.Table == "post")));
         if (batch.Exists(p => p.Inserts && p.Rows.Any(r => r is NewDecision or NewChannel or NewParticipant or ImportedRow)))
             Interlocked.Increment(ref _decisions);
-        if (batch.Exists(p => p.Inserts && p.Rows.Any(r => r.Shape.Table != "read_mark")))
-            Interlocked.Increment(ref _visibleCommits);
+        Visible.Add(batch.Where(p => p.Inserts).Select(p => p.Rows));
         Interlocked.Increment(ref _commits);
         Committed?.Invoke();
     }

@@ -83,10 +83,12 @@ public sealed class TopicDirectory(
     /// The topics as of at most a second ago, but including everything that was written through this node, and what this node had received
     /// before. Most calls need no query.
     /// </summary>
+    /// <param name="topic">If not null, this node's latest replies in other topics can be missing.</param>
     /// <inheritdoc cref="CurrentAsync"/>
-    public async ValueTask<(TopicTable Table, Watermarks Seen)> RecentAsync(CancellationToken cancel)
+    public async ValueTask<(TopicTable Table, Watermarks Seen)> RecentAsync(Guid? topic, CancellationToken cancel)
     {
-        if (_state is not { } known || known.Commits != writes.VisibleCommits || !IsRecent)
+        var commits = topic is { } only ? writes.Visible.LastOf(only) : writes.Visible.Count;
+        if (_state is not { } known || known.Commits < commits || !IsRecent)
             await UpdatedAsync(NextUpdate, cancel);
         var state = _state!;
         return (state.Table, state.Seen);
@@ -119,6 +121,14 @@ public sealed class TopicDirectory(
     {
         await CurrentAsync(cancel);
         return _state!.ReadMarksSeen;
+    }
+
+    /// <summary>As <see cref="ReadMarksSeenAsync"/>, for drafts.</summary>
+    /// <inheritdoc cref="CurrentAsync"/>
+    public async Task<Watermarks?> DraftsSeenAsync(CancellationToken cancel)
+    {
+        await CurrentAsync(cancel);
+        return _state!.DraftsSeen;
     }
 
     /// <summary>An update that has begun already may have missed the latest rows.</summary>
@@ -302,7 +312,7 @@ public sealed class TopicDirectory(
     private async Task CatchUpAsync(State state, CancellationToken cancel)
     {
         var (begun, at) = (Interlocked.Increment(ref _begun), time.GetTimestamp());
-        var (commits, decisions) = (writes.VisibleCommits, writes.Decisions);
+        var (commits, decisions) = (writes.Visible.Count, writes.Decisions);
         var (now, audiences) = await database.ReadAsync(
             c =>
             {
@@ -320,7 +330,7 @@ public sealed class TopicDirectory(
             while (state.Seen[origin].CompareTo(newest) < 0)
                 state.Seen = state.Seen.With(origin, await ArrivedAsync(state, origin, newest, cancel));
         }
-        state.ReadMarksSeen = now.ReadMarks;
+        (state.ReadMarksSeen, state.DraftsSeen) = (now.ReadMarks, now.Drafts);
         (state.Updated, state.Commits, state.Decisions) = (begun, commits, decisions);
         Interlocked.Exchange(ref _updatedAt, at);
         otherDecisions.SetChecked(at);
@@ -537,16 +547,17 @@ public sealed class TopicDirectory(
         DecisionProperty.TopicAudience,
     ];
 
-    /// <returns>The newest rows about topics, and those of <see cref="ReadMarksSeenAsync"/>.</returns>
-    private (Watermarks Topics, Watermarks? ReadMarks) Newest(DbConnection connection)
+    /// <returns>The newest rows about topics, and those of <see cref="ReadMarksSeenAsync"/> and <see cref="DraftsSeenAsync"/>.</returns>
+    private (Watermarks Topics, Watermarks? ReadMarks, Watermarks? Drafts) Newest(DbConnection connection)
     {
         string[] tables = ["post", "post_revision", "reaction", "decision", "import_note", "channel"];
         if (database.HasPrivatePlaces(connection))
             tables = [.. tables, "participant"];
         if (!database.HasIndex(connection, "attention", "by_origin"))
-            return (Watermarks.Newest(connection, tables), null);
-        var newest = Watermarks.NewestOfEach(connection, tables, ["read_mark", "attention"]);
-        return (newest[0], newest[1]);
+            return (Watermarks.Newest(connection, tables), null, null);
+        var hasDrafts = database.HasIndex(connection, Watermarks.Drafts, "by_origin");
+        var newest = Watermarks.NewestOfEach(connection, tables, ["read_mark", "attention"], hasDrafts ? [Watermarks.Drafts] : []);
+        return (newest[0], newest[1], hasDrafts ? newest[2] : null);
     }
 
     /// <summary>What arrived from one origin.</summary>
@@ -579,7 +590,7 @@ public sealed class TopicDirectory(
             set => Interlocked.Exchange(ref _updated, value);
         }
 
-        /// <summary><see cref="WriteBatcher.VisibleCommits"/> before the last complete update.</summary>
+        /// <summary><see cref="VisibleChanges.Count"/> before the last complete update.</summary>
         public long Commits
         {
             get => Interlocked.Read(ref _commits);
@@ -600,6 +611,8 @@ public sealed class TopicDirectory(
         }
 
         public Watermarks? ReadMarksSeen { get; set; }
+
+        public Watermarks? DraftsSeen { get; set; }
 
         /// <summary>The audiences of channels have been read.</summary>
         public bool HasAudiences { get; private set; }

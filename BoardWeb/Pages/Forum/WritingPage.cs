@@ -30,7 +30,7 @@ public abstract class WritingPage(DraftStore drafts, LastWrite lastWrite) : Boar
     /// <summary>Reads the draft of this user. Returns null if there is none, or an empty one.</summary>
     protected async Task<Draft?> FindDraftAsync(DraftPlace place, CancellationToken cancel)
     {
-        Draft = Me is { } me ? await drafts.FindAsync(me, place, cancel) : null;
+        Draft = Me is { } me ? await drafts.FindForPageAsync(me, place, cancel) : null;
         return Draft is { IsEmpty: false } ? Draft : null;
     }
 

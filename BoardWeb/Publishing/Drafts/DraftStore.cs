@@ -17,7 +17,8 @@ public sealed record SavedDraft(long Version, Draft? Newer, WriteResult Write);
 /// <summary>
 /// Keeps the texts that people are writing on all nodes, until they are posted or discarded. Only their author can read them.
 /// </summary>
-public sealed class DraftStore(BoardDatabase database, IWriteGate gate, TimeProvider time, ILogger<DraftStore> log) : BackgroundService
+public sealed class DraftStore(BoardDatabase database, DraftPlaces places, IWriteGate gate, TimeProvider time, ILogger<DraftStore> log)
+    : BackgroundService
 {
     /// <summary>
     /// The maximum length of a draft in bytes (UTF-8). 64 KiB: twice the length of a post, so that a text that is too long can be shortened
@@ -49,6 +50,17 @@ public sealed class DraftStore(BoardDatabase database, IWriteGate gate, TimeProv
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<Draft?> FindAsync(Guid account, DraftPlace place, CancellationToken cancel) =>
         HasTable ? await database.ReadAsync(c => DraftTable.Find(c, account, place, Since), cancel) : null;
+
+    /// <summary>As <see cref="FindAsync"/>, for a page that only reads. It needs a query only if the draft has a text.</summary>
+    /// <inheritdoc cref="FindAsync"/>
+    public async Task<Draft?> FindForPageAsync(Guid account, DraftPlace place, CancellationToken cancel)
+    {
+        if (!HasTable || await places.OfAsync(account, Since, cancel) is not { } known)
+            return await FindAsync(account, place, cancel);
+        if (!known.TryGetValue(place.ToString(), out var emptied))
+            return null;
+        return emptied is { } version ? Draft.Emptied(place) with { Version = version } : await FindAsync(account, place, cancel);
+    }
 
     /// <summary>All drafts of an account, the latest first.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
@@ -160,6 +172,9 @@ public sealed class DraftStore(BoardDatabase database, IWriteGate gate, TimeProv
         // The default level locks gaps, for which the replication applier would have to wait.
         connection.Execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
         _node = connection.ExecuteScalar<uint>("SELECT @@server_id");
+        // Boards find new drafts by their versions, so these must also increase after a restart.
+        if (database.HasIndex(connection, Watermarks.Drafts, "by_origin"))
+            _version = Math.Max(_version, DraftTable.LastVersion(connection, _node));
         _connection = connection;
         return _node;
     }

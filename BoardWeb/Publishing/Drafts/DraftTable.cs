@@ -36,6 +36,38 @@ public static class DraftTable
     public static List<Draft> List(DbConnection connection, Guid account, DateTimeOffset since, int limit) =>
         Read(connection, "AND (d.title <> '' OR d.body <> '')", account, null, since, limit);
 
+    /// <summary>The places of an account, with the version of the latest draft if it was emptied, and null if not.</summary>
+    /// <param name="since">Older drafts do not count.</param>
+    public static Dictionary<string, long?> Places(DbConnection connection, Guid account, DateTimeOffset since, int limit) =>
+        connection
+            .Query<(string Place, long? Emptied)>(
+                $"""
+                SELECT d.place, IF(d.title = '' AND d.about = '' AND d.body = '', d.saved_at, NULL) FROM draft d
+                WHERE d.account_id = @account AND d.saved_at >= @since AND {IsLatest} LIMIT {limit}
+                """,
+                new { account = Ids.Bytes(account), since = since.ToUnixTimeMilliseconds() }
+            )
+            .DistinctBy(r => r.Place)
+            .ToDictionary(r => r.Place, r => r.Emptied);
+
+    /// <summary>The account of each draft that a server has saved after a time.</summary>
+    public static List<Guid> AuthorsAfter(DbConnection connection, long node, DateTimeOffset after, int limit) =>
+        [
+            .. connection
+                .Query<byte[]>(
+                    $"SELECT account_id FROM draft WHERE node = @node AND saved_at > @after LIMIT {limit}",
+                    new { node, after = after.ToUnixTimeMilliseconds() }
+                )
+                .Select(Ids.Of),
+        ];
+
+    /// <summary>The highest version that a server has saved; 0 if there is none.</summary>
+    public static long LastVersion(DbConnection connection, uint node) =>
+        connection.ExecuteScalar<long?>(
+            "SELECT MAX(saved_at) FROM draft WHERE node = @node AND saved_at <= @last",
+            new { node, last = Watermarks.LastDraft }
+        ) ?? 0;
+
     /// <summary>Replaces the own row.</summary>
     /// <param name="connection">In autocommit mode.</param>
     /// <param name="node">Server id of the own server.</param>
