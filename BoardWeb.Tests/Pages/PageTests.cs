@@ -352,6 +352,9 @@ public sealed class PlainBrowser(string url) : IDisposable
     /// <summary>False for tests that expect a 503 (<see cref="RetryHandler"/>).</summary>
     public bool Retries { get; init; } = true;
 
+    /// <summary>False if the browser accepts no compressed pages.</summary>
+    public bool Decompresses { get; init; } = true;
+
     /// <summary>Every requested address.</summary>
     public List<string> Visited { get; } = [];
 
@@ -445,6 +448,7 @@ public sealed class PlainBrowser(string url) : IDisposable
                     AllowAutoRedirect = false,
                     UseProxy = false,
                     CookieContainer = _cookies,
+                    AutomaticDecompression = Decompresses ? DecompressionMethods.GZip : DecompressionMethods.None,
                 };
                 client = new(Retries ? new RetryHandler(sockets) : sockets) { BaseAddress = new(_url) };
                 var address = Interlocked.Increment(ref _addresses);

@@ -1,13 +1,12 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Languages;
-using Microsoft.AspNetCore.Components;
-using Microsoft.AspNetCore.Components.Web;
+using Connect.BoardWeb.Web.Fragments;
 
 namespace Connect.BoardWeb.Forum.Posts;
 
 /// <summary>Renders posts for pages and live streams. All readers of a language share the result, until something in it changes.</summary>
-public sealed class PostHtml(IServiceProvider services, Avatars avatars, TimeProvider time, ILoggerFactory log)
+public sealed class PostHtml(ComponentHtml components, Avatars avatars, TimeProvider time)
 {
     /// <summary>32 MiB: about 5,000 usual posts.</summary>
     private const int MaxBytes = 32 << 20;
@@ -16,26 +15,38 @@ public sealed class PostHtml(IServiceProvider services, Avatars avatars, TimePro
 
     /// <param name="number">The number of the post in its topic; null to show none.</param>
     /// <param name="cancel">Checked before a post is rendered.</param>
-    public async ValueTask<string> RenderAsync(PostView post, int? number, CancellationToken cancel)
+    public async ValueTask<string> RenderAsync(PostView post, int? number, CancellationToken cancel) =>
+        (await RenderAsync(post, number, Language.Current, time.GetUtcNow(), cancel)).Html;
+
+    /// <summary>One fragment for each post. It is the same object as long as the post looks the same.</summary>
+    /// <param name="positions">The numbers of the posts; null to show none.</param>
+    /// <param name="cancel">Checked before a post is rendered.</param>
+    public async ValueTask<HtmlFragment[]> RenderAllAsync(IReadOnlyList<PostView> posts, PostPositions? positions, CancellationToken cancel)
     {
-        var key = (post.Id, number, Language.Current);
-        var (avatar, age) = (avatars.AddressOf(post.AuthorId), Times.Recent(post.CreatedAt, time.GetUtcNow()));
+        var (cards, language, now) = (new HtmlFragment[posts.Count], Language.Current, time.GetUtcNow());
+        for (var i = 0; i < cards.Length; i++)
+            cards[i] = await RenderAsync(posts[i], positions?.NumberOf(posts[i].Id), language, now, cancel);
+        return cards;
+    }
+
+    private async ValueTask<HtmlFragment> RenderAsync(
+        PostView post,
+        int? number,
+        string language,
+        DateTimeOffset now,
+        CancellationToken cancel
+    )
+    {
+        var key = (post.Id, number, language);
+        var (avatar, age) = (avatars.AddressOf(post.AuthorId), Times.Recent(post.CreatedAt, now));
         if (_known.Find(key)?.Value is { } known && (known.Avatar, known.Age) == (avatar, age) && known.Post.LooksLike(post))
-            return known.Html;
+            return known.Fragment;
         cancel.ThrowIfCancellationRequested();
-        var html = await RenderNewAsync(post, number);
-        _known.Put(key, new(post, avatar, age, html), size: post.Bytes + (sizeof(char) * html.Length));
-        return html;
+        var html = await components.RenderAsync<PostCard>((nameof(PostCard.Post), post), (nameof(PostCard.Number), number));
+        var card = new Card(post, avatar, age, new(html));
+        _known.Put(key, card, size: post.Bytes + (sizeof(char) * html.Length));
+        return card.Fragment;
     }
 
-    private async Task<string> RenderNewAsync(PostView post, int? number)
-    {
-        var parameters = new Dictionary<string, object?> { [nameof(PostCard.Post)] = post, [nameof(PostCard.Number)] = number };
-        await using var renderer = new HtmlRenderer(services, log);
-        return await renderer.Dispatcher.InvokeAsync(async () =>
-            (await renderer.RenderComponentAsync<PostCard>(ParameterView.FromDictionary(parameters))).ToHtmlString()
-        );
-    }
-
-    private sealed record Card(PostView Post, string? Avatar, string Age, string Html);
+    private sealed record Card(PostView Post, string? Avatar, string Age, HtmlFragment Fragment);
 }

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api.Feeds;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
@@ -9,6 +10,7 @@ using Connect.BoardWeb.Publishing.Drafts;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Web;
+using Connect.BoardWeb.Web.Fragments;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Mvc;
@@ -18,6 +20,7 @@ namespace Connect.BoardWeb.Pages.Forum;
 /// <summary>A topic: a page of its posts, and a form to reply.</summary>
 [TakesFiles]
 [GuestPage]
+[JoinsFragments]
 public sealed class TopicModel(
     TopicReader topics,
     TopicPageReader pages,
@@ -31,7 +34,7 @@ public sealed class TopicModel(
     NodeSettings settings,
     DraftStore drafts,
     LastWrite lastWrite
-) : WritingPage(drafts, lastWrite)
+) : WritingPage(drafts, lastWrite), IShapedPage
 {
     public TopicPage Shown { get; private set; } = null!;
 
@@ -54,6 +57,9 @@ public sealed class TopicModel(
 
     /// <summary>The public address of the board.</summary>
     public Uri Root => FeedEndpoints.RootOf(HttpContext, settings);
+
+    /// <summary>Tells the script of the page where live updates continue.</summary>
+    public string SeenAttribute => $"data-after=\"{Shown.Seen}\"";
 
     private const int MaxMore = 5;
 
@@ -174,6 +180,32 @@ public sealed class TopicModel(
         return await topics.FindAsync(id, User, cancel) is { IsConversation: true } topic
             ? Written("/messages", await participants.LeaveAsync(topic, User, cancel))
             : NotFound();
+    }
+
+    /// <summary>Private conversations and forms with a text are not shared.</summary>
+    async ValueTask<PageShape?> IShapedPage.ShapeAsync()
+    {
+        if (Me is null || Shown.Topic.IsConversation || Body is not null || InReplyTo is not null)
+            return null;
+        var (services, posts) = (HttpContext.RequestServices, Shown.Posts);
+        var cards = await services.GetRequiredService<PostHtml>().RenderAllAsync(posts.Posts, Shown.Positions, HttpContext.RequestAborted);
+        var key = (
+            // The cards stand for the posts and their numbers.
+            Shown with
+            {
+                Posts = posts with { Posts = [] },
+                Positions = null,
+                Seen = Watermarks.None,
+            },
+            Shown.Positions?.Count,
+            new SequenceKey<long>(Array.ConvertAll(cards, card => card.Number)),
+            new SequenceKey<TopicView>([.. More]),
+            SplitFrom,
+            Composer,
+            TopicEditing.MayRename(Shown.Topic, User),
+            TopicEditing.MayChange(Shown.Topic, User)
+        );
+        return await services.GetRequiredService<MemberParts>().ShapeAsync(this, key, FormKey!, SeenAttribute);
     }
 
     /// <summary>Adds a quote to the draft, unless the page was only reloaded.</summary>
