@@ -10,6 +10,7 @@ var root = new RootCommand(
     CatchUpVerb.Create(),
     PagesVerb.Create(),
     PagesVerb.CreateConstant(),
+    SpeedVerb.Create(),
     FalseBridgesVerb.Create(),
     LiveVerb.Create(),
     NemesisVerb.Create(),

@@ -61,25 +61,13 @@ internal static class PagesVerb
         return verb;
     }
 
-    /// <summary>Serves the page that <see cref="HotPageRun"/> compares with a hot page of the board.</summary>
+    /// <summary>The process of <see cref="ConstantPages"/>.</summary>
     public static Command CreateConstant()
     {
-        var (url, file, encoding) = (
-            new Option<string>("--url") { Required = true },
-            new Option<string>("--file") { Required = true },
-            new Option<string>("--encoding") { DefaultValueFactory = _ => "" }
-        );
-        var verb = new Command("constant", "Serves one constant page.") { url, file, encoding };
+        var (url, folder) = (new Option<string>("--url") { Required = true }, new Option<string>("--folder") { Required = true });
+        var verb = new Command("constant", "Serves constant pages.") { url, folder };
         verb.Hidden = true;
-        verb.SetAction(
-            async (parse, cancel) =>
-                await ConstantServer.RunAsync(
-                    parse.GetValue(url)!,
-                    await File.ReadAllBytesAsync(parse.GetValue(file)!, cancel),
-                    parse.GetValue(encoding)!,
-                    cancel
-                )
-        );
+        verb.SetAction((parse, cancel) => ConstantServer.RunAsync(parse.GetValue(url)!, parse.GetValue(folder)!, cancel));
         return verb;
     }
 }

@@ -4,6 +4,8 @@ using System.Text;
 using Connect.LoadTests.Ring;
 using Connect.Node.Database;
 using Dapper;
+using Microsoft.AspNetCore.Identity;
+using Microsoft.Extensions.Options;
 
 namespace Connect.LoadTests.Pages;
 
@@ -23,6 +25,9 @@ public sealed class BigBoard(int topics, int posts, int bigTopicPosts)
     private const int Words = 6000;
     private const int Origin = 4_000_000;
     private const int PerTransaction = 5_000;
+
+    /// <summary>The number of topics for which <see cref="AddReadersAsync"/> adds read marks.</summary>
+    private const int RecentTopics = 300;
 
     /// <summary>The private conversations of each member.</summary>
     private const int Conversations = 100;
@@ -214,6 +219,36 @@ public sealed class BigBoard(int topics, int posts, int bigTopicPosts)
             TimeSpan.FromSeconds(10),
             cancel
         );
+    }
+
+    /// <summary>Gives all people a password, and lets each have read a third of the <see cref="RecentTopics"/> latest topics.</summary>
+    /// <returns>The password. It is random, and hashed only once, so that signing in takes no time.</returns>
+    public async Task<string> AddReadersAsync(RingMember node, CancellationToken cancel)
+    {
+        using var database = node.OpenDatabase(driverSeconds: 60);
+        var password = Guid.NewGuid().ToString("N");
+        var hash = new PasswordHasher<BigBoard>(Options.Create(new PasswordHasherOptions { IterationCount = 1 })).HashPassword(
+            this,
+            password
+        );
+        await BulkRows.InsertAsync(
+            database,
+            "login_key (id, node, account_id, password_hash)",
+            _accounts.Select(account => $"({Hex(NextId(1))},{Origin},{Hex(account)},'{hash}')"),
+            cancel
+        );
+        var recent = Enumerable.Range(0, topics).OrderByDescending(t => _latest[t]).Take(RecentTopics).ToList();
+        await BulkRows.InsertAsync(
+            database,
+            "read_mark (id, node, account_id, subject_id, up_to)",
+            _accounts.SelectMany(account =>
+                recent
+                    .Where(_ => _random.Next(3) == 0)
+                    .Select(t => $"({Hex(NextId(1))},{Origin},{Hex(account)},{Hex(_topics[t])},{Hex(_latest[t])})")
+            ),
+            cancel
+        );
+        return password;
     }
 
     /// <param name="opened">The number of topics that exist.</param>

@@ -7,6 +7,8 @@ namespace Connect.LoadTests.Ring;
 /// styles.</summary>
 public sealed partial class Browser : IDisposable
 {
+    private readonly CookieContainer _cookies = new();
+
     /// <param name="url">The address of a board or of the load balancer.</param>
     /// <param name="timeout">The time limit of each request.</param>
     /// <param name="connections">The maximum number of requests at the same time.</param>
@@ -16,6 +18,7 @@ public sealed partial class Browser : IDisposable
             new SocketsHttpHandler
             {
                 UseProxy = false,
+                CookieContainer = _cookies,
                 AutomaticDecompression = DecompressionMethods.None,
                 MaxConnectionsPerServer = connections,
             }
@@ -29,6 +32,9 @@ public sealed partial class Browser : IDisposable
 
     /// <summary>Requests compressed pages, and does not decompress them.</summary>
     public HttpClient Http { get; }
+
+    /// <summary>The value of the header <c>Cookie</c> in the next request.</summary>
+    public string Cookies => _cookies.GetCookieHeader(Http.BaseAddress!);
 
     /// <summary>The text of a page.</summary>
     public async Task<string> TextAsync(string path, CancellationToken cancel)
@@ -54,9 +60,10 @@ public sealed partial class Browser : IDisposable
         return password;
     }
 
+    /// <param name="address">As in <see cref="SignUpAsync"/>.</param>
     /// <exception cref="MeasurementException">The board refused.</exception>
-    public Task SignInAsync(string name, string password, CancellationToken cancel) =>
-        SendFormAsync("/signin", name, password, null, cancel);
+    public Task SignInAsync(string name, string password, CancellationToken cancel, string? address = null) =>
+        SendFormAsync("/signin", name, password, address, cancel);
 
     public void Dispose() => Http.Dispose();
 

@@ -1,0 +1,70 @@
+using Connect.LoadTests.Load;
+
+namespace Connect.LoadTests.Pages;
+
+/// <summary>Copies of pages of the board, served by a <see cref="ConstantServer"/> in a process of its own.</summary>
+public sealed class ConstantPages : IDisposable
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("connect-constant.");
+    private readonly string _url;
+    private ChildProcess? _server;
+
+    private ConstantPages(int port) => _url = $"http://127.0.0.1:{port}";
+
+    public int Pid => _server!.Pid;
+
+    /// <summary>Returns when the server answers.</summary>
+    public static async Task<ConstantPages> StartAsync(int port, IReadOnlyList<byte[]> pages, CancellationToken cancel)
+    {
+        var constant = new ConstantPages(port);
+        try
+        {
+            for (var i = 0; i < pages.Count; i++)
+                await File.WriteAllBytesAsync(Path.Combine(constant._folder.FullName, $"{i}"), pages[i], cancel);
+            constant._server = ChildProcess.Start(
+                Environment.ProcessPath!,
+                [.. OwnProgram(), "constant", "--url", constant._url, "--folder", constant._folder.FullName]
+            );
+            await AnswersAsync(constant.UrlOf(0), cancel);
+            return constant;
+        }
+        catch
+        {
+            constant.Dispose();
+            throw;
+        }
+    }
+
+    /// <param name="page">An index of the pages.</param>
+    public string UrlOf(int page) => $"{_url}/{page}";
+
+    public void Dispose()
+    {
+        _server?.Dispose();
+        _folder.Delete(recursive: true);
+    }
+
+    /// <summary>The arguments that start this program again, if it runs as <c>dotnet X.dll</c>.</summary>
+    private static string[] OwnProgram() =>
+        Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet" ? [Environment.GetCommandLineArgs()[0]] : [];
+
+    private static async Task AnswersAsync(string url, CancellationToken cancel)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout };
+        var deadline = Clock.After(Clock.Now, Timeout);
+        while (true)
+        {
+            try
+            {
+                using var answer = await http.GetAsync(url, cancel);
+                return;
+            }
+            catch (HttpRequestException) when (Clock.Now < deadline)
+            {
+                await Task.Delay(100, cancel);
+            }
+        }
+    }
+}

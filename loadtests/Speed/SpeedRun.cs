@@ -1,0 +1,189 @@
+using Connect.LoadTests.Load;
+using Connect.LoadTests.Pages;
+using Connect.LoadTests.Posting;
+using Connect.LoadTests.Ring;
+using Dapper;
+
+namespace Connect.LoadTests.Speed;
+
+/// <summary>Measures how many pages and posts one node can serve, in turns with a constant page and with single rows.</summary>
+public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter progress)
+{
+    public const int Rounds = 3;
+
+    /// <summary>The connections that request pages, and those that post.</summary>
+    public const int Readers = 32,
+        Writers = 64;
+
+    /// <summary>The rate of the posts in another topic.</summary>
+    public const int PostsPerSecond = 50;
+
+    /// <summary>The length of turns. Everything together must end within three minutes.</summary>
+    private const int TurnSeconds = 3,
+        ConstantSeconds = 1;
+
+    /// <summary>The runtime optimizes code only after it has run for some seconds.</summary>
+    private const int WarmUpSeconds = 8;
+
+    /// <summary>What browsers send.</summary>
+    private const string Encodings = "gzip, deflate, br, zstd";
+
+    private const string Text = "A short reply of one or two sentences, as most replies are. It mentions nobody and has no link.";
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+
+    private readonly BigBoard _board = new(topics: 1500, posts: 6000, bigTopicPosts: 300);
+    private readonly RingMember _node = ring.Nodes[0];
+    private readonly List<double> _elsewhere = [];
+
+    private string Url => _node.Settings.Web.Url;
+
+    /// <exception cref="MeasurementException">A request failed, or an acknowledged post is missing.</exception>
+    public async Task<SpeedNumbers> RunAsync(CancellationToken cancel)
+    {
+        using var daemons = new DaemonApi(ring);
+        var engine = (await daemons.HealthyAsync(Timeout, cancel)).Nodes[0].Engine;
+        await _board.FillAsync(_node, progress, cancel);
+        var cookies = await SignInAsync(await _board.AddReadersAsync(_node, cancel), cancel);
+        await progress.WriteLineAsync($"{cookies.Count} members have signed in");
+        using var api = PostingClient.Connect(Url, ring.BoardToken);
+        var other = await BoardTopic.CreateAsync(api, "Elsewhere", cancel);
+        var pages = await ReadAsync(cookies, new PostingClient(api, other.Id, new Ledger()), cancel);
+        return new(engine, pages, await PostAsync(await BoardTopic.CreateAsync(api, "Posts", cancel), cancel), _elsewhere);
+    }
+
+    private async Task<List<string>> SignInAsync(string password, CancellationToken cancel)
+    {
+        var cookies = new List<string>();
+        for (var i = 0; i < BigBoard.Accounts; i++)
+        {
+            using var browser = new Browser(Url, Timeout);
+            await browser.SignInAsync($"person{i}", password, cancel, address: $"10.99.1.{i + 1}");
+            cookies.Add(browser.Cookies);
+        }
+        return cookies;
+    }
+
+    private async Task<List<Comparison>> ReadAsync(List<string> cookies, PostingClient elsewhere, CancellationToken cancel)
+    {
+        var topic = $"/t/{_board.BigTopic}";
+        (string Kind, string Path, List<string> Cookies, PostingClient? Posts)[] kinds =
+        [
+            (SpeedNumbers.MemberTopic, topic, cookies, null),
+            ("channel, members", $"/c/{BigBoard.SlugOf(0)}", cookies, null),
+            ("front page, members", "/", cookies, null),
+            (SpeedNumbers.GuestTopic, topic, [], null),
+            (SpeedNumbers.GuestTopicWhilePosting, topic, [], elsewhere),
+            ("topic, members, posts elsewhere", topic, cookies, elsewhere),
+        ];
+        var copies = new List<byte[]>();
+        foreach (var (_, path, who, posts) in kinds)
+        {
+            await TurnAsync(path, who, posts, copies.Count == 0 ? WarmUpSeconds : TurnSeconds, cancel);
+            copies.Add(await CopyAsync(path, who.FirstOrDefault(), cancel));
+        }
+        _elsewhere.Clear();
+        using var constant = await ConstantPages.StartAsync(constantPort, copies, cancel);
+        await Wrk.RunAsync(constant.UrlOf(0), Wrk.Reading(Encodings, cookies), Readers, TurnSeconds, cancel);
+        var pages = kinds.Select((k, i) => new Comparison(k.Kind, copies[i].Length, [], [])).ToList();
+        for (var round = 0; round < Rounds; round++)
+            foreach (var (i, (_, path, who, posts)) in kinds.Index())
+            {
+                pages[i].Board.Add(await TurnAsync(path, who, posts, TurnSeconds, cancel));
+                var script = Wrk.Reading(Encodings, who);
+                pages[i].Baseline.Add(await TimedAsync(constant.Pid, constant.UrlOf(i), script, Readers, ConstantSeconds, cancel));
+                await ReportAsync(pages[i]);
+            }
+        // A member whose session had ended would have got the page for guests.
+        foreach (var cookie in cookies)
+            await CheckSignedInAsync(cookie, cancel);
+        return pages;
+    }
+
+    /// <param name="posts">Posts at the same time, if it is not null.</param>
+    private async Task<Turn> TurnAsync(string path, List<string> cookies, PostingClient? posts, int seconds, CancellationToken cancel)
+    {
+        var reading = TimedAsync(PidOf("web"), Url + path, Wrk.Reading(Encodings, cookies), Readers, seconds, cancel);
+        if (posts is null)
+            return await reading;
+        var (sent, began) = (new List<Task<Response>>(), Clock.Now);
+        for (; !reading.IsCompleted; await Task.Delay(1000 / PostsPerSecond, cancel))
+            while (sent.Count < Clock.Milliseconds(began, Clock.Now) * PostsPerSecond / 1000)
+                sent.Add(posts.PostAsync($"{Guid.NewGuid():N}"));
+        _elsewhere.Add(sent.Count(p => p is { IsCompleted: true, Result.Outcome: Outcome.Ok }) / (double)seconds);
+        await Task.WhenAll(sent);
+        return await reading;
+    }
+
+    /// <summary>The rows come first, because the board indexes posts for the search after their turn.</summary>
+    private async Task<Comparison> PostAsync(BoardTopic topic, CancellationToken cancel)
+    {
+        var posts = new Comparison("posts", Text.Length, [], []);
+        for (var round = 0; round < Rounds; round++)
+        {
+            var before = TicksOf(PidOf("web"));
+            var (rows, seconds) = await SingleRows.InsertAsync(_node, Text, Writers, TimeSpan.FromSeconds(TurnSeconds), cancel);
+            posts.Baseline.Add(TurnOf(rows, seconds, null, before, TicksOf(PidOf("web"))));
+        }
+        var url = $"{Url}/api/v1/topics/{topic.Id}/posts";
+        var acknowledged = (await Wrk.RunAsync(url, Wrk.Posting(ring.BoardToken, Text), Writers, WarmUpSeconds, cancel)).Requests;
+        for (var round = 0; round < Rounds; round++)
+        {
+            var before = TicksOf(PidOf("web"));
+            var result = await Wrk.RunAsync(url, Wrk.Posting(ring.BoardToken, Text), Writers, TurnSeconds, cancel);
+            posts.Board.Add(TurnOf(result.Requests, result.Seconds, result.P99, before, TicksOf(PidOf("web"))));
+            acknowledged += result.Requests;
+            await ReportAsync(posts);
+        }
+        using var database = _node.OpenDatabase();
+        var saved = await database.RunAsync(
+            c => c.ExecuteScalar<long>($"SELECT COUNT(*) - 1 FROM post WHERE topic_id = x'{topic.Id:N}'"),
+            Timeout,
+            cancel
+        );
+        return saved >= acknowledged
+            ? posts
+            : throw new MeasurementException($"{acknowledged} posts were acknowledged, but {saved} exist.");
+    }
+
+    private async Task<Turn> TimedAsync(int server, string url, string script, int connections, int seconds, CancellationToken cancel)
+    {
+        var before = TicksOf(server);
+        var result = await Wrk.RunAsync(url, script, connections, seconds, cancel);
+        return TurnOf(result.Requests, result.Seconds, result.P99, before, TicksOf(server));
+    }
+
+    private static Turn TurnOf(long count, double seconds, double? p99, long[] before, long[] after)
+    {
+        var each = after.Zip(before, (a, b) => (a - b) * 1e6 / ProcessUsage.TicksPerSecond / count).ToArray();
+        return new(count / seconds, p99, each[0], each[1], each[2]);
+    }
+
+    /// <summary>The processor times of a web server, the database server and the daemon.</summary>
+    private long[] TicksOf(int server) =>
+        Array.ConvertAll([server, PidOf("mysql"), PidOf("daemon")], pid =>
+            ProcessUsage.TryRead(pid)?.CpuTicks ?? throw new MeasurementException($"Process {pid} has ended.")
+        );
+
+    private int PidOf(string part) =>
+        _node.Process(part)?.Pid ?? throw new MeasurementException($"The part '{part}' of {_node.Name} is not running.");
+
+    /// <summary>A page as it is transferred.</summary>
+    private async Task<byte[]> CopyAsync(string path, string? cookie, CancellationToken cancel, string encodings = Encodings)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, UseCookies = false }) { Timeout = Timeout };
+        http.DefaultRequestHeaders.Add("Accept-Encoding", encodings);
+        if (cookie is not null)
+            http.DefaultRequestHeaders.Add("Cookie", cookie);
+        return await http.GetByteArrayAsync(Url + path, cancel);
+    }
+
+    private async Task CheckSignedInAsync(string cookie, CancellationToken cancel)
+    {
+        if ((await CopyAsync("/channels", cookie, cancel, "identity")).AsSpan().IndexOf("/signout"u8) < 0)
+            throw new MeasurementException("A member is not signed in any more.");
+    }
+
+    private Task ReportAsync(Comparison c) =>
+        progress.WriteLineAsync($"{c.Kind}: {c.Board[^1].Rate:n0}/s, p99 {c.Board[^1].P99:0.0} ms; beside it {c.Baseline[^1].Rate:n0}/s");
+}
