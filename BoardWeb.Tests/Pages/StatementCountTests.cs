@@ -39,7 +39,7 @@ public sealed class StatementCountTests(MariaDbStage ring)
             return () => reader.GoAsync($"/t/{topic}");
         });
         var post = 0;
-        await CountAsync("a post from a form, and the next page", 24, async () =>
+        await CountAsync("a post from a form, and the next page", 13, async () =>
         {
             await reader.GoAsync($"/t/{topic}");
             return () => reader.SendAsync("#reply", ("Body", $"Post {post++}"));
