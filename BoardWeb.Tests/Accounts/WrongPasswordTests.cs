@@ -64,12 +64,26 @@ public sealed class WrongPasswordTests(MariaDbStage mariaDb, MySqlStage mysql)
     [InlineData("qwertyuiop", true)]
     [InlineData("11112222", true)]
     [InlineData("iloveyou2", true)]
+    [InlineData("metallica1", true)]
+    [InlineData("Motorola2019", true)]
+    [InlineData("24.12.1985", true)]
+    [InlineData("١٢٣٤٥٦٧٨", true)]
+    [InlineData("4@8({[<369!1|70$5+%2ilx", false)]
     [InlineData("password of the ferry", false)]
     [InlineData("dragon-4815162342", false)]
     [InlineData("tulip-ferry", false)]
     [InlineData("正しい馬の電池です", false)]
     public void Passwords_that_are_guessed_first_are_refused(string password, bool isRefused) =>
         Assert.Equal(isRefused, Passwords.Fault(password) is not null);
+
+    [Fact]
+    public void The_strength_of_any_password_can_be_estimated()
+    {
+        var random = new Random(1);
+        foreach (var signs in new[] { "0123456789", "0129 ./-_\\", "4@8({[<369!1|70$5+%2", "aZ\0\n\ud83d\ude00İßǅ٣９1" })
+            for (var length = Passwords.MinLength; length <= CommonPasswords.MaxEstimatedLength; length += 2)
+                Assert.Null(Record.Exception(() => CommonPasswords.Contains(random.GetString(signs, length))));
+    }
 
     [Theory]
     [InlineData(4, 0)]
