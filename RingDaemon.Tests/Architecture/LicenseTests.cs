@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Connect.LoadTests.Results;
 using Xunit;
@@ -25,5 +26,18 @@ public sealed class LicenseTests
             .ToList();
         Assert.NotEmpty(packages);
         Assert.All(packages, name => Assert.Contains($"| {name} |", listed, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_build_collects_the_licenses_and_notices_that_the_packages_contain()
+    {
+        using var script = Process.Start(
+            new ProcessStartInfo(Path.Combine(Provenance.Repository, "scripts/licenses")) { RedirectStandardOutput = true }
+        )!;
+        var packages = (await script.StandardOutput.ReadToEndAsync()).Split("\n======== ")[1..];
+        await script.WaitForExitAsync();
+        Assert.Equal(0, script.ExitCode);
+        Assert.All(packages, text => Assert.Contains("\nlicense", text, StringComparison.Ordinal));
+        Assert.Contains(packages, text => text.StartsWith("Lucene.Net ", StringComparison.Ordinal) && text.Contains("-- NOTICE.txt\n"));
     }
 }
