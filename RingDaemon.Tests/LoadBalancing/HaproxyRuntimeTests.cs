@@ -270,6 +270,22 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_address_with_too_many_requests_gets_429_and_others_are_served()
+    {
+        await StartAgainAsync(("CONNECT_MAX_REQUESTS_PER_ADDRESS", "5"));
+        using var greedy = Connect.LoadTests.Posting.PostingClient.Connect($"http://127.0.0.1:{_port}", "", IPAddress.Parse("127.0.0.2"));
+        greedy.Timeout = Deadline;
+        await Until(async () =>
+            await greedy.GetAsync("/", Cancel) is { StatusCode: HttpStatusCode.TooManyRequests, Headers.RetryAfter: not null }
+        );
+        foreach (var address in Enumerable.Repeat("127.0.0.1", 20).Append("127.0.0.3"))
+        {
+            using var answer = await AskFromAsync(address, "/");
+            Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
+        }
+    }
+
+    [Fact]
     public async Task Idle_connections_of_one_address_do_not_block_others()
     {
         await StartAgainAsync(("CONNECT_MAX_CONNECTIONS", "100"), ("CONNECT_MAX_CONNECTIONS_PER_ADDRESS", "50"));
