@@ -93,6 +93,10 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
         using var browser = new PlainBrowser(mariaDb.A.Url);
         await BeginEarlierAsync(browser, name, TimeSpan.FromDays(days));
         Assert.Equal(isValid, await IsSignedInAsync(browser));
+        // The same for a live stream that is still open.
+        var account = (await mariaDb.A.Service<AccountReader>().NamedAsync(name, CancellationToken.None))[0];
+        var user = Identity.Of(account, "test", DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(-days));
+        Assert.Equal(isValid, Identity.IsMember(await mariaDb.A.Service<Sessions>().RefreshAsync(user, CancellationToken.None)));
     }
 
     /// <summary>During an upgrade, other members do not have the table for ended sessions yet.</summary>

@@ -91,7 +91,7 @@ public sealed class Sessions(
         try
         {
             return await accounts.FindAsync(id, cancel) is not { } account ? user
-                : HasEnded(user, account) ? Identity.Guest
+                : HasEnded(user, account) || IsTooOld(user) ? Identity.Guest
                 : Identity.Of(account, user.Identity!.AuthenticationType!, time.GetUtcNow(), Identity.BeganAt(user));
         }
         catch (Exception e) when (e is DatabaseUnavailableException or OperationCanceledException)
@@ -105,7 +105,7 @@ public sealed class Sessions(
     {
         if (context.Principal is not { } user || Identity.AccountOf(user) is not { } id)
             return;
-        if (!(Identity.BeganAt(user) > time.GetUtcNow() - MaxAge))
+        if (IsTooOld(user))
         {
             await RejectAsync(context);
             return;
@@ -164,6 +164,8 @@ public sealed class Sessions(
         context.RejectPrincipal();
         await context.HttpContext.SignOutAsync(CookieAuthenticationDefaults.AuthenticationScheme);
     }
+
+    private bool IsTooOld(ClaimsPrincipal user) => !(Identity.BeganAt(user) > time.GetUtcNow() - MaxAge);
 
     private static bool HasEnded(ClaimsPrincipal user, AccountView account) =>
         Identity.BeganAt(user) is not { } began
