@@ -3,6 +3,7 @@ using System.Text.Json;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Tests.Pages;
+using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
 using Xunit;
 
@@ -38,6 +39,10 @@ public sealed class LongPostTests(MariaDbStage ring)
             (listed.GetProperty("items").GetArrayLength(), listed.GetProperty("next").GetString())
         );
 
+        using var stream = await LiveTests.Listener.OpenAsync(ring.A, $"/t/{topic}/live?after=1.{Guid.Empty:N}");
+        await stream.NextAsync("ping");
+        Assert.Equal("missed", (await stream.NextAsync()).Data);
+
         static IEnumerable<string> Shown(IHtmlDocument page) =>
             page.QuerySelectorAll("article.post").Select(p => p.GetAttribute("data-id")!);
     }
@@ -53,6 +58,10 @@ public sealed class LongPostTests(MariaDbStage ring)
         Assert.Equal(["text5", "text4", "text3"], Added(await reader.GoAsync($"/p/{post}")));
         Assert.Equal(["text5", "text4", "text3", "text1"], Added(await reader.FollowAsync("#history li:last-child a[rel=nofollow]")));
 
+        var history = ring.A.Service<PostHistory>();
+        var latest = (await history.OfAsync(Guid.Parse(post), null, CancellationToken.None))[0].Changes;
+        Assert.Same(latest, (await history.OfAsync(Guid.Parse(post), null, CancellationToken.None))[0].Changes); // compared only once
+
         static IEnumerable<string> Added(IHtmlDocument page) => page.QuerySelectorAll(".diff ins").Select(e => e.TextContent);
     }
 
@@ -65,6 +74,21 @@ public sealed class LongPostTests(MariaDbStage ring)
     {
         const int Signs = PostRules.MaxBodyBytes / 2;
         Assert.Equal($"<p>{new string(sign, Signs)}</p>", MarkdownText.ToHtml(string.Concat(Enumerable.Repeat($@"\{sign}", Signs))).Trim());
+    }
+
+    [Fact]
+    public void A_text_that_would_make_far_more_HTML_is_shown_as_it_was_written()
+    {
+        string[] texts =
+        [
+            $"{Repeat("[a] ", 3000)}\n\n[a]: http://example.org/{new string('a', 15_000)}",
+            $"{Repeat("[][a] ", 1000)}\n\n[a]: http://example.org/{new string('a', 60)}",
+            $"{Repeat("|a", 900)}|\n{Repeat("|-", 900)}|\n{Repeat("a|\n", 2000)}",
+        ];
+        Assert.All(texts, text => Assert.StartsWith("<p class=\"as-typed\"", MarkdownText.ToHtml(text), StringComparison.Ordinal));
+        Assert.StartsWith("<table", MarkdownText.ToHtml($"{Repeat("|a", 9)}|\n{Repeat("|-", 9)}|\n{Repeat("|1|2|3|4|5|6|7|8|9|\n", 300)}"));
+
+        static string Repeat(string text, int count) => string.Concat(Enumerable.Repeat(text, count));
     }
 
     private static async Task<string> PostAsync(HttpClient http, Guid topic, string body)

@@ -22,6 +22,8 @@ public sealed record Excerpt(string Text, int Pictures)
     public static Excerpt Of(string body)
     {
         var source = body.Length <= SourceLength ? body : body[..SourceLength];
+        if (MarkdownText.IsTooComplex(source))
+            return new(Shorten(source), 0);
         try
         {
             var (text, pictures) = (new StringBuilder(), 0);

@@ -34,6 +34,17 @@ public sealed partial class MarkdownText(TimeProvider time)
     /// </summary>
     private const int MaxDelimiters = 4000;
 
+    /// <summary>
+    /// The HTML of a text can have <see cref="HtmlAllowance"/> characters, and this many for each character of the text. Otherwise the text
+    /// is shown as plain text. Links that repeat one long address could make megabytes.
+    /// </summary>
+    public const int MaxHtmlPerCharacter = 16;
+
+    public const int HtmlAllowance = 8192;
+
+    /// <summary>The maximum number of table cells for each character. The parser fills each row to the length of the longest.</summary>
+    private const int MaxCellsPerCharacter = 2;
+
     /// <summary>The maximum number of images in a text. Further images are shown as links.</summary>
     public const int MaxPictures = 20;
 
@@ -67,6 +78,9 @@ public sealed partial class MarkdownText(TimeProvider time)
         try
         {
             var document = Parse(body);
+            var maxLength = HtmlAllowance + (MaxHtmlPerCharacter * body.Length);
+            if (document.Descendants<LinkInline>().Sum(l => (long)(l.Url?.Length ?? 0)) > maxLength)
+                return PlainText(body);
             var pictures = 0;
             foreach (var link in document.Descendants<LinkInline>().Where(l => !l.IsAutoLink).ToList())
                 Sanitize(link, ref pictures);
@@ -92,7 +106,8 @@ public sealed partial class MarkdownText(TimeProvider time)
             if (TextDirection.CanBeRightToLeft(body))
                 foreach (var block in document.Where(b => b is not CodeBlock))
                     block.GetAttributes().AddPropertyIfNotExist("dir", "auto");
-            return WithTabStops(document.ToHtml(Pipeline));
+            var html = WithTabStops(document.ToHtml(Pipeline));
+            return html.Length <= maxLength ? html : PlainText(body);
         }
         catch (Exception)
         {
@@ -155,7 +170,18 @@ public sealed partial class MarkdownText(TimeProvider time)
     private static string WithoutColors(string body) => TerminalSequence().Replace(body, "");
 
     /// <summary>Parsing this text could take seconds. It is shown as it was written.</summary>
-    internal static bool IsTooComplex(string body) => CountDelimiters(body) > MaxDelimiters || DeepLine().IsMatch(body);
+    internal static bool IsTooComplex(string body) =>
+        CountDelimiters(body) > MaxDelimiters || MostCells(body) > MaxCellsPerCharacter * body.Length || DeepLine().IsMatch(body);
+
+    /// <summary>The number of cells if all lines with a vertical bar were one table.</summary>
+    private static long MostCells(string body)
+    {
+        var (rows, columns) = (0L, 0);
+        foreach (var line in body.AsSpan().SplitAny('\r', '\n'))
+            if (body.AsSpan(line).Count('|') is > 0 and var bars)
+                (rows, columns) = (rows + 1, Math.Max(columns, bars));
+        return rows * columns;
+    }
 
     /// <summary>Escaped characters do not count. Imported emails can have many.</summary>
     private static int CountDelimiters(string body)

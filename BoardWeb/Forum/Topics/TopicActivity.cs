@@ -75,8 +75,9 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
                 found[topic] = known.Value.Activity;
         List<Guid> missing = [.. versions.Keys.Where(t => !found.ContainsKey(t))];
         if (missing.Count > 0)
-            foreach (var (topic, activity) in await database.ReadAsync(c => Read(c, missing), cancel))
+            foreach (var (topic, withExcerpts) in await database.ReadAsync(c => Read(c, missing), cancel))
             {
+                var activity = withExcerpts();
                 found[topic] = activity;
                 _known.Put(topic, (versions[topic], activity));
             }
@@ -115,7 +116,8 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
         return names.ToDictionary(n => n.Key, n => n.Value ?? AccountName.DisplayName(null, n.Key, false));
     }
 
-    private static Dictionary<Guid, TopicActivity> Read(DbConnection connection, List<Guid> topics)
+    /// <summary>The results parse Markdown when they are called, so that no thread of the database does it.</summary>
+    private static Dictionary<Guid, Func<TopicActivity>> Read(DbConnection connection, List<Guid> topics)
     {
         var latest = Latest(connection, topics);
         var counts = latest
@@ -123,17 +125,14 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
             .ToDictionary(t => t.Key, t => (Posts: t.Count(), First: t.Last().Id));
         foreach (var (topic, count) in Counts(connection, [.. latest.Select(t => t.Key).Where(t => !counts.ContainsKey(t))]))
             counts[topic] = count;
-        var excerpts = Excerpts(connection, [.. counts.Values.Select(c => c.First).Concat(latest.Select(t => t.First().Id)).Distinct()]);
+        var texts = Beginnings(connection, [.. counts.Values.Select(c => c.First).Concat(latest.Select(t => t.First().Id)).Distinct()]);
         return counts.ToDictionary(
             c => c.Key,
-            c => new TopicActivity(
-                c.Value.Posts,
-                [],
-                excerpts.GetValueOrDefault(c.Value.First, Excerpt.Empty),
-                latest[c.Key].Select(p => excerpts.GetValueOrDefault(p.Id)).FirstOrDefault() ?? Excerpt.Empty,
-                [.. latest[c.Key]]
-            )
+            Func<TopicActivity> (c) =>
+                () => new(c.Value.Posts, [], ExcerptOf(c.Value.First), ExcerptOf(latest[c.Key].First().Id), [.. latest[c.Key]])
         );
+
+        Excerpt ExcerptOf(Guid post) => texts.TryGetValue(post, out var text) ? Excerpt.Of(text) : Excerpt.Empty;
     }
 
     private static Dictionary<Guid, (int Posts, Guid First)> Counts(DbConnection connection, List<Guid> topics)
@@ -184,7 +183,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
             .ToDictionary(r => Ids.Of(r.Id), r => AccountName.DisplayName(r.Name, Ids.Of(r.Id), r.Shared != 0));
 
     /// <summary>The beginnings of these posts. Deleted posts are left out.</summary>
-    private static Dictionary<Guid, Excerpt> Excerpts(DbConnection connection, List<Guid> posts)
+    private static Dictionary<Guid, string> Beginnings(DbConnection connection, List<Guid> posts)
     {
         if (posts.Count == 0)
             return [];
@@ -196,6 +195,6 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
             )
             .Select(r => (Id: Ids.Of(r.Id), r.Body, State: changed.GetValueOrDefault(Ids.Of(r.Id), PostState.AsWritten)))
             .Where(p => p.State.Deleted is null)
-            .ToDictionary(p => p.Id, p => Excerpt.Of(p.State.Edit?.Body ?? p.Body));
+            .ToDictionary(p => p.Id, p => p.State.Edit?.Body ?? p.Body);
     }
 }

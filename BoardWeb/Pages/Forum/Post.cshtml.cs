@@ -12,14 +12,11 @@ using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages.Forum;
 
-/// <summary>An entry in the history of a post.</summary>
-/// <param name="Changes">The differences of an edit as HTML; null for other changes, and for older edits that are not opened.</param>
-public sealed record HistoryStep(Revision Revision, string? Changes);
-
 /// <summary>A post with its history, and the actions that the user can take.</summary>
 [TakesFiles]
 public sealed class PostModel(
     PostReader posts,
+    PostHistory history,
     TopicReader topics,
     Posting posting,
     PostDeletion deletion,
@@ -31,9 +28,6 @@ public sealed class PostModel(
     LastWrite lastWrite
 ) : WritingPage(drafts, lastWrite)
 {
-    /// <summary>The number of latest entries in the history whose changes are shown at once. Comparing texts takes time.</summary>
-    private const int OpenSteps = 3;
-
     /// <summary>An older edit whose changes the reader has opened.</summary>
     [FromQuery]
     public Guid? Change { get; set; }
@@ -172,20 +166,8 @@ public sealed class PostModel(
         ];
         if (Me is { } me)
             Mine = await reactions.MineAsync(id, me, cancel);
-        if (!PostPermissions.MaySeeHistory(post, User) || post.State.Latest == Guid.Empty)
-            return true;
-        var text = (await posts.OriginalAsync(id, cancel))?.Body ?? "";
-        var steps = new List<HistoryStep>();
-        var history = await posts.HistoryAsync(id, cancel);
-        foreach (var revision in history)
-        {
-            cancel.ThrowIfCancellationRequested();
-            var isOpen = revision.Id == Change || history.Count - steps.Count <= OpenSteps;
-            steps.Add(new(revision, isOpen && revision.Body is { } body ? TextDiff.ToHtml(text, body) : null));
-            text = revision.Body ?? text;
-        }
-        steps.Reverse(); // the latest first
-        History = steps;
+        if (PostPermissions.MaySeeHistory(post, User) && post.State.Latest != Guid.Empty)
+            History = await history.OfAsync(id, Change, cancel);
         return true;
     }
 

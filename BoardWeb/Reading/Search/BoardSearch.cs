@@ -142,7 +142,13 @@ public sealed class BoardSearch(
             : null;
         if (hits.Count > limit)
             hits.RemoveRange(limit, hits.Count - limit);
-        return new([.. hits.Select(h => new SearchHit(h.Post, h.Title, SearchExcerpt.Of(query, h.Post.Body)))], next, null);
+        return new([.. hits.Select(h => new SearchHit(h.Post, h.Title, ExcerptOf(h.Post)))], next, null);
+
+        string ExcerptOf(PostView post)
+        {
+            cancel.ThrowIfCancellationRequested(); // each excerpt parses a whole post
+            return SearchExcerpt.Of(query, post.Body);
+        }
     }
 
     /// <summary>A cursor at the same place. The last match can be a post that the user cannot see, so its id must not be
