@@ -38,10 +38,10 @@ namespace Connect.BoardWeb;
 public static class Board
 {
     /// <summary>
-    /// The maximum number of open connections: 5,000 live streams (<see cref="ArrivalWatch.MaxSubscribers"/>) and 5,000 others. Further
+    /// The maximum number of open connections: 10,000 live streams (<see cref="ArrivalWatch.MaxSubscribers"/>) and 5,000 others. Further
     /// connections are closed immediately.
     /// </summary>
-    public const int MaxConnections = 10_000;
+    public const int MaxConnections = 15_000;
 
     /// <param name="settings">The node's settings.</param>
     /// <param name="change">Changes services, for tests.</param>
@@ -119,6 +119,7 @@ public static class Board
             .AddSingleton<PostReader>()
             .AddSingleton<PostPages>()
             .AddSingleton<PostPositionReader>()
+            .AddSingleton<PostHistory>()
             .AddSingleton<VisiblePosts>()
             .AddSingleton<RepeatedForms>()
             .AddSingleton<Participants>()
@@ -197,6 +198,7 @@ public static class Board
         app.UseRateLimiter();
         app.UseAuthorization();
         GuestPageCache.Use(app);
+        WriteQuota.Use(app);
         Uploads.Use(app);
         app.MapHealth(settings.Name);
         app.MapOpenApi();

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Connect.Node.Security;
 using Connect.Node.Settings;
@@ -11,7 +12,7 @@ namespace Connect.BoardWeb.Tests.Stage;
 /// <summary>A board on a real port, with a fake daemon. Several boards can share one database server.</summary>
 public sealed class BoardNode : IAsyncDisposable
 {
-    private static int _guests,
+    private static int _clients,
         _furtherBoards;
 
     private BoardNode(WebApplication app, FakeDaemon daemon, NodeSettings settings) => (App, Daemon, Settings) = (app, daemon, settings);
@@ -80,8 +81,12 @@ public sealed class BoardNode : IAsyncDisposable
         var daemon = await FakeDaemon.StartAsync(settings, ClusterKeys.Load(settings.KeyFile), server.Engine == Engine.MariaDB ? 7u : 9u);
         daemon.SchemaStep = schemaStep ?? BoardSchema.Steps.Count;
         settings.Daemon.Url = daemon.Url;
-        // Secure hashes would take more processor time than anything else in these tests.
-        var app = Board.Build(settings, s => s.Configure<PasswordHasherOptions>(o => o.IterationCount = 1));
+        // Secure hashes would take more processor time than anything else in these tests. With the usual budget, the speed of the machine
+        // would decide who is slowed down.
+        var app = Board.Build(settings, s =>
+            s.Configure<PasswordHasherOptions>(o => o.IterationCount = 1)
+                .AddSingleton(new WorkBudget(TimeProvider.System, TimeSpan.FromDays(1)))
+        );
         app.Services.GetRequiredService<WriteBatcher>().Origin = name switch
         {
             "n1" or "m1" => null,
@@ -93,12 +98,13 @@ public sealed class BoardNode : IAsyncDisposable
     }
 
     /// <summary>
-    /// An HTTP client with this API token, or without one. Each guest has an address of their own, so that tests do not use up each other's
+    /// An HTTP client with this API token, or without one. Each client has an address of its own, so that tests do not use up each other's
     /// limits.
     /// </summary>
     /// <param name="token">The API token, or null.</param>
     /// <param name="retries">False for tests that expect a 503 (<see cref="RetryHandler"/>).</param>
-    public HttpClient Client(string? token = null, bool retries = true)
+    /// <param name="address">The client's address; null for a new one.</param>
+    public HttpClient Client(string? token = null, bool retries = true, string? address = null)
     {
         var sockets = new SocketsHttpHandler
         {
@@ -111,8 +117,8 @@ public sealed class BoardNode : IAsyncDisposable
         var http = new HttpClient(retries ? new RetryHandler(sockets) : sockets) { BaseAddress = new(Url) };
         if (token is not null)
             http.DefaultRequestHeaders.Authorization = new("Bearer", token);
-        else if (Interlocked.Increment(ref _guests) is var guest)
-            http.DefaultRequestHeaders.Add("X-Forwarded-For", $"10.{guest >> 16 & 255}.{guest >> 8 & 255}.{guest & 255}");
+        var number = Interlocked.Increment(ref _clients);
+        http.DefaultRequestHeaders.Add("X-Forwarded-For", address ?? $"10.{number >> 16 & 255}.{number >> 8 & 255}.{number & 255}");
         return http;
     }
 

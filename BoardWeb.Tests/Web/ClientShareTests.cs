@@ -18,8 +18,12 @@ public sealed class ClientShareTests(MariaDbStage ring)
     public async Task A_client_that_uses_its_whole_share_is_refused_and_others_are_served()
     {
         // At the same time, because each refusal comes after a wait.
+        var (topic, networks) = (await ring.TopicAsync(), 0);
         await Task.WhenAll(
-            CheckAsync(SharedResource.Pages, $"/t/{await ring.TopicAsync()}", HttpStatusCode.OK),
+            CheckAsync(SharedResource.Pages, $"/t/{topic}", HttpStatusCode.OK),
+            CheckAsync(SharedResource.Pages, $"/t/{Guid.CreateVersion7()}/live", HttpStatusCode.NotFound),
+            CheckAsync(SharedResource.Pages, $"/f/{Guid.CreateVersion7()}/missing.txt", HttpStatusCode.NotFound),
+            CheckAsync(SharedResource.Streams, $"/t/{Guid.CreateVersion7()}/live", HttpStatusCode.NotFound),
             CheckAsync(SharedResource.Searches, "/search?q=word", HttpStatusCode.OK),
             CheckAsync(SharedResource.Downloads, $"/f/{Guid.CreateVersion7()}/missing.txt", HttpStatusCode.NotFound)
         );
@@ -27,10 +31,9 @@ public sealed class ClientShareTests(MariaDbStage ring)
         async Task CheckAsync(SharedResource resource, string path, HttpStatusCode served)
         {
             using var other = ring.A.Client();
-            using var greedy = ring.A.Client();
-            greedy.DefaultRequestHeaders.Clear();
-            greedy.DefaultRequestHeaders.Add("X-Forwarded-For", $"2001:db8:5:{(int)resource}::2");
-            await using (new HeldShare(ring.A, resource, $"2001:db8:5:{(int)resource}::1"))
+            var network = $"2001:db8:5:{++networks}::";
+            using var greedy = ring.A.Client(address: network + "2");
+            await using (new HeldShare(ring.A, resource, network + "1"))
             {
                 var refused = await greedy.GetAsync(path);
                 Assert.Equal(HttpStatusCode.TooManyRequests, refused.StatusCode);
@@ -69,5 +72,5 @@ public sealed class ClientShareTests(MariaDbStage ring)
         Assert.Equal(Longest, page.QuerySelector("#reply textarea")!.TextContent.Trim());
     }
 
-    private static ClaimsPrincipal User(Guid account) => new(new ClaimsIdentity([new(ClaimTypes.NameIdentifier, $"{account:N}")], "test"));
+    internal static ClaimsPrincipal User(Guid account) => new(new ClaimsIdentity([new(ClaimTypes.NameIdentifier, $"{account:N}")], "test"));
 }

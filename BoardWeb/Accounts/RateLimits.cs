@@ -21,6 +21,16 @@ public static class RateLimits
     /// <summary>The time between two posts afterwards: 30 posts per minute.</summary>
     public static readonly TimeSpan PostEvery = TimeSpan.FromSeconds(2);
 
+    /// <summary>For all accounts at one address together: this many posts, then <see cref="AddressPostsPerSecond"/>.</summary>
+    public const int AddressPostBurst = 100;
+
+    public const int AddressPostsPerSecond = 5;
+
+    /// <summary>Exports for one address: this many, then one in <see cref="ExportEvery"/>. Each reads a whole account or channel.</summary>
+    public const int ExportBurst = 10;
+
+    public static readonly TimeSpan ExportEvery = TimeSpan.FromSeconds(30);
+
     /// <summary>Attempts to sign in, sign up or change a password, per minute and client address.</summary>
     public const int SignInsPerMinute = 10;
 
@@ -54,11 +64,15 @@ public static class RateLimits
             foreach (var proxy in settings.Web.TrustedProxies.Select(NodeSettings.NetworkOf).OfType<System.Net.IPNetwork>())
                 options.KnownIPNetworks.Add(proxy);
         });
-        services.AddSingleton(p => new ClientShares(LimitedClientOf, p.GetRequiredService<BoardMetrics>()));
+        services.AddSingleton<Func<HttpContext, LimitedClient?>>(LimitedClientOf);
+        services.AddSingleton<WorkBudget>().AddSingleton<ClientShares>().AddSingleton<WriteQuota>();
         services.AddRateLimiter(options =>
         {
             options.RejectionStatusCode = StatusCodes.Status429TooManyRequests;
-            options.GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, string>(Partition);
+            options.GlobalLimiter = PartitionedRateLimiter.CreateChained(
+                PartitionedRateLimiter.Create<HttpContext, string>(Partition),
+                PartitionedRateLimiter.Create<HttpContext, string>(PartitionOfAddress)
+            );
             options.OnRejected = async (context, _) =>
             {
                 context.HttpContext.RequestServices.GetRequiredService<BoardMetrics>().RateLimited.Inc();
@@ -77,11 +91,37 @@ public static class RateLimits
             ? Convert.ToHexString(address.GetAddressBytes().AsSpan(0, 8))
             : address?.MapToIPv4().ToString() ?? "";
 
-    /// <summary>The account, or the address of a guest; null for an unlimited token.</summary>
-    private static string? LimitedClientOf(HttpContext context) =>
+    /// <summary>Null for an unlimited token.</summary>
+    private static LimitedClient? LimitedClientOf(HttpContext context) =>
         context.User.HasClaim(Identity.Unlimited, "1")
             ? null
-            : Identity.AccountOf(context.User)?.ToString() ?? ClientOf(context.Connection.RemoteIpAddress);
+            : new(ClientOf(context.Connection.RemoteIpAddress), Identity.AccountOf(context.User)?.ToString());
+
+    private static bool IsAlwaysAllowed(HttpRequest request) =>
+        HttpMethods.IsGet(request.Method)
+        || HttpMethods.IsHead(request.Method)
+        || HttpMethods.IsOptions(request.Method)
+        || request.Path.StartsWithSegments("/signout");
+
+    /// <summary>The limits for all accounts at one address, because anybody can create many accounts.</summary>
+    private static RateLimitPartition<string> PartitionOfAddress(HttpContext context)
+    {
+        var isExport = context.GetEndpoint()?.Metadata.GetMetadata<UsesAttribute>()?.Resource == SharedResource.Exports;
+        var isPost = !IsAlwaysAllowed(context.Request) && !context.Request.Path.StartsWithSegments("/write");
+        if (!(isExport || isPost) || LimitedClientOf(context) is not { Account: not null } client)
+            return RateLimitPartition.GetNoLimiter("");
+        return isExport ? RateLimitPartition.GetTokenBucketLimiter("export:" + client.Address, _ => new()
+                {
+                    TokenLimit = ExportBurst,
+                    TokensPerPeriod = 1,
+                    ReplenishmentPeriod = ExportEvery,
+                }) : RateLimitPartition.GetTokenBucketLimiter("post:" + client.Address, _ => new()
+                {
+                    TokenLimit = AddressPostBurst,
+                    TokensPerPeriod = AddressPostsPerSecond,
+                    ReplenishmentPeriod = TimeSpan.FromSeconds(1),
+                });
+    }
 
     private static RateLimitPartition<string> Partition(HttpContext context)
     {
@@ -105,13 +145,7 @@ public static class RateLimits
                     ReplenishmentPeriod = TimeSpan.FromSeconds(1),
                 });
         }
-        if (
-            HttpMethods.IsGet(context.Request.Method)
-            || HttpMethods.IsHead(context.Request.Method)
-            || HttpMethods.IsOptions(context.Request.Method)
-        )
-            return RateLimitPartition.GetNoLimiter("");
-        if (path.StartsWithSegments("/signout"))
+        if (IsAlwaysAllowed(context.Request))
             return RateLimitPartition.GetNoLimiter("");
         if (
             path.StartsWithSegments("/signin")
@@ -129,7 +163,7 @@ public static class RateLimits
         }
         if (LimitedClientOf(context) is not { } who)
             return RateLimitPartition.GetNoLimiter("");
-        return RateLimitPartition.GetTokenBucketLimiter("post:" + who, _ => new()
+        return RateLimitPartition.GetTokenBucketLimiter("post:" + who.Name, _ => new()
             {
                 TokenLimit = PostBurst,
                 TokensPerPeriod = 1,

@@ -20,6 +20,9 @@ public sealed class Watermarks
 
     private readonly ImmutableSortedDictionary<long, Guid> _origins;
 
+    /// <summary>Kept, because thousands of live streams send the same watermarks.</summary>
+    private string? _text;
+
     private Watermarks(ImmutableSortedDictionary<long, Guid> origins) => _origins = origins;
 
     public IEnumerable<KeyValuePair<long, Guid>> Origins => _origins;
@@ -72,7 +75,9 @@ public sealed class Watermarks
     }
 
     /// <summary><c>1.ID,2.ID</c>: the id of a live event, and the parameter <c>after</c> of a live stream.</summary>
-    public override string ToString()
+    public override string ToString() => _text ??= Format();
+
+    private string Format()
     {
         var text = new StringBuilder();
         foreach (var (origin, id) in _origins)

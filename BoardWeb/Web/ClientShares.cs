@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Threading.RateLimiting;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Metrics;
@@ -10,18 +11,30 @@ public sealed record ShareLimit(int PerClient, int Waiting, int PerNode = int.Ma
 
 /// <summary>
 /// Gives each client a share of the resources of this node, so that one client cannot use them up (docs/limits.md). A client's further
-/// requests wait for its earlier ones, and never for those of other clients.
+/// requests wait for its earlier ones, and never for those from other addresses.
 /// </summary>
-/// <param name="clientOf">The account or address of a request; null if only the limits of the node apply to it.</param>
-public sealed class ClientShares(Func<HttpContext, string?> clientOf, BoardMetrics metrics) : IDisposable
+/// <param name="clientOf">Null if only the limits of the node apply to a request.</param>
+public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, WorkBudget budget, BoardMetrics metrics) : IDisposable
 {
     /// <summary>How long a request waits for its turn. 5 s, less than people wait for a page.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
 
-    /// <summary>A partition without a client stands for the whole node.</summary>
-    private readonly PartitionedRateLimiter<(SharedResource, string?)> _running = PartitionedRateLimiter.Create(
-        ((SharedResource, string?) share) => RateLimitPartition.GetConcurrencyLimiter(share, OptionsOf)
+    private readonly PartitionedRateLimiter<Share> _running = PartitionedRateLimiter.Create(
+        (Share share) => RateLimitPartition.GetConcurrencyLimiter(share, OptionsOf)
     );
+
+    private enum Holder
+    {
+        /// <summary>An account, or the guests at an address.</summary>
+        Client,
+
+        /// <summary>All accounts at an address.</summary>
+        Address,
+
+        /// <summary>An address that has exceeded its <see cref="WorkBudget"/>.</summary>
+        SlowedAddress,
+        Node,
+    }
 
     /// <summary>Many requests can wait, because hundreds of people can have the same address.</summary>
     public static ShareLimit LimitOf(SharedResource resource) =>
@@ -29,6 +42,7 @@ public sealed class ClientShares(Func<HttpContext, string?> clientOf, BoardMetri
         {
             SharedResource.Pages => new(PerClient: 4, Waiting: 2000),
             SharedResource.Searches => new(PerClient: 1, Waiting: 100), // the index runs three at a time
+            SharedResource.Streams => new(PerClient: 500, Waiting: 0), // ArrivalWatch has the limit of the node
             SharedResource.Downloads => new(PerClient: 16, Waiting: 500, PerNode: 128), // 512 KiB of memory each
             SharedResource.Uploads => new(PerClient: 2, Waiting: 0, PerNode: 8), // 17 MiB on disk and 8 MiB of memory each
             SharedResource.Exports => new(PerClient: 1, Waiting: 1, PerNode: 4),
@@ -51,18 +65,35 @@ public sealed class ClientShares(Func<HttpContext, string?> clientOf, BoardMetri
     /// <exception cref="NodeBusyException">Other clients use all of the resource.</exception>
     public async Task RunAsync(SharedResource resource, HttpContext context, RequestDelegate next)
     {
-        using var own = clientOf(context) is { } client ? await WaitAsync((resource, client), context.RequestAborted) : null;
-        using var all = _running.AttemptAcquire((resource, null));
-        if (!all.IsAcquired)
-            throw new NodeBusyException(
-                resource switch
-                {
-                    SharedResource.Downloads => T["BusyServingFiles"],
-                    SharedResource.Uploads => T["BusyUploads"],
-                    _ => T["BusyExports"],
-                }
-            );
-        await next(context);
+        using (await EnterAsync(resource, context))
+            await next(context);
+    }
+
+    /// <summary>Waits for the turn of a request, or of a part of it. The turn lasts until the result is disposed.</summary>
+    /// <inheritdoc cref="RunAsync" path="/exception"/>
+    public async ValueTask<IDisposable> EnterAsync(SharedResource resource, HttpContext context)
+    {
+        var turn = new Turn();
+        try
+        {
+            if (clientOf(context) is { } client)
+                await WaitForSharesAsync(turn, resource, client, context.RequestAborted);
+            if (!turn.TryAdd(_running.AttemptAcquire(new(resource, Holder.Node, ""))))
+                throw new NodeBusyException(
+                    resource switch
+                    {
+                        SharedResource.Downloads => T["BusyServingFiles"],
+                        SharedResource.Uploads => T["BusyUploads"],
+                        _ => T["BusyExports"],
+                    }
+                );
+            return turn;
+        }
+        catch
+        {
+            turn.Dispose();
+            throw;
+        }
     }
 
     public void Dispose() => _running.Dispose();
@@ -75,24 +106,45 @@ public sealed class ClientShares(Func<HttpContext, string?> clientOf, BoardMetri
                 : SharedResource.None
         );
 
-    private static ConcurrencyLimiterOptions OptionsOf((SharedResource Resource, string? Client) share)
+    private static ConcurrencyLimiterOptions OptionsOf(Share share)
     {
         var limit = LimitOf(share.Resource);
-        return share.Client is null
-            ? new() { PermitLimit = limit.PerNode }
-            : new() { PermitLimit = limit.PerClient, QueueLimit = limit.Waiting };
+        var (running, waiting) = share.Holder switch
+        {
+            Holder.Client => (limit.PerClient, limit.Waiting),
+            Holder.Address => (limit.PerClient * LimitedClient.SharesOfAddress, limit.Waiting * LimitedClient.SharesOfAddress),
+            Holder.SlowedAddress => (1, limit.Waiting),
+            _ => (limit.PerNode, 0),
+        };
+        return new() { PermitLimit = running, QueueLimit = waiting };
     }
 
-    private async ValueTask<RateLimitLease> WaitAsync((SharedResource, string?) share, CancellationToken cancel)
+    private async ValueTask WaitForSharesAsync(Turn turn, SharedResource resource, LimitedClient client, CancellationToken cancel)
     {
-        if (_running.AttemptAcquire(share) is { IsAcquired: true } free)
-            return free;
+        await WaitAsync(turn, new(resource, Holder.Client, client.Name), cancel);
+        if (client.Account is not null)
+            await WaitAsync(turn, new(resource, Holder.Address, client.Address), cancel);
+        // The duration of other requests depends on the speed of the client, and says nothing about work.
+        if (resource is not (SharedResource.Pages or SharedResource.Searches))
+            return;
+        if (budget.MustSlowDown(client.Address))
+        {
+            await WaitAsync(turn, new(SharedResource.Pages, Holder.SlowedAddress, client.Address), cancel);
+            await Task.Delay(budget.PauseOf(client.Address), cancel);
+        }
+        turn.Add(budget.Measure(client.Address));
+    }
+
+    private async ValueTask WaitAsync(Turn turn, Share share, CancellationToken cancel)
+    {
+        if (turn.TryAdd(_running.AttemptAcquire(share)))
+            return;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(MaxWait);
+        deadline.CancelAfter(turn.WaitLeft);
         try
         {
-            if (await _running.AcquireAsync(share, 1, deadline.Token) is { IsAcquired: true } turn)
-                return turn;
+            if (turn.TryAdd(await _running.AcquireAsync(share, 1, deadline.Token)))
+                return;
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
@@ -100,5 +152,31 @@ public sealed class ClientShares(Func<HttpContext, string?> clientOf, BoardMetri
         }
         metrics.RateLimited.Inc();
         throw new TooManyRequestsException(T["TooManyAtOnce"], MaxWait);
+    }
+
+    private readonly record struct Share(SharedResource Resource, Holder Holder, string Name);
+
+    /// <summary>What a request holds. It is released in reverse order.</summary>
+    private sealed class Turn : IDisposable
+    {
+        private readonly long _began = Stopwatch.GetTimestamp();
+        private readonly Stack<IDisposable> _held = new();
+
+        public TimeSpan WaitLeft => MaxWait - Stopwatch.GetElapsedTime(_began) is { Ticks: > 0 } left ? left : TimeSpan.Zero;
+
+        public void Add(IDisposable held) => _held.Push(held);
+
+        public bool TryAdd(RateLimitLease lease)
+        {
+            if (lease.IsAcquired)
+                Add(lease);
+            return lease.IsAcquired;
+        }
+
+        public void Dispose()
+        {
+            while (_held.TryPop(out var held))
+                held.Dispose();
+        }
     }
 }

@@ -9,6 +9,9 @@ public enum SharedResource
     /// <summary>Database connections and processor time. The default for requests that only read.</summary>
     Pages,
     Searches,
+
+    /// <summary>Open live streams.</summary>
+    Streams,
     Downloads,
     Uploads,
 

@@ -28,7 +28,7 @@ internal static class WritingEndpoints
     {
         var writing = app.MapGroup("/write").ExcludeFromDescription().DisableAntiforgery().AddEndpointFilter(CheckAsync);
         writing.MapPost("/draft", SaveDraftAsync);
-        writing.MapPost("/preview", PreviewAsync);
+        writing.MapPost("/preview", PreviewAsync).WithMetadata(new UsesAttribute(SharedResource.Pages));
         writing.MapPost("/file", UploadAsync).WithMetadata(new TakesFilesAttribute());
         writing.MapPost("/read", ReadAsync);
         writing.MapGet("/people", PeopleAsync);

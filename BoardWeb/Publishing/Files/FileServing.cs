@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Web;
+using Connect.Node.Database;
 using Connect.Node.Files;
 using Microsoft.Net.Http.Headers;
 
@@ -9,7 +10,7 @@ namespace Connect.BoardWeb.Publishing.Files;
 /// <c>GET /f/{id}/{name}</c>: sends a file from this node's database server, part by part. Images are displayed, all other files are only
 /// downloaded. The content security policy prevents any file from running scripts on the board.
 /// </summary>
-public sealed class FileServing(FileReader files)
+public sealed class FileServing(FileReader files, ClientShares shares)
 {
     /// <summary>The number of parts in one query.</summary>
     public const int PartsAtATime = 8;
@@ -38,12 +39,9 @@ public sealed class FileServing(FileReader files)
 
     private async Task<IResult> ServeAsync(Guid id, string name, HttpContext context)
     {
+        var file = await InTurnAsync(context, () => files.FindAsync(id, context.User, context.RequestAborted));
         // The name is only compared with the stored one, and never used as a path.
-        if (
-            await files.FindAsync(id, context.User, context.RequestAborted) is not { } file
-            || file.Named(name) is not { } content
-            || !FilePermissions.MaySee(file, context.User)
-        )
+        if (file?.Named(name) is not { } content || !FilePermissions.MaySee(file, context.User))
             return Results.NotFound();
         AddHeaders(context, file, content);
         var tag = new EntityTagHeaderValue($"\"{content.Id:N}\"");
@@ -59,6 +57,13 @@ public sealed class FileServing(FileReader files)
         if (!HttpMethods.IsHead(context.Request.Method))
             await SendAsync(content, context);
         return Results.Empty;
+    }
+
+    /// <summary>Queries count like pages. Otherwise fast downloads of one client could use all connections to the database.</summary>
+    private async Task<TResult> InTurnAsync<TResult>(HttpContext context, Func<Task<TResult>> query)
+    {
+        using (await shares.EnterAsync(SharedResource.Pages, context))
+            return await query();
     }
 
     private static void AddHeaders(HttpContext context, StoredFile file, Content content)
@@ -82,11 +87,12 @@ public sealed class FileServing(FileReader files)
         try
         {
             for (var first = 0; first < FileRules.PartsOf(content.Size); first += PartsAtATime)
-                foreach (var part in await files.PartsAsync(content.Id, first, PartsAtATime, late.Token))
+                foreach (var part in await InTurnAsync(context, () => files.PartsAsync(content.Id, first, PartsAtATime, late.Token)))
                     await context.Response.Body.WriteAsync(part, late.Token);
         }
         catch (Exception e)
-            when (e is OperationCanceledException or Node.Database.DatabaseUnavailableException && context.Response.HasStarted)
+            when (e is OperationCanceledException or DatabaseUnavailableException or TooManyRequestsException && context.Response.HasStarted
+            )
         {
             context.Abort(); // abort, so that an incomplete file is not taken for a complete one
         }

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Threading.Channels;
 using Connect.BoardWeb.Data;
@@ -38,17 +37,17 @@ public sealed class ArrivalWatch : BackgroundService
     /// <summary>The maximum number of changes from one origin in a poll. The next poll continues.</summary>
     private const int MaxPerPoll = 500;
 
-    /// <summary>The maximum number of live streams on this node.</summary>
-    public const int MaxSubscribers = 5000;
+    /// <summary>The maximum number of live streams on this node: 5,000 of its own, and as many of a node that has failed.</summary>
+    public const int MaxSubscribers = 10_000;
 
     private readonly BoardDatabase _database;
     private readonly PostReader _posts;
     private readonly TopicDirectory _directory;
     private readonly BoardMetrics _metrics;
     private readonly ILogger<ArrivalWatch> _log;
-    private readonly ConcurrentDictionary<Guid, Topic> _topics = new();
     private readonly SemaphoreSlim _wake = new(0, 1);
     private readonly Lock _gate = new();
+    private readonly Dictionary<Guid, HashSet<Subscription>> _topics = [];
     private int _subscribers;
     private TaskCompletionSource<Watermarks> _started = NewStart();
     private volatile Watermarks? _marks;
@@ -74,6 +73,7 @@ public sealed class ArrivalWatch : BackgroundService
     /// answer.</exception>
     public async Task<Subscription> SubscribeAsync(Guid topic, CancellationToken cancel)
     {
+        var subscription = new Subscription(this, topic);
         Task<Watermarks> started;
         lock (_gate)
         {
@@ -82,10 +82,11 @@ public sealed class ArrivalWatch : BackgroundService
                     $"This server has reached its limit of {MaxSubscribers} live connections. Try again in a few seconds."
                 );
             _subscribers++;
+            if (!_topics.TryGetValue(topic, out var others))
+                _topics[topic] = others = [];
+            others.Add(subscription);
             started = _started.Task;
         }
-        var subscription = new Subscription(this, topic);
-        _topics.AddOrUpdate(topic, _ => new Topic([subscription]), (_, t) => new Topic([.. t.Subscriptions, subscription]));
         _metrics.Subscribers.Inc();
         Wake();
         try
@@ -155,10 +156,9 @@ public sealed class ArrivalWatch : BackgroundService
                 seen = seen.With(arrived.Origin, arrived.Id);
                 _metrics.Arrivals.Inc();
                 _metrics.ArrivalDelay.Observe(Math.Max(0, (DateTimeOffset.UtcNow - Uuid7.TimeOf(arrived.Id)).TotalSeconds));
-                foreach (var id in new[] { arrived.Post.Topic, AllTopics })
-                    if (_topics.TryGetValue(id, out var topic))
-                        foreach (var subscription in topic.Subscriptions)
-                            subscription.Push(new(arrived, seen), _metrics);
+                var arrival = new Arrival(arrived, seen);
+                foreach (var subscription in SubscribersOf(arrived.Post.Topic))
+                    subscription.Push(arrival, _metrics);
             }
             _marks = after;
             _started.TrySetResult(after);
@@ -174,8 +174,9 @@ public sealed class ArrivalWatch : BackgroundService
             // Skip these changes after an unexpected error, because it would probably repeat. Subscribers are told to reload the page.
             _log.LogError(e, "New posts are skipped after an unexpected error");
             _marks = null;
-            foreach (var subscription in _topics.Values.SelectMany(t => t.Subscriptions))
-                subscription.Miss();
+            lock (_gate)
+                foreach (var subscription in _topics.Values.SelectMany(t => t))
+                    subscription.Miss();
             return false;
         }
     }
@@ -214,32 +215,26 @@ public sealed class ArrivalWatch : BackgroundService
         base.Dispose();
     }
 
+    private Subscription[] SubscribersOf(Guid topic)
+    {
+        lock (_gate)
+            return [.. _topics.GetValueOrDefault(topic) ?? [], .. _topics.GetValueOrDefault(AllTopics) ?? []];
+    }
+
     private void Remove(Subscription subscription)
     {
-        while (_topics.TryGetValue(subscription.TopicId, out var topic))
-        {
-            var rest = topic.Subscriptions.Where(s => s != subscription).ToArray();
-            if (rest.Length == topic.Subscriptions.Length)
-                return;
-            if (
-                rest.Length == 0
-                    ? _topics.TryRemove(new(subscription.TopicId, topic))
-                    : _topics.TryUpdate(subscription.TopicId, new Topic(rest), topic)
-            )
-                break;
-        }
         lock (_gate)
+        {
+            var all = _topics[subscription.TopicId];
+            all.Remove(subscription);
+            if (all.Count == 0)
+                _topics.Remove(subscription.TopicId);
             _subscribers--;
+        }
         _metrics.Subscribers.Dec();
     }
 
     private static TaskCompletionSource<Watermarks> NewStart() => new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    /// <summary>The subscribers of a topic. It is a class, so that the dictionary compares it by reference.</summary>
-    private sealed class Topic(Subscription[] subscriptions)
-    {
-        public Subscription[] Subscriptions => subscriptions;
-    }
 
     /// <summary>
     /// The live stream of one reader. If a reader is too slow, the oldest events are dropped, and the reader is told to reload the page.

@@ -22,7 +22,7 @@ namespace Connect.BoardWeb.Reading.Live;
 public static class LiveEndpoint
 {
     public static void MapLive(this WebApplication app) =>
-        app.MapGet("/t/{topic:guid}/live", ListenAsync).WithMetadata(new UsesAttribute(SharedResource.None)).ExcludeFromDescription();
+        app.MapGet("/t/{topic:guid}/live", ListenAsync).WithMetadata(new UsesAttribute(SharedResource.Streams)).ExcludeFromDescription();
 
     private static async Task<Results<ServerSentEventsResult<string>, NotFound>> ListenAsync(
         Guid topic,
@@ -36,10 +36,13 @@ public static class LiveEndpoint
         PostReader posts,
         PostHtml html,
         ModerationCount waiting,
-        LiveStreams streams
+        LiveStreams streams,
+        ClientShares shares
     )
     {
         var cancel = context.RequestAborted;
+        // The queries at the start count like a page.
+        using var turn = await shares.EnterAsync(SharedResource.Pages, context);
         if (await topics.FindAsync(topic, context.User, cancel) is not { } found)
             return TypedResults.NotFound();
         var marks = Watermarks.Parse(context.Request.Headers["Last-Event-ID"]) ?? Watermarks.Parse(after);
@@ -89,7 +92,7 @@ public static class LiveEndpoint
     {
         using var end = streams.Until(cancel);
         yield return new("hello", "ping") { EventId = marks.ToString(), ReconnectionInterval = TimeSpan.FromSeconds(1) };
-        if (missed.Count > PostReader.MaxMissed)
+        if (PostReader.CountFitting(missed.Select(m => m.Post), PostReader.MaxMissed) < missed.Count)
         {
             yield return new("missed", "reload");
             yield break;
@@ -100,10 +103,11 @@ public static class LiveEndpoint
             if (arrived.Post.IsSeenBy(user))
                 yield return new(await html.RenderAsync(arrived.Post, null, cancel), "post") { EventId = marks.ToString() };
         }
+        using var events = new LiveEvents(subscription, presence, user, end.Token);
         int? shown = null;
         while (!end.IsCancellationRequested)
         {
-            var silent = !await LiveEvents.WaitAsync(subscription, presence, user, end.Token);
+            var silent = !await events.WaitAsync();
             if (end.IsCancellationRequested)
                 yield break;
             if (await readerAsync() is not { } reader)

@@ -4,8 +4,17 @@ using Connect.BoardWeb.Reading.Presence;
 
 namespace Connect.BoardWeb.Reading.Live;
 
-/// <summary>Waits for the next event of a live stream.</summary>
-internal static class LiveEvents
+/// <summary>
+/// Waits for the events of one live stream. A post wakes thousands of streams, so the waits that have not ended are kept for the next time.
+/// Cancelling them would cost an exception for each stream.
+/// </summary>
+/// <param name="end">Cancelled when the stream ends.</param>
+internal sealed class LiveEvents(
+    ArrivalWatch.Subscription subscription,
+    PresenceWatch.Subscription presence,
+    ClaimsPrincipal user,
+    CancellationToken end
+) : IDisposable
 {
     /// <summary>The time between two pings. 15 s, less than the idle timeout of proxies.</summary>
     private static readonly TimeSpan PingEvery = TimeSpan.FromSeconds(15);
@@ -13,25 +22,32 @@ internal static class LiveEvents
     /// <summary>As <see cref="PingEvery"/>, for moderators. Each ping checks how many entries wait for them. 3 s.</summary>
     private static readonly TimeSpan ModeratorPingEvery = TimeSpan.FromSeconds(3);
 
+    private readonly PeriodicTimer _silence = new(Identity.MayModerate(user) ? ModeratorPingEvery : PingEvery);
+    private Task _arrival = Task.CompletedTask,
+        _line = Task.CompletedTask,
+        _ping = Task.CompletedTask;
+
+    private bool HasEvent => subscription.Arrivals.TryPeek(out _) || presence.Lines.TryPeek(out _);
+
     /// <summary>Waits for an event. Returns false if it is time for a ping or if the stream ends.</summary>
-    public static async Task<bool> WaitAsync(
-        ArrivalWatch.Subscription subscription,
-        PresenceWatch.Subscription presence,
-        ClaimsPrincipal user,
-        CancellationToken cancel
-    )
+    public async ValueTask<bool> WaitAsync()
     {
-        if (subscription.Arrivals.TryPeek(out _) || presence.Lines.TryPeek(out _))
+        if (HasEvent)
             return true;
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(Identity.MayModerate(user) ? ModeratorPingEvery : PingEvery);
-        var (arrival, line) = (
-            subscription.Arrivals.WaitToReadAsync(limit.Token).AsTask(),
-            presence.Lines.WaitToReadAsync(limit.Token).AsTask()
-        );
-        var first = await Task.WhenAny(arrival, line);
-        // Cancel the other wait.
-        await limit.CancelAsync();
-        return first.IsCompletedSuccessfully;
+        _silence.Period = _silence.Period; // starts it again
+        if (_ping.IsCompleted)
+            _ping = _silence.WaitForNextTickAsync(end).AsTask();
+        // An earlier wait can end after its event has been read.
+        while (!HasEvent && !_ping.IsCompleted)
+        {
+            if (_arrival.IsCompleted)
+                _arrival = subscription.Arrivals.WaitToReadAsync(CancellationToken.None).AsTask();
+            if (_line.IsCompleted)
+                _line = presence.Lines.WaitToReadAsync(CancellationToken.None).AsTask();
+            await Task.WhenAny(_arrival, _line, _ping);
+        }
+        return !_ping.IsCompleted;
     }
+
+    public void Dispose() => _silence.Dispose();
 }

@@ -67,7 +67,7 @@ public static class LiveListEndpoint
                     );
                 }
             )
-            .WithMetadata(new UsesAttribute(SharedResource.None))
+            .WithMetadata(new UsesAttribute(SharedResource.Streams))
             .ExcludeFromDescription();
 
     private static async IAsyncEnumerable<SseItem<string>> StreamAsync(
@@ -86,10 +86,11 @@ public static class LiveListEndpoint
         using var end = streams.Until(cancel);
         using var ofMember = Identity.AccountOf(user) is null ? null : pace.Open();
         yield return new("hello", "ping") { ReconnectionInterval = TimeSpan.FromSeconds(1) };
+        using var events = new LiveEvents(subscription, presence, user, end.Token);
         int? shown = null;
         while (!end.IsCancellationRequested)
         {
-            var silent = !await LiveEvents.WaitAsync(subscription, presence, user, end.Token);
+            var silent = !await events.WaitAsync();
             if (end.IsCancellationRequested)
                 yield break;
             if (silent)

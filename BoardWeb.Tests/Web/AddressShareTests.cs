@@ -1,0 +1,133 @@
+using System.Net;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Metrics;
+using Connect.BoardWeb.Tests.Pages;
+using Connect.BoardWeb.Tests.Stage;
+using Connect.BoardWeb.Web;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Time.Testing;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Web;
+
+/// <summary>Anybody can create many accounts, so an address has limits too.</summary>
+public sealed class AddressShareTests(MariaDbStage ring)
+{
+    private const string Greedy = "192.0.2.1",
+        Other = "192.0.2.2";
+
+    private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
+
+    private readonly FakeTimeProvider _time = new();
+
+    [Fact]
+    public async Task Many_accounts_at_one_address_get_only_two_shares()
+    {
+        using var shares = Shares(new(_time));
+        for (var i = 0; i < ClientShares.LimitOf(SharedResource.Uploads).PerClient * LimitedClient.SharesOfAddress; i++)
+            await shares.EnterAsync(SharedResource.Uploads, Request(Greedy, $"account {i}"));
+        var further = shares.EnterAsync(SharedResource.Uploads, Request(Greedy, "x")).AsTask();
+        await Assert.ThrowsAsync<TooManyRequestsException>(() => further);
+        for (var i = 0; i < ClientShares.LimitOf(SharedResource.Uploads).PerClient; i++)
+            await shares.EnterAsync(SharedResource.Uploads, Request(Other, "x")); // the refused request holds nothing
+    }
+
+    [Fact]
+    public void An_address_above_its_budget_is_slowed_down_only_while_others_use_the_node()
+    {
+        var budget = new WorkBudget(_time, TimeSpan.FromMinutes(1));
+        Assert.False(budget.MustSlowDown(Greedy));
+        Work(budget, Greedy, TimeSpan.FromMinutes(2));
+        Assert.False(budget.MustSlowDown(Greedy));
+        Assert.False(budget.MustSlowDown(Other));
+        Assert.True(budget.MustSlowDown(Greedy));
+        Work(budget, Greedy, TimeSpan.FromMilliseconds(100));
+        Assert.Equal((TimeSpan.FromMilliseconds(300), TimeSpan.Zero), (budget.PauseOf(Greedy), budget.PauseOf(Other)));
+        _time.Advance(WorkBudget.OthersCountFor);
+        Assert.False(budget.MustSlowDown(Greedy));
+        _time.Advance(TimeSpan.FromMinutes(WorkBudget.OneSecondIn));
+        Assert.False(budget.MustSlowDown(Other));
+        Assert.False(budget.MustSlowDown(Greedy));
+    }
+
+    [Fact]
+    public async Task The_requests_of_a_slowed_address_run_one_after_the_other()
+    {
+        var budget = new WorkBudget(_time, Burst);
+        using var shares = Shares(budget);
+        using (await shares.EnterAsync(SharedResource.Pages, Request(Greedy, "one")))
+            _time.Advance(2 * Burst);
+        Work(budget, Greedy, TimeSpan.Zero); // no pause
+        (await shares.EnterAsync(SharedResource.Pages, Request(Other, null))).Dispose();
+        var first = await shares.EnterAsync(SharedResource.Pages, Request(Greedy, "one"));
+        var second = shares.EnterAsync(SharedResource.Searches, Request(Greedy, "two")).AsTask();
+        Assert.False(second.IsCompleted);
+        first.Dispose();
+        (await second).Dispose();
+    }
+
+    [Fact]
+    public async Task Written_bytes_are_limited_for_an_account_and_for_all_accounts_at_an_address()
+    {
+        const int Large = WriteQuota.SmallBytes + 1;
+        var quota = new WriteQuota(ClientOf, _time);
+        await SendAsync(Greedy, "one", WriteQuota.BytesPerDay + 1, StatusCodes.Status403Forbidden); // wrote nothing
+        await SendAsync(Greedy, "one", WriteQuota.BytesPerDay);
+        await quota.RunAsync(Chunked(Greedy, "one", Large), context => context.Request.Body.CopyToAsync(Stream.Null));
+        await Assert.ThrowsAsync<TooManyRequestsException>(() => SendAsync(Other, "one", Large));
+        await SendAsync(Greedy, "one", WriteQuota.SmallBytes);
+        await SendAsync(Greedy, "two", WriteQuota.BytesPerDay);
+        var refused = await Assert.ThrowsAsync<TooManyRequestsException>(() => SendAsync(Greedy, "three", Large));
+        await SendAsync(Other, "three", Large);
+        _time.Advance(TimeSpan.FromSeconds(refused.Seconds));
+        await SendAsync(Greedy, "three", Large);
+
+        Task SendAsync(string address, string account, int bytes, int status = StatusCodes.Status201Created)
+        {
+            var context = Request(address, account);
+            (context.Request.ContentLength, context.Response.StatusCode) = (bytes, status);
+            return quota.RunAsync(context, _ => Task.CompletedTask);
+        }
+    }
+
+    [Fact]
+    public async Task A_board_refuses_writes_and_exports_of_an_address_above_its_limits()
+    {
+        const string Address = "192.0.2.3";
+        using var member = ring.A.Client(await ring.MemberAsync($"Greedy {PageTests.Unique()}"), address: Address);
+        var used = new DefaultHttpContext
+        {
+            Connection = { RemoteIpAddress = IPAddress.Parse(Address) },
+            Request = { ContentLength = 3L * WriteQuota.BytesPerDay },
+            User = ClientShareTests.User(Guid.NewGuid()),
+        };
+        await ring.A.Service<WriteQuota>().RunAsync(used, _ => Task.CompletedTask);
+        var file = await member.PostAsync("/api/v1/files?name=a.txt", new StringContent(new('a', WriteQuota.SmallBytes + 1)));
+        Assert.Equal((HttpStatusCode.TooManyRequests, true), (file.StatusCode, file.Headers.RetryAfter is not null));
+
+        var exports = new List<HttpStatusCode>();
+        for (var i = 0; i < 2 * RateLimits.ExportBurst; i++)
+            exports.Add((await member.GetAsync("/api/v1/channels/missing/export.mbox")).StatusCode);
+        Assert.Equal([HttpStatusCode.NotFound, HttpStatusCode.TooManyRequests], exports.Distinct());
+    }
+
+    private static LimitedClient? ClientOf(HttpContext context) => (LimitedClient?)context.Items[nameof(LimitedClient)];
+
+    private static DefaultHttpContext Request(string address, string? account) =>
+        new() { Items = { [nameof(LimitedClient)] = new LimitedClient(address, account) } };
+
+    private static DefaultHttpContext Chunked(string address, string account, int bytes)
+    {
+        var context = Request(address, account);
+        context.Request.Body = System.IO.Pipelines.PipeReader.Create(new System.Buffers.ReadOnlySequence<byte>(new byte[bytes])).AsStream();
+        return context;
+    }
+
+    private ClientShares Shares(WorkBudget budget) => new(ClientOf, budget, ring.A.Service<BoardMetrics>());
+
+    private void Work(WorkBudget budget, string address, TimeSpan duration)
+    {
+        using (budget.Measure(address))
+            _time.Advance(duration);
+    }
+}

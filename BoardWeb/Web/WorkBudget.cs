@@ -1,0 +1,61 @@
+using Connect.BoardWeb.Data;
+
+namespace Connect.BoardWeb.Web;
+
+/// <summary>
+/// Counts how long the requests of each address run. An address that needs more than its budget is slowed down, but only while others use
+/// the node (docs/adr/0049). Thread-safe.
+/// </summary>
+/// <param name="burst">The time that an address can use at once. 2 s if null: several hundred usual pages.</param>
+public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
+{
+    /// <summary>In the long run, the requests of an address can run for one second in this many seconds.</summary>
+    public const int OneSecondIn = 4;
+
+    /// <summary>How long a request of another address shows that others use the node. 10 s.</summary>
+    public static readonly TimeSpan OthersCountFor = TimeSpan.FromSeconds(10);
+
+    /// <summary>The longest pause after a request. 3 s, less than the next request waits for its turn.</summary>
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(3);
+
+    private static readonly TimeSpan DefaultBurst = TimeSpan.FromSeconds(2);
+
+    /// <summary>The maximum number of addresses with a pause. With more, all pauses end.</summary>
+    private const int MaxPauses = 10_000;
+
+    private readonly LeakyBuckets<string> _seconds = new((burst ?? DefaultBurst).TotalSeconds, (burst ?? DefaultBurst) * OneSecondIn, time);
+    private readonly BoundedCache<string, TimeSpan> _pauses = new(MaxPauses, time);
+    private volatile Request? _lastWithinBudget;
+
+    /// <summary>Notes a request. True if it must run alone among those of its address, and after <see cref="PauseOf"/>.</summary>
+    public bool MustSlowDown(string address)
+    {
+        if (_seconds.WaitFor(address, 0) is not null)
+            return _lastWithinBudget is { } other && other.Address != address && time.GetElapsedTime(other.At) < OthersCountFor;
+        _lastWithinBudget = new(address, time.GetTimestamp());
+        return false;
+    }
+
+    /// <summary>The rest of the pause after the last request of an address that is slowed down; zero if it is over.</summary>
+    public TimeSpan PauseOf(string address) =>
+        _pauses.Find(address) is { } pause && pause.Value > pause.Age ? pause.Value - pause.Age : TimeSpan.Zero;
+
+    /// <summary>Counts the time until the result is disposed.</summary>
+    public IDisposable Measure(string address) => new Work(this, new(address, time.GetTimestamp()));
+
+    private void End(Request request)
+    {
+        var took = time.GetElapsedTime(request.At);
+        _seconds.Add(request.Address, took.TotalSeconds);
+        if (_seconds.WaitFor(request.Address, 0) is not null)
+            _pauses.Put(request.Address, TimeSpan.FromTicks(Math.Min(MaxPause.Ticks, took.Ticks * (OneSecondIn - 1))));
+    }
+
+    /// <param name="At">Its start, as a timestamp.</param>
+    private sealed record Request(string Address, long At);
+
+    private sealed class Work(WorkBudget budget, Request request) : IDisposable
+    {
+        public void Dispose() => budget.End(request);
+    }
+}
