@@ -21,6 +21,10 @@ internal static class LiveVerb
             Description = "Nodes that serve the open pages, separated by commas. Default: n2 for one page, all nodes for more.",
         };
         var pages = new Option<int>("--pages") { Description = "Number of open pages.", DefaultValueFactory = _ => 1 };
+        var balancers = new Option<int>("--balancers")
+        {
+            Description = "Open the pages through this many load balancers, instead of --to: that of the ring, and copies of it.",
+        };
         var posts = new Option<int>("--posts") { DefaultValueFactory = _ => 300 };
         var rate = new Option<double>("--rate") { Description = "Posts per second.", DefaultValueFactory = _ => 5 };
         var verb = new Command("live", "Measures the time from a POST on one node to the event on pages served by other nodes.")
@@ -32,6 +36,7 @@ internal static class LiveVerb
             from,
             to,
             pages,
+            balancers,
             posts,
             rate,
             results,
@@ -53,6 +58,7 @@ internal static class LiveVerb
                             ring,
                             parse.GetValue(from)!,
                             nodes,
+                            parse.GetValue(balancers),
                             open,
                             parse.GetValue(posts),
                             parse.GetValue(rate),

@@ -9,8 +9,8 @@ namespace Connect.LoadTests.Live;
 
 /// <summary>The time from a post on one node to its event on open pages of other nodes.</summary>
 /// <param name="From">The node on which the posts are made.</param>
-/// <param name="To">The nodes that serve the open pages, in turn.</param>
-/// <param name="Pages">The number of open pages.</param>
+/// <param name="To">The number of open pages that each node serves.</param>
+/// <param name="Balancers">The number of load balancers through which the pages are opened; 0 if they connect to the boards.</param>
 /// <param name="Arrival">From the time a post was due to its event, in ms, for each post and page.</param>
 /// <param name="AfterAcknowledgement">From the author's answer to the event, in ms. Negative if the event came first.</param>
 /// <param name="Missing">Events of acknowledged posts that did not arrive in time, counted for each page.</param>
@@ -18,8 +18,8 @@ namespace Connect.LoadTests.Live;
 /// <param name="RawArrivals">The last arrival of each post in ms, in the order of posting, separated by spaces.</param>
 public sealed record LiveNumbers(
     string From,
-    IReadOnlyList<string> To,
-    int Pages,
+    IReadOnlyDictionary<string, int> To,
+    int Balancers,
     int Posts,
     double PerSecond,
     Summary Arrival,
@@ -29,6 +29,8 @@ public sealed record LiveNumbers(
     string RawArrivals
 )
 {
+    public int Pages => To.Values.Sum();
+
     public IReadOnlyList<Verdict> Verdicts =>
         [
             Pages == 1
@@ -40,9 +42,9 @@ public sealed record LiveNumbers(
     public string Body()
     {
         var page = new StringBuilder(
-            $"{Posts} posts, {PerSecond:0.#} a second, to the board of {From}; "
-                + $"{(Pages == 1 ? "the page is" : $"{Pages:n0} pages are")} open on {string.Join(", ", To)}; "
-                + "there is no other load.\n\n"
+            $"{Posts} posts, {PerSecond:0.##} a second, to the board of {From}. "
+                + $"Open pages of guests, all on the same topic: {string.Join(", ", To.Select(n => $"{n.Value:n0} on {n.Key}"))}. "
+                + $"Load balancers between them and the boards: {Balancers}. There is no other load.\n\n"
         );
         page.Append("| ms | min | median | p90 | p99 | max | n |\n| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n");
         foreach (
@@ -62,14 +64,15 @@ public sealed record LiveNumbers(
 public static class LiveRun
 {
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(10),
-        ArrivalTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(10);
 
-    /// <param name="to">The nodes on which pages are opened, in turn.</param>
+    /// <param name="to">The nodes on which pages are opened, in turn, if there are no <paramref name="balancers"/>.</param>
+    /// <param name="balancers">The number of load balancers through which pages are opened. The first is that of the ring.</param>
     public static async Task<LiveNumbers> RunAsync(
         RingUnderTest ring,
         string from,
         IReadOnlyList<string> to,
+        int balancers,
         int open,
         int posts,
         double perSecond,
@@ -81,26 +84,18 @@ public static class LiveRun
         using var http = PostingClient.Connect(ring[from].Settings.Web.Url, ring.BoardToken);
         var topic = await BoardTopic.CreateAsync(http, "Live", cancel);
         await daemons.HealthyAsync(TimeSpan.FromSeconds(60), cancel);
-        var pages = new List<OpenPage>();
-        try
-        {
-            for (var i = 0; i < open; i++)
-            {
-                pages.Add(new(ring[to[i % to.Count]].Settings.Web.Url, ring.BoardToken));
-                await pages[^1].OpenAsync(topic.Id, OpenTimeout);
-            }
-            return await MeasureAsync(from, to, pages, http, topic, posts, perSecond, cancel);
-        }
-        finally
-        {
-            foreach (var page in pages)
-                page.Dispose();
-        }
+        using var further = new FurtherBalancers(ring);
+        List<string> urls = balancers == 0 ? [.. to.Select(node => ring[node].Settings.Web.Url)] : [ring.BoardUrl];
+        while (urls.Count < balancers)
+            urls.Add(await further.StartAsync(cancel));
+        using var pages = new OpenPages();
+        await pages.OpenAsync(urls, topic.Id, open, cancel);
+        return await MeasureAsync(from, balancers, [.. pages.All], http, topic, posts, perSecond, cancel);
     }
 
     private static async Task<LiveNumbers> MeasureAsync(
         string from,
-        IReadOnlyList<string> to,
+        int balancers,
         List<OpenPage> pages,
         HttpClient http,
         BoardTopic topic,
@@ -128,15 +123,16 @@ public static class LiveRun
 
         var counted = ledger.Acknowledged.Where(a => due[a.Token] >= Clock.After(began, WarmUp)).OrderBy(a => due[a.Token]).ToArray();
         var deadline = Clock.After(Clock.Now, ArrivalTimeout);
-        while (counted.Any(a => pages.Any(p => p.SeenAt(a.Token) is null)) && Clock.Now < deadline)
+        // The latest post first, so that waiting takes little processor time from the ring.
+        while (Enumerable.Reverse(counted).Any(a => pages.Any(p => p.SeenAt(a.Token) is null)) && Clock.Now < deadline)
             await Task.Delay(50, cancel);
         var seen = counted
             .Select(a => (Due: due[a.Token], a.At, Seen: pages.Select(p => p.SeenAt(a.Token)).OfType<long>().ToArray()))
             .ToArray();
         return new(
             from,
-            to,
-            pages.Count,
+            new SortedDictionary<string, int>(pages.CountBy(p => p.Node).ToDictionary(), StringComparer.Ordinal),
+            balancers,
             counted.Length,
             perSecond,
             Summary.Of(seen.SelectMany(s => s.Seen.Select(at => Clock.Milliseconds(s.Due, at)))),

@@ -1,73 +1,72 @@
 using System.Collections.Concurrent;
+using System.Text;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Posting;
 
 namespace Connect.LoadTests.Live;
 
-/// <summary>An open page: reads the server-sent events of <c>GET /t/{topic}/live</c> and records when each post's token arrived.</summary>
+/// <summary>
+/// An open page of a guest: reads the server-sent events of <c>GET /t/{topic}/live</c> and records when each post's token arrived. It only
+/// searches the bytes, because thousands of pages share the machine with the ring.
+/// </summary>
 public sealed class OpenPage : IDisposable
 {
-    private readonly ConcurrentDictionary<string, long> _seen = new();
-    private readonly CancellationTokenSource _stop = new();
-    private readonly TaskCompletionSource _open = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly HttpClient _http;
-    private int _events;
+    /// <summary>Enough for the event of a short post.</summary>
+    private const int BufferBytes = 4096;
 
-    /// <param name="boardUrl">The board of the node that serves the page, not the load balancer.</param>
-    /// <param name="token">A bearer token.</param>
-    public OpenPage(string boardUrl, string token)
-    {
-        _http = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
-        {
-            BaseAddress = new(boardUrl),
-            Timeout = Timeout.InfiniteTimeSpan,
-        };
-        _http.DefaultRequestHeaders.Authorization = new("Bearer", token);
-        _http.DefaultRequestHeaders.Accept.ParseAdd("text/event-stream");
-    }
+    private static readonly byte[] Marker = Encoding.ASCII.GetBytes(PostingClient.BodyStart);
+    private static readonly int TokenBytes = LedgerJudge.NewToken().Length;
 
-    /// <summary>The number of data lines received.</summary>
-    public int Events => Volatile.Read(ref _events);
+    private readonly ConcurrentDictionary<string, long> _seen = new(concurrencyLevel: 1, capacity: 0);
+    private readonly HttpResponseMessage _answer;
+
+    private OpenPage(HttpResponseMessage answer) => _answer = answer;
+
+    /// <summary>The name of the node that serves the page.</summary>
+    public string Node => _answer.Headers.GetValues("X-Connect-Node").First();
 
     /// <summary>Opens the stream. Returns when the node has answered.</summary>
     /// <exception cref="HttpRequestException">The board refused the request.</exception>
-    public async Task OpenAsync(Guid topic, TimeSpan timeout)
+    public static async Task<OpenPage> OpenAsync(HttpClient http, Guid topic, CancellationToken cancel)
     {
-        _ = ListenAsync(topic);
-        await _open.Task.WaitAsync(timeout);
+        var answer = await http.GetAsync($"/t/{topic}/live", HttpCompletionOption.ResponseHeadersRead, cancel);
+        var page = new OpenPage(answer.EnsureSuccessStatusCode());
+        _ = page.ListenAsync(await answer.Content.ReadAsStreamAsync(cancel));
+        return page;
     }
 
     /// <summary>When the post with this token arrived; null if it has not arrived.</summary>
     public long? SeenAt(string token) => _seen.TryGetValue(token, out var at) ? at : null;
 
-    public void Dispose()
-    {
-        _stop.Cancel();
-        _http.Dispose();
-        _stop.Dispose();
-    }
+    public void Dispose() => _answer.Dispose();
 
-    private async Task ListenAsync(Guid topic)
+    private async Task ListenAsync(Stream events)
     {
+        var (buffer, kept) = (new byte[BufferBytes], 0);
         try
         {
-            using var answer = await _http.GetAsync($"/t/{topic}/live", HttpCompletionOption.ResponseHeadersRead, _stop.Token);
-            answer.EnsureSuccessStatusCode();
-            using var lines = new StreamReader(await answer.Content.ReadAsStreamAsync(_stop.Token));
-            _open.TrySetResult();
-            while (await lines.ReadLineAsync(_stop.Token) is { } line)
-            {
-                var now = Clock.Now;
-                if (!line.StartsWith("data:", StringComparison.Ordinal))
-                    continue;
-                Interlocked.Increment(ref _events);
-                if (LedgerJudge.TokenOf(line) is { } token)
-                    _seen.TryAdd(token, now);
-            }
+            while (await events.ReadAsync(buffer.AsMemory(kept)) is > 0 and var read)
+                kept = Record(buffer.AsSpan(0, kept + read));
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException or IOException or ObjectDisposedException)
         {
-            _open.TrySetException(e);
+            // Later posts count as missing.
         }
+    }
+
+    /// <summary>Records the tokens, and moves the last bytes to the start, because they can be the first part of another one.</summary>
+    /// <returns>The number of these bytes.</returns>
+    private int Record(Span<byte> bytes)
+    {
+        var rest = bytes;
+        var length = Marker.Length + TokenBytes;
+        while (rest.IndexOf(Marker) is >= 0 and var at && at + length <= rest.Length)
+        {
+            _seen.TryAdd(Encoding.ASCII.GetString(rest.Slice(at + Marker.Length, TokenBytes)), Clock.Now);
+            rest = rest[(at + length)..];
+        }
+        var last = rest[Math.Max(0, rest.Length - length)..];
+        last.CopyTo(bytes);
+        return last.Length;
     }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Connect.LoadTests.Load;
+using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Posting;
 
@@ -9,6 +10,9 @@ namespace Connect.LoadTests.Posting;
 /// post is acknowledged or <see cref="Timeout"/> is over. The ledger records each failed request.</summary>
 public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
 {
+    /// <summary>The text of a post before its token.</summary>
+    public const string BodyStart = "Measured: ";
+
     /// <summary>The time from the first request of a post until the client gives up. 30 s.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
@@ -20,7 +24,8 @@ public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
 
     /// <summary>A client without proxy, cookies or redirects. Without the load balancer's cookie, each request may go to any
     /// node.</summary>
-    public static HttpClient Connect(string url, string token)
+    /// <param name="from">An address of this machine; null for any.</param>
+    public static HttpClient Connect(string url, string token, IPAddress? from = null)
     {
         var http = new HttpClient(
             new SocketsHttpHandler
@@ -30,7 +35,7 @@ public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
                 AllowAutoRedirect = false,
                 MaxConnectionsPerServer = 1000,
                 ConnectTimeout = TimeSpan.FromSeconds(2),
-            }
+            }.From(from)
         )
         {
             BaseAddress = new(url),
@@ -70,7 +75,7 @@ public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
         {
             using var request = new HttpRequestMessage(HttpMethod.Post, $"/api/v1/topics/{topic}/posts")
             {
-                Content = JsonContent.Create(new { body = $"Measured: {token}" }),
+                Content = JsonContent.Create(new { body = BodyStart + token }),
             };
             request.Headers.Add("Idempotency-Key", key);
             using var answer = await http.SendAsync(request);

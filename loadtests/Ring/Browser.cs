@@ -7,10 +7,14 @@ namespace Connect.LoadTests.Ring;
 /// styles.</summary>
 public sealed partial class Browser : IDisposable
 {
+    /// <summary>The name of the form field with the antiforgery token.</summary>
+    public const string FormTokenField = "__RequestVerificationToken";
+
     /// <param name="url">The address of a board or of the load balancer.</param>
     /// <param name="timeout">The time limit of each request.</param>
     /// <param name="connections">The maximum number of requests at the same time.</param>
-    public Browser(string url, TimeSpan timeout, int connections = int.MaxValue)
+    /// <param name="from">An address of this machine; null for any.</param>
+    public Browser(string url, TimeSpan timeout, int connections = int.MaxValue, IPAddress? from = null)
     {
         Http = new(
             new SocketsHttpHandler
@@ -18,7 +22,8 @@ public sealed partial class Browser : IDisposable
                 UseProxy = false,
                 AutomaticDecompression = DecompressionMethods.None,
                 MaxConnectionsPerServer = connections,
-            }
+                CookieContainer = Cookies,
+            }.From(from)
         )
         {
             BaseAddress = new(url),
@@ -29,6 +34,8 @@ public sealed partial class Browser : IDisposable
 
     /// <summary>Requests compressed pages, and does not decompress them.</summary>
     public HttpClient Http { get; }
+
+    public CookieContainer Cookies { get; } = new();
 
     /// <summary>The text of a page.</summary>
     public async Task<string> TextAsync(string path, CancellationToken cancel)
@@ -58,6 +65,18 @@ public sealed partial class Browser : IDisposable
     public Task SignInAsync(string name, string password, CancellationToken cancel) =>
         SendFormAsync("/signin", name, password, null, cancel);
 
+    /// <summary>The antiforgery token in the forms of a page.</summary>
+    public async Task<string> FormTokenAsync(string page, CancellationToken cancel) =>
+        Token().Match(await TextAsync(page, cancel)).Groups[1].Value;
+
+    /// <summary>Opens a page, sends one of its forms, and follows redirects.</summary>
+    public async Task<HttpStatusCode> SubmitAsync(string page, string action, Dictionary<string, string> fields, CancellationToken cancel)
+    {
+        using var form = new FormUrlEncodedContent([.. fields, new(FormTokenField, await FormTokenAsync(page, cancel))]);
+        using var answer = await Http.PostAsync(action, form, cancel);
+        return answer.StatusCode;
+    }
+
     public void Dispose() => Http.Dispose();
 
     private async Task SendFormAsync(string form, string name, string password, string? address, CancellationToken cancel)
@@ -67,7 +86,7 @@ public sealed partial class Browser : IDisposable
             Content = new FormUrlEncodedContent(
                 new Dictionary<string, string>
                 {
-                    ["__RequestVerificationToken"] = Token().Match(await TextAsync(form, cancel)).Groups[1].Value,
+                    [FormTokenField] = await FormTokenAsync(form, cancel),
                     ["Name"] = name,
                     ["Password"] = password,
                 }
