@@ -12,6 +12,7 @@ var root = new RootCommand(
     PagesVerb.CreateConstant(),
     FalseBridgesVerb.Create(),
     LiveVerb.Create(),
+    AbuseVerb.Create(),
     NemesisVerb.Create(),
     IdleVerb.Create(),
     ChecksumVerb.Create(),

@@ -56,6 +56,20 @@ internal static class MeasurementCommand
         }
     }
 
+    /// <summary>Runs a measurement that needs no local ring.</summary>
+    public static async Task<int> RunAsync(Func<Task<int>> measure)
+    {
+        try
+        {
+            return await measure();
+        }
+        catch (MeasurementException e)
+        {
+            await Console.Error.WriteLineAsync(e.Message);
+            return CouldNotMeasure;
+        }
+    }
+
     /// <summary>Saves and prints a result.</summary>
     /// <returns>The exit code.</returns>
     public static int Store(StoredResult result, string folder, string body)
