@@ -70,7 +70,7 @@ public sealed class WrongPasswordTests(MariaDbStage mariaDb, MySqlStage mysql)
     [InlineData("١٢٣٤٥٦٧٨", true)]
     [InlineData("4@8({[<369!1|70$5+%2ilx", false)]
     [InlineData("password of the ferry", false)]
-    [InlineData("dragon-4815162342", false)]
+    [InlineData("dragon-4071935528", false)]
     [InlineData("tulip-ferry", false)]
     [InlineData("正しい馬の電池です", false)]
     public void Passwords_that_are_guessed_first_are_refused(string password, bool isRefused) =>
