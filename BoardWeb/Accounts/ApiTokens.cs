@@ -29,7 +29,7 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
 
     /// <summary>How long an unknown token is looked up again, because it may just have been created on another node. 300 ms.</summary>
     private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromMilliseconds(300),
-        ArrivalPace = TimeSpan.FromMilliseconds(30);
+        FirstPause = TimeSpan.FromMilliseconds(20);
 
     /// <summary>The maximum number of requests that wait for their token. Further ones are refused at once.</summary>
     private const int MaxWaiting = 16;
@@ -81,14 +81,14 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
 
     private async Task<TokenOwner?> WaitAsync(byte[] hash, bool isScoped, CancellationToken cancel)
     {
-        var began = time.GetTimestamp();
         TokenOwner? owner = null;
         try
         {
             if (Interlocked.Increment(ref _waiting) <= MaxWaiting)
-                while (owner is null && time.GetElapsedTime(began) < ArrivalTimeout)
+                // The pauses double, because anybody can cause these queries with invented tokens.
+                for (var pause = FirstPause; owner is null && pause < ArrivalTimeout; pause *= 2)
                 {
-                    await Task.Delay(ArrivalPace, time, cancel);
+                    await Task.Delay(pause, time, cancel);
                     owner = await accounts.WithTokenAsync(hash, isScoped, cancel);
                 }
             return owner;

@@ -88,7 +88,9 @@ public sealed class ArrivalWatch : BackgroundService
             started = _started.Task;
         }
         _metrics.Subscribers.Inc();
-        Wake();
+        // Only if polling rests. Otherwise each new stream would cause a query.
+        if (!started.IsCompleted)
+            Wake();
         try
         {
             var begin = await started.WaitAsync(BoardDatabase.PageDeadline, cancel);
