@@ -85,7 +85,7 @@ public sealed class BoardNode : IAsyncDisposable
         // would decide who is slowed down.
         var app = Board.Build(settings, s =>
             s.Configure<PasswordHasherOptions>(o => o.IterationCount = 1)
-                .AddSingleton(new WorkBudget(TimeProvider.System, TimeSpan.FromDays(1)))
+                .AddSingleton(new WorkBudget(TimeProvider.System) { OthersCountFor = TimeSpan.Zero })
         );
         app.Services.GetRequiredService<WriteBatcher>().Origin = name switch
         {

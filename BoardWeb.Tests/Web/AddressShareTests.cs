@@ -16,8 +16,6 @@ public sealed class AddressShareTests(MariaDbStage ring)
     private const string Greedy = "192.0.2.1",
         Other = "192.0.2.2";
 
-    private static readonly TimeSpan Burst = TimeSpan.FromSeconds(1);
-
     private readonly FakeTimeProvider _time = new();
 
     [Fact]
@@ -36,28 +34,23 @@ public sealed class AddressShareTests(MariaDbStage ring)
     public void An_address_above_its_budget_is_slowed_down_only_while_others_use_the_node()
     {
         var budget = new WorkBudget(_time, TimeSpan.FromMinutes(1));
-        Assert.False(budget.MustSlowDown(Greedy));
         Work(budget, Greedy, TimeSpan.FromMinutes(2));
-        Assert.False(budget.MustSlowDown(Greedy));
-        Assert.False(budget.MustSlowDown(Other));
-        Assert.True(budget.MustSlowDown(Greedy));
+        Assert.False(budget.MustRunAlone(Greedy));
+        Assert.False(budget.MustRunAlone(Other));
+        Assert.True(budget.MustRunAlone(Greedy));
         Work(budget, Greedy, TimeSpan.FromMilliseconds(100));
         Assert.Equal((TimeSpan.FromMilliseconds(300), TimeSpan.Zero), (budget.PauseOf(Greedy), budget.PauseOf(Other)));
-        _time.Advance(WorkBudget.OthersCountFor);
-        Assert.False(budget.MustSlowDown(Greedy));
+        _time.Advance(budget.OthersCountFor);
+        Assert.False(budget.MustRunAlone(Greedy));
         _time.Advance(TimeSpan.FromMinutes(WorkBudget.OneSecondIn));
-        Assert.False(budget.MustSlowDown(Other));
-        Assert.False(budget.MustSlowDown(Greedy));
+        Work(budget, Greedy, TimeSpan.FromMilliseconds(100));
+        Assert.Equal(TimeSpan.Zero, budget.PauseOf(Greedy));
     }
 
     [Fact]
-    public async Task The_requests_of_a_slowed_address_run_one_after_the_other()
+    public async Task While_others_use_the_node_the_requests_of_an_address_run_one_after_the_other()
     {
-        var budget = new WorkBudget(_time, Burst);
-        using var shares = Shares(budget);
-        using (await shares.EnterAsync(SharedResource.Pages, Request(Greedy, "one")))
-            _time.Advance(2 * Burst);
-        Work(budget, Greedy, TimeSpan.Zero); // no pause
+        using var shares = Shares(new(_time));
         (await shares.EnterAsync(SharedResource.Pages, Request(Other, null))).Dispose();
         var first = await shares.EnterAsync(SharedResource.Pages, Request(Greedy, "one"));
         var second = shares.EnterAsync(SharedResource.Searches, Request(Greedy, "two")).AsTask();

@@ -31,8 +31,8 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
         /// <summary>All accounts at an address.</summary>
         Address,
 
-        /// <summary>An address that has exceeded its <see cref="WorkBudget"/>.</summary>
-        SlowedAddress,
+        /// <summary>An address while others use the node (<see cref="WorkBudget"/>).</summary>
+        AddressAmongOthers,
         Node,
     }
 
@@ -113,7 +113,7 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
         {
             Holder.Client => (limit.PerClient, limit.Waiting),
             Holder.Address => (limit.PerClient * LimitedClient.SharesOfAddress, limit.Waiting * LimitedClient.SharesOfAddress),
-            Holder.SlowedAddress => (1, limit.Waiting),
+            Holder.AddressAmongOthers => (1, limit.Waiting),
             _ => (limit.PerNode, 0),
         };
         return new() { PermitLimit = running, QueueLimit = waiting };
@@ -127,9 +127,9 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
         // The duration of other requests depends on the speed of the client, and says nothing about work.
         if (resource is not (SharedResource.Pages or SharedResource.Searches))
             return;
-        if (budget.MustSlowDown(client.Address))
+        if (budget.MustRunAlone(client.Address))
         {
-            await WaitAsync(turn, new(SharedResource.Pages, Holder.SlowedAddress, client.Address), cancel);
+            await WaitAsync(turn, new(SharedResource.Pages, Holder.AddressAmongOthers, client.Address), cancel);
             await Task.Delay(budget.PauseOf(client.Address), cancel);
         }
         turn.Add(budget.Measure(client.Address));

@@ -3,17 +3,14 @@ using Connect.BoardWeb.Data;
 namespace Connect.BoardWeb.Web;
 
 /// <summary>
-/// Counts how long the requests of each address run. An address that needs more than its budget is slowed down, but only while others use
-/// the node (docs/adr/0049). Thread-safe.
+/// Counts how long the requests of each address run. While others use the node, these requests run one at a time, and with pauses if the
+/// address needs more than its budget (docs/adr/0049). Thread-safe.
 /// </summary>
 /// <param name="burst">The time that an address can use at once. 2 s if null: several hundred usual pages.</param>
 public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
 {
     /// <summary>In the long run, the requests of an address can run for one second in this many seconds.</summary>
     public const int OneSecondIn = 4;
-
-    /// <summary>How long a request of another address shows that others use the node. 10 s.</summary>
-    public static readonly TimeSpan OthersCountFor = TimeSpan.FromSeconds(10);
 
     /// <summary>The longest pause after a request. 3 s, less than the next request waits for its turn.</summary>
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(3);
@@ -25,18 +22,25 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
 
     private readonly LeakyBuckets<string> _seconds = new((burst ?? DefaultBurst).TotalSeconds, (burst ?? DefaultBurst) * OneSecondIn, time);
     private readonly BoundedCache<string, TimeSpan> _pauses = new(MaxPauses, time);
-    private volatile Request? _lastWithinBudget;
+
+    /// <summary>The latest requests of two different addresses that were within their budgets.</summary>
+    private volatile Request? _latest,
+        _latestOfAnother;
+
+    /// <summary>How long a request of another address shows that others use the node. 10 s.</summary>
+    public TimeSpan OthersCountFor { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Notes a request. True if it must run alone among those of its address, and after <see cref="PauseOf"/>.</summary>
-    public bool MustSlowDown(string address)
+    public bool MustRunAlone(string address)
     {
-        if (_seconds.WaitFor(address, 0) is not null)
-            return _lastWithinBudget is { } other && other.Address != address && time.GetElapsedTime(other.At) < OthersCountFor;
-        _lastWithinBudget = new(address, time.GetTimestamp());
-        return false;
+        var latest = _latest;
+        var other = latest?.Address == address ? _latestOfAnother : latest;
+        if (_seconds.WaitFor(address, 0) is null)
+            (_latestOfAnother, _latest) = (other, new(address, time.GetTimestamp()));
+        return other is not null && other.Address != address && time.GetElapsedTime(other.At) < OthersCountFor;
     }
 
-    /// <summary>The rest of the pause after the last request of an address that is slowed down; zero if it is over.</summary>
+    /// <summary>The rest of the pause after the last request of an address that exceeds its budget; zero if it is over.</summary>
     public TimeSpan PauseOf(string address) =>
         _pauses.Find(address) is { } pause && pause.Value > pause.Age ? pause.Value - pause.Age : TimeSpan.Zero;
 

@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Mvc.RazorPages;
 namespace Connect.BoardWeb.Pages.Accounts;
 
 /// <summary>Signs in with name and password, and then with a code if the account has a second factor.</summary>
+[Uses(SharedResource.Pages)] // hashing a password is work
 public sealed class SignInModel(
     Registration registration,
     SecondFactors factors,

@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Mvc.RazorPages;
 namespace Connect.BoardWeb.Pages.Accounts;
 
 /// <summary>Creates an account and signs in.</summary>
+[Uses(SharedResource.Pages)] // hashing a password is work
 public sealed class SignUpModel(
     Registration registration,
     SignUpRules rules,
