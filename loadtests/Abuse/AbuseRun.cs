@@ -28,8 +28,9 @@ internal sealed class AbuseRun(AbuseTarget target, HostileContent content, Bysta
         try
         {
             await output.WriteLineAsync($"Creating accounts, posts and files on {target.Url}");
-            var content = await HostileContent.CreateAsync(target, cancel);
+            var creating = HostileContent.CreateAsync(target, cancel);
             using var people = await Bystanders.CreateAsync(target, cancel);
+            var content = await creating;
             var checks = await new SecurityChecks(target, cancel).RunAsync();
             foreach (var check in checks)
                 await output.WriteLineAsync($"{(check.Holds ? "pass" : "FAIL")}  {check.Claim}");

@@ -36,19 +36,31 @@ internal sealed class AbuseTarget(string url, string token, IPAddress firstAddre
             DefaultRequestHeaders = { Authorization = new("Bearer", token) },
         };
 
+    public static string NewName() => $"abuse-{Guid.NewGuid().ToString("N")[..12]}";
+
     /// <summary>An address that no client of this run has used.</summary>
     public IPAddress NewAddress() =>
-        _used < Addresses
-            ? SourceAddress.After(firstAddress, _used++)
+        Interlocked.Increment(ref _used) is <= Addresses and var number
+            ? SourceAddress.After(firstAddress, number - 1)
             : throw new InvalidOperationException($"A run needs more than {Addresses} addresses.");
 
     public Browser NewBrowser(IPAddress? from = null) => new(url, Timeout, from: from ?? NewAddress());
 
     public async Task<Member> NewMemberAsync(CancellationToken cancel)
     {
-        var name = $"abuse-{Guid.NewGuid().ToString("N")[..12]}";
+        var name = NewName();
         var made = await CallAsync(HttpMethod.Post, "/api/v1/tokens", JsonContent.Create(new { account = name }), cancel);
         return new(name, (string)made["token"]!);
+    }
+
+    /// <summary>Creates an account with a password, as people do.</summary>
+    /// <returns>Its name.</returns>
+    public async Task<string> SignUpAsync(CancellationToken cancel)
+    {
+        using var browser = NewBrowser();
+        var name = NewName();
+        await browser.SignUpAsync(name, cancel);
+        return name;
     }
 
     /// <summary>A browser in which this member has signed in.</summary>

@@ -9,6 +9,9 @@ internal sealed record Attack(string Name, string Description, Func<Attacker, Ho
 {
     private static readonly TimeSpan LeaveAfter = TimeSpan.FromMilliseconds(30);
 
+    /// <summary>The load balancer would block faster requests before the address has all the streams that it may have. 8 ms.</summary>
+    private static readonly TimeSpan StreamEvery = TimeSpan.FromMilliseconds(8);
+
     /// <summary>An answer that the attacker must get at least once; null if slowing it down is enough.</summary>
     public string? Refusal { get; init; }
 
@@ -17,9 +20,10 @@ internal sealed record Attack(string Name, string Description, Func<Attacker, Ho
 
     public static IReadOnlyList<Attack> All { get; } =
     [
-        new("streams", "opens 4,150 live streams", (a, c) => a.HoldAsync(4150, _ => Get($"/t/{c.Scratch}/live")))
+        new("streams", "opens up to 4,150 live streams, 125 in a second", (a, c) =>
+            a.HoldAsync(4150, _ => Get($"/t/{c.Scratch}/live"), StreamEvery)
+        )
         {
-            Refusal = "429",
             IsBlockedByBalancer = true,
         },
         new("connections", "opens 4,150 connections and sends nothing", (a, _) => a.IdleAsync(4150))
@@ -98,7 +102,7 @@ internal sealed record Attack(string Name, string Description, Func<Attacker, Ho
 
     private static HttpRequestMessage Guess(HostileContent content, int number)
     {
-        var request = Form(content, number, "/signin", new() { ["Name"] = content.Victim.Name, ["Password"] = $"{Guid.NewGuid()}" });
+        var request = Form(content, number, "/signin", new() { ["Name"] = content.Victim, ["Password"] = $"{Guid.NewGuid()}" });
         request.Headers.Add("X-Forwarded-For", $"198.51.100.{Random.Shared.Next(256)}");
         return request;
     }

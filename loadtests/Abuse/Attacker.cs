@@ -17,6 +17,9 @@ internal sealed class Attacker : IDisposable
     /// because it usually shares the machine with the ring. 100 ms.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>The time between two new connections. 1 ms.</summary>
+    private static readonly TimeSpan OpenEvery = TimeSpan.FromMilliseconds(1);
+
     /// <summary>The time after which a refused or closed connection is opened again. 5 s.</summary>
     private static readonly TimeSpan ReopenAfter = TimeSpan.FromSeconds(5);
 
@@ -45,7 +48,7 @@ internal sealed class Attacker : IDisposable
     /// <param name="request">Gets the number of the connection.</param>
     /// <param name="patience">The time after which the attacker closes the connection; null to wait for the answer.</param>
     public Task RepeatAsync(int connections, Func<int, HttpRequestMessage> request, TimeSpan? patience = null) =>
-        EachAsync(connections, Interval, async number =>
+        EachAsync(connections, OpenEvery, Interval, async number =>
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stop);
             limit.CancelAfter(patience ?? Timeout.InfiniteTimeSpan);
@@ -56,7 +59,9 @@ internal sealed class Attacker : IDisposable
         });
 
     /// <summary>Sends a request on each connection, and never reads the body of the answer.</summary>
-    public Task HoldAsync(int connections, Func<int, HttpRequestMessage> request) => EachAsync(connections, ReopenAfter, async number =>
+    /// <param name="openEvery">The time between two new connections; null for <see cref="OpenEvery"/>.</param>
+    public Task HoldAsync(int connections, Func<int, HttpRequestMessage> request, TimeSpan? openEvery = null) =>
+        EachAsync(connections, openEvery ?? OpenEvery, ReopenAfter, async number =>
         {
             using var message = request(number);
             using var answer = await _http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, _stop);
@@ -66,7 +71,7 @@ internal sealed class Attacker : IDisposable
         });
 
     /// <summary>Opens connections and sends nothing.</summary>
-    public Task IdleAsync(int connections) => EachAsync(connections, ReopenAfter, async _ =>
+    public Task IdleAsync(int connections) => EachAsync(connections, OpenEvery, ReopenAfter, async _ =>
         {
             using var socket = await SourceAddress.ConnectAsync(_from, new(_http.BaseAddress!.Host, _http.BaseAddress.Port), _stop);
             await socket.ReceiveAsync(new byte[1], _stop);
@@ -75,14 +80,14 @@ internal sealed class Attacker : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    /// <summary>The connections begin one after the other, one in each millisecond.</summary>
-    private Task EachAsync(int connections, TimeSpan interval, Func<int, Task> attempt) =>
+    /// <summary>The connections begin one after the other. Each repeats its attempt, at most once in the interval.</summary>
+    private Task EachAsync(int connections, TimeSpan openEvery, TimeSpan interval, Func<int, Task> attempt) =>
         Task.WhenAll(
             Enumerable
                 .Range(0, connections)
                 .Select(async number =>
                 {
-                    await Task.Delay(number, _stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                    await Task.Delay(number * openEvery, _stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                     while (!_stop.IsCancellationRequested)
                     {
                         var pause = Task.Delay(interval, _stop);

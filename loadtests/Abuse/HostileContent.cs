@@ -13,7 +13,7 @@ internal sealed record Session(string Cookies, string FormToken);
 /// <param name="Scratch">A topic for the attacker's posts and streams.</param>
 /// <param name="File">The address of a file of the largest size.</param>
 /// <param name="Sessions">Of some of the <paramref name="Accounts"/>.</param>
-/// <param name="Victim">The attacker guesses the password of this account.</param>
+/// <param name="Victim">The name of the account whose password the attacker guesses.</param>
 internal sealed record HostileContent(
     Guid LongTopic,
     IReadOnlyList<Guid> LongPosts,
@@ -22,7 +22,7 @@ internal sealed record HostileContent(
     string File,
     IReadOnlyList<Member> Accounts,
     IReadOnlyList<Session> Sessions,
-    Member Victim
+    string Victim
 )
 {
     /// <summary>A word in every long post.</summary>
@@ -53,7 +53,7 @@ internal sealed record HostileContent(
         var accounts = new List<Member>();
         for (var i = 0; i < AccountCount; i++)
             accounts.Add(await target.NewMemberAsync(cancel));
-        var victim = await target.NewMemberAsync(cancel);
+        var victim = await target.SignUpAsync(cancel);
         var topic = (await target.NewTopicAsync("Abuse: long posts", cancel)).Id;
         var posts = new List<Guid>();
         for (var i = 0; i < LongPostCount; i++)

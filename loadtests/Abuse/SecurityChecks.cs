@@ -16,7 +16,7 @@ internal sealed class SecurityChecks(AbuseTarget target, CancellationToken cance
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100),
-        TokenLifetime = TimeSpan.FromSeconds(4);
+        TokenLifetime = TimeSpan.FromSeconds(6);
 
     /// <summary>After this many equal answers in a row, the load balancer has probably asked every node.</summary>
     private const int Repeats = 12;
@@ -25,16 +25,18 @@ internal sealed class SecurityChecks(AbuseTarget target, CancellationToken cance
     private const int GuessingAddresses = 6,
         GuessesOfEach = 2;
 
-    public async Task<List<SecurityCheck>> RunAsync() =>
-        [
-            new("After signing out, a copy of the cookie is invalid", await CopiedCookieEndsAsync()),
-            new("Signing out everywhere can revoke all tokens", await TokensAreRevokedAsync()),
-            new("A token is invalid after its end date", await TokenEndsAsync()),
-            new($"Wrong passwords for one account from {GuessingAddresses} addresses get 429", await GuessingIsSlowedAsync()),
-            new("A live stream ends when its topic is hidden", await StreamEndsAsync()),
-            new("A common password is refused", await CommonPasswordIsRefusedAsync()),
-            new("Metrics are not public, and HTTPS answers have Strict-Transport-Security", await DefaultsAreSafeAsync()),
-        ];
+    public Task<SecurityCheck[]> RunAsync() =>
+        Task.WhenAll(
+            CheckAsync("After signing out, a copy of the cookie is invalid", CopiedCookieEndsAsync()),
+            CheckAsync("Signing out everywhere can revoke all tokens", TokensAreRevokedAsync()),
+            CheckAsync("A token is invalid after its end date", TokenEndsAsync()),
+            CheckAsync($"Wrong passwords for one account from {GuessingAddresses} addresses get 429", GuessingIsSlowedAsync()),
+            CheckAsync("A live stream ends when its topic is hidden", StreamEndsAsync()),
+            CheckAsync("A common password is refused", CommonPasswordIsRefusedAsync()),
+            CheckAsync("Metrics are not public, and HTTPS answers have Strict-Transport-Security", DefaultsAreSafeAsync())
+        );
+
+    private static async Task<SecurityCheck> CheckAsync(string claim, Task<bool> holds) => new(claim, await holds);
 
     private async Task<bool> CopiedCookieEndsAsync()
     {
@@ -70,12 +72,12 @@ internal sealed class SecurityChecks(AbuseTarget target, CancellationToken cance
 
     private async Task<bool> GuessingIsSlowedAsync()
     {
-        var victim = await target.NewMemberAsync(cancel);
+        var victim = await target.SignUpAsync(cancel);
         for (var i = 0; i < GuessingAddresses; i++)
         {
             using var guesser = target.NewBrowser();
             for (var guess = 0; guess < GuessesOfEach; guess++)
-                if (await SendPasswordAsync(guesser, "/signin", victim.Name, $"{Guid.NewGuid()}") == HttpStatusCode.TooManyRequests)
+                if (await SendPasswordAsync(guesser, "/signin", victim, $"{Guid.NewGuid()}") == HttpStatusCode.TooManyRequests)
                     return true;
         }
         return false;
@@ -107,8 +109,8 @@ internal sealed class SecurityChecks(AbuseTarget target, CancellationToken cance
     private async Task<bool> CommonPasswordIsRefusedAsync()
     {
         using var browser = target.NewBrowser();
-        var status = await SendPasswordAsync(browser, "/signup", $"abuse-{Guid.NewGuid().ToString("N")[..12]}", "password");
-        return status is HttpStatusCode.UnprocessableEntity or HttpStatusCode.Forbidden; // 403: nobody can sign up
+        var status = await SendPasswordAsync(browser, "/signup", AbuseTarget.NewName(), "password");
+        return status == HttpStatusCode.UnprocessableEntity;
     }
 
     private async Task<bool> DefaultsAreSafeAsync()

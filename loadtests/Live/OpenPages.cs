@@ -7,11 +7,11 @@ namespace Connect.LoadTests.Live;
 /// <summary>Many open pages of one topic, from many addresses.</summary>
 public sealed class OpenPages : IDisposable
 {
-    /// <summary>Less than a board and its load balancer allow for one address.</summary>
-    private const int PagesOfOneAddress = 100;
+    /// <summary>So few that a board and its load balancer do not slow down the address.</summary>
+    private const int PagesOfOneAddress = 25;
 
     /// <summary>The number of addresses that open their pages at the same time.</summary>
-    private const int OpeningAtOnce = 8;
+    private const int OpeningAtOnce = 32;
 
     private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(10);
     private static readonly IPAddress FirstAddress = IPAddress.Parse("127.0.2.1");
