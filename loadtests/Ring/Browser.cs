@@ -7,21 +7,23 @@ namespace Connect.LoadTests.Ring;
 /// styles.</summary>
 public sealed partial class Browser : IDisposable
 {
-    private readonly CookieContainer _cookies = new();
+    /// <summary>The name of the form field with the antiforgery token.</summary>
+    public const string FormTokenField = "__RequestVerificationToken";
 
     /// <param name="url">The address of a board or of the load balancer.</param>
     /// <param name="timeout">The time limit of each request.</param>
     /// <param name="connections">The maximum number of requests at the same time.</param>
-    public Browser(string url, TimeSpan timeout, int connections = int.MaxValue)
+    /// <param name="from">An address of this machine; null for any.</param>
+    public Browser(string url, TimeSpan timeout, int connections = int.MaxValue, IPAddress? from = null)
     {
         Http = new(
             new SocketsHttpHandler
             {
                 UseProxy = false,
-                CookieContainer = _cookies,
                 AutomaticDecompression = DecompressionMethods.None,
                 MaxConnectionsPerServer = connections,
-            }
+                CookieContainer = Cookies,
+            }.From(from)
         )
         {
             BaseAddress = new(url),
@@ -33,8 +35,10 @@ public sealed partial class Browser : IDisposable
     /// <summary>Requests compressed pages, and does not decompress them.</summary>
     public HttpClient Http { get; }
 
+    public CookieContainer Cookies { get; } = new();
+
     /// <summary>The value of the header <c>Cookie</c> in the next request.</summary>
-    public string Cookies => _cookies.GetCookieHeader(Http.BaseAddress!);
+    public string CookieHeader => Cookies.GetCookieHeader(Http.BaseAddress!);
 
     /// <summary>The text of a page.</summary>
     public async Task<string> TextAsync(string path, CancellationToken cancel)
@@ -65,6 +69,18 @@ public sealed partial class Browser : IDisposable
     public Task SignInAsync(string name, string password, CancellationToken cancel, string? address = null) =>
         SendFormAsync("/signin", name, password, address, cancel);
 
+    /// <summary>The antiforgery token in the forms of a page.</summary>
+    public async Task<string> FormTokenAsync(string page, CancellationToken cancel) =>
+        Token().Match(await TextAsync(page, cancel)).Groups[1].Value;
+
+    /// <summary>Opens a page, sends one of its forms, and follows redirects.</summary>
+    public async Task<HttpStatusCode> SubmitAsync(string page, string action, Dictionary<string, string> fields, CancellationToken cancel)
+    {
+        using var form = new FormUrlEncodedContent([.. fields, new(FormTokenField, await FormTokenAsync(page, cancel))]);
+        using var answer = await Http.PostAsync(action, form, cancel);
+        return answer.StatusCode;
+    }
+
     public void Dispose() => Http.Dispose();
 
     private async Task SendFormAsync(string form, string name, string password, string? address, CancellationToken cancel)
@@ -74,7 +90,7 @@ public sealed partial class Browser : IDisposable
             Content = new FormUrlEncodedContent(
                 new Dictionary<string, string>
                 {
-                    ["__RequestVerificationToken"] = Token().Match(await TextAsync(form, cancel)).Groups[1].Value,
+                    [FormTokenField] = await FormTokenAsync(form, cancel),
                     ["Name"] = name,
                     ["Password"] = password,
                 }

@@ -59,7 +59,7 @@ public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter pr
         {
             using var browser = new Browser(Url, Timeout);
             await browser.SignInAsync($"person{i}", password, cancel, address: $"10.99.1.{i + 1}");
-            cookies.Add(browser.Cookies);
+            cookies.Add(browser.CookieHeader);
         }
         return cookies;
     }
