@@ -645,6 +645,8 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
                 "site" => ["nowhere"],
                 "size" => ["192"],
                 "words" => ["another-title"],
+                "verb" => ["checksum"],
+                "node" => ["n1"],
                 _ => throw new InvalidOperationException($"Add a value for the route parameter '{parameter}'."),
             };
 

@@ -410,7 +410,8 @@ public sealed class AttackTests(MariaDbStage mariaDb, MySqlStage mysql)
             $"{where}: a script"
         );
         var forbidden = page.QuerySelectorAll(
-                "main img:not([src^='/f/']), main svg:not([aria-hidden]), iframe, object, embed, base, meta[http-equiv], style"
+                "main img:not([src^='/f/']), main svg:not([aria-hidden]):not([aria-label='The nodes of the ring']), "
+                    + "iframe, object, embed, base, meta[http-equiv], style"
             )
             .Concat(
                 page.All.Where(e => e.Attributes.Any(a => a.Name.StartsWith("on", StringComparison.OrdinalIgnoreCase) || a.Name == "style"))

@@ -61,7 +61,8 @@ public sealed class FailureTests(MariaDbStage ring)
         await ApiContractTests.AssertProblemAsync(await api, 503);
         await ApiContractTests.AssertProblemAsync(await write, 503);
         Assert.Equal(HttpStatusCode.OK, (await http.GetAsync("/health/live")).StatusCode);
-        Assert.Equal(HttpStatusCode.OK, (await http.GetAsync("/metrics")).StatusCode);
+        using var local = new HttpClient(); // other addresses cannot read the metrics
+        Assert.Equal(HttpStatusCode.OK, (await local.GetAsync($"{node.Url}/metrics")).StatusCode);
 
         server.Signal("CONT");
         await node.ReadyAsync();
