@@ -182,10 +182,7 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
     public async Task Administrators_can_give_access_to_other_accounts_only_shortly_after_signing_in(string form)
     {
         var name = $"Promoted {PageTests.Unique()}";
-        await mariaDb.MemberAsync(name);
-        var account = (await mariaDb.A.Service<AccountReader>().NamedAsync(name, CancellationToken.None))[0].Id;
-        using var admin = mariaDb.Admin(mariaDb.A);
-        (await admin.PutAsJsonAsync($"/api/v1/accounts/{account}/role", new { role = "administrator" })).EnsureSuccessStatusCode();
+        await mariaDb.AdministratorAsync(name);
         using var browser = new PlainBrowser(mariaDb.A.Url);
         await BeginEarlierAsync(mariaDb.A, browser, name, TimeSpan.FromMinutes(21));
         await browser.GoAsync("/u/administrator");

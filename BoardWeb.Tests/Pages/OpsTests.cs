@@ -18,14 +18,13 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
 
     private static readonly DateTimeOffset At = new(2026, 11, 27, 3, 0, 0, TimeSpan.Zero);
 
-    private readonly Server _server;
-    private readonly string _token;
+    private readonly MariaDbStage _stage;
     private readonly BoardNode _node;
     private readonly FakeDaemon _n2;
 
     public OpsTests(MariaDbStage stage, TwoNodes nodes)
     {
-        (_server, _token, _node, _n2) = (stage.Server, stage.Token, nodes.N3, nodes.N2);
+        (_stage, _node, _n2) = (stage, nodes.N3, nodes.N2);
         (_node.Daemon.Ring, _node.Daemon.Broken, _n2.Broken, _n2.Refusal) = (Well(), false, false, null);
         _n2.Orders.Clear();
     }
@@ -158,9 +157,12 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
     public async Task Actions_ask_for_the_password_again_but_looking_does_not()
     {
         const string Address = "/ops/do/rejoin/n2";
-        using var browser = await AdministratorAsync();
+        var name = $"Operator {PageTests.Unique()}";
+        var token = await _stage.AdministratorAsync(name);
+        using var browser = new PlainBrowser(_node.Url);
+        await browser.SignInAsync(name, token);
         await browser.GoAsync(Address);
-        await SessionTests.BeginEarlierAsync(_node, browser, "administrator", TimeSpan.FromMinutes(21));
+        await SessionTests.BeginEarlierAsync(_node, browser, name, TimeSpan.FromMinutes(21));
         await browser.SendAsync("#run");
         Assert.StartsWith("/signin?again=1", browser.Path, StringComparison.Ordinal);
         await browser.GoAsync("/ops");
@@ -169,7 +171,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         Assert.StartsWith("/signin?again=1", browser.Path, StringComparison.Ordinal);
         Assert.Single(_n2.Orders);
 
-        await browser.SendAsync("main form", ("Password", _token));
+        await browser.SendAsync("main form", ("Password", token));
         Assert.Equal(Address, browser.Path);
         Assert.All(_n2.Orders, order => Assert.True(order.DryRun));
     }
@@ -222,7 +224,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
     [Fact]
     public async Task The_first_page_with_all_its_files_has_less_than_100_KB()
     {
-        await using var node = await BoardNode.StartAsync(_server, "n4");
+        await using var node = await BoardNode.StartAsync(_stage.Server, "n4");
         await node.ReadyAsync();
         // Larger rings have longer steps, so these two sizes have the most points.
         await MeasureAsync(node, 6);
@@ -236,7 +238,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         var ring = names.Select((name, i) => Well().Nodes[0] with { Name = name, Source = names[(i + nodes - 1) % nodes] });
         node.Daemon.Ring = Well() with { Nodes = [.. ring] };
         using var browser = new PlainBrowser(node.Url);
-        await browser.SignInAsync("administrator", _token);
+        await browser.SignInAsync("administrator", _stage.Token);
         var page = await browser.GoAsync("/ops");
         Assert.Equal(7 * nodes, page.QuerySelectorAll("[data-points]").Length);
         var files = page.QuerySelectorAll("script[src], link[rel=stylesheet], link[rel=icon]");
@@ -260,7 +262,7 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
     private async Task<PlainBrowser> AdministratorAsync()
     {
         var browser = new PlainBrowser(_node.Url);
-        await browser.SignInAsync("administrator", _token);
+        await browser.SignInAsync("administrator", _stage.Token);
         return browser;
     }
 

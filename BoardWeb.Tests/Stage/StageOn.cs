@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Settings;
 using Xunit;
@@ -104,6 +105,16 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
         var answer = await http.PostAsJsonAsync("/api/v1/channels/general/topics", new { title, body });
         answer.EnsureSuccessStatusCode();
         return (await answer.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("id").GetGuid();
+    }
+
+    /// <summary>Creates a further administrator, and returns a token. Other tests end sessions of the first one.</summary>
+    public async Task<string> AdministratorAsync(string name)
+    {
+        var token = await MemberAsync(name);
+        var account = (await A.Service<AccountReader>().NamedAsync(name, CancellationToken.None))[0].Id;
+        using var http = Admin(A);
+        (await http.PutAsJsonAsync($"/api/v1/accounts/{account}/role", new { role = "administrator" })).EnsureSuccessStatusCode();
+        return token;
     }
 
     /// <summary>Creates a member with this name if there is none, and returns a token.</summary>
