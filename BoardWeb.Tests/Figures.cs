@@ -48,7 +48,7 @@ public sealed class Figures(MariaDbStage ring, MySqlStage mysql)
                     + $"p99 {times[times.Count * 99 / 100]:0.0} ms"
             );
         }
-        var metrics = await http.GetStringAsync("/metrics");
+        var metrics = await stage.A.MetricsAsync();
         foreach (
             var line in metrics
                 .Split('\n')

@@ -61,8 +61,7 @@ public sealed class FailureTests(MariaDbStage ring)
         await ApiContractTests.AssertProblemAsync(await api, 503);
         await ApiContractTests.AssertProblemAsync(await write, 503);
         Assert.Equal(HttpStatusCode.OK, (await http.GetAsync("/health/live")).StatusCode);
-        using var local = new HttpClient(); // other addresses cannot read the metrics
-        Assert.Equal(HttpStatusCode.OK, (await local.GetAsync($"{node.Url}/metrics")).StatusCode);
+        Assert.NotEmpty(await node.MetricsAsync());
 
         server.Signal("CONT");
         await node.ReadyAsync();
