@@ -114,7 +114,8 @@ public sealed class RingFolder
             File.Delete(file);
     }
 
-    private static void DeleteFolder(string path)
+    /// <summary>Deletes a folder with its contents, if it exists.</summary>
+    internal static void DeleteFolder(string path)
     {
         if (Directory.Exists(path))
             Directory.Delete(path, recursive: true);

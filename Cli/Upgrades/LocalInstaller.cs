@@ -39,7 +39,7 @@ internal sealed class LocalInstaller(RingFolder folder) : INodeInstaller
         if (_prepared == release || used.Contains(release.Version) || (release.Programs ?? archive) is null)
             return;
         var unpacked = folder.Release("new");
-        DeleteFolder(unpacked);
+        RingFolder.DeleteFolder(unpacked);
         Directory.CreateDirectory(unpacked);
         // A local ring uses the .NET runtime of this machine.
         string[] unpack = ["tar", "-xzf", archive!, "-C", unpacked, "--strip-components=2", "--exclude=opt/connect/dotnet", "opt/connect"];
@@ -50,7 +50,7 @@ internal sealed class LocalInstaller(RingFolder folder) : INodeInstaller
             throw new UpgradeException($"{archive ?? release.Programs} does not contain the programs of {release.Version}.");
         var needed = used.OfType<string>().Select(folder.Release).Append(unpacked);
         foreach (var old in Directory.GetDirectories(folder.ReleasesFolder).Except(needed))
-            DeleteFolder(old);
+            RingFolder.DeleteFolder(old);
         Directory.Move(unpacked, folder.Release(release.Version));
         _prepared = release;
     }
@@ -118,10 +118,4 @@ internal sealed class LocalInstaller(RingFolder folder) : INodeInstaller
         Programs.In(release) is var (cli, daemon, board) && Array.Find([cli, daemon, board], f => !File.Exists(f)) is { } file
             ? $"{file} is missing."
             : null;
-
-    private static void DeleteFolder(string path)
-    {
-        if (Directory.Exists(path))
-            Directory.Delete(path, recursive: true);
-    }
 }
