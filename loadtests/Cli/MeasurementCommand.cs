@@ -23,6 +23,16 @@ internal static class MeasurementCommand
         var (started, isNew) = (false, !File.Exists(Path.Combine(folder, "ring.json")));
         try
         {
+            return await RunAsync(StartAndMeasureAsync);
+        }
+        finally
+        {
+            if (started)
+                await TakeDownAsync(folder, wipes: isNew);
+        }
+
+        async Task<int> StartAndMeasureAsync()
+        {
             if (!IsRunning(folder))
             {
                 Console.WriteLine($"Starting {size} nodes with {engine} in {folder}");
@@ -44,19 +54,9 @@ internal static class MeasurementCommand
             }
             return await measure(RingUnderTest.Open(folder));
         }
-        catch (MeasurementException e)
-        {
-            await Console.Error.WriteLineAsync(e.Message);
-            return CouldNotMeasure;
-        }
-        finally
-        {
-            if (started)
-                await TakeDownAsync(folder, wipes: isNew);
-        }
     }
 
-    /// <summary>Runs a measurement that needs no local ring.</summary>
+    /// <summary>Runs a measurement, and prints why it failed.</summary>
     public static async Task<int> RunAsync(Func<Task<int>> measure)
     {
         try
