@@ -30,7 +30,7 @@ public sealed class TrafficMeter(BoardMetrics metrics, TimeProvider time)
             return;
         if (context.Response.StatusCode >= StatusCodes.Status500InternalServerError)
             Interlocked.Increment(ref _errors);
-        // Streams, downloads and static files are no reads. Their time depends on the client.
+        // Streams, downloads and static files do not count as reads. Their time depends on the client.
         else if (
             HttpMethods.IsGet(request.Method)
             && !Path.HasExtension(request.Path.Value)

@@ -90,7 +90,7 @@ internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInst
         await lease.SaveAsync(lease.Journal with { Diverts = false });
     }
 
-    /// <summary>A broken version may be unable to drain. Its database server keeps all posts nevertheless.</summary>
+    /// <summary>A broken version may be unable to drain. Its database server still keeps all posts.</summary>
     private async Task DrainIfPossibleAsync()
     {
         try

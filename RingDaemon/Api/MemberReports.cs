@@ -17,7 +17,7 @@ public sealed class MemberReports(NodeSettings settings, IMembership membership,
     /// <summary>A member reads up to 8 MiB of its audit log. A frozen one delays the answer by this time until gossip notices it.</summary>
     private static readonly TimeSpan MemberTimeout = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>The address of a node's daemon; null if it is no member. This node has one also before it joins.</summary>
+    /// <summary>The address of a node's daemon; null if it is not a member. This node has one also before it joins.</summary>
     public string? DaemonOf(string node)
     {
         if (node == settings.Name)

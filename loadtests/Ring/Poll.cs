@@ -18,7 +18,7 @@ public static class Poll
         while (!await condition())
         {
             if (Clock.Now > deadline)
-                throw new MeasurementException($"Waited {Timeout.TotalSeconds:0} s in vain until {what}.");
+                throw new MeasurementException($"After {Timeout.TotalSeconds:0} s, this is still not true: {what}.");
             await Task.Delay(Interval, cancel);
         }
     }

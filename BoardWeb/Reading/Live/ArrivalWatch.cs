@@ -88,7 +88,7 @@ public sealed class ArrivalWatch : BackgroundService
             started = _started.Task;
         }
         _metrics.Subscribers.Inc();
-        // Only if polling rests. Otherwise each new stream would cause a query.
+        // Only if polling is paused. Otherwise each new stream would cause a query.
         if (!started.IsCompleted)
             Wake();
         try

@@ -15,7 +15,7 @@ namespace Connect.Cli.Backup;
 internal sealed partial class InsertApplier
 {
     /// <summary>MariaDB counts a transaction as executed shortly before a snapshot can see it. So the last ones of each origin are applied
-    /// again. This is more than one group commit has.</summary>
+    /// again. One group commit has fewer transactions than this.</summary>
     private const int Overlap = 100;
 
     private const string End = "/*!*/;";

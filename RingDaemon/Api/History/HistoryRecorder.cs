@@ -35,7 +35,7 @@ public sealed class HistoryRecorder(
 
     private readonly HistoryFile _file = new(settings.Resolve(settings.StateFolder));
     private Sample? _traffic;
-    private bool _hasAsked;
+    private bool _hasCopiedAll;
 
     /// <summary>Takes the board's figures for the step that has just ended.</summary>
     public void Receive(Sample traffic) => Volatile.Write(ref _traffic, traffic);
@@ -53,13 +53,13 @@ public sealed class HistoryRecorder(
         history.Merge(answers.SelectMany(a => a.Answer?.Nodes ?? []));
         // One member is asked once for all that it has: also for nodes that are down, and for what this node lost in a crash.
         if (
-            !_hasAsked
+            !_hasCopiedAll
             && answers.Where(a => a.Answer is not null).Select(a => a.Member).FirstOrDefault() is { } donor
             && await members.GetAsync<SamplesAnswer>(donor.Facts.DaemonUrl, "/v1/samples", MemberTimeout, cancel) is { } all
         )
         {
             history.Merge(all.Nodes);
-            _hasAsked = true;
+            _hasCopiedAll = true;
         }
         var traffic = Interlocked.Exchange(ref _traffic, null) ?? new(at);
         history.Record(

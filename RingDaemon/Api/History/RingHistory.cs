@@ -80,7 +80,7 @@ public sealed class RingHistory(TimeProvider time)
             return _nodes.GetValueOrDefault(node)?.Newest?.At ?? 0;
     }
 
-    /// <summary>The samples that somebody lacks who has all up to <paramref name="after"/>.</summary>
+    /// <summary>The samples that are newer than <paramref name="after"/>.</summary>
     /// <param name="node">Only this node's; null for all nodes.</param>
     /// <param name="after">Seconds since 1970.</param>
     public IReadOnlyList<NodeSamples> Export(string? node = null, long after = 0)
