@@ -185,7 +185,8 @@ public sealed class HttpFuzzTests(MariaDbStage stage)
     private async Task<int> SendAsync(byte[] request, TimeSpan timeout)
     {
         using var deadline = new CancellationTokenSource(timeout);
-        using var client = new TcpClient();
+        // These requests use up the limits of their address, for example for signing in. Other tests need those of 127.0.0.1.
+        using var client = new TcpClient(new IPEndPoint(IPAddress.Parse("127.0.0.2"), 0));
         var (answer, received) = (new byte[4096], 0);
         try
         {
