@@ -2,12 +2,15 @@ using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Tests.Cli;
+using Dapper;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Replication;
 
 public sealed class PreparedTransactionTests(TestServers servers)
 {
+    private static readonly TimeSpan Soon = TimeSpan.FromMinutes(2);
+
     [Theory]
     [InlineData(Engine.MySQL)]
     [InlineData(Engine.MariaDB)]
@@ -15,7 +18,15 @@ public sealed class PreparedTransactionTests(TestServers servers)
     {
         const string id = "'it''s', 'b', 7";
         using var server = await servers.StartAsync(engine);
-        await server.AdminAsync($"XA START {id}; INSERT INTO connect.heartbeat VALUES (9, 'n9', 1, 1); XA END {id}; XA PREPARE {id}");
+        const string prepare = $"XA START {id}; INSERT INTO connect.heartbeat VALUES (9, 'n9', 1, 1); XA END {id}; XA PREPARE {id}";
+        long session;
+        using (var program = server.Login(server.Accounts.Board))
+            session = await program.RunAsync(connection => connection.ExecuteScalar<long>($"{prepare}; SELECT CONNECTION_ID()"), Soon);
+        // On MariaDB, other sessions can end the transaction only after its own session has ended.
+        await Eventually.IsTrueAsync(
+            async () => await server.AdminAsync<int>($"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE ID = {session}") == 0,
+            Soon
+        );
 
         var seen = await server.Own.ObstaclesAsync() with { ReadOnly = false, Sessions = [] };
         var problem = WriteFault.Explain("n1", new("Lock wait timeout exceeded", 3), seen, RingCommands.InFolder("/r"), [])!;
