@@ -12,9 +12,9 @@ namespace Connect.BoardWeb.Tests.Data;
 /// <summary>Malformed rows must not stop a board or break one of its features.</summary>
 public sealed class HostileRowTests
 {
-    [Theory]
+    [Theory, Trait("Run", "all")]
     [InlineData(Engine.MariaDB)]
-    [InlineData(Engine.MySQL, Traits = ["Run", "all"])]
+    [InlineData(Engine.MySQL)]
     public async Task A_board_works_with_malformed_rows_in_every_table(Engine engine)
     {
         Assert.SkipWhen(engine == Engine.MySQL && Server.MySqlPrefix is null, "There is no MySQL: scripts/get-mysql fetches one.");

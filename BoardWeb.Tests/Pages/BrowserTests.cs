@@ -544,9 +544,10 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
 
     /// <summary>Only the contrast depends on the scheme, so two rows cover both schemes and both widths.</summary>
     [Theory]
-    [InlineData(320, ColorScheme.Dark)]
-    [InlineData(1100, ColorScheme.Light, Traits = ["Run", "all"])]
-    public async Task Every_page_fits_the_screen_is_accessible_and_obeys_its_security_policy(int width, ColorScheme scheme)
+    [InlineData(320, ColorScheme.Dark, false)]
+    [InlineData(320, ColorScheme.Dark, true, Traits = ["Run", "all"])]
+    [InlineData(1100, ColorScheme.Light, true, Traits = ["Run", "all"])]
+    public async Task Pages_fit_the_screen_are_accessible_and_obey_their_security_policy(int width, ColorScheme scheme, bool allPages)
     {
         var page = await OpenAsync(ring.A, new() { ReducedMotion = ReducedMotion.Reduce });
         await SignUpAsync(page, "Wide-ranging");
@@ -645,21 +646,17 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
         [
             new(DateTimeOffset.UtcNow, "n1", "bridge n2", "a_very_long_word_" + new string('e', 80), "replicates from n3"),
         ];
-        string[] paths =
+        string[] main = ["/", "/channels", "/new-topic", topic, person, "/moderation", "/ops", "/search?q=paragraph"];
+        string[] further =
         [
-            "/",
             "/unread",
-            "/channels",
-            "/new-topic",
             "/c/general",
             "/c/general/new",
             "/c/general/settings",
-            topic,
             topic + "/settings",
             post,
             post + "/report",
             post + "/erase",
-            person,
             other,
             "/account",
             "/account/tokens",
@@ -677,15 +674,12 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
             "/new-message",
             file,
             "/notifications",
-            "/moderation",
             "/moderation/log",
             "/moderation/words",
-            "/ops",
             "/ops/nodes/n1",
             "/ops/audit",
             "/ops/do/leave/n1",
             "/search",
-            "/search?q=paragraph",
             "/language",
             "/signin",
             "/signin/external",
@@ -701,7 +695,7 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
         var barriers = new List<string>();
         await page.SetViewportSizeAsync(width, 800);
         await page.EmulateMediaAsync(new() { ColorScheme = scheme });
-        foreach (var path in paths)
+        foreach (var path in allPages ? [.. main, .. further] : main)
         {
             await VisitAsync(page, ring.A.Url + path);
             var name = path.Replace(topic, "topic")

@@ -281,7 +281,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
     }
 
     /// <summary>Each scan has only 54 bytes, but the decoder processes 374,544 blocks for it.</summary>
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_JPEG_with_a_hundred_thousand_scans_is_rejected()
     {
         const int Side = 4896,

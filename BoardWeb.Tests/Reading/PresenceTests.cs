@@ -68,8 +68,8 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(HttpStatusCode.NotFound, (await admin.GetAsync($"/api/v1/topics/{Guid.NewGuid()}/here")).StatusCode);
     }
 
-    [Theory]
-    [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
+    [Theory, Trait("Run", "all")]
+    [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task A_person_who_hides_their_name_is_not_listed_or_counted_on_any_node(string engine)
     {
         var stage = StageOn.Of(engine, mariaDb, mysql);

@@ -146,7 +146,7 @@ public abstract class AdministratorStories(TestRing ring)
         await ring.EqualAsync();
     }
 
-    [Fact, Trait("Engine", "MySQL")]
+    [Fact, Trait("Run", "all")]
     public async Task A_node_whose_binary_logs_are_removed_loses_neither_its_replicas_nor_its_last_posts()
     {
         await ring.BeginAsync();

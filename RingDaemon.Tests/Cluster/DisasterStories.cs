@@ -52,7 +52,7 @@ public abstract class DisasterStories(TestRing ring)
 
     /// <summary>Many guides recommend this statement "to fix replication". The next posts then reuse GTIDs that the other servers have
     /// seen, and the other servers skip them.</summary>
-    [Fact]
+    [Fact, Trait("Engine", "MariaDB")]
     public async Task A_server_whose_binary_log_is_reset_while_people_post_is_repaired_and_loses_no_posts()
     {
         await ring.BeginAsync();

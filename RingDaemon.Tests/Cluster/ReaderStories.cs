@@ -74,10 +74,10 @@ public sealed class ReaderStories(MariaDbRing ring, Chromium chromium) : IClassF
         await ring.HealthyAsync();
     }
 
-    [Theory]
+    [Theory, Trait("Run", "all")]
     [InlineData(Target.Node)]
-    [InlineData(Target.Mysql, Traits = ["Run", "all"])]
-    [InlineData(Target.Web, Traits = ["Run", "all"])]
+    [InlineData(Target.Mysql)]
+    [InlineData(Target.Web)]
     public async Task A_reader_whose_node_fails_stays_signed_in_and_can_read_and_post(Target what)
     {
         await ring.BeginAsync();

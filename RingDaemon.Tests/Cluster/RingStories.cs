@@ -245,7 +245,7 @@ public abstract class RingStories(TestRing ring)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Engine", "MySQL")]
     public async Task A_node_that_lost_its_data_returns_with_a_new_identity_and_all_rows()
     {
         await ring.BeginAsync();

@@ -160,7 +160,7 @@ public abstract class ReplicaStories(TestServers servers, Engine engine)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task Rows_that_are_still_being_replicated_are_no_differences_but_lost_rows_are()
     {
         var pair = await PairAsync();

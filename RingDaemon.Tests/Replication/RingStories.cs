@@ -187,7 +187,7 @@ public abstract class RingStories(TestServers servers, Engine engine)
     }
 
     /// <summary>A kill -9 during a change of source can leave the server's replication files complete, incomplete or missing.</summary>
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_server_with_damaged_replication_files_can_be_pointed_at_its_source_again()
     {
         var pair = await servers.StartManyAsync(engine, 2);

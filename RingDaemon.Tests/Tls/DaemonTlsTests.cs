@@ -37,7 +37,7 @@ public sealed class DaemonTlsTests(TestServers servers) : IDisposable
     /// <summary>All traffic between the two nodes uses TLS: the API, exchanges, health checks, queries and replication.</summary>
     [Theory]
     [InlineData(Engine.MariaDB)]
-    [InlineData(Engine.MySQL)]
+    [InlineData(Engine.MySQL, Traits = ["Run", "all"])]
     public async Task Two_nodes_close_their_ring_using_only_TLS(Engine engine)
     {
         string[] options = [.. Certificates.Server(_certificates.Good)];

@@ -180,7 +180,7 @@ public sealed partial class DigestTests
         Assert.Matches("connect_board_mails_sent_total [2-9]", await stage.A.MetricsAsync());
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_digest_that_was_refused_or_possibly_sent_is_not_sent_again()
     {
         await using var sink = SmtpSink.Start();
@@ -212,7 +212,7 @@ public sealed partial class DigestTests
         Assert.Equal(["begun", "refused", "begun", "begun", "sent"], (await OutcomesAsync(stage)).Take(5));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task Another_node_sends_mail_only_when_the_first_one_is_unreachable()
     {
         await using var sink = SmtpSink.Start();
