@@ -271,7 +271,7 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
         if (_condition.Damage is { Kind: DamageKind.LogReset })
             _effects.Add(new AgentEffect.RepairAll());
         _own.Repaired(_now);
-        _condition = _condition with { Damage = null, ResyncFault = null, MysqlFault = "it was repaired and has not been checked since" };
+        _condition = _condition with { Damage = null, ResyncFault = null, MysqlFault = "not checked yet after its repair" };
         CompareAgain("its data was repaired");
     }
 
