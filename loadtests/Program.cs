@@ -19,6 +19,7 @@ var root = new RootCommand(
     ChecksumVerb.Create(),
     UpVerb.Create(),
     CompareVerb.Create(),
+    BurstVerb.Create(),
     ScaleVerb.Create(),
     SecondSourceVerb.Create(),
     SelfTestVerb.Create(),

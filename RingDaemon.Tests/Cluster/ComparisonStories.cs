@@ -1,3 +1,4 @@
+using Connect.LoadTests.Burst;
 using Connect.LoadTests.Comparison;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
@@ -5,7 +6,7 @@ using Connect.Node.Settings;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-/// <summary>The systems of scripts/compare on real servers. No times are checked.</summary>
+/// <summary>The systems of scripts/compare and scripts/measure-burst on real servers. No times are checked.</summary>
 [Collection("rings with wires"), Trait("Run", "all")]
 public sealed class ComparisonStories
 {
@@ -30,5 +31,16 @@ public sealed class ComparisonStories
             cluster.Nodes[1].Send(KillSignal.Stop);
         }
         Assert.DoesNotContain(processes, p => p.IsAlive);
+    }
+
+    [Fact]
+    public async Task A_burst_of_posts_is_acknowledged_and_each_post_gets_a_lag()
+    {
+        using var place = new RingPlace(Engine.MariaDB);
+        await using var cluster = new ConnectCluster(Engine.MariaDB, place.Port);
+        await cluster.StartAsync(Cancel);
+        var burst = await BurstRun.RunAsync(cluster, clients: 30, each: 10, Cancel);
+        Assert.Equal((300, 300, 0), (burst.Posts, burst.Lag.Count, burst.Lost));
+        Assert.NotNull(burst.EqualAfter);
     }
 }

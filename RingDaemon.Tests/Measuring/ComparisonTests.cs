@@ -1,4 +1,5 @@
 using System.Xml.Linq;
+using Connect.LoadTests.Burst;
 using Connect.LoadTests.Comparison;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
@@ -14,6 +15,13 @@ public sealed class ComparisonTests
     [InlineData(new double[0], "more than 10.00")]
     public void A_pause_is_the_longest_time_without_an_event_after_the_fault(double[] events, string seconds) =>
         Assert.Equal(seconds, LongestPause.Of(events, end: 10).ToString());
+
+    [Fact]
+    public void A_post_has_arrived_when_it_or_a_later_one_is_seen()
+    {
+        Guid[] ids = [.. Enumerable.Range(1, 4).Select(i => new Guid($"{i:x32}"))];
+        Assert.Equal([20, 20, 50], BurstRun.TimesOf(ids[1..], [(ids[0], 10), (ids[2], 20), (ids[3], 50)]));
+    }
 
     [Fact]
     public void A_node_that_waits_is_reported_although_the_other_one_accepts_writes()

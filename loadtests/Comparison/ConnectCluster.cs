@@ -13,9 +13,12 @@ public sealed class ConnectCluster(Engine engine, int port) : Cluster
     private readonly TemporaryRing _ring = new();
     private readonly List<HttpClient> _clients = [];
 
+    /// <summary>Valid after the start.</summary>
+    public RingUnderTest Ring { get; private set; } = null!;
+
     public override async Task StartAsync(CancellationToken cancel)
     {
-        var ring = await _ring.StartAsync(engine, 3, port, cancel);
+        var ring = Ring = await _ring.StartAsync(engine, 3, port, cancel);
         using var daemons = new DaemonApi(ring);
         var nodes = new List<ClusterNode>();
         foreach (var node in ring.Nodes)

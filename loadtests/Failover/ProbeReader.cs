@@ -25,10 +25,11 @@ public sealed class ProbeReader : IDisposable
 
     /// <param name="database">A server with the table <c>post</c>. The reader disposes it.</param>
     /// <param name="topic">A topic in which only one node writes.</param>
-    public ProbeReader(Database database, Guid topic)
+    /// <param name="interval">Null for <see cref="Interval"/>.</param>
+    public ProbeReader(Database database, Guid topic, TimeSpan? interval = null)
     {
         (_database, _topic) = (database, Uuid7.ToBytes(topic));
-        _thread = new($"probe reader {database.Server}", Interval, Sample);
+        _thread = new($"probe reader {database.Server}", interval ?? Interval, Sample);
     }
 
     public void Start() => _thread.Start();
@@ -66,7 +67,7 @@ public sealed class ProbeReader : IDisposable
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {
-            // Nothing was read. The next attempt follows in 2 ms.
+            // Nothing was read. The next attempt follows after the interval.
         }
     }
 }
