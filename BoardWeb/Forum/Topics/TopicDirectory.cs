@@ -52,6 +52,7 @@ public sealed class TopicDirectory(
     private readonly AsyncLocal<long?> _ofPage = new();
 
     private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SharedWork<long, TopicTable> _updates = new();
     private volatile State? _state;
     private long _begun;
     private long _updatedAt;
@@ -139,14 +140,10 @@ public sealed class TopicDirectory(
     {
         if (_state is { } known && known.Updated >= wanted)
             return known.Table;
-        return await InTurnAsync(
-            async state =>
-            {
-                if (state.Updated < wanted)
-                    await CatchUpAsync(state, CancellationToken.None);
-            },
-            cancel
-        );
+        // Only one request waits for its turn. If all did, they would continue one after the other, and use only one processor.
+        return await _updates.RunAsync(wanted, () => InTurnAsync(UpdateAsync, CancellationToken.None), cancel);
+
+        Task UpdateAsync(State state) => state.Updated < wanted ? CatchUpAsync(state, CancellationToken.None) : Task.CompletedTask;
     }
 
     /// <summary>
