@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Connect.LoadTests.Burst;
 using Connect.LoadTests.Comparison;
-using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
 using Connect.Node.Settings;
 
@@ -9,8 +8,6 @@ namespace Connect.LoadTests.Cli;
 
 internal static class BurstVerb
 {
-    private const int WarmUpClients = 64;
-
     public static Command Create()
     {
         var (port, engine, results) = (Options.FreePort(), Options.Engine(), Options.ResultFolder());
@@ -21,7 +18,7 @@ internal static class BurstVerb
             DefaultValueFactory = _ => [750, 350],
         }.AcceptRange(1, 3000);
         var each = Options.Number("--posts", "Posts of each client.", 100, 1, 1000);
-        var warmUp = Options.Number("--warm-up", "Seconds of load before the first burst.", 20, 1, 120);
+        var warmUp = Options.Number("--warm-up", "Seconds of light load before the first burst.", 35, 1, 120);
         var verb = new Command("burst", "Measures a ring of three while hundreds of clients post as fast as they can.")
         {
             clients,
@@ -50,8 +47,7 @@ internal static class BurstVerb
             {
                 await using var cluster = new ConnectCluster(Enum.Parse<Engine>(server, ignoreCase: true), parse.GetValue(port));
                 await cluster.StartAsync(cancel);
-                var load = LoadSimulation.KeepConstant(WarmUpClients, TimeSpan.FromSeconds(parse.GetValue(warmUp)));
-                await LoadRunner.RunAsync(cluster.Writes.WithLoad(load), cancel);
+                await cluster.WarmUpAsync(TimeSpan.FromSeconds(parse.GetValue(warmUp)), cancel);
                 foreach (var count in parse.GetValue(clients)!)
                 {
                     await cluster.CaughtUpAsync(cancel);

@@ -50,8 +50,8 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
             - Every server flushes its redo log and its binary log at each commit, and has a buffer pool of 128 MB.
               Replicas have as many applier threads as those of Connect. The data is on {FileSystem}.
             - Clients connect directly to the nodes. No system has a load balancer in between.
-            - The throughput is the median of three parts of {Options.During} s in all, after {Options.WarmUp} s of warm-up. Connect gets
-              {Options.ConnectWarmUp} s, because .NET optimizes code while it runs.
+            - The throughput is the median of three parts of {Options.During} s in all, after {Options.WarmUp} s of warm-up.
+            - Each ring of Connect first gets {Options.ConnectWarmUp} s of light load, because .NET optimizes code while it runs.
             - Each fault was measured once, for {Options.After} s. One client on each node wrote every
               {OutageRun.Pace.TotalMilliseconds:0} ms, so that much of a pause is normal.
 

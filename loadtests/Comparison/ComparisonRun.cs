@@ -6,7 +6,8 @@ namespace Connect.LoadTests.Comparison;
 /// <summary>The load and the faults, which are the same for all systems. Times are in seconds.</summary>
 /// <param name="Clients">The number of clients while the throughput is measured.</param>
 /// <param name="WarmUp">The time of that load before it is measured.</param>
-/// <param name="ConnectWarmUp">The same for Connect, whose programs optimize their code while they run.</param>
+/// <param name="ConnectWarmUp">The time of a light load on each new ring of Connect, whose programs optimize their code while they
+/// run.</param>
 /// <param name="During">The measured time of that load.</param>
 /// <param name="Faults">Keys of <see cref="Signals"/>. Each fault gets a new cluster.</param>
 /// <param name="After">The measured time after a fault.</param>
@@ -56,10 +57,12 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
         await using var cluster = system.Create(port);
         await cluster.StartAsync(cancel);
         var version = await cluster.VersionAsync(cancel);
+        if (cluster is ConnectCluster connect)
+            await connect.WarmUpAsync(TimeSpan.FromSeconds(options.ConnectWarmUp), cancel);
         Throughput? throughput = null;
         if (withThroughput)
         {
-            var warmUp = TimeSpan.FromSeconds(cluster is ConnectCluster ? options.ConnectWarmUp : options.WarmUp);
+            var warmUp = TimeSpan.FromSeconds(options.WarmUp);
             var during = TimeSpan.FromSeconds(options.During);
             throughput = await Throughput.MeasureAsync(cluster, options.Clients, warmUp, during, cancel);
             await progress.WriteLineAsync($"  {throughput.Rate:0} writes per second");

@@ -1,3 +1,4 @@
+using Connect.LoadTests.Load;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
 using Connect.Node.Settings;
@@ -8,6 +9,9 @@ namespace Connect.LoadTests.Comparison;
 /// none.</summary>
 public sealed class ConnectCluster(Engine engine, int port) : Cluster
 {
+    /// <summary>Posts per second during the warm-up. Under full load, the compiler's thread would need minutes.</summary>
+    private const int WarmUpRate = 30;
+
     private static readonly TimeSpan HealthyTimeout = TimeSpan.FromSeconds(120);
 
     private readonly TemporaryRing _ring = new();
@@ -40,6 +44,10 @@ public sealed class ConnectCluster(Engine engine, int port) : Cluster
         }
         Nodes = nodes;
     }
+
+    /// <summary>Posts for some time, so that .NET optimizes the code of the boards and daemons.</summary>
+    public Task WarmUpAsync(TimeSpan during, CancellationToken cancel) =>
+        LoadRunner.RunAsync(Writes.WithLoad(LoadSimulation.Inject(WarmUpRate, during)), cancel);
 
     public override ValueTask DisposeAsync()
     {
