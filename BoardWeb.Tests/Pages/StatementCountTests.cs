@@ -51,6 +51,19 @@ public sealed class StatementCountTests(MariaDbStage ring)
         Task MeasureAsync(string page, int most) => CountAsync(page, most, () => Task.FromResult<Func<Task>>(() => reader.GoAsync(page)));
     }
 
+    [Fact]
+    public async Task Simultaneous_requests_with_one_token_read_it_together()
+    {
+        const int Requests = 200;
+        var token = await ring.MemberAsync($"Program {PageTests.Unique()}");
+        var tokens = ring.A.Service<ApiTokens>();
+        tokens.Forget(ApiTokens.HashOf(token));
+        var owners = await Task.WhenAll(Enumerable.Range(0, Requests).Select(_ => tokens.OwnerAsync(token, CancellationToken.None)));
+        Assert.All(owners, Assert.NotNull);
+        // Each query creates a new object. A decision that arrives meanwhile causes a further one.
+        Assert.InRange(owners.Distinct(ReferenceEqualityComparer.Instance).Count(), 1, 3);
+    }
+
     /// <summary>Other tests and the clock can invalidate what is in memory, so the best of several requests counts.</summary>
     /// <param name="prepare">Returns the request whose statements are counted.</param>
     private static async Task CountAsync(string what, int most, Func<Task<Func<Task>>> prepare)

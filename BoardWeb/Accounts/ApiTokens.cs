@@ -40,7 +40,11 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
     /// <summary>Tokens that did not arrive in time. Nobody waits for them again.</summary>
     private readonly BoundedCache<string, bool> _unknown = new(MaxKnown, time);
 
-    private int _waiting;
+    /// <summary>When a cached token expires, hundreds of its requests can be running. They need only one query.</summary>
+    private readonly SharedWork<(string Key, long Decisions, int Revoked), TokenOwner?> _reading = new();
+
+    private int _waiting,
+        _revoked;
 
     public static string New(TokenScopes? scopes = null) =>
         (scopes is null ? Prefix : ScopedPrefix) + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32));
@@ -67,7 +71,11 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
         // The count is read first. So a decision during the query makes the result outdated, never the other way round.
         var since = decisions.Count;
         var isScoped = token.StartsWith(ScopedPrefix, StringComparison.Ordinal);
-        var owner = await accounts.WithTokenAsync(hash, isScoped, cancel);
+        var owner = await _reading.RunAsync(
+            (key, since, Volatile.Read(ref _revoked)),
+            () => accounts.WithTokenAsync(hash, isScoped, CancellationToken.None),
+            cancel
+        );
         if (owner is null && token.StartsWith(Prefix, StringComparison.Ordinal) && _unknown.Find(key) is null)
             owner = await WaitAsync(hash, isScoped, cancel);
         if (owner is null)
@@ -100,5 +108,9 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
     }
 
     /// <summary>Removes a revoked token from the cache.</summary>
-    public void Forget(byte[] hash) => _known.Forget(Convert.ToHexString(hash));
+    public void Forget(byte[] hash)
+    {
+        Interlocked.Increment(ref _revoked);
+        _known.Forget(Convert.ToHexString(hash));
+    }
 }

@@ -14,7 +14,7 @@ public sealed record BurstReport(string FileSystem, int WarmUp, IReadOnlyList<Bu
         [
             .. Bursts.SelectMany<BurstNumbers, Verdict>(b =>
                 [
-                    new($"{b.Clients} clients: refused requests", 0, b.Refused),
+                    new($"{b.Clients} clients: refused requests", 0, b.Refused.Values.Sum()),
                     new($"{b.Clients} clients: acknowledged posts lost", 0, b.Lost),
                     new($"{b.Clients} clients: p99 of the lag, ms", MaxLagMilliseconds, b.Lag.P99),
                     new($"{b.Clients} clients: until all checksums are equal, s", MaxSecondsUntilEqual, b.EqualAfter),
@@ -27,6 +27,7 @@ public sealed record BurstReport(string FileSystem, int WarmUp, IReadOnlyList<Bu
         var table = new MarkdownTable<BurstNumbers>(Bursts, b => $"{b.Clients} clients");
         table.Row("acknowledged posts", b => $"{b.Posts:N0}");
         table.Row("answered before the second copy (202)", b => $"{b.Pending:N0}");
+        table.Row("refused requests", b => b.Refused.Count == 0 ? "0" : string.Join(", ", b.Refused.Select(r => $"{r.Value} × {r.Key}")));
         table.Row("duration, s", b => $"{b.Seconds:0.0}");
         table.Row("posts per second", b => $"{b.Posts / b.Seconds:N0}");
         table.Row("latency, median / p99, ms", b => $"{b.Latency.P50:0} / {b.Latency.P99:0}");

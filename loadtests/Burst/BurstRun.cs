@@ -8,7 +8,7 @@ namespace Connect.LoadTests.Burst;
 
 /// <summary>The results of one burst.</summary>
 /// <param name="Seconds">From the first request to the last answer.</param>
-/// <param name="Refused">Requests without an acknowledgement. The clients repeated them.</param>
+/// <param name="Refused">Requests without an acknowledgement, by their status or failure. The clients repeated them.</param>
 /// <param name="Pending">Posts that were answered with 202, because their second copy took too long.</param>
 /// <param name="Lost">Acknowledged posts that a node lacks at the end.</param>
 /// <param name="Latency">From sending a post to its answer, in ms.</param>
@@ -18,7 +18,7 @@ public sealed record BurstNumbers(
     int Clients,
     int Posts,
     double Seconds,
-    int Refused,
+    IReadOnlyDictionary<string, int> Refused,
     int Pending,
     int Lost,
     Summary Latency,
@@ -37,8 +37,7 @@ public static class BurstRun
     /// <exception cref="MeasurementException">A post did not arrive on all nodes.</exception>
     public static async Task<BurstNumbers> RunAsync(ConnectCluster cluster, int clients, int each, CancellationToken cancel)
     {
-        var (nodes, ledger) = (cluster.Nodes, cluster.Ledger);
-        var (began, refusedBefore) = (Clock.Now, ledger.Failed.Count);
+        var (nodes, ledger, began) = (cluster.Nodes, cluster.Ledger, Clock.Now);
         // The posts of a node reach its predecessor last.
         var ways = nodes.Select((node, i) => new Way(node, nodes[(i + nodes.Count - 1) % nodes.Count])).ToArray();
         try
@@ -53,7 +52,7 @@ public static class BurstRun
                 clients,
                 posts.Length,
                 Clock.Milliseconds(began, posts.Select(p => p.At).DefaultIfEmpty(began).Max()) / 1000,
-                ledger.Failed.Count - refusedBefore,
+                ledger.Failed.Where(f => f.Began >= began).CountBy(f => f.Detail).ToDictionary(),
                 posts.Count(p => p.Status == 202),
                 await cluster.LostAsync(nodes, cancel),
                 Summary.Of((await sending).SelectMany(latencies => latencies)),

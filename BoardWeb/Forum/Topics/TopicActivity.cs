@@ -58,12 +58,47 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
     private const int MaxKnown = 10_000;
 
     /// <summary>Without participants, because their names can change when the topic does not.</summary>
-    private readonly BoundedCache<Guid, (long Version, TopicActivity Activity)> _known = new(MaxKnown, time);
+    private readonly BoundedCache<Guid, TopicActivity> _known = new(MaxKnown, time);
 
     /// <summary>The displayed names of authors; null if the account has not arrived yet.</summary>
     private readonly BoundedCache<Guid, string?> _names = new(MaxKnown, time);
 
     private readonly SharedWork<SequenceKey<(Guid Topic, long Version)>, Dictionary<Guid, TopicActivity>> _reading = new();
+
+    /// <summary>For topics that no list has shown since their last change.</summary>
+    private readonly BoundedCache<Guid, IReadOnlyList<(Guid Id, Guid Author)>> _recent = new(MaxKnown, time);
+
+    private readonly SharedWork<SequenceKey<(Guid Topic, long Version)>, ILookup<Guid, (Guid Id, Guid Author)>> _readingRecent = new();
+
+    /// <summary>Only <see cref="TopicActivity.Recent"/> of each topic. After a new post, this costs much less than <see cref="OfAsync"/>,
+    /// which counts the posts.</summary>
+    public async Task<IReadOnlyDictionary<Guid, IReadOnlyList<(Guid Id, Guid Author)>>> RecentAsync(
+        IEnumerable<Guid> topics,
+        CancellationToken cancel
+    )
+    {
+        var table = await directory.CurrentAsync(cancel);
+        var found = new Dictionary<Guid, IReadOnlyList<(Guid Id, Guid Author)>>();
+        var missing = new List<(Guid Topic, long Version)>();
+        foreach (var topic in topics)
+        {
+            var version = table.VersionOf(topic);
+            if ((_known.Find(topic, version)?.Value.Recent ?? _recent.Find(topic, version)?.Value) is { } recent)
+                found[topic] = recent;
+            else
+                missing.Add((topic, version));
+        }
+        if (missing.Count == 0)
+            return found;
+        var read = await _readingRecent.RunAsync(
+            new([.. missing]),
+            () => database.ReadAsync(c => Latest(c, missing.ConvertAll(t => t.Topic))),
+            cancel
+        );
+        foreach (var (topic, version) in missing)
+            _recent.Put(topic, found[topic] = [.. read[topic]], version);
+        return found;
+    }
 
     /// <summary>The activity of these topics. Topics without public posts are left out.</summary>
     public async Task<IReadOnlyDictionary<Guid, TopicActivity>> OfAsync(IReadOnlyCollection<Guid> topics, CancellationToken cancel)
@@ -73,14 +108,14 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
         var versions = topics.Distinct().ToDictionary(t => t, table.VersionOf);
         var found = new Dictionary<Guid, TopicActivity>();
         foreach (var (topic, version) in versions)
-            if (_known.Find(topic) is { } known && known.Value.Version == version)
-                found[topic] = known.Value.Activity;
+            if (_known.Find(topic, version) is { } known)
+                found[topic] = known.Value;
         List<Guid> missing = [.. versions.Keys.Where(t => !found.ContainsKey(t))];
         if (missing.Count > 0)
             foreach (var (topic, activity) in await ReadAsync(missing, versions, cancel))
             {
                 found[topic] = activity;
-                _known.Put(topic, (versions[topic], activity));
+                _known.Put(topic, activity, versions[topic]);
             }
         return await WithParticipantsAsync(found, cancel);
     }

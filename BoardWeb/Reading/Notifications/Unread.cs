@@ -221,14 +221,13 @@ public sealed class Unread(
         {
             if (found.Count >= limit)
                 break;
-            var active = await activity.OfAsync([.. some.Select(t => t.Id)], cancel);
+            var recent = await activity.RecentAsync(some.Select(t => t.Id), cancel);
             var longer = new List<(Guid Id, Guid Mark)>();
-            foreach (var topic in some.Where(t => active.ContainsKey(t.Id)))
+            foreach (var topic in some)
             {
-                var (all, recent) = (active[topic.Id].Posts, active[topic.Id].Recent);
-                var later = recent.TakeWhile(p => p.Id.CompareTo(topic.Mark) > 0).ToList();
+                var later = recent[topic.Id].TakeWhile(p => p.Id.CompareTo(topic.Mark) > 0).ToList();
                 var unread = later.FindAll(p => p.Author != account);
-                if (later.Count == recent.Count && all > recent.Count && (countsAll || unread.Count == 0))
+                if (later.Count == TopicActivity.MaxRecent && (countsAll || unread.Count == 0))
                     longer.Add(topic);
                 else if (unread.Count > 0)
                     found[topic.Id] = new(unread[^1].Id, unread.Count);
