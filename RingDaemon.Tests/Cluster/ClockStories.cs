@@ -24,10 +24,13 @@ public abstract class ClockStories(TestRing ring)
         await SetClockAsync(seconds: 300);
         foreach (var node in ring.Names)
         {
-            var status = await ring.UntilAsync(s => s.Problems.Any(p => p.Problem == "wrong clock"), "the clock is named", from: node);
-            var problem = status.Problems.Single(p => p.Problem == "wrong clock");
-            Assert.Equal("n3", problem.Node);
-            Assert.StartsWith("it is 300 s ahead of n1 and n2", problem.Reason, StringComparison.Ordinal);
+            // A comparison leaves out members that answer too late, so the first report can name only one of them.
+            var status = await ring.UntilAsync(
+                s => s.Problems.Any(p => p.Reason.StartsWith("it is 300 s ahead of n1 and n2", StringComparison.Ordinal)),
+                "the clock is compared with both other nodes",
+                from: node
+            );
+            Assert.Equal("n3", status.Problems.Single(p => p.Problem == "wrong clock").Node);
         }
         // n3 sees no other member now. It used to remove the others from the load balancer.
         await UntilAloneAsync();
