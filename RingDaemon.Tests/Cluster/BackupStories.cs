@@ -40,7 +40,7 @@ public abstract class BackupStories(Engine engine) : IDisposable
     {
         await using var ring = new OwnRing(engine, nodes: 2);
         await ring.UpAsync();
-        await ring.PostAsync(ring.BoardOf("n1"), "the first post", confirmed: true);
+        await ring.PostAsync(ring.BoardOf("n1"), "on the first node", confirmed: true);
         await ring.PostAsync(ring.BoardOf("n2"), "before the backup", confirmed: true);
         using var ann = new Visitor();
         await ann.SignUpAsync(ring.BoardOf("n1"), "Annabel");
