@@ -23,6 +23,8 @@ public sealed partial class PagesRun(RingUnderTest ring, BigBoard board, int req
         var began = Clock.Now;
         await board.FillAsync(ring.Nodes[0], progress, cancel);
         var filled = Clock.Milliseconds(began, Clock.Now) / 1000;
+        // The running board would read these posts in order of arrival, and answer 503 until it has them all. A start is faster.
+        await RestartAsync("after the posts were inserted", cancel);
         using var newcomer = Reader();
         using var guest = Reader();
         using var member = Reader();
