@@ -57,6 +57,7 @@ public sealed class DaemonAlone : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
+        await _daemon.StopAsync(); // otherwise its services can still write into the folder
         await _daemon.DisposeAsync();
         _http.Dispose();
         Directory.Delete(_folder, recursive: true);

@@ -83,6 +83,7 @@ public sealed class DaemonTlsTests(TestServers servers) : IDisposable
         // With another authority's certificate the CLI trusts no daemon.
         var code = await CommandLine.RunAsync([.. status[..^2], "--ca", _certificates.OfAnotherAuthority.Ca], output, error);
         Assert.Equal(ExitCodes.Failed, code);
+        await Task.WhenAll(first.StopAsync(Cancel), second.StopAsync(Cancel));
     }
 
     /// <summary>Users reach a board with a public certificate. The commands run in processes of their own, because .NET reads the system's
@@ -112,6 +113,7 @@ public sealed class DaemonTlsTests(TestServers servers) : IDisposable
                     new Dictionary<string, string> { ["SSL_CERT_FILE"] = authorities }
                 )
             ).Output;
+        await daemon.StopAsync(Cancel);
     }
 
     [Theory]
