@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
-using Connect.BoardWeb.Forum.Posts;
 using Connect.Node;
 using Connect.Node.Database;
 using Dapper;
@@ -13,7 +12,7 @@ namespace Connect.BoardWeb.Forum.Topics;
 
 /// <summary>
 /// The topics of this node's database in memory (<see cref="TopicTable"/>). A channel lists the topics with the newest posts first, and no
-/// index can provide this order, because rows never change. All topics are read at the start (about 10 µs each). Afterwards, new rows are
+/// index can provide this order, because rows never change. All topics are read at the start. Afterwards, new rows are
 /// added once a second, and before each page. Other types use it to find out whether what they keep in memory is still valid: <see
 /// cref="TopicTable.VersionOf"/> for topics, <see cref="DecisionCounter"/> for channels and people.
 /// </summary>
@@ -51,8 +50,8 @@ public sealed class TopicDirectory(
     /// <summary>Within a page, the number of the update that the page needs.</summary>
     private readonly AsyncLocal<long?> _ofPage = new();
 
+    private readonly TopicEntryReader _entries = new(database);
     private readonly SemaphoreSlim _turn = new(1, 1);
-    private readonly SharedWork<long, TopicTable> _updates = new();
     private volatile State? _state;
     private long _begun;
     private long _updatedAt;
@@ -140,8 +139,7 @@ public sealed class TopicDirectory(
     {
         if (_state is { } known && known.Updated >= wanted)
             return known.Table;
-        // Only one request waits for its turn. If all did, they would continue one after the other, and use only one processor.
-        return await _updates.RunAsync(wanted, () => InTurnAsync(UpdateAsync, CancellationToken.None), cancel);
+        return await InTurnAsync(UpdateAsync, cancel);
 
         Task UpdateAsync(State state) => state.Updated < wanted ? CatchUpAsync(state, CancellationToken.None) : Task.CompletedTask;
     }
@@ -274,11 +272,13 @@ public sealed class TopicDirectory(
     /// <summary>
     /// Reads these topics. After an unexpected error it reads smaller and smaller parts, so that only the invalid topic is left out.
     /// </summary>
+    /// <param name="topics">Consecutive ids, in ascending order.</param>
     private async Task ReadValidAsync(TopicTable table, List<Guid> topics, CancellationToken cancel)
     {
         try
         {
-            await ReadAsync(table, topics, replaceLatest: false, cancel);
+            var found = await database.ReadAsync(c => _entries.Between(c, topics[0], topics[^1]), cancel);
+            found.AddTo(table, replaceLatest: false);
         }
         catch (Exception e) when (IsUnexpected(e))
         {
@@ -296,13 +296,7 @@ public sealed class TopicDirectory(
     private async Task ReadAsync(TopicTable table, IEnumerable<Guid> topics, bool replaceLatest, CancellationToken cancel)
     {
         foreach (var some in topics.Chunk(ReadAtOnce))
-        {
-            var (found, duplicates) = await database.ReadAsync(c => Read(c, some), cancel);
-            foreach (var topic in found)
-                table.Set(topic, replaceLatest);
-            foreach (var duplicate in duplicates)
-                table.MarkDuplicate(duplicate);
-        }
+            (await database.ReadAsync(c => _entries.Of(c, some), cancel)).AddTo(table, replaceLatest);
     }
 
     /// <summary>Adds what has arrived since the last update. The caller must hold <see cref="_turn"/>.</summary>
@@ -385,7 +379,7 @@ public sealed class TopicDirectory(
     private async Task AddAsync(TopicTable table, Arrivals arrived, CancellationToken cancel)
     {
         var decided = arrived.Decided.ToLookup(d => table.Contains(d.Subject));
-        otherDecisions.Add(decided[false].Where(d => !Properties.Contains(d.Property)).Select(d => d.Subject));
+        otherDecisions.Add(decided[false].Where(d => !TopicEntryReader.Properties.Contains(d.Property)).Select(d => d.Subject));
         var changed = arrived.Changed.Concat(decided[true].Select(d => d.Subject)).ToHashSet();
         changed.UnionWith(arrived.Posts.Where(p => !table.AddPost(p.Topic, p.Id)).Select(p => p.Topic));
         foreach (var topic in arrived.Touched)
@@ -453,96 +447,6 @@ public sealed class TopicDirectory(
         posts.Count == 0
             ? []
             : connection.Query<byte[]>("SELECT DISTINCT topic_id FROM post WHERE id IN @posts", new { posts }).Select(Ids.Of).ToHashSet();
-
-    /// <returns>The topics, and those that are duplicates of one of them.</returns>
-    private (List<TopicEntry> Topics, List<Guid> Duplicates) Read(DbConnection connection, IReadOnlyCollection<Guid> topics)
-    {
-        var parameters = new
-        {
-            topics = topics.Select(Ids.Bytes).ToList(),
-            Properties,
-            arrived = ValidId.LastArrived,
-        };
-        var decided = connection
-            .Query<(byte[] Topic, string Property, string Value)>(
-                $"""
-                SELECT d.subject_id, d.property, d.value FROM decision d WHERE d.subject_id IN @topics AND d.property IN @Properties
-                  AND {Folding.IsLatest("decision", "d", "subject_id", "property")}
-                """,
-                parameters
-            )
-            .ToDictionary(d => (Ids.Of(d.Topic), d.Property), d => d.Value);
-        var rows = connection
-            .Query<(byte[] Id, byte[] Channel, byte[] Author, byte[]? Latest, long Duplicate)>(
-                $"""
-                SELECT t.id, t.channel_id, t.author_id, (SELECT p.id FROM {PostReader.Table} WHERE p.topic_id = t.id
-                  AND COALESCE(p.id) <= @arrived AND {PostReader.IsPublic}
-                  ORDER BY p.id DESC LIMIT 1),
-                  {Folding.HasEarlier("topic", "t", "request_key")}
-                FROM topic t WHERE t.id IN @topics AND {ValidId.Is("t.id")}
-                """,
-                parameters
-            )
-            .ToList();
-        var people = Participants(connection, [.. rows.Where(r => Ids.Of(r.Channel) == Conversations.Channel).Select(r => r.Id)]);
-        var found = new List<TopicEntry>(rows.Count);
-        foreach (var row in rows)
-        {
-            var id = Ids.Of(row.Id);
-            var channel = DecisionProperty.ChannelOf(decided.GetValueOrDefault((id, DecisionProperty.Channel)), Ids.Of(row.Channel));
-            found.Add(
-                new(
-                    id,
-                    channel,
-                    Ids.OrNull(row.Latest),
-                    Is(id, DecisionProperty.Pinned),
-                    Is(id, DecisionProperty.Hidden),
-                    row.Duplicate != 0,
-                    string.IsNullOrEmpty(decided.GetValueOrDefault((id, DecisionProperty.Review))) ? null : Ids.Of(row.Author),
-                    Audiences.Of(decided.GetValueOrDefault((id, DecisionProperty.TopicAudience))),
-                    channel == Conversations.Channel ? people[id].ToHashSet() : null
-                )
-            );
-        }
-        // A topic from the other side of a partition can be earlier than its duplicates here.
-        var duplicates = connection
-            .Query<byte[]>(
-                $"""
-                SELECT l.id
-                FROM topic t JOIN topic l ON l.request_key = t.request_key AND l.id > t.id
-                WHERE t.id IN @topics AND {ValidId.Is("t.id")}
-                """,
-                parameters
-            )
-            .Select(Ids.Of)
-            .ToList();
-        return (found, duplicates);
-
-        bool Is(Guid topic, string property) => decided.GetValueOrDefault((topic, property)) == DecisionProperty.Yes;
-    }
-
-    /// <summary>The accounts that take part in these private conversations.</summary>
-    private ILookup<Guid, Guid> Participants(DbConnection connection, IReadOnlyCollection<byte[]> topics) =>
-        (
-            topics.Count == 0 || !database.HasPrivatePlaces(connection)
-                ? []
-                : connection.Query<(byte[] Topic, byte[] Account)>(
-                    $"""
-                    SELECT p.topic_id, p.account_id FROM participant p WHERE p.topic_id IN @topics AND p.present
-                      AND {Folding.IsLatest("participant", "p", "topic_id", "account_id")}
-                    """,
-                    new { topics }
-                )
-        ).ToLookup(p => Ids.Of(p.Topic), p => Ids.Of(p.Account));
-
-    private static readonly string[] Properties =
-    [
-        DecisionProperty.Channel,
-        DecisionProperty.Pinned,
-        DecisionProperty.Hidden,
-        DecisionProperty.Review,
-        DecisionProperty.TopicAudience,
-    ];
 
     /// <returns>The newest rows about topics, and those of <see cref="ReadMarksSeenAsync"/> and <see cref="DraftsSeenAsync"/>.</returns>
     private (Watermarks Topics, Watermarks? ReadMarks, Watermarks? Drafts) Newest(DbConnection connection)

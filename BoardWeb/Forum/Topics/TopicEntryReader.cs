@@ -1,0 +1,123 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.Node.Database;
+using Dapper;
+
+namespace Connect.BoardWeb.Forum.Topics;
+
+/// <summary>The result of <see cref="TopicEntryReader"/>.</summary>
+/// <param name="Duplicates">Later topics with the request key of one of <paramref name="Topics"/>.</param>
+internal sealed record TopicEntries(List<TopicEntry> Topics, List<Guid> Duplicates)
+{
+    /// <param name="replaceLatest">As in <see cref="TopicTable.Set"/>.</param>
+    public void AddTo(TopicTable table, bool replaceLatest)
+    {
+        foreach (var topic in Topics)
+            table.Set(topic, replaceLatest);
+        foreach (var duplicate in Duplicates)
+            table.MarkDuplicate(duplicate);
+    }
+}
+
+/// <summary>Reads the current state of topics for a <see cref="TopicTable"/>. Topics that have not arrived are left out.</summary>
+internal sealed class TopicEntryReader(BoardDatabase database)
+{
+    /// <summary>The decisions that a <see cref="TopicEntry"/> depends on.</summary>
+    public static readonly string[] Properties =
+    [
+        DecisionProperty.Channel,
+        DecisionProperty.Pinned,
+        DecisionProperty.Hidden,
+        DecisionProperty.Review,
+        DecisionProperty.TopicAudience,
+    ];
+
+    public TopicEntries Of(DbConnection connection, IEnumerable<Guid> topics) =>
+        Read(connection, "IN @topics", new(new { topics = topics.Select(Ids.Bytes).ToList() }));
+
+    /// <summary>All topics from <paramref name="first"/> to <paramref name="last"/>. This is faster than a list of their ids.</summary>
+    public TopicEntries Between(DbConnection connection, Guid first, Guid last) =>
+        Read(connection, "BETWEEN @first AND @last", new(new { first = Ids.Bytes(first), last = Ids.Bytes(last) }));
+
+    /// <param name="isWanted">The SQL that follows the id of a topic in a condition.</param>
+    private TopicEntries Read(DbConnection connection, string isWanted, DynamicParameters parameters)
+    {
+        parameters.AddDynamicParams(new { Properties, arrived = ValidId.LastArrived });
+        // The newest post can be the duplicate of a repeated request. Finding out would read a post of each topic, not only an index.
+        var rows = connection
+            .Query<(byte[] Id, byte[] Channel, byte[] Author, byte[]? Latest, long Duplicate)>(
+                $"""
+                SELECT t.id, t.channel_id, t.author_id, (SELECT p.id FROM {PostReader.ReviewTable} WHERE p.topic_id = t.id
+                  AND COALESCE(p.id) <= @arrived AND {PostReader.IsApproved}
+                  ORDER BY p.id DESC LIMIT 1),
+                  {Folding.HasEarlier("topic", "t", "request_key")}
+                FROM topic t WHERE t.id {isWanted} AND {ValidId.Is("t.id")}
+                """,
+                parameters
+            )
+            .ToList();
+        // After the topics, so that one that has just arrived is never read without its audience.
+        var decided = connection
+            .Query<(byte[] Topic, string Property, string Value)>(
+                $"""
+                SELECT d.subject_id, d.property, d.value FROM decision d FORCE INDEX (by_subject)
+                WHERE d.subject_id {isWanted} AND d.property IN @Properties
+                  AND {Folding.IsLatest("decision", "d", "subject_id", "property")}
+                """,
+                parameters
+            )
+            .ToDictionary(d => (Ids.Of(d.Topic), d.Property), d => d.Value);
+        var people = Participants(connection, [.. rows.Where(r => Ids.Of(r.Channel) == Conversations.Channel).Select(r => r.Id)]);
+        var found = new List<TopicEntry>(rows.Count);
+        foreach (var row in rows)
+        {
+            var id = Ids.Of(row.Id);
+            var channel = DecisionProperty.ChannelOf(decided.GetValueOrDefault((id, DecisionProperty.Channel)), Ids.Of(row.Channel));
+            found.Add(
+                new(
+                    id,
+                    channel,
+                    Ids.OrNull(row.Latest),
+                    Is(id, DecisionProperty.Pinned),
+                    Is(id, DecisionProperty.Hidden),
+                    row.Duplicate != 0,
+                    string.IsNullOrEmpty(decided.GetValueOrDefault((id, DecisionProperty.Review))) ? null : Ids.Of(row.Author),
+                    Audiences.Of(decided.GetValueOrDefault((id, DecisionProperty.TopicAudience))),
+                    channel == Conversations.Channel ? people[id].ToHashSet() : null
+                )
+            );
+        }
+        // A topic from the other side of a partition can be earlier than its duplicates here.
+        var duplicates = connection
+            .Query<byte[]>(
+                $"""
+                SELECT l.id
+                FROM topic t STRAIGHT_JOIN topic l ON l.request_key = t.request_key AND l.id > t.id
+                WHERE t.id {isWanted} AND {ValidId.Is("t.id")}
+                """,
+                parameters
+            )
+            .Select(Ids.Of)
+            .ToList();
+        return new(found, duplicates);
+
+        bool Is(Guid topic, string property) => decided.GetValueOrDefault((topic, property)) == DecisionProperty.Yes;
+    }
+
+    /// <summary>The accounts that take part in these private conversations.</summary>
+    private ILookup<Guid, Guid> Participants(DbConnection connection, IReadOnlyCollection<byte[]> topics) =>
+        (
+            topics.Count == 0 || !database.HasPrivatePlaces(connection)
+                ? []
+                : connection.Query<(byte[] Topic, byte[] Account)>(
+                    $"""
+                    SELECT p.topic_id, p.account_id FROM participant p WHERE p.topic_id IN @topics AND p.present
+                      AND {Folding.IsLatest("participant", "p", "topic_id", "account_id")}
+                    """,
+                    new { topics }
+                )
+        ).ToLookup(p => Ids.Of(p.Topic), p => Ids.Of(p.Account));
+}
