@@ -65,7 +65,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
 
     private readonly SharedWork<SequenceKey<(Guid Topic, long Version)>, Dictionary<Guid, TopicActivity>> _reading = new();
 
-    /// <summary>For topics that no list has shown since their last change.</summary>
+    /// <summary>The results of <see cref="RecentAsync"/>.</summary>
     private readonly BoundedCache<Guid, IReadOnlyList<(Guid Id, Guid Author)>> _recent = new(MaxKnown, time);
 
     private readonly SharedWork<SequenceKey<(Guid Topic, long Version)>, ILookup<Guid, (Guid Id, Guid Author)>> _readingRecent = new();
@@ -83,8 +83,8 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
         foreach (var topic in topics)
         {
             var version = table.VersionOf(topic);
-            if ((_known.Find(topic, version)?.Value.Recent ?? _recent.Find(topic, version)?.Value) is { } recent)
-                found[topic] = recent;
+            if (_recent.Find(topic, version) is { } recent)
+                found[topic] = recent.Value;
             else
                 missing.Add((topic, version));
         }
@@ -120,12 +120,19 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
         return await WithParticipantsAsync(found, cancel);
     }
 
-    private Task<Dictionary<Guid, TopicActivity>> ReadAsync(List<Guid> topics, Dictionary<Guid, long> versions, CancellationToken cancel) =>
-        _reading.RunAsync(
+    private async Task<Dictionary<Guid, TopicActivity>> ReadAsync(
+        List<Guid> topics,
+        Dictionary<Guid, long> versions,
+        CancellationToken cancel
+    )
+    {
+        var latest = (await RecentAsync(topics, cancel)).Where(t => t.Value.Count > 0).ToDictionary();
+        return await _reading.RunAsync(
             new([.. topics.Select(t => (t, versions[t]))]),
-            async () => (await database.ReadAsync(c => Read(c, topics))).ToDictionary(t => t.Key, t => t.Value()),
+            async () => (await database.ReadAsync(c => Read(c, latest))).ToDictionary(t => t.Key, t => t.Value()),
             cancel
         );
+    }
 
     private async Task<Dictionary<Guid, TopicActivity>> WithParticipantsAsync(
         Dictionary<Guid, TopicActivity> topics,
@@ -160,19 +167,20 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
     }
 
     /// <summary>The results parse Markdown when they are called, so that no thread of the database does it.</summary>
-    private static Dictionary<Guid, Func<TopicActivity>> Read(DbConnection connection, List<Guid> topics)
+    private static Dictionary<Guid, Func<TopicActivity>> Read(
+        DbConnection connection,
+        Dictionary<Guid, IReadOnlyList<(Guid Id, Guid Author)>> latest
+    )
     {
-        var latest = Latest(connection, topics);
         var counts = latest
-            .Where(t => t.Count() < TopicActivity.MaxRecent)
-            .ToDictionary(t => t.Key, t => (Posts: t.Count(), First: t.Last().Id));
-        foreach (var (topic, count) in Counts(connection, [.. latest.Select(t => t.Key).Where(t => !counts.ContainsKey(t))]))
+            .Where(t => t.Value.Count < TopicActivity.MaxRecent)
+            .ToDictionary(t => t.Key, t => (Posts: t.Value.Count, First: t.Value[^1].Id));
+        foreach (var (topic, count) in Counts(connection, [.. latest.Keys.Where(t => !counts.ContainsKey(t))]))
             counts[topic] = count;
-        var texts = Beginnings(connection, [.. counts.Values.Select(c => c.First).Concat(latest.Select(t => t.First().Id)).Distinct()]);
+        var texts = Beginnings(connection, [.. counts.Values.Select(c => c.First).Concat(latest.Values.Select(p => p[0].Id)).Distinct()]);
         return counts.ToDictionary(
             c => c.Key,
-            Func<TopicActivity> (c) =>
-                () => new(c.Value.Posts, [], ExcerptOf(c.Value.First), ExcerptOf(latest[c.Key].First().Id), [.. latest[c.Key]])
+            Func<TopicActivity> (c) => () => new(c.Value.Posts, [], ExcerptOf(c.Value.First), ExcerptOf(latest[c.Key][0].Id), latest[c.Key])
         );
 
         Excerpt ExcerptOf(Guid post) => texts.TryGetValue(post, out var text) ? Excerpt.Of(text) : Excerpt.Empty;

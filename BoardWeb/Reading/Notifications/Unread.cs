@@ -82,7 +82,7 @@ public sealed class Unread(
     /// <summary>The newest post when a reader had read everything. Older topics need not be compared again.</summary>
     private readonly BoundedCache<Guid, Guid> _allRead = new(10_000, time);
 
-    /// <summary>The unread posts after a reader's mark, if there are more than <see cref="TopicActivity.Recent"/>. About 8 MB.</summary>
+    /// <summary>The unread posts after a reader's mark, if there are more than <see cref="TopicActivity.MaxRecent"/>. About 8 MB.</summary>
     private readonly BoundedCache<(Guid Account, Guid Topic, Guid Mark), UnreadPosts> _counted = new(50_000, time);
 
     private readonly SharedWork<Watermarks, Latest> _reading = new();
