@@ -8,7 +8,7 @@ namespace Connect.BoardWeb.Accounts;
 
 /// <summary>The details of a token. The token itself is not stored.</summary>
 /// <param name="Scopes">The permissions; null if it has all permissions of its account.</param>
-public sealed record TokenView(Guid Id, string Label, bool Unlimited, TokenScopes? Scopes, byte[] Hash)
+public sealed record TokenView(Guid Id, string Label, bool Unlimited, TokenScopes? Scopes)
 {
     public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);
 }
@@ -23,7 +23,7 @@ public sealed class AccountTokens(BoardDatabase database, WriteBatcher writes, A
     public const int MaxListed = 200;
 
     private static readonly string Columns = $"""
-        SELECT t.id, t.label, t.unlimited, t.token_hash, g.id AS granted, g.scopes
+        SELECT t.id, t.label, t.unlimited, g.id AS granted, g.scopes
         FROM api_token t LEFT JOIN api_token_grant g ON g.token_id = t.id AND {Folding.IsLatest("api_token_grant", "g", "token_id")}
         WHERE t.account_id = @account AND {ValidId.Is("t.id")} AND (g.scopes IS NULL OR g.scopes <> '')
         """;
@@ -67,7 +67,7 @@ public sealed class AccountTokens(BoardDatabase database, WriteBatcher writes, A
                     ]
             )
         );
-        tokens.Forget(found.Hash);
+        tokens.OnRevoked();
         if (found.Scopes is null)
             sessions.Forget(account);
         return result;
@@ -78,12 +78,6 @@ public sealed class AccountTokens(BoardDatabase database, WriteBatcher writes, A
         // New ids must be higher than all ids that this node has read. Otherwise an older row would win.
         if ((byte[]?)row.granted is { } granted)
             ids.Observe(Ids.Of(granted));
-        return new(
-            Ids.Of((byte[])row.id),
-            (string)row.label,
-            (bool)row.unlimited,
-            TokenScopes.Read((string?)row.scopes),
-            (byte[])row.token_hash
-        );
+        return new(Ids.Of((byte[])row.id), (string)row.label, (bool)row.unlimited, TokenScopes.Read((string?)row.scopes));
     }
 }

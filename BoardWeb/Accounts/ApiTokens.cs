@@ -62,8 +62,9 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
             return null;
         var hash = HashOf(token);
         var key = Convert.ToHexString(hash);
+        var revoked = Volatile.Read(ref _revoked);
         if (
-            _known.Find(key) is { } known
+            _known.Find(key, revoked) is { } known
             && known.Age < CacheDuration
             && !decisions.HasNews(known.Value.Owner.Account.Id, known.Value.Since)
         )
@@ -72,7 +73,7 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
         var since = decisions.Count;
         var isScoped = token.StartsWith(ScopedPrefix, StringComparison.Ordinal);
         var owner = await _reading.RunAsync(
-            (key, since, Volatile.Read(ref _revoked)),
+            (key, since, revoked),
             () => accounts.WithTokenAsync(hash, isScoped, CancellationToken.None),
             cancel
         );
@@ -81,7 +82,7 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
         if (owner is null)
             _unknown.Put(key, true);
         else
-            _known.Put(key, (owner, since));
+            _known.Put(key, (owner, since), revoked);
         return Valid(owner);
     }
 
@@ -107,10 +108,6 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
         }
     }
 
-    /// <summary>Removes a revoked token from the cache.</summary>
-    public void Forget(byte[] hash)
-    {
-        Interlocked.Increment(ref _revoked);
-        _known.Forget(Convert.ToHexString(hash));
-    }
+    /// <summary>Must be called after a token was revoked. All tokens are read again, also those that are being read now.</summary>
+    public void OnRevoked() => Interlocked.Increment(ref _revoked);
 }
