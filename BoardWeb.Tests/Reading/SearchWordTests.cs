@@ -36,6 +36,7 @@ public sealed class SearchWordTests : IDisposable
     [InlineData("ΟΔΥΣΣΕΎΣ Οδυσσεύς", "οδυσσευσ οδυσσευσ")]
     [InlineData("Ёлка чаи\u0306", "елка чай")]
     [InlineData("don't_stop", "don t stop")]
+    [InlineData("C, C++17 and (F#), not abc++ or a#b", "c cpp 17 and fsharp not abc or a b")]
     [InlineData("東京tower", "東 京 tower")]
     [InlineData("かﾞ ハ\u309A", "が パ")]
     [InlineData("\u1112\u1161\u11AB글", "한글")]

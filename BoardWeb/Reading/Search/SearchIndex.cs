@@ -28,8 +28,8 @@ public sealed record IndexedPost(
 /// </summary>
 public sealed class SearchIndex : IDisposable
 {
-    /// <summary>The version of the tables. If it changes, the file is rebuilt.</summary>
-    private const string Layout = "2";
+    /// <summary>The version of the tables and of <see cref="SearchWords"/>. If it changes, the file is rebuilt.</summary>
+    private const string Layout = "3";
 
     private const string IdOfNumber = "SELECT id FROM post WHERE number = @number";
 

@@ -53,6 +53,7 @@ public sealed class SearchWords
             else
                 words.Add(lower, at, at + length);
             at += length;
+            at += words.AddSigns(text.AsSpan(at));
         }
         words.EndWord();
         return words._words;
@@ -85,6 +86,25 @@ public sealed class SearchWords
         Span<char> letter = stackalloc char[2];
         _word.Append(letter[..rune.EncodeToUtf16(letter)]);
         _end = end;
+    }
+
+    /// <summary>The signs in names like C++ and C# are spelled out, so that these differ from C.</summary>
+    /// <param name="rest">The text after the last letter.</param>
+    /// <returns>The number of characters that were used.</returns>
+    private int AddSigns(ReadOnlySpan<char> rest)
+    {
+        var (signs, letters) = rest switch
+        {
+            ['+', '+', ..] => (2, "pp"),
+            ['#', ..] => (1, "sharp"),
+            _ => (0, ""),
+        };
+        if (signs == 0 || _word.Length != 1 || !char.IsAsciiLetter(_word[0]) || (rest.Length > signs && char.IsAsciiLetter(rest[signs])))
+            return 0;
+        _word.Append(letters);
+        _end += signs;
+        EndWord();
+        return signs;
     }
 
     private void EndWord()
