@@ -213,6 +213,7 @@ public static class DaemonHost
         ));
         services
             .AddSingleton<DaemonMetrics>()
+            .AddSingleton<NodeFindings>()
             .AddSingleton<NodeObserver>()
             .AddSingleton<RingObserver>()
             .AddSingleton<OperatorCommands>()

@@ -1,10 +1,8 @@
 using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
-using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Gossip;
-using Connect.RingDaemon.Heartbeats;
 using Connect.RingDaemon.Membership;
 
 namespace Connect.RingDaemon.Api;
@@ -16,12 +14,7 @@ public sealed class NodeObserver(
     RingAgent agent,
     OwnServerWatch own,
     RingJoin join,
-    ContinuousCheck check,
-    NodeChecks checks,
-    BlockedWritesCheck blocked,
-    SkippedRowWarnings skipped,
-    BoardHeartbeats heartbeats,
-    ForeignDataWatch foreign,
+    NodeFindings findings,
     UpgradeLock upgrade
 )
 {
@@ -42,24 +35,9 @@ public sealed class NodeObserver(
                 // The report then has no position.
             }
         }
-        var (board, problems) = (heartbeats.Current, checks.Problems);
-        if (
-            board?.CannotWrite is { } fault
-            && !problems.Any(p => p.Problem == RingProblem.CannotWrite)
-            && await blocked.FindCauseAsync(fault, cancel) is { } cause
-        )
-            problems = [.. problems, cause];
         var report = DaemonReports.Node(settings.Name, membership.Current, agent.Report, own, join, position);
         if (report.Serving && upgrade.Diverts)
             report = report with { Serving = false, Why = "it is about to be upgraded" };
-        return report with
-        {
-            Compared = check.Last,
-            Minority = settings.Minority,
-            Foreign = foreign.Current,
-            Problems = problems,
-            Warnings = [.. skipped.Current, .. checks.Warnings],
-            Heartbeats = board,
-        };
+        return await findings.AddToAsync(report with { Minority = settings.Minority }, cancel);
     }
 }

@@ -18,12 +18,9 @@ public sealed class PostModel(
     PostReader posts,
     PostHistory history,
     TopicReader topics,
-    Posting posting,
-    PostDeletion deletion,
     PostMoving moving,
     ReactionWriter reactions,
     FileReader files,
-    FormFiles formFiles,
     DraftStore drafts,
     LastWrite lastWrite
 ) : WritingPage(drafts, lastWrite)
@@ -81,6 +78,8 @@ public sealed class PostModel(
         Guid id,
         string? preview,
         [FromForm(Name = FormFiles.Field)] List<IFormFile>? uploaded,
+        [FromServices] Posting posting,
+        [FromServices] FormFiles formFiles,
         CancellationToken cancel
     )
     {
@@ -102,7 +101,7 @@ public sealed class PostModel(
             : await PostedAsync(DraftPlace.OfEdit(id), InTopic(), result.Posted.Write, cancel);
     }
 
-    public async Task<IActionResult> OnPostDeleteAsync(Guid id, CancellationToken cancel)
+    public async Task<IActionResult> OnPostDeleteAsync(Guid id, [FromServices] PostDeletion deletion, CancellationToken cancel)
     {
         if (Me is null)
             return Challenge();
@@ -120,7 +119,7 @@ public sealed class PostModel(
         return Written(InTopic(), await deletion.DeleteAsync(Post, User, Reason));
     }
 
-    public async Task<IActionResult> OnPostRestoreAsync(Guid id, CancellationToken cancel)
+    public async Task<IActionResult> OnPostRestoreAsync(Guid id, [FromServices] PostDeletion deletion, CancellationToken cancel)
     {
         if (Me is null)
             return Challenge();

@@ -24,12 +24,8 @@ namespace Connect.BoardWeb.Pages.Forum;
 public sealed class TopicModel(
     TopicReader topics,
     TopicPageReader pages,
-    Posting posting,
     PostMoving moving,
-    FormFiles formFiles,
-    NotificationLevels attention,
     ReadMarks marks,
-    Participants participants,
     ReadAccess access,
     NodeSettings settings,
     DraftStore drafts,
@@ -120,7 +116,14 @@ public sealed class TopicModel(
         return Page();
     }
 
-    public async Task<IActionResult> OnPostAsync(Guid id, string? preview, List<IFormFile>? files, CancellationToken cancel)
+    public async Task<IActionResult> OnPostAsync(
+        Guid id,
+        string? preview,
+        List<IFormFile>? files,
+        [FromServices] Posting posting,
+        [FromServices] FormFiles formFiles,
+        CancellationToken cancel
+    )
     {
         if (Me is null)
             return Challenge();
@@ -150,7 +153,12 @@ public sealed class TopicModel(
         return Refused(refusal);
     }
 
-    public async Task<IActionResult> OnPostAttentionAsync(Guid id, string? level, CancellationToken cancel)
+    public async Task<IActionResult> OnPostAttentionAsync(
+        Guid id,
+        string? level,
+        [FromServices] NotificationLevels attention,
+        CancellationToken cancel
+    )
     {
         if (Me is not { } me)
             return Challenge();
@@ -162,7 +170,7 @@ public sealed class TopicModel(
     }
 
     /// <summary>Adds people to a private conversation.</summary>
-    public async Task<IActionResult> OnPostAddAsync(Guid id, string? to, CancellationToken cancel)
+    public async Task<IActionResult> OnPostAddAsync(Guid id, string? to, [FromServices] Participants participants, CancellationToken cancel)
     {
         if (Me is null)
             return Challenge();
@@ -173,7 +181,7 @@ public sealed class TopicModel(
     }
 
     /// <summary>Leaves a private conversation.</summary>
-    public async Task<IActionResult> OnPostLeaveAsync(Guid id, CancellationToken cancel)
+    public async Task<IActionResult> OnPostLeaveAsync(Guid id, [FromServices] Participants participants, CancellationToken cancel)
     {
         if (Me is null)
             return Challenge();
