@@ -1,6 +1,6 @@
 using System.Xml.Linq;
-using Connect.LoadTests.Burst;
 using Connect.LoadTests.Comparison;
+using Connect.LoadTests.Failover;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
 
@@ -20,7 +20,7 @@ public sealed class ComparisonTests
     public void A_post_has_arrived_when_it_or_a_later_one_is_seen()
     {
         Guid[] ids = [.. Enumerable.Range(1, 4).Select(i => new Guid($"{i:x32}"))];
-        Assert.Equal([20, 20, 50], BurstRun.TimesOf(ids[1..], [(ids[0], 10), (ids[2], 20), (ids[3], 50)]));
+        Assert.Equal([20, 20, 50], ProbeReader.TimesOf(ids[1..], [(ids[0], 10), (ids[2], 20), (ids[3], 50)]));
     }
 
     [Fact]

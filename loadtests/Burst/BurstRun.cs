@@ -52,7 +52,7 @@ public static class BurstRun
                 clients,
                 posts.Length,
                 Clock.Milliseconds(began, posts.Select(p => p.At).DefaultIfEmpty(began).Max()) / 1000,
-                ledger.Failed.Where(f => f.Began >= began).CountBy(f => f.Detail).ToDictionary(),
+                ledger.Failed.Where(f => f.Began >= began).CountBy(f => $"{f.Detail} {f.Reason}".TrimEnd()).ToDictionary(),
                 posts.Count(p => p.Status == 202),
                 await cluster.LostAsync(nodes, cancel),
                 Summary.Of((await sending).SelectMany(latencies => latencies)),
@@ -63,19 +63,6 @@ public static class BurstRun
         finally
         {
             Array.ForEach(ways, way => way.Dispose());
-        }
-    }
-
-    /// <summary>The time at which each post was first seen. The posts of one node arrive in the order of their ids.</summary>
-    /// <param name="posts">In ascending order. All of them must have been seen.</param>
-    public static IEnumerable<long> TimesOf(IEnumerable<Guid> posts, IReadOnlyList<(Guid Newest, long SeenAt)> seen)
-    {
-        var next = 0;
-        foreach (var post in posts)
-        {
-            while (seen[next].Newest < post)
-                next++;
-            yield return seen[next].SeenAt;
         }
     }
 
@@ -114,7 +101,9 @@ public static class BurstRun
             if (posts.Length == 0)
                 return [];
             await Poll.UntilAsync($"all nodes have the last post of {Origin}", () => Task.FromResult(Has(_first) && Has(_last)), cancel);
-            return TimesOf(posts, _first.Seen()).Zip(TimesOf(posts, _last.Seen()), (from, to) => Math.Max(0, Clock.Milliseconds(from, to)));
+            return ProbeReader
+                .TimesOf(posts, _first.Seen())
+                .Zip(ProbeReader.TimesOf(posts, _last.Seen()), (from, to) => Math.Max(0, Clock.Milliseconds(from, to)));
 
             bool Has(ProbeReader reader) => reader.Seen() is [.., var last] && last.Newest >= posts[^1];
         }

@@ -8,7 +8,7 @@ namespace Connect.LoadTests.Comparison;
 /// <param name="WarmUp">The time of that load before it is measured.</param>
 /// <param name="ConnectWarmUp">The time of a light load on each new ring of Connect, whose programs optimize their code while they
 /// run.</param>
-/// <param name="During">The measured time of that load.</param>
+/// <param name="During">The time in which the throughput is measured.</param>
 /// <param name="Faults">Keys of <see cref="Signals"/>. Each fault gets a new cluster.</param>
 /// <param name="After">The measured time after a fault.</param>
 public sealed record ComparisonOptions(int Clients, int WarmUp, int ConnectWarmUp, int During, IReadOnlyList<string> Faults, int After)

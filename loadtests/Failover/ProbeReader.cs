@@ -7,8 +7,8 @@ using Dapper;
 
 namespace Connect.LoadTests.Failover;
 
-/// <summary>Reads the newest probe row of a server every 2 ms. Ids increase in the order of sending, so the newest id shows how far
-/// replication has come.</summary>
+/// <summary>Reads the newest probe row of a server again and again. Ids increase in the order of sending, so the newest id shows how
+/// far replication has come.</summary>
 public sealed class ProbeReader : IDisposable
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(2);
@@ -39,6 +39,19 @@ public sealed class ProbeReader : IDisposable
     {
         lock (_gate)
             return [.. _seen];
+    }
+
+    /// <summary>The time at which each post was first seen. The posts of one node arrive in the order of their ids.</summary>
+    /// <param name="posts">In ascending order. All of them must have been seen.</param>
+    public static IEnumerable<long> TimesOf(IEnumerable<Guid> posts, IReadOnlyList<(Guid Newest, long SeenAt)> seen)
+    {
+        var next = 0;
+        foreach (var post in posts)
+        {
+            while (seen[next].Newest < post)
+                next++;
+            yield return seen[next].SeenAt;
+        }
     }
 
     public void Dispose()

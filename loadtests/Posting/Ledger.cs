@@ -22,7 +22,11 @@ public sealed record Acknowledged(string Key, string Token, Guid Id, string Boar
 /// <param name="Ended">Time stamp of the failure.</param>
 /// <param name="Detail">The HTTP status or the kind of failure.</param>
 /// <param name="BoardNode">The node that answered; null if none did.</param>
-public sealed record FailedAttempt(string Token, long Began, long Ended, string Detail, string? BoardNode);
+public sealed record FailedAttempt(string Token, long Began, long Ended, string Detail, string? BoardNode)
+{
+    /// <summary>What the board said about the failure; null if it said nothing.</summary>
+    public string? Reason { get; init; }
+}
 
 /// <summary>Records the acknowledged posts and failed requests of all clients. Thread-safe.</summary>
 public sealed class Ledger

@@ -54,10 +54,10 @@ public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
         for (var attempt = 1; ; attempt++)
         {
             var began = Clock.Now;
-            var (response, node) = await TryAsync(key, token, attempt);
+            var (response, node, reason) = await TryAsync(key, token, attempt);
             if (response.Outcome is Outcome.Ok or Outcome.Pending)
                 return response;
-            ledger.Add(new FailedAttempt(token, began, Clock.Now, response.Detail, node));
+            ledger.Add(new FailedAttempt(token, began, Clock.Now, response.Detail, node) { Reason = reason });
             if (response.Outcome == Outcome.Wrong || Clock.Now > deadline)
             {
                 ledger.GiveUp(token);
@@ -68,7 +68,12 @@ public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
         }
     }
 
-    private async Task<(Response Response, string? BoardNode)> TryAsync(string key, string token, int attempt)
+    private static async Task<string?> ReasonOfAsync(HttpResponseMessage answer) =>
+        answer.Content.Headers.ContentType?.MediaType == "application/problem+json"
+            ? (string?)JsonNode.Parse(await answer.Content.ReadAsStringAsync())?["detail"]
+            : null;
+
+    private async Task<(Response Response, string? BoardNode, string? Reason)> TryAsync(string key, string token, int attempt)
     {
         string? node = null;
         try
@@ -85,30 +90,30 @@ public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
             {
                 var body = JsonNode.Parse(await answer.Content.ReadAsStringAsync());
                 if (!Guid.TryParse((string?)body?["id"], out var id))
-                    return (Response.Wrong("no id"), node);
+                    return (Response.Wrong("no id"), node, null);
                 ledger.Add(
                     new Acknowledged(key, token, id, (string?)body["node"] ?? node ?? "", Clock.Now, status, attempt)
                     {
                         Copies = (int?)body["copies"],
                     }
                 );
-                return (status == 201 ? Response.Ok() : Response.Pending(), node);
+                return (status == 201 ? Response.Ok() : Response.Pending(), node, null);
             }
             if (status == 429)
-                return (Response.Rejected(), node);
-            return (status >= 500 ? Response.Fail($"{status}") : Response.Wrong($"{status}"), node);
+                return (Response.Rejected(), node, null);
+            return (status >= 500 ? Response.Fail($"{status}") : Response.Wrong($"{status}"), node, await ReasonOfAsync(answer));
         }
         catch (OperationCanceledException)
         {
-            return (Response.Fail("timeout"), node);
+            return (Response.Fail("timeout"), node, null);
         }
         catch (HttpRequestException e)
         {
-            return (Response.Fail(e.HttpRequestError.ToString()), node);
+            return (Response.Fail(e.HttpRequestError.ToString()), node, null);
         }
         catch (Exception e) when (e is System.Text.Json.JsonException or InvalidOperationException)
         {
-            return (Response.Wrong("body"), node);
+            return (Response.Wrong("body"), node, null);
         }
     }
 }

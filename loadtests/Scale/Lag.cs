@@ -39,12 +39,12 @@ public sealed record Lag(Summary Acknowledged, Summary OnLastNode, int Lost)
 
         var newest = ledger.Acknowledged.Max(p => p.Id);
         await Poll.UntilAsync("the last node has the last post", () => Task.FromResult(reader.Seen().Any(s => s.Newest >= newest)), cancel);
-        var (seen, posts) = (reader.Seen(), ledger.Acknowledged.Where(p => sent[p.Token] >= from).ToArray());
+        var posts = ledger.Acknowledged.Where(p => sent[p.Token] >= from).OrderBy(p => p.Id).ToArray();
+        var arrivals = ProbeReader.TimesOf(posts.Select(p => p.Id), reader.Seen());
         var verdict = await LedgerCheck.RunAsync(ring, topic.Id, ledger, LedgerTimeout, cancel);
         return new(
             Summary.Of(posts.Select(p => Clock.Milliseconds(sent[p.Token], p.At))),
-            // The posts of one node arrive in the order of their ids.
-            Summary.Of(posts.Select(p => Clock.Milliseconds(sent[p.Token], seen.First(s => s.Newest >= p.Id).SeenAt))),
+            Summary.Of(posts.Zip(arrivals, (p, at) => Clock.Milliseconds(sent[p.Token], at))),
             verdict.Lost.DistinctBy(l => l.Token).Count()
         );
 
