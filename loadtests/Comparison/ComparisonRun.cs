@@ -62,6 +62,7 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
         Throughput? throughput = null;
         if (withThroughput)
         {
+            await progress.WriteLineAsync($"  {options.Clients} clients write");
             var warmUp = TimeSpan.FromSeconds(options.WarmUp);
             var during = TimeSpan.FromSeconds(options.During);
             throughput = await Throughput.MeasureAsync(cluster, options.Clients, warmUp, during, cancel);
