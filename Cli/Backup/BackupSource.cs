@@ -28,13 +28,16 @@ internal static class BackupSource
         );
     }
 
+    /// <exception cref="SettingsException">The node's key file cannot be read.</exception>
+    public static DaemonClient DaemonOf(NodeSettings node) =>
+        new(node.Daemon.Url, ClusterKeys.Load(node.Resolve(node.KeyFile)).ApiToken, node.Tls.Ca is { Length: > 0 } ca ? ca : null);
+
     /// <summary>Why the node may lack data; null if it has all.</summary>
     public static async Task<string?> WhyNotAsync(NodeSettings node, CancellationToken cancel)
     {
-        var token = ClusterKeys.Load(node.Resolve(node.KeyFile)).ApiToken;
         try
         {
-            var daemon = new DaemonClient(node.Daemon.Url, token, node.Tls.Ca is { Length: > 0 } ca ? ca : null);
+            var daemon = DaemonOf(node);
             return (await daemon.GetAsync("/v1/status", cancel)).Read<RingReport>().Nodes.FirstOrDefault(n => n.Name == node.Name) switch
             {
                 null => "it is not in the ring",

@@ -15,17 +15,26 @@ internal static class BackupVerb
         var keep = new Option<int?>("--keep") { Description = "Then delete all but the N newest backups of this ring", HelpName = "N" };
         var verify = new Option<bool>("--verify") { Description = "Also restore it into a temporary server and compare the digests" };
         var force = new Option<bool>("--force") { Description = "Do not ask the daemon whether the node has the current data" };
-        keep.Validators.Add(result =>
+        var maxAge = new Option<int?>("--max-age")
         {
-            if (result.GetValueOrDefault<int?>() is < 1)
-                result.AddError("--keep must be 1 or more.");
-        });
+            Description = "For scheduled backups: status warns if this one fails, or if no other one follows within HOURS",
+            HelpName = "HOURS",
+        };
+        foreach (var number in (Option<int?>[])[keep, maxAge])
+        {
+            number.Validators.Add(result =>
+            {
+                if (result.GetValueOrDefault<int?>() is < 1)
+                    result.AddError($"{number.Name} must be 1 or more.");
+            });
+        }
         var command = new Command("backup", "Write an encrypted copy of the whole board, with files, passwords and keys. Posts continue.")
         {
             target,
             keep,
             verify,
             force,
+            maxAge,
         };
         var options = new BackupOptions(command);
         Examples.Add(
@@ -36,22 +45,32 @@ internal static class BackupVerb
         command.SetAction(
             async (parse, cancel) =>
             {
-                using var store = BackupStores.Open(parse.GetValue(target)!);
+                var messages = parse.InvocationConfiguration.Error;
                 var machine = options.Machine(parse);
-                var passphrase = options.ReadPassphrase(parse);
-                var nodes = machine is null ? NodesOf(options.Folder(parse)) : [machine];
-                var node = parse.GetValue(force) ? nodes[0] : await BackupSource.ChooseAsync(nodes, cancel);
-                var report = await ProgressDisplay.RunAsync(parse.InvocationConfiguration.Error, progress =>
-                {
-                    var run = new BackupRun(node, store, passphrase, progress)
-                    {
-                        Keep = parse.GetValue(keep),
-                        Verify = parse.GetValue(verify),
-                    };
-                    return options.DryRun(parse) ? run.DryRunAsync(cancel) : run.RunAsync(cancel);
-                });
+                var report =
+                    parse.GetValue(maxAge) is { } hours && !options.DryRun(parse)
+                        ? await new ScheduledBackup(Nodes()[0], hours, messages).RunAsync(BackUpAsync)
+                        : await BackUpAsync();
                 options.Print(parse, report, Lines(report));
                 return ExitCodes.Done;
+
+                List<NodeSettings> Nodes() => machine is null ? NodesOf(options.Folder(parse)) : [machine];
+
+                async Task<BackupReport> BackUpAsync()
+                {
+                    using var store = BackupStores.Open(parse.GetValue(target)!);
+                    var passphrase = options.ReadPassphrase(parse);
+                    var node = parse.GetValue(force) ? Nodes()[0] : await BackupSource.ChooseAsync(Nodes(), cancel);
+                    return await ProgressDisplay.RunAsync(messages, progress =>
+                    {
+                        var run = new BackupRun(node, store, passphrase, progress)
+                        {
+                            Keep = parse.GetValue(keep),
+                            Verify = parse.GetValue(verify),
+                        };
+                        return options.DryRun(parse) ? run.DryRunAsync(cancel) : run.RunAsync(cancel);
+                    });
+                }
             }
         );
         return command;

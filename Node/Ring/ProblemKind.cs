@@ -41,6 +41,8 @@ public sealed class ProblemKind
         ExpiresSoon = Add("… expires soon", "certificates"),
         Expired = Add("… has expired", "certificates"),
         CannotSaveState = Add("cannot save its state", "state-folder"),
+        BackupFailed = Add("its last backup failed", "backups"),
+        BackupTooOld = Add("its last backup is too old", "backups"),
         BalancerDown = Add("the load balancer does not answer", "load-balancer"),
         OwnBalancerDown = Add("its load balancer is down", "load-balancer"),
         BalancerEmpty = Add("the load balancer has no node to send people to", "load-balancer"),

@@ -50,12 +50,16 @@ public abstract class BackupStories(Engine engine) : IDisposable
         using var upload = await program.PostAsync("/api/v1/files?name=notes.txt", new StringContent(text), Cancel);
         var file = (string)(await upload.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonNode>(Cancel))!["address"]!;
 
+        await TestBackups.RunAsync(["backup", Backups, "--data", ring.Folder, "--max-age", "48", "--passphrase-file", _temporary.At("no")]);
+        await ring.UntilAsync(HasFailedBackup, "a warning about the backup");
+
         BackupReport backup;
         await using (var posts = new SteadyPosts(ring, postsPerSecond: 10))
         {
-            backup = await RunAsync("backup", Backups, "--data", ring.Folder, "--verify");
+            backup = await RunAsync("backup", Backups, "--data", ring.Folder, "--verify", "--max-age", "48");
             await posts.StopAsync();
         }
+        await ring.UntilAsync(status => !HasFailedBackup(status), "the end of the warning");
         await ring.EverywhereAsync();
         await ring.HealthyAsync();
         var planned = await RunAsync("backup", Backups, "--data", ring.Folder, "--keep", "1", "--dry-run");
@@ -140,6 +144,8 @@ public abstract class BackupStories(Engine engine) : IDisposable
         await ring.PostAsync(ring.BoardOf("n2"), "after the restore", confirmed: true);
         await ring.EverywhereAsync();
     }
+
+    private static bool HasFailedBackup(RingReport status) => status.Warnings.Any(w => w.Problem == ProblemKind.BackupFailed.Name);
 
     private static uint[] ServerIds(RingReport? status) => [.. status!.Nodes.Select(node => node.ServerId)];
 

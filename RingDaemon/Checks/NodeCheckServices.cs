@@ -50,6 +50,7 @@ internal static class NodeCheckServices
             .AddSingleton<INodeCheck>(_ => new DiskCheck(settings, settings.Clock))
             .AddSingleton<INodeCheck>(_ => new SettingsCheck(settings))
             .AddSingleton<INodeCheck>(_ => new StateFolderCheck(settings));
+        services.AddSingleton<BackupCheck>().AddSingleton<INodeCheck>(p => p.GetRequiredService<BackupCheck>());
         if (settings.LoadBalancer.PerNode)
             services.AddSingleton<INodeCheck, OwnBalancerCheck>();
         AddServerChecks(services, settings, accounts);

@@ -1,0 +1,37 @@
+using Connect.Node.Ring;
+using Connect.Node.Settings;
+using Connect.RingDaemon.Checks;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Connect.RingDaemon.Tests.Checks;
+
+public sealed class BackupCheckTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("connect-backup-check-");
+    private readonly FakeTimeProvider _time = new();
+
+    /// <summary>A new check each time, as after a restart of the daemon.</summary>
+    private BackupCheck Check => new(new NodeSettings { Name = "n1", StateFolder = _folder.FullName }, _time);
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public async Task A_backup_that_failed_or_is_too_old_is_a_warning_until_the_next_good_one()
+    {
+        Assert.Empty(await WarningsAsync());
+        Check.Receive(new("The disk is full.", 48));
+        var failed = Assert.Single(await WarningsAsync());
+        Assert.Equal(("its last backup failed", "0 h ago: The disk is full."), (failed.Problem, failed.Reason));
+
+        Check.Receive(new(null, 48));
+        _time.Advance(TimeSpan.FromHours(48));
+        Assert.Empty(await WarningsAsync());
+        _time.Advance(TimeSpan.FromHours(1));
+        Assert.Equal("its last backup is too old", Assert.Single(await WarningsAsync()).Problem);
+
+        Assert.Single(_folder.GetFiles()).Delete();
+        Assert.Empty(await WarningsAsync());
+    }
+
+    private async Task<IReadOnlyList<RingProblem>> WarningsAsync() => (await Check.RunAsync(CancellationToken.None)).Warnings;
+}
