@@ -516,6 +516,24 @@ public sealed class BrowserTests(MariaDbStage ring, BrowserTests.Chromium chromi
     }
 
     [Fact]
+    public async Task A_page_whose_stream_is_silent_for_too_long_connects_again()
+    {
+        var topic = await ring.TopicAsync();
+        var page = await OpenAsync(ring.A);
+        await page.Clock.InstallAsync();
+        await page.GotoAsync($"/t/{topic}");
+        await Assertions.Expect(page.Locator("#posts[data-connected=yes]")).ToBeVisibleAsync();
+        await page.RunAndWaitForRequestAsync(
+            () => page.Clock.RunForAsync("01:00"),
+            request => request.Url.Contains("/live?after=", StringComparison.Ordinal)
+        );
+        using var http = ring.Admin(ring.B);
+        await http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "after the silence" });
+        await Assertions.Expect(page.Locator("article.post").Last).ToContainTextAsync("after the silence");
+        Assert.Empty(_faults);
+    }
+
+    [Fact]
     public async Task An_edit_replaces_the_post_on_open_pages()
     {
         var (ann, bob) = (await OpenAsync(ring.A), await OpenAsync(ring.B));

@@ -107,7 +107,7 @@ public static class LiveEndpoint
         int? shown = null;
         while (!end.IsCancellationRequested)
         {
-            var silent = !await events.WaitAsync();
+            var pings = !await events.WaitAsync();
             if (end.IsCancellationRequested)
                 yield break;
             if (await readerAsync() is not { } reader)
@@ -117,7 +117,7 @@ public static class LiveEndpoint
             }
             if (subscription.TakeDropped() > 0)
                 yield return new("slow", "reload");
-            if (silent)
+            if (pings)
                 yield return new("still here", "ping");
             if (await waiting.OfAsync(reader, end.Token) is { } count && count != shown)
                 yield return new($"{shown = count}", "queue");

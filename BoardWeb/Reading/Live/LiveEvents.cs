@@ -16,27 +16,24 @@ internal sealed class LiveEvents(
     CancellationToken end
 ) : IDisposable
 {
-    /// <summary>The time between two pings. 15 s, less than the idle timeout of proxies.</summary>
+    /// <summary>The time between two pings. 15 s, less than the idle timeout of proxies and of <c>openStream</c> in board.js.
+    /// Events do not delay a ping, because the reader may not be allowed to see them.</summary>
     private static readonly TimeSpan PingEvery = TimeSpan.FromSeconds(15);
 
     /// <summary>As <see cref="PingEvery"/>, for moderators. Each ping checks how many entries wait for them. 3 s.</summary>
     private static readonly TimeSpan ModeratorPingEvery = TimeSpan.FromSeconds(3);
 
-    private readonly PeriodicTimer _silence = new(Identity.MayModerate(user) ? ModeratorPingEvery : PingEvery);
+    private readonly PeriodicTimer _pings = new(Identity.MayModerate(user) ? ModeratorPingEvery : PingEvery);
     private Task _arrival = Task.CompletedTask,
-        _line = Task.CompletedTask,
-        _ping = Task.CompletedTask;
+        _line = Task.CompletedTask;
+    private Task? _ping;
 
     private bool HasEvent => subscription.Arrivals.TryPeek(out _) || presence.Lines.TryPeek(out _);
 
     /// <summary>Waits for an event. Returns false if it is time for a ping or if the stream ends.</summary>
     public async ValueTask<bool> WaitAsync()
     {
-        if (HasEvent)
-            return true;
-        _silence.Period = _silence.Period; // starts it again
-        if (_ping.IsCompleted)
-            _ping = _silence.WaitForNextTickAsync(end).AsTask();
+        _ping ??= _pings.WaitForNextTickAsync(end).AsTask();
         // An earlier wait can end after its event has been read.
         while (!HasEvent && !_ping.IsCompleted)
         {
@@ -46,8 +43,11 @@ internal sealed class LiveEvents(
                 _line = presence.Lines.WaitToReadAsync(CancellationToken.None).AsTask();
             await Task.WhenAny(_arrival, _line, _ping);
         }
-        return !_ping.IsCompleted;
+        if (!_ping.IsCompleted)
+            return true;
+        _ping = null;
+        return false;
     }
 
-    public void Dispose() => _silence.Dispose();
+    public void Dispose() => _pings.Dispose();
 }

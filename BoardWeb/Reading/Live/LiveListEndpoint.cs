@@ -90,10 +90,10 @@ public static class LiveListEndpoint
         int? shown = null;
         while (!end.IsCancellationRequested)
         {
-            var silent = !await events.WaitAsync();
+            var pings = !await events.WaitAsync();
             if (end.IsCancellationRequested)
                 yield break;
-            if (silent)
+            if (pings)
                 yield return new("still here", "ping");
             if (await waiting.OfAsync(await userAsync(), end.Token) is { } count && count != shown)
                 yield return new($"{shown = count}", "queue");

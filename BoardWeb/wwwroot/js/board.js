@@ -43,12 +43,24 @@ export function replace(old, fresh) {
 // Keeps a stream of server-sent events open. The browser reconnects after a lost connection, but not after an error such as 503. Another
 // node may be available then. Handlers get the event; connected(true or false) tells whether the stream is open.
 export function openStream(address, handlers, connected = () => {}) {
-  let source, wait = 500;
+  let source, silence, wait = 500;
+  // The server sends a ping every 15 s. If its machine or the network fails, the browser sees no error.
+  const expectEvent = () => {
+    clearTimeout(silence);
+    silence = setTimeout(() => {
+      if (source.readyState === EventSource.CLOSED) return;
+      source.close();
+      connected(false);
+      listen();
+    }, 20000 + Math.random() * 5000);
+  };
   const listen = () => {
     source = new EventSource(address());
-    for (const [name, handle] of Object.entries({ queue: showQueue, ...handlers })) {
+    expectEvent();
+    for (const [name, handle] of Object.entries({ ping() {}, queue: showQueue, ...handlers })) {
       source.addEventListener(name, event => {
         wait = 500;
+        expectEvent();
         handle(event, source);
       });
     }
