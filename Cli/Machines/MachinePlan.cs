@@ -34,8 +34,15 @@ internal sealed record MachinePlan(string Name, IPAddress Address, Uri PublicUrl
     /// <summary>The target group for the settings of a new node; null if it has its own HAProxy.</summary>
     public TargetGroup? TargetGroup { get; init; }
 
+    /// <summary>The address that moves between the machines; null if this machine does not take part.</summary>
+    public IPAddress? FloatingAddress { get; init; }
+
     /// <summary>The services with a process, in the order of their start.</summary>
-    public IReadOnlyList<string> Programs => [.. Services.Programs.Where(service => !UsesElb || service != Installation.BalancerService)];
+    public IReadOnlyList<string> Programs =>
+        [
+            .. Services.Programs.Where(service => !UsesElb || service != Installation.BalancerService),
+            .. FloatingAddress is null ? [] : new[] { Installation.FloatingAddressService },
+        ];
 
     /// <summary>The ring's name.</summary>
     public string Cluster { get; init; } = "connect";

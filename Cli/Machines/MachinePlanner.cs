@@ -19,7 +19,7 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
         if (request is { TargetGroup: not null, PublicUrl: null })
             throw new SettingsException("With --target-group, name the address of the load balancer in --public-url. Nothing was changed.");
         var address = request.Address ?? Preconditions.FindAddress(null);
-        return await PlanAsync("n1", address, new($"http://{address}"), request.Engine, cancel) with { IsFounder = true };
+        return await PlanAsync("n1", address, new($"http://{Floating ?? address}"), request.Engine, cancel) with { IsFounder = true };
     }
 
     /// <summary>The address that this machine has in the ring of a member.</summary>
@@ -48,6 +48,9 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
             Donors = MachineDatabase.IsUsable(plan.Server.Engine) ? [] : KnownMembers(),
         };
     }
+
+    private IPAddress? Floating =>
+        IPAddress.None.Equals(request.FloatingAddress) ? null : request.FloatingAddress ?? FloatingAddress.Remembered;
 
     private IPAddress CurrentAddress()
     {
@@ -90,6 +93,7 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
             : plan with
             {
                 Certificate = request.Certificate ?? (plan.IsHttps ? PublicCertificate.Remembered : null),
+                FloatingAddress = Floating,
             };
     }
 

@@ -143,6 +143,7 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
         await MachineDatabase.ApplyAsync(plan, changes, cancel);
         if (!plan.UsesElb)
             await MachineBalancer.ApplyAsync(plan, changes);
+        await FloatingAddress.ApplyAsync(plan, changes, cancel);
         await Services.StartAsync(plan, changes, cancel);
     }
 

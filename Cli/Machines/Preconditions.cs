@@ -52,7 +52,7 @@ internal static class Preconditions
     /// <exception cref="SettingsException">The message lists all faults.</exception>
     public static async Task RequireAsync(MachinePlan plan, NodeSettings? current, IPAddress? member, CancellationToken cancel)
     {
-        List<string> faults = [.. plan.UsesElb ? [] : OfBoardAddress(plan), .. OfData(plan, current)];
+        List<string> faults = [.. plan.UsesElb ? [] : OfBoardAddress(plan), .. OfData(plan, current), .. FloatingAddress.Faults(plan)];
         if (!plan.UsesElb && !File.Exists("/usr/sbin/haproxy"))
             faults.Add("HAProxy is not installed. Run: apt-get install haproxy");
         if (OwnAddresses().Contains(plan.Address))

@@ -21,6 +21,9 @@ internal sealed record SetupRequest(
 {
     /// <summary>The load balancer on AWS that a new node uses instead of its own HAProxy.</summary>
     public TargetGroup? TargetGroup { get; init; }
+
+    /// <summary>The address that moves between the machines; <see cref="IPAddress.None"/> to stop using one.</summary>
+    public IPAddress? FloatingAddress { get; init; }
 }
 
 /// <summary>A target group of Elastic Load Balancing with the target type <c>ip</c>.</summary>

@@ -41,7 +41,7 @@ internal static class InitVerb
             output.WriteLine($"Nothing was changed. These steps would be done:\n  {string.Join("\n  ", changes)}");
         if (!request.DryRun)
             output.WriteLine($"This machine is the node {plan.Name}. The board is at {plan.Board}");
-        if (plan.IsFounder || inviter is not null || request.PublicUrl is not null)
+        if (plan.IsFounder || inviter is not null || request.PublicUrl is not null || request.FloatingAddress is not null)
         {
             output.WriteLine("\nOpen these ports in the firewall:");
             output.WriteLine(
@@ -50,7 +50,11 @@ internal static class InitVerb
                     : $"  for everybody:                TCP {string.Join(", ", plan.PublicPorts)}"
             );
             output.WriteLine($"  only for the ring's machines: TCP {string.Join(", ", plan.MemberPorts)} and UDP {MachinePlan.DaemonPort}");
+            if (plan.FloatingAddress is not null)
+                output.WriteLine("  for the floating address:     VRRP (IP protocol 112) from the ring's machines to 224.0.0.18");
         }
+        if (plan.FloatingAddress is { } floating && request.FloatingAddress is not null)
+            output.WriteLine($"\nThe board's name must lead to {floating}. Use --floating-address {floating} on every machine.");
         if (!plan.IsFounder || request.DryRun)
             return ExitCodes.Done;
         output.WriteLine($"\nSign in as administrator. The password is in {Installation.TokenFile}.\n");

@@ -29,6 +29,11 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
         HelpName = "FILE",
     };
     private readonly Option<string?> _key = new("--key") { Description = "The certificate's private key (PEM)", HelpName = "FILE" };
+    private readonly Option<string?> _floating = new("--floating-address")
+    {
+        Description = "A free IPv4 address that moves to a machine whose load balancer works, or none (needs keepalived)",
+        HelpName = "ADDRESS",
+    };
     private readonly Option<string?> _targetGroup = new("--target-group")
     {
         Description = "Use this target group of Elastic Load Balancing (type ip) instead of HAProxy",
@@ -40,7 +45,7 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
         HelpName = "NETWORKS",
     };
 
-    private Option<string?>[] Own => [_address, _publicUrl, _certificate, _key, _targetGroup, _proxies];
+    private Option<string?>[] Own => [_address, _publicUrl, _certificate, _key, _floating, _targetGroup, _proxies];
 
     /// <summary>Adds the options to a command, also the three that it has created itself.</summary>
     public static MachineOptions AddTo(Command command, Option<string?> engine, Option<bool> dryRun, Option<int> wait)
@@ -61,7 +66,7 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
         if ((certificate is null) != (key is null))
             throw new UsageException("--certificate and --key must be used together.");
         return new(
-            parse.GetValue(_address) is { } address ? AddressOf(address) : null,
+            parse.GetValue(_address) is { } address ? AddressOf(_address, address) : null,
             parse.GetValue(_publicUrl) is { } url ? UrlOf(url) : null,
             certificate is null ? null : new(Path.GetFullPath(certificate), Path.GetFullPath(key!)),
             EngineOption.Of(parse.GetValue(engine)),
@@ -70,6 +75,12 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
         )
         {
             TargetGroup = TargetGroupOf(parse),
+            FloatingAddress = parse.GetValue(_floating) switch
+            {
+                null => null,
+                "none" => IPAddress.None,
+                var floating => AddressOf(_floating, floating),
+            },
         };
     }
 
@@ -82,6 +93,8 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
             throw new UsageException("--target-group and --trusted-proxies must be used together.");
         if (parse.GetValue(_certificate) is not null)
             throw new UsageException("With --target-group, the load balancer has the certificate. Leave --certificate and --key out.");
+        if (parse.GetValue(_floating) is not null)
+            throw new UsageException("With --target-group, the load balancer has the board's address. Leave --floating-address out.");
         if (!ElbSettings.IsTargetGroupArn(arn))
             throw new UsageException("--target-group must look like arn:aws:elasticloadbalancing:REGION:ACCOUNT:targetgroup/NAME/ID");
         return Array.Find(proxies, proxy => NodeSettings.NetworkOf(proxy) is null) is { } wrong
@@ -89,13 +102,15 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
             : new(arn, proxies);
     }
 
-    private static IPAddress AddressOf(string text) =>
+    private static IPAddress AddressOf(Option option, string text) =>
         IPAddress.TryParse(text, out var address)
         && address.AddressFamily == AddressFamily.InterNetwork
         && address.ToString() == text
         && !IPAddress.IsLoopback(address)
             ? address
-            : throw new UsageException($"--address must be an IPv4 address that other machines can reach, like 10.0.0.11, not '{text}'.");
+            : throw new UsageException(
+                $"{option.Name} must be an IPv4 address that other machines can reach, like 10.0.0.11, not '{text}'."
+            );
 
     private static Uri UrlOf(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url)

@@ -40,6 +40,8 @@ public static class Installation
 
     public const string BalancerService = "connect-balancer";
 
+    public const string FloatingAddressService = "connect-floating-address";
+
     /// <summary>This machine's architecture, as in the names of release files.</summary>
     public static string Architecture { get; } =
         RuntimeInformation.OSArchitecture.ToString().ToLowerInvariant() is var name && name == "x64" ? "amd64" : name;

@@ -51,6 +51,7 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
             Three_commands_a_machine_make_a_healthy_ring,
             Traffic_is_encrypted,
             A_second_run_changes_nothing_but_loads_a_renewed_certificate,
+            A_floating_address_leaves_a_machine_whose_load_balancer_is_stopped,
             The_first_machine_is_killed_and_comes_back,
             A_machine_that_lost_its_data_is_repaired_by_the_command_that_status_suggests,
             A_server_with_an_old_copy_of_its_data_gets_a_new_identity,
@@ -133,9 +134,33 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
         Assert.Equal(before, await First.RunAsync(Processes));
     }
 
+    private async Task A_floating_address_leaves_a_machine_whose_load_balancer_is_stopped()
+    {
+        var init = $"connect init --floating-address {_machines.FreeAddress}";
+        var refusal = (await First.TryAsync("connect init --floating-address 192.0.2.1")).Output;
+        Assert.Contains("apt-get install keepalived", refusal, StringComparison.Ordinal);
+        Assert.Contains("192.0.2.1 is not an address for a machine in", refusal, StringComparison.Ordinal);
+        await Task.WhenAll(_machines.All.Select(machine => machine.RunAsync("apt-get install --yes --no-install-recommends keepalived")));
+        await Second.RunAsync(init);
+        await FloatingAddressIsAtAsync(Second);
+        await First.RunAsync(init);
+
+        await Second.RunAsync("systemctl stop connect-balancer");
+        await FloatingAddressIsAtAsync(First);
+        await Second.RunAsync("connect init");
+        await Third.RunAsync(init);
+        await HealthyAsync();
+        Assert.Contains("Nothing had to be changed", await First.RunAsync("connect init"), StringComparison.Ordinal);
+        await Third.RunAsync("connect init --floating-address none; ! systemctl is-active connect-floating-address");
+    }
+
     private async Task The_first_machine_is_killed_and_comes_back()
     {
+        await FloatingAddressIsAtAsync(First);
+        var clock = Stopwatch.StartNew();
         await First.KillAsync();
+        await FloatingAddressAnswersAsync();
+        output.WriteLine($"{clock.Elapsed.TotalSeconds, 4:0.0} s  from the kill to a page at the floating address");
         await StatusAsync(Third, status =>
             status.Ring.Closed && status.Nodes[0] is { State: NodeState.Unreachable, InLoadBalancer: false }
         );
@@ -193,6 +218,30 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
     {
         await UntilAsync(async () => (await Third.TryAsync("connect leave --yes")).ExitCode == 0);
         await StatusAsync(First, status => status.Healthy && status.Nodes.Count(n => n.InLoadBalancer) == 2);
+    }
+
+    /// <summary>Waits until only this machine has the floating address, and users get pages there.</summary>
+    private async Task FloatingAddressIsAtAsync(Container wanted)
+    {
+        foreach (var machine in _machines.All.OrderBy(machine => machine != wanted))
+            await UntilAsync(async () =>
+                (await machine.RunAsync($"ip address show to {_machines.FreeAddress}")).Length > 0 == (machine == wanted)
+            );
+        await FloatingAddressAnswersAsync();
+    }
+
+    /// <summary>Requests start at a fixed rate, because one that was sent to a dead machine gets no answer.</summary>
+    private async Task FloatingAddressAnswersAsync()
+    {
+        using var browser = _machines.BrowserAt(_machines.FreeAddress);
+        var requests = new List<Task<HttpResponseMessage>>();
+        await UntilAsync(() =>
+        {
+            requests.Add(browser.GetAsync("/"));
+            return Task.FromResult(
+                requests.Exists(request => request is { IsCompletedSuccessfully: true, Result.IsSuccessStatusCode: true })
+            );
+        });
     }
 
     private static async Task RefusedAsync(Container machine, string command, string reason)

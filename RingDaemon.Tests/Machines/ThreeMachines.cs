@@ -21,6 +21,9 @@ internal sealed class ThreeMachines : IAsyncDisposable
 
     public IReadOnlyList<Container> All => _all;
 
+    /// <summary>An address in their network that no machine has.</summary>
+    public string FreeAddress => $"{_all[0].Address[..^2]}100";
+
     private string Shared => _folder.At("shared");
 
     public async Task BootAsync()
@@ -52,7 +55,10 @@ internal sealed class ThreeMachines : IAsyncDisposable
     public SslClientAuthenticationOptions BrowserTrust() => ClusterTls.Trust(Path.Combine(Shared, "ca.crt"));
 
     /// <summary>A client for which the board's name leads to this machine.</summary>
-    public HttpClient BrowserAt(Container machine) =>
+    public HttpClient BrowserAt(Container machine) => BrowserAt(machine.Address);
+
+    /// <summary>A client for which the board's name leads to this address.</summary>
+    public HttpClient BrowserAt(string address) =>
         new(
             new SocketsHttpHandler
             {
@@ -63,7 +69,7 @@ internal sealed class ThreeMachines : IAsyncDisposable
             }
         )
         {
-            BaseAddress = new($"https://{machine.Address}"),
+            BaseAddress = new($"https://{address}"),
             DefaultRequestHeaders = { Host = BoardName, ConnectionClose = true },
         };
 
