@@ -24,7 +24,7 @@ internal static class CompareVerb
             DefaultValueFactory = _ => [.. ComparisonOptions.Signals.Keys],
         }.AcceptOnly([.. ComparisonOptions.Signals.Keys, "none"]);
         var clients = Options.Number("--clients", "Clients while the throughput is measured.", 64, 1, Throughput.MaxClients);
-        var warmUp = Options.Number("--warm-up", "Seconds of load before the throughput is measured.", 3, 0, 120);
+        var warmUp = Options.Number("--warm-up", "Seconds of load before the throughput is measured.", 10, 0, 120);
         var connectWarmUp = Options.Number("--connect-warm-up", "Seconds of light load on each new ring of Connect.", 35, 1, 120);
         var during = Options.Number("--during", "Seconds in which the throughput is measured.", 9, 1, 120);
         var after = Options.Number("--after", "Seconds that are measured after a fault.", 12, 2, 600);

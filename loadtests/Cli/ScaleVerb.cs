@@ -44,6 +44,8 @@ internal static class ScaleVerb
                 parse.GetValue(kills),
                 parse.GetValue(posts)
             );
+            // Twelve nodes that optimize their code would use both processors for minutes. This delays it by an hour (in hexadecimal ms).
+            Environment.SetEnvironmentVariable("DOTNET_TC_CallCountingDelayMs", "36EE80");
             var series = new RunSeries(Console.Out);
             var run = new ScaleRun(options, parse.GetValue(port), Console.Out);
             var numbers = new List<SizeNumbers>();

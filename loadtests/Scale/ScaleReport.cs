@@ -33,7 +33,9 @@ public sealed record ScaleReport(ScaleOptions Options, string FileSystem, IReadO
         return $"""
             {table}
             - The lag was measured for {Options.During} s with {Lag.Rate} posts per second on the first node. The idle ring was measured for
-              as long, soon after its start, so its programs still compile code.
+              as long.
+            - The programs do not optimize their code while they run, because that would disturb the larger rings for minutes. So all
+              sizes are slower than a ring that has run for a while.
             - All traffic means gossip, health checks, heartbeats and SQL, also between the programs of one node.
             - The memory of a node is proportional (Pss): nodes on one machine share the code of their programs.
             - All nodes share the processors and one disk ({FileSystem}). So a larger ring has less of both for each node, and its times
