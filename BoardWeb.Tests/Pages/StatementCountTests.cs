@@ -1,6 +1,9 @@
 using System.Net.Http.Json;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Tests.Stage;
 using Xunit;
 
@@ -62,6 +65,28 @@ public sealed class StatementCountTests(MariaDbStage ring)
         Assert.All(owners, Assert.NotNull);
         // Each query creates a new object. A decision that arrives meanwhile causes a further one.
         Assert.InRange(owners.Distinct(ReferenceEqualityComparer.Instance).Count(), 1, 3);
+    }
+
+    [Fact]
+    public async Task Simultaneous_posts_read_channels_and_words_together()
+    {
+        const int Requests = 200;
+        var (channels, words) = (ring.A.Service<ChannelReader>(), ring.A.Service<WordList>());
+        var general = (await channels.FindAsync("general", Identity.Guest, CancellationToken.None))!.Id;
+        ring.A.Service<DecisionCounter>().AddAll();
+        using var trace = new SqlTrace();
+        await Task.WhenAll(
+            Enumerable
+                .Range(0, Requests)
+                .SelectMany<int, Task>(_ =>
+                    [
+                        channels.FindToWriteAsync(general, Identity.Guest, CancellationToken.None),
+                        words.InAsync(CancellationToken.None, "text"),
+                    ]
+                )
+        );
+        // Each of them would need two. Decisions of other tests cause a few more.
+        Assert.InRange(trace.Statements.Count, 1, Requests / 4);
     }
 
     /// <summary>Other tests and the clock can invalidate what is in memory, so the best of several requests counts.</summary>

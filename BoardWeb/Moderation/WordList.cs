@@ -54,7 +54,13 @@ public sealed class WordList(
         Held = WordEffect.Wait + ":",
         Dropped = "drop:";
 
+    /// <summary>When the cached list expires, hundreds of posts can be waiting for it.</summary>
+    private readonly SharedWork<long, Snapshot> _reading = new();
     private volatile Snapshot? _snapshot;
+    private int _changes;
+
+    /// <summary>Grows with each decision that arrives, and at once when this node changes the list.</summary>
+    private long Version => counter.Count + Volatile.Read(ref _changes);
 
     /// <summary>The error in a word or phrase, or null.</summary>
     public static string? Fault(string? word) =>
@@ -79,9 +85,9 @@ public sealed class WordList(
     public async Task<IReadOnlyList<ListedWord>> InAsync(CancellationToken cancel, params string?[] texts)
     {
         var list =
-            _snapshot is { } known && known.Version == counter.Count && time.GetElapsedTime(known.At) < CacheDuration
+            _snapshot is { } known && known.Version == Version && time.GetElapsedTime(known.At) < CacheDuration
                 ? known
-                : await ReadAsync(cancel);
+                : await _reading.RunAsync(Version, () => ReadAsync(CancellationToken.None), cancel);
         return list.Folded.Count == 0 ? [] : [.. texts.OfType<string>().SelectMany(list.In).Distinct()];
     }
 
@@ -103,7 +109,7 @@ public sealed class WordList(
             reason,
             [new(SubjectOf(word), DecisionProperty.Word, (effect is null ? Dropped : effect + ":") + word.Trim())]
         );
-        _snapshot = null;
+        Interlocked.Increment(ref _changes);
         return result;
     }
 
@@ -113,7 +119,7 @@ public sealed class WordList(
 
     private async Task<Snapshot> ReadAsync(CancellationToken cancel)
     {
-        var (at, version) = (time.GetTimestamp(), counter.Count);
+        var (at, version) = (time.GetTimestamp(), Version);
         var found = await database.ReadAsync(
             c =>
                 decisions

@@ -34,13 +34,16 @@ public sealed class RecipientFinder(BoardDatabase database, NotificationLevels a
 {
     private static readonly IReadOnlyDictionary<string, Guid> Nobody = new Dictionary<string, Guid>();
 
+    /// <summary>A program can send hundreds of posts to one topic at the same time.</summary>
+    private readonly SharedWork<(Guid Author, Guid Topic), bool> _joining = new();
+
     /// <param name="topic">Null for a new topic.</param>
     public async Task<Recipients> OfPostAsync(Guid? topic, Guid author, string body, Guid? inReplyTo, CancellationToken cancel)
     {
         var keys = MarkdownText.MentionsIn(body);
-        var isUnknown = topic is { } there && !attention.HasChosen(author, there);
-        if (keys.Count == 0 && inReplyTo is null && !isUnknown)
-            return new(author, Nobody, null, topic is null);
+        var joins = topic is not { } there || await JoinsAsync(author, there, cancel);
+        if (keys.Count == 0 && inReplyTo is null)
+            return new(author, Nobody, null, joins);
         return await database.ReadAsync(
             c => new Recipients(
                 author,
@@ -48,11 +51,15 @@ public sealed class RecipientFinder(BoardDatabase database, NotificationLevels a
                 inReplyTo is { } reply
                     ? Ids.OrNull(c.QueryFirstOrDefault<byte[]?>("SELECT author_id FROM post WHERE id = @id", new { id = Ids.Bytes(reply) }))
                     : null,
-                topic is null || (isUnknown && attention.Joins(c, author, topic.Value))
+                joins
             ),
             cancel
         );
     }
+
+    private async ValueTask<bool> JoinsAsync(Guid author, Guid topic, CancellationToken cancel) =>
+        !attention.HasChosen(author, topic)
+        && await _joining.RunAsync((author, topic), () => database.ReadAsync(c => attention.Joins(c, author, topic)), cancel);
 
     public async Task<Recipients> OfEditAsync(Guid author, string body, CancellationToken cancel) =>
         new(author, await PeopleAsync(body, cancel), null, false);

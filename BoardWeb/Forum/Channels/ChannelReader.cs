@@ -66,6 +66,8 @@ public sealed class ChannelReader(
         FROM channel c WHERE {ValidId.Is("c.id")}
         """;
 
+    /// <summary>When the channels expire, hundreds of requests can be waiting for them.</summary>
+    private readonly SharedWork<long, IReadOnlyList<ChannelView>> _reading = new();
     private volatile Known? _known;
 
     /// <summary>All channels by position, then by creation; archived and deleted channels last.</summary>
@@ -98,7 +100,7 @@ public sealed class ChannelReader(
         FindAsync(v => v.Id == id, c => Views(c, "AND c.id = @id", new { id = Ids.Bytes(id) }).FirstOrDefault(), user, cancel);
 
     /// <summary>The channel with this id, for a check before something is written. Most calls need no query: decisions of other nodes count
-    /// after at most a second.</summary>
+    /// after about a second, at most three.</summary>
     public async Task<ChannelView?> FindToWriteAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel)
     {
         await directory.DecidedAsync(cancel);
@@ -132,8 +134,15 @@ public sealed class ChannelReader(
     {
         // The version is read first. So a change during the query makes the result outdated, never the other way round.
         var version = changes.Count;
-        if (useKnown && _known is { } known && known.Version == version && time.GetElapsedTime(known.Since) < CacheDuration)
-            return known.Channels;
+        if (!useKnown)
+            return await ReadFirstAsync(version, cancel);
+        return _known is { } known && known.Version == version && time.GetElapsedTime(known.Since) < CacheDuration
+            ? known.Channels
+            : await _reading.RunAsync(version, () => ReadFirstAsync(version, CancellationToken.None), cancel);
+    }
+
+    private async Task<IReadOnlyList<ChannelView>> ReadFirstAsync(long version, CancellationToken cancel)
+    {
         var since = time.GetTimestamp();
         var channels = await database.ReadAsync(
             c => Views(c, $"ORDER BY c.id LIMIT {MaxShown}", new { }).Select((v, i) => v with { Earlier = i }).ToList(),

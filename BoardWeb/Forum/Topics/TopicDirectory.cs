@@ -88,23 +88,23 @@ public sealed class TopicDirectory(
     public async ValueTask<(TopicTable Table, Watermarks Seen)> RecentAsync(Guid? topic, CancellationToken cancel)
     {
         var commits = topic is { } only ? writes.Visible.LastOf(only) : writes.Visible.Count;
-        if (_state is not { } known || known.Commits < commits || !IsRecent)
+        if (_state is not { } known || known.Commits < commits || Age >= Pace)
             await UpdatedAsync(NextUpdate, cancel);
         var state = _state!;
         return (state.Table, state.Seen);
     }
 
     /// <summary>As <see cref="RecentAsync"/>, but without the latest posts of this node, for checks before something is written. So posts
-    /// need no queries about their topics.</summary>
+    /// need no queries about their topics, and do not wait for the regular update unless it is late (<see cref="MaxAge"/>).</summary>
     /// <inheritdoc cref="CurrentAsync"/>
     public async ValueTask<TopicTable> DecidedAsync(CancellationToken cancel)
     {
-        if (_state is { } known && known.Decisions == writes.Decisions && IsRecent)
+        if (_state is { } known && known.Decisions == writes.Decisions && Age < MaxAge)
             return known.Table;
         return await UpdatedAsync(NextUpdate, cancel);
     }
 
-    private bool IsRecent => time.GetElapsedTime(Interlocked.Read(ref _updatedAt)) < Pace;
+    private TimeSpan Age => time.GetElapsedTime(Interlocked.Read(ref _updatedAt));
 
     /// <summary>What this node had received before the topics of <see cref="CurrentAsync"/> were updated.</summary>
     /// <inheritdoc cref="CurrentAsync"/>
@@ -158,7 +158,7 @@ public sealed class TopicDirectory(
     {
         if (
             _state is { } known
-            && time.GetElapsedTime(Interlocked.Read(ref _updatedAt)) < MaxAge
+            && Age < MaxAge
             && topics.All(known.Table.Contains)
             && posts.All(p => p.Origin == ImportedRow.Origin || p.Id.CompareTo(known.Seen[p.Origin]) <= 0)
         )

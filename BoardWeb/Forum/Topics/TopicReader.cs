@@ -186,7 +186,7 @@ public sealed class TopicReader(
 
     /// <summary>
     /// As <see cref="FindAsync(Guid, ClaimsPrincipal, CancellationToken)"/>, for a check before something is written. Most calls need no
-    /// query: decisions of other nodes count after at most a second, and the latest post can be an earlier one.
+    /// query: decisions of other nodes count after about a second, at most three, and the latest post can be an earlier one.
     /// </summary>
     public async Task<TopicView?> FindToWriteAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel)
     {
