@@ -144,6 +144,7 @@ public static partial class CommandLine
         };
         foreach (var option in root.Options.OfType<HelpOption>())
             option.Action = new HelpWithExamples((HelpAction)option.Action!);
+        root.Options.OfType<VersionOption>().Single().Action = new VersionAction();
         Examples.Add(
             root,
             ("./connect up", "start a ring of three nodes; the board is at http://127.0.0.1:8080"),

@@ -319,6 +319,9 @@ public sealed class CommandLineTests : IDisposable
         Assert.Contains("./connect " + verb, output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_version_is_that_of_the_release() => Assert.Equal("unreleased", (await RunAsync(["--version"])).Output.Trim());
+
     [Theory]
     [InlineData("down")]
     [InlineData("kill")]
