@@ -36,6 +36,17 @@ public sealed class WritingTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     [Fact]
+    public async Task A_waiting_write_is_saved_although_other_services_used_up_the_time_for_stopping()
+    {
+        await using var node = await BoardNode.StartAsync(ring.Server, "n3");
+        await node.ReadyAsync();
+        var (writes, topic) = (node.Service<WriteBatcher>(), await ring.TopicAsync());
+        var write = writes.WriteAsync(new(next => [new NewReaction(next(), topic, Guid.NewGuid(), "like", true)]));
+        await writes.StopAsync(new CancellationToken(canceled: true));
+        Assert.Single((await write).Ids);
+    }
+
+    [Fact]
     public async Task The_daemon_is_asked_about_the_exact_position_of_the_commit()
     {
         await AssertPositionAsync(ring, Engine.MariaDB, "SELECT @@gtid_binlog_pos");

@@ -121,10 +121,12 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     }
 
     /// <summary>Accepts no more writes, and completes the waiting ones.</summary>
-    public Task StopAsync(CancellationToken cancellationToken)
+    /// <param name="cancellationToken">Ignored. The writer stops last, so other services may have used up the host's time.</param>
+    public async Task StopAsync(CancellationToken cancellationToken)
     {
         _queue.Writer.TryComplete();
-        return _loop.WaitAsync(cancellationToken);
+        if (await Task.WhenAny(_loop, Task.Delay(TotalTimeout, CancellationToken.None)) != _loop)
+            _log.LogWarning("The board stops while writes are still waiting. They were not acknowledged.");
     }
 
     public void Dispose() => _acks.Dispose();
