@@ -73,9 +73,11 @@ public sealed class BrokenLinkStories(NamespacedRing ring) : IClassFixture<Names
                     Cancel
                 )
             );
-            var later = (await ring.StatusAsync("n1"))!;
-            Assert.Equal((true, true), (later.Healthy, later.Ring.Closed));
-            Assert.InRange(later.Ring.View - blocked.Ring.View, 0, 2);
+            // A busy machine can cause a suspicion. RingStoryTests shows with a simulated clock that the missing UDP causes none.
+            await ring.UntilAsync(
+                s => s.Healthy && s.Warnings.Any(IsAboutUdp) && IsClosedOverAll(["n1", "n2", "n3", "n4"])(s),
+                "a healthy ring in the same order"
+            );
         }
         finally
         {
