@@ -10,10 +10,9 @@ internal sealed class NodeProcesses(RingFolder folder, RingDescription ring, Ser
 
     /// <summary>Nine .NET processes and three database servers share a machine, so use little memory, and do not recompile code again and
     /// again. The units in <c>config/systemd</c> have the same values.</summary>
-    internal static readonly Dictionary<string, string> DaemonEnvironment = new()
+    private static readonly Dictionary<string, string> SharedEnvironment = new()
     {
         ["DOTNET_TieredPGO"] = "0",
-        ["DOTNET_gcServer"] = "0",
         // The default size of generation 0 depends on the processor's cache, which is large on servers. 4 MiB (in hexadecimal) are enough.
         [NewObjects] = "400000",
         // By default, glibc keeps memory for up to 8 threads per core.
@@ -22,9 +21,16 @@ internal sealed class NodeProcesses(RingFolder folder, RingDescription ring, Ser
         ["ASPNETCORE_ENVIRONMENT"] = "Production",
     };
 
+    /// <summary>A daemon mostly waits. Optimizing each method after 30 calls took a third of its processor time in its first minute, when
+    /// the node catches up. So it is done after 4096 (hexadecimal 1000) calls.</summary>
+    internal static readonly Dictionary<string, string> DaemonEnvironment = new(SharedEnvironment)
+    {
+        ["DOTNET_TC_CallCountThreshold"] = "1000",
+    };
+
     /// <summary>Pages need many objects for a short time. 16 MiB: with 4 MiB, members get their pages more slowly. With 64 MiB,
     /// each collection moves more cached posts, and delays a page noticeably.</summary>
-    internal static readonly Dictionary<string, string> BoardEnvironment = new(DaemonEnvironment) { [NewObjects] = "1000000" };
+    internal static readonly Dictionary<string, string> BoardEnvironment = new(SharedEnvironment) { [NewObjects] = "1000000" };
 
     /// <summary>The exit code of <c>BoardWeb found</c> if the database server did not answer in time.</summary>
     private const int ServerNotReady = 3;
