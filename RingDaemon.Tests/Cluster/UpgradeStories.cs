@@ -21,7 +21,8 @@ public sealed class RingOfFour() : TestRing(Engine.MariaDB, nodes: 4), ICollecti
 [Collection<RingOfFour>, Trait("Run", "all")]
 public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : IDisposable
 {
-    private const int PostsPerSecond = 5;
+    /// <summary>Low by default, because other tests use the machine too.</summary>
+    private static readonly int PostsPerSecond = int.Parse(Environment.GetEnvironmentVariable("CONNECT_UPGRADE_POSTS_PER_SECOND") ?? "5");
 
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(20);
 
@@ -52,6 +53,18 @@ public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : 
         await File.WriteAllTextAsync(_releases.At($"connect_0.2.1_{Installation.Architecture}.tar.gz"), "");
         (code, result) = await UpgradeAsync("--from", _releases.Path);
         Assert.Equal((ExitCodes.Done, "There is no new release to install."), (code, (string?)result["message"]));
+    }
+
+    [Fact]
+    public async Task Four_nodes_are_upgraded_and_go_back_without_a_failed_request()
+    {
+        var (before, release) = (await VersionsAsync(), await FolderAsync("0.2.0"));
+        await using var users = await Users.StartAsync(ring, PostsPerSecond);
+        Assert.Equal(ExitCodes.Done, (await UpgradeAsync(release)).Code);
+        Assert.All(await VersionsAsync(), version => Assert.Equal("0.2.0", version));
+        Assert.Equal(ExitCodes.Done, (await UpgradeAsync(before[0])).Code);
+        Assert.Equal(before, await VersionsAsync());
+        await users.VerifyAsync(output);
     }
 
     /// <summary>Starts an upgrade, checks that it keeps a second one out, and kills it when it prints a step.</summary>
