@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Text.RegularExpressions;
 using Connect.Node.Settings;
 
@@ -27,8 +26,8 @@ internal static partial class FloatingAddress
             yield return "keepalived is not installed. Run: apt-get install keepalived";
         if (floating.Equals(plan.Address))
             yield return $"{floating} is the address of this machine. --floating-address needs an address that no machine has.";
-        else if (DeviceOf(plan.Address) is { } device && !IsHostIn(device.Network, floating))
-            yield return $"{floating} is not an address for a machine in {device.Network}. Name a free one with --floating-address.";
+        else if (OwnAddress.Find(plan.Address) is { } own && !IsHostIn(own.Network, floating))
+            yield return $"{floating} is not an address for a machine in {own.Network}. Name a free one with --floating-address.";
     }
 
     /// <summary>Writes the configuration. If the plan has no floating address, it stops the service and deletes the file.</summary>
@@ -36,7 +35,7 @@ internal static partial class FloatingAddress
     {
         if (plan.FloatingAddress is { } floating)
         {
-            var text = Text(floating, DeviceOf(plan.Address)!.Value.Name, plan.PublicPorts[0]);
+            var text = Text(floating, OwnAddress.Find(plan.Address)!.Device, plan.PublicPorts[0]);
             await changes.WriteAsync(Configuration, text, null, Installation.FloatingAddressService);
         }
         else if (File.Exists(Configuration))
@@ -85,23 +84,6 @@ internal static partial class FloatingAddress
             """;
 
     private static bool IsHostIn(IPNetwork network, IPAddress address) => network.Contains(address) && !address.Equals(network.BaseAddress);
-
-    /// <summary>The network device with this address; null if this machine does not have the address.</summary>
-    private static (string Name, IPNetwork Network)? DeviceOf(IPAddress own)
-    {
-        foreach (var device in NetworkInterface.GetAllNetworkInterfaces())
-        {
-            if (device.GetIPProperties().UnicastAddresses.FirstOrDefault(unicast => unicast.Address.Equals(own)) is { } found)
-                return (device.Name, NetworkOf(found));
-        }
-        return null;
-    }
-
-    private static IPNetwork NetworkOf(UnicastIPAddressInformation own)
-    {
-        byte[] first = [.. own.Address.GetAddressBytes().Zip(own.IPv4Mask.GetAddressBytes(), (part, mask) => (byte)(part & mask))];
-        return new(new(first), own.PrefixLength);
-    }
 
     [GeneratedRegex(@"^ +([0-9.]+)/32$", RegexOptions.Multiline)]
     private static partial Regex AddressLine();

@@ -25,14 +25,14 @@ internal sealed record MachinePlan(string Name, IPAddress Address, Uri PublicUrl
 
     /// <summary>The TCP ports that the other machines use.</summary>
     public IReadOnlyList<int> MemberPorts =>
-        UsesElb ? [DatabasePort, DaemonPort, BoardPort] : [DatabasePort, DaemonPort, BoardPort, BoardTlsPort];
+        UsesOtherBalancer ? [DatabasePort, DaemonPort, BoardPort] : [DatabasePort, DaemonPort, BoardPort, BoardTlsPort];
 
-    /// <summary>Users come through Elastic Load Balancing. The machine then has no HAProxy, no public port and no public
+    /// <summary>Users come through a load balancer elsewhere. The machine then has no HAProxy, no public port and no public
     /// certificate.</summary>
-    public bool UsesElb { get; init; }
+    public bool UsesOtherBalancer { get; init; }
 
-    /// <summary>The target group for the settings of a new node; null if it has its own HAProxy.</summary>
-    public TargetGroup? TargetGroup { get; init; }
+    /// <summary>That load balancer, for the settings of a new node; null if it has its own HAProxy.</summary>
+    public OtherBalancer? OtherBalancer { get; init; }
 
     /// <summary>The address that moves between the machines; null if this machine does not take part.</summary>
     public IPAddress? FloatingAddress { get; init; }
@@ -40,7 +40,7 @@ internal sealed record MachinePlan(string Name, IPAddress Address, Uri PublicUrl
     /// <summary>The services with a process, in the order of their start.</summary>
     public IReadOnlyList<string> Programs =>
         [
-            .. Services.Programs.Where(service => !UsesElb || service != Installation.BalancerService),
+            .. Services.Programs.Where(service => !UsesOtherBalancer || service != Installation.BalancerService),
             .. FloatingAddress is null ? [] : new[] { Installation.FloatingAddressService },
         ];
 
@@ -67,7 +67,7 @@ internal sealed record MachinePlan(string Name, IPAddress Address, Uri PublicUrl
     public string Board => PublicUrl.GetLeftPart(UriPartial.Authority);
 
     /// <summary>The TCP ports that users use.</summary>
-    public IReadOnlyList<int> PublicPorts => UsesElb ? [] : PortsOf(PublicUrl);
+    public IReadOnlyList<int> PublicPorts => UsesOtherBalancer ? [] : PortsOf(PublicUrl);
 
     /// <summary>The TCP ports that users use with this public address.</summary>
     public static IReadOnlyList<int> PortsOf(Uri publicUrl) =>

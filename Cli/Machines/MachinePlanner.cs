@@ -3,6 +3,7 @@ using Connect.Cli.Local;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Gossip;
+using Connect.RingDaemon.LoadBalancing;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
 
@@ -16,8 +17,10 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
     /// <summary>The plan for the first node of a new ring.</summary>
     public async Task<MachinePlan> FounderAsync(CancellationToken cancel)
     {
-        if (request is { TargetGroup: not null, PublicUrl: null })
-            throw new SettingsException("With --target-group, name the address of the load balancer in --public-url. Nothing was changed.");
+        if (request is { OtherBalancer: not null, PublicUrl: null })
+            throw new SettingsException(
+                "With --trusted-proxies, name the address of the load balancer in --public-url. Nothing was changed."
+            );
         var address = request.Address ?? Preconditions.FindAddress(null);
         return await PlanAsync("n1", address, new($"http://{Floating ?? address}"), request.Engine, cancel) with { IsFounder = true };
     }
@@ -80,15 +83,15 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
     private async Task<MachinePlan> PlanAsync(string name, IPAddress address, Uri url, Engine? engine, CancellationToken cancel)
     {
         var plan = new MachinePlan(name, address, request.PublicUrl ?? url, await ServerAsync(engine, cancel)) { IsNew = current is null };
-        if (request.TargetGroup is { } group && current is not null && current.LoadBalancer.Elb.TargetGroupArn != group.Arn)
+        if (request.OtherBalancer is { } wanted && current is not null && !IsUsed(wanted, current))
             throw new SettingsException(
-                $"--target-group is for a new node. To change the load balancer of {name}, edit {Installation.SettingsFile}."
+                $"--trusted-proxies and --target-group are for a new node. To change them on {name}, edit {Installation.SettingsFile}."
             );
-        return request.TargetGroup is not null || current?.LoadBalancer.Kind is ElbSettings.TargetGroupKind or ElbSettings.ClassicKind
+        return request.OtherBalancer is not null || current is { LoadBalancer.Kind: not "haproxy" }
             ? plan with
             {
-                UsesElb = true,
-                TargetGroup = request.TargetGroup,
+                UsesOtherBalancer = true,
+                OtherBalancer = request.OtherBalancer,
             }
             : plan with
             {
@@ -96,6 +99,14 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
                 FloatingAddress = Floating,
             };
     }
+
+    private static bool IsUsed(OtherBalancer balancer, NodeSettings settings) =>
+        settings.Web.TrustedProxies.SequenceEqual(balancer.Proxies)
+        && (
+            balancer.TargetGroup is { } arn
+                ? settings.LoadBalancer.Elb.TargetGroupArn == arn
+                : settings.LoadBalancer.Kind == NoLoadBalancer.Kind
+        );
 
     private async Task<ServerBinaries> ServerAsync(Engine? engine, CancellationToken cancel)
     {

@@ -57,7 +57,7 @@ internal sealed class MachineReadiness(string name, IRingProgress progress)
             if (!node.Serving)
                 return node.Why.Length > 0 ? node.Why : $"it is {node.State.Word()}";
             var status = (await _ring.StatusAsync(cancel)).Value;
-            if (!status.Nodes.Any(n => n.Name == name && n.InLoadBalancer))
+            if (status.LoadBalancer is not { Kind: LoadBalancerKind.None } && !status.Nodes.Any(n => n.Name == name && n.InLoadBalancer))
                 return "its board gets no traffic yet";
             return status.Ring.Closed ? null : "the ring is not closed yet. If this lasts, check the firewall of this machine";
         }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.Node.Settings;
+using Connect.RingDaemon.LoadBalancing;
 
 namespace Connect.Cli.Machines;
 
@@ -48,10 +49,15 @@ internal static class MachineSettings
                     ["url"] = $"http://{plan.Address}:{MachinePlan.BoardPort}",
                     ["publicUrl"] = plan.Board,
                     // With HAProxy, requests of all load balancers arrive through the one on this machine.
-                    ["trustedProxies"] = JsonSerializer.SerializeToNode(plan.TargetGroup?.Proxies ?? [plan.Address.ToString()]),
+                    ["trustedProxies"] = JsonSerializer.SerializeToNode(plan.OtherBalancer?.Proxies ?? [plan.Address.ToString()]),
                     ["searchFile"] = "/var/cache/connect-board/search.db",
                 },
-                ["loadBalancer"] = plan.TargetGroup is { } group ? Elb(group) : OwnHaproxy(),
+                ["loadBalancer"] = plan.OtherBalancer switch
+                {
+                    null => OwnHaproxy(),
+                    { TargetGroup: { } arn } => Elb(arn),
+                    _ => new JsonObject { ["kind"] = NoLoadBalancer.Kind },
+                },
             }
         );
 
@@ -80,11 +86,11 @@ internal static class MachineSettings
             ["boardPort"] = MachinePlan.BoardTlsPort,
         };
 
-    private static JsonObject Elb(TargetGroup group) =>
+    private static JsonObject Elb(string targetGroup) =>
         new()
         {
             ["kind"] = ElbSettings.TargetGroupKind,
-            ["elb"] = new JsonObject { ["targetGroupArn"] = group.Arn },
+            ["elb"] = new JsonObject { ["targetGroupArn"] = targetGroup },
         };
 
     private static string TextOf(JsonNode settings) => settings.ToJsonString(Indented) + "\n";

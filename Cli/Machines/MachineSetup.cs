@@ -141,7 +141,7 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
         await changes.GiveAsync(MachineChanges.NodeUser, Installation.StateFolder, MachineSettings.KeyFile, MachineDatabase.AccountsFile);
         await NodeCertificate.ApplyAsync(plan, changes);
         await MachineDatabase.ApplyAsync(plan, changes, cancel);
-        if (!plan.UsesElb)
+        if (!plan.UsesOtherBalancer)
             await MachineBalancer.ApplyAsync(plan, changes);
         await FloatingAddress.ApplyAsync(plan, changes, cancel);
         await Services.StartAsync(plan, changes, cancel);

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using Connect.Cli.Local;
 using Connect.Node.Settings;
@@ -40,8 +39,8 @@ internal static class Preconditions
             route.Connect(member, MachinePlan.DaemonPort); // sends nothing
             return ((IPEndPoint)route.LocalEndPoint!).Address;
         }
-        return OwnAddresses() is [var only]
-            ? only
+        return OwnAddress.All() is [var only]
+            ? only.Address
             : throw new SettingsException($"Name the address that the other machines use with --address. {DescribeAddresses()}");
     }
 
@@ -52,10 +51,15 @@ internal static class Preconditions
     /// <exception cref="SettingsException">The message lists all faults.</exception>
     public static async Task RequireAsync(MachinePlan plan, NodeSettings? current, IPAddress? member, CancellationToken cancel)
     {
-        List<string> faults = [.. plan.UsesElb ? [] : OfBoardAddress(plan), .. OfData(plan, current), .. FloatingAddress.Faults(plan)];
-        if (!plan.UsesElb && !File.Exists("/usr/sbin/haproxy"))
+        List<string> faults =
+        [
+            .. plan.UsesOtherBalancer ? [] : OfBoardAddress(plan),
+            .. OfData(plan, current),
+            .. FloatingAddress.Faults(plan),
+        ];
+        if (!plan.UsesOtherBalancer && !File.Exists("/usr/sbin/haproxy"))
             faults.Add("HAProxy is not installed. Run: apt-get install haproxy");
-        if (OwnAddresses().Contains(plan.Address))
+        if (OwnAddress.Find(plan.Address) is not null)
             faults.AddRange(await OfPortsAsync(plan, current, cancel));
         else
             faults.Add($"{plan.Address} is not an address of this machine. {DescribeAddresses()}");
@@ -147,16 +151,8 @@ internal static class Preconditions
         }
     }
 
-    private static IPAddress[] OwnAddresses() =>
-        [
-            .. NetworkInterface
-                .GetAllNetworkInterfaces()
-                .SelectMany(device => device.GetIPProperties().UnicastAddresses, (_, unicast) => unicast.Address)
-                .Where(address => address.AddressFamily == AddressFamily.InterNetwork && !IPAddress.IsLoopback(address)),
-        ];
-
     private static string DescribeAddresses() =>
-        OwnAddresses() is { Length: > 0 } all
-            ? $"This machine has {string.Join(", ", all.AsEnumerable())}."
+        OwnAddress.All() is { Length: > 0 } all
+            ? $"This machine has {string.Join(", ", all.Select(own => own.Address))}."
             : "This machine has no IPv4 address.";
 }

@@ -19,14 +19,15 @@ internal sealed record SetupRequest(
     TimeSpan Wait
 )
 {
-    /// <summary>The load balancer on AWS that a new node uses instead of its own HAProxy.</summary>
-    public TargetGroup? TargetGroup { get; init; }
+    /// <summary>The load balancer that a new node uses instead of its own HAProxy.</summary>
+    public OtherBalancer? OtherBalancer { get; init; }
 
     /// <summary>The address that moves between the machines; <see cref="IPAddress.None"/> to stop using one.</summary>
     public IPAddress? FloatingAddress { get; init; }
 }
 
-/// <summary>A target group of Elastic Load Balancing with the target type <c>ip</c>.</summary>
-/// <param name="Arn">Its ARN.</param>
-/// <param name="Proxies">The networks from which its load balancer connects.</param>
-internal sealed record TargetGroup(string Arn, IReadOnlyList<string> Proxies);
+/// <summary>A load balancer that does not run on the ring's machines.</summary>
+/// <param name="Proxies">The networks from which it connects.</param>
+/// <param name="TargetGroup">The ARN of a target group of Elastic Load Balancing with the target type <c>ip</c>. Null for a load balancer
+/// that the daemons do not control: it relies on its health checks.</param>
+internal sealed record OtherBalancer(IReadOnlyList<string> Proxies, string? TargetGroup);

@@ -45,8 +45,8 @@ internal static class InitVerb
         {
             output.WriteLine("\nOpen these ports in the firewall:");
             output.WriteLine(
-                plan.UsesElb
-                    ? $"  for the load balancer:        TCP {MachinePlan.BoardPort}"
+                plan.UsesOtherBalancer
+                    ? $"  for the load balancer:        TCP {MachinePlan.BoardPort} (health check: GET /health/ready)"
                     : $"  for everybody:                TCP {string.Join(", ", plan.PublicPorts)}"
             );
             output.WriteLine($"  only for the ring's machines: TCP {string.Join(", ", plan.MemberPorts)} and UDP {MachinePlan.DaemonPort}");

@@ -41,7 +41,7 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
     };
     private readonly Option<string?> _proxies = new("--trusted-proxies")
     {
-        Description = "For --target-group: the subnets of the load balancer, like 10.0.0.0/24,10.0.1.0/24",
+        Description = "Use your own load balancer, or that of --target-group, which connects from these networks (like 10.0.0.0/24)",
         HelpName = "NETWORKS",
     };
 
@@ -74,7 +74,7 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
             TimeSpan.FromSeconds(parse.GetValue(wait))
         )
         {
-            TargetGroup = TargetGroupOf(parse),
+            OtherBalancer = OtherBalancerOf(parse),
             FloatingAddress = parse.GetValue(_floating) switch
             {
                 null => null,
@@ -84,22 +84,22 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
         };
     }
 
-    private TargetGroup? TargetGroupOf(ParseResult parse)
+    private OtherBalancer? OtherBalancerOf(ParseResult parse)
     {
         var (arn, proxies) = (parse.GetValue(_targetGroup), parse.GetValue(_proxies)?.Split(','));
         if (arn is null && proxies is null)
             return null;
-        if (arn is null || proxies is null)
-            throw new UsageException("--target-group and --trusted-proxies must be used together.");
+        if (proxies is null)
+            throw new UsageException("--target-group needs --trusted-proxies with the subnets of the load balancer.");
         if (parse.GetValue(_certificate) is not null)
-            throw new UsageException("With --target-group, the load balancer has the certificate. Leave --certificate and --key out.");
+            throw new UsageException("With --trusted-proxies, the load balancer has the certificate. Leave --certificate and --key out.");
         if (parse.GetValue(_floating) is not null)
-            throw new UsageException("With --target-group, the load balancer has the board's address. Leave --floating-address out.");
-        if (!ElbSettings.IsTargetGroupArn(arn))
+            throw new UsageException("With --trusted-proxies, the load balancer has the board's address. Leave --floating-address out.");
+        if (arn is not null && !ElbSettings.IsTargetGroupArn(arn))
             throw new UsageException("--target-group must look like arn:aws:elasticloadbalancing:REGION:ACCOUNT:targetgroup/NAME/ID");
         return Array.Find(proxies, proxy => NodeSettings.NetworkOf(proxy) is null) is { } wrong
             ? throw new UsageException($"--trusted-proxies has '{wrong}', which is not a network like 10.0.0.0/24.")
-            : new(arn, proxies);
+            : new(proxies, arn);
     }
 
     private static IPAddress AddressOf(Option option, string text) =>

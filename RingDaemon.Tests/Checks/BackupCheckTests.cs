@@ -1,19 +1,20 @@
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Checks;
+using Connect.RingDaemon.Tests.Local;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Connect.RingDaemon.Tests.Checks;
 
 public sealed class BackupCheckTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("connect-backup-check-");
+    private readonly TemporaryFolder _folder = new();
     private readonly FakeTimeProvider _time = new();
 
     /// <summary>A new check each time, as after a restart of the daemon.</summary>
-    private BackupCheck Check => new(new NodeSettings { Name = "n1", StateFolder = _folder.FullName }, _time);
+    private BackupCheck Check => new(new NodeSettings { Name = "n1", StateFolder = _folder.Path }, _time);
 
-    public void Dispose() => _folder.Delete(recursive: true);
+    public void Dispose() => _folder.Dispose();
 
     [Fact]
     public async Task A_backup_that_failed_or_is_too_old_is_a_warning_until_the_next_good_one()
@@ -29,7 +30,7 @@ public sealed class BackupCheckTests : IDisposable
         _time.Advance(TimeSpan.FromHours(1));
         Assert.Equal("its last backup is too old", Assert.Single(await WarningsAsync()).Problem);
 
-        Assert.Single(_folder.GetFiles()).Delete();
+        File.Delete(Assert.Single(Directory.GetFiles(_folder.Path)));
         Assert.Empty(await WarningsAsync());
     }
 

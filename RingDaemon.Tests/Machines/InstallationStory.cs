@@ -58,6 +58,7 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
             Reinstalling_and_removing_keep_the_data,
             A_machine_that_lost_everything_joins_again_with_its_name,
             A_machine_leaves,
+            A_new_ring_can_use_a_load_balancer_on_another_machine,
         ];
         foreach (var chapter in chapters)
         {
@@ -218,6 +219,22 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
     {
         await UntilAsync(async () => (await Third.TryAsync("connect leave --yes")).ExitCode == 0);
         await StatusAsync(First, status => status.Healthy && status.Nodes.Count(n => n.InLoadBalancer) == 2);
+    }
+
+    private async Task A_new_ring_can_use_a_load_balancer_on_another_machine()
+    {
+        await Task.WhenAll(_machines.All.Select(machine => machine.RunAsync("systemctl stop 'connect-*'")));
+        var init = $"connect init --address {Third.Address} --public-url http://{First.Address} --trusted-proxies {First.Address}/32";
+        await Third.RunAsync($"rm -r /etc/connect /var/lib/connect /var/lib/connect-database; {init}");
+        Assert.Contains("Nothing had to be changed", await Third.RunAsync(init), StringComparison.Ordinal);
+        await Third.RunAsync("! systemctl is-active connect-balancer");
+        await StatusAsync(Third, status => status.Healthy);
+        await First.RunAsync(
+            $"sed 's/10.0.0.11/{Third.Address}/' /opt/connect/config/own-haproxy.cfg >/root/own.cfg; haproxy -D -f /root/own.cfg"
+        );
+        using var browser = _machines.BrowserAt(First);
+        await UntilAsync(async () => (await browser.GetAsync($"http://{First.Address}/")).IsSuccessStatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, (await browser.GetAsync($"http://{First.Address}/metrics")).StatusCode);
     }
 
     /// <summary>Waits until only this machine has the floating address, and users get pages there.</summary>
