@@ -87,6 +87,8 @@ internal static class NodeFiles
                     : new JsonArray(),
             },
         };
+        if (ring.SecondSource)
+            settings["database"]!["secondSource"] = true;
         File.WriteAllText(place.SettingsFile + ".new", settings.ToJsonString(Indented) + "\n");
         File.Move(place.SettingsFile + ".new", place.SettingsFile, overwrite: true);
     }

@@ -53,6 +53,9 @@ public sealed record RingDescription
     /// <summary>What a node does if it reaches less than a majority.</summary>
     public MinorityPolicy Minority { get; init; } = MinorityPolicy.Writable;
 
+    /// <summary>Each node also replicates from the source of its source.</summary>
+    public bool SecondSource { get; init; }
+
     public RingPhase Phase { get; init; } = RingPhase.Starting;
 
     /// <summary>True if the ring's keys and administrator have been created.</summary>

@@ -60,7 +60,7 @@ internal sealed class RingUp(UpOptions options, IRingProgress progress)
             );
         var binaries = await ServerPrograms.FindAsync(existing?.Engine ?? options.Engine, progress, cancel);
         var ring = existing is null ? Plan(binaries) : Resume(existing);
-        ring = ring with { Minority = options.Minority ?? ring.Minority };
+        ring = ring with { Minority = options.Minority ?? ring.Minority, SecondSource = options.SecondSource ?? ring.SecondSource };
         RefuseBusyPorts(ring);
 
         var guard = Guard.Start(["dotnet", programs.Cli, "down", "--data", _folder.Path], _folder.GuardLog);

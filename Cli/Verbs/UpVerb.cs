@@ -25,6 +25,10 @@ internal static class UpVerb
             HelpName = "writable|readonly",
         };
         minority.AcceptOnlyFromAmong("writable", "readonly");
+        var secondSource = new Option<bool?>("--second-source")
+        {
+            Description = "Each node also replicates from the node before its predecessor (default: false)",
+        };
         var detach = new Option<bool>("--detach") { Description = "Run in the background: return when the ring is closed" };
         var demo = new Option<bool>("--demo") { Description = "Fill a new board with discussions by invented people" };
         var reseed = new Option<bool>("--reseed") { Description = "In a stopped ring, replace damaged data of a node with a fresh copy" };
@@ -39,6 +43,7 @@ internal static class UpVerb
             data,
             port,
             minority,
+            secondSource,
             detach,
             demo,
             reseed,
@@ -66,6 +71,7 @@ internal static class UpVerb
                             "writable" => MinorityPolicy.Writable,
                             _ => null,
                         },
+                        SecondSource = parse.GetValue(secondSource),
                         Detach = parse.GetValue(detach),
                         Reseed = parse.GetValue(reseed),
                         Namespaces = parse.GetValue(namespaces),

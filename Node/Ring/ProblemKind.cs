@@ -16,6 +16,7 @@ public sealed class ProblemKind
         ProgramDown = Add("… down", "program-down"),
         NotReached = Add("cannot be reached from …", "network"),
         NoUdp = Add("no UDP packets from other nodes", "network"),
+        NoSecondSource = Add("its second source does not work", "network"),
         DiskFull = Add("its disk is full", "disk-full"),
         DiskAlmostFull = Add("disk is almost full", "disk-full"),
         SilentDisk = Add(RingProblem.SilentDisk, "disk-silent"),

@@ -284,6 +284,10 @@ public sealed class DatabaseSettings
     /// variable <c>CONNECT_SERVER_ID</c>. If it is empty, the daemon asks an operator to do this.</summary>
     public string[] RenewCommand { get; set; } = [];
 
+    /// <summary>The server also replicates from the source of its source. Data then flows while the ring has not yet noticed a failure. It
+    /// doubles the replication traffic. False by default.</summary>
+    public bool SecondSource { get; set; }
+
     /// <summary>The maximum number of connections of one program, each with its own thread. 9 by default.</summary>
     public int MaxConnections { get; set; } = 9;
 

@@ -25,7 +25,7 @@ public sealed class MySqlRing() : TestRing(Engine.MySQL), ICollectionFixture<MyS
 
 /// <summary>A whole ring as <c>connect up</c> starts it: real servers, daemons and boards behind HAProxy. Stories break it and observe it
 /// through its HTTP interfaces.</summary>
-public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = false) : IAsyncLifetime
+public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = false, bool secondSource = false) : IAsyncLifetime
 {
     private static readonly TimeSpan RingDeadline = TimeSpan.FromSeconds(120);
 
@@ -83,6 +83,7 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
                 Port = _place.Port,
                 Nodes = nodes,
                 Namespaces = namespaces,
+                SecondSource = secondSource,
             },
             SilentProgress.Instance
         );

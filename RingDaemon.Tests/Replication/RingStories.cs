@@ -99,6 +99,42 @@ public abstract class RingStories(TestServers servers, Engine engine)
     }
 
     [Fact]
+    public async Task With_a_second_source_rows_pass_a_frozen_node_until_the_first_source_is_changed()
+    {
+        var ring = await servers.StartManyAsync(engine, 3);
+        var (a, b, c) = (ring[0], ring[1], ring[2]);
+        Task<bool> PointSecondAsync(TestServer node, TestServer source) =>
+            node.Own.PointSecondAtAsync(source, node.Accounts.Replication, tls: false);
+        Assert.False(await PointSecondAsync(c, a)); // a server without a first source may be held back
+        await Task.WhenAll(PointAsync(b, a), PointAsync(c, b), PointAsync(a, c));
+        await RunningAsync(ring);
+        Assert.DoesNotContain(false, await Task.WhenAll(PointSecondAsync(a, b), PointSecondAsync(b, c), PointSecondAsync(c, a)));
+        await Task.WhenAll(ring.Select(node => node.WriteAsync(100)));
+        await EqualAsync(ring);
+        Assert.Equal((b.Address, a.Address), ((await c.Own.StatusAsync()).Source, (await c.Own.SecondStatusAsync()).Source));
+        b.Freeze();
+        try
+        {
+            await a.WriteAsync(5);
+            await EqualAsync(a, c);
+            await PointAsync(c, a);
+            Assert.Equal(ReplicaStatus.None, await c.Own.SecondStatusAsync());
+            await a.WriteAsync(5);
+            await EqualAsync(a, c);
+        }
+        finally
+        {
+            b.Thaw();
+        }
+        await EqualAsync(ring);
+        await a.Own.StopAsync();
+        await b.Own.FilterAsync(ReplicationFilter.BoardOnly);
+        Assert.All(await Task.WhenAll(a.Own.SecondStatusAsync(), b.Own.SecondStatusAsync()), s => Assert.Equal(ReplicaStatus.None, s));
+        foreach (var node in ring)
+            node.Dispose();
+    }
+
+    [Fact]
     public async Task A_source_that_fails_during_a_transaction_does_not_block_its_replica()
     {
         var trio = await servers.StartManyAsync(engine, 3);

@@ -53,6 +53,10 @@ internal static class NodeCheckServices
         services.AddSingleton<BackupCheck>().AddSingleton<INodeCheck>(p => p.GetRequiredService<BackupCheck>());
         if (settings.LoadBalancer.PerNode)
             services.AddSingleton<INodeCheck, OwnBalancerCheck>();
+        if (settings.Database.SecondSource)
+            services
+                .AddSingleton(p => (ISecondSource)p.GetRequiredService<IReplicationServer>())
+                .AddSingleton<INodeCheck, SecondSourceCheck>();
         AddServerChecks(services, settings, accounts);
         services.AddSingleton<NodeChecks>().AddHostedService(p => p.GetRequiredService<NodeChecks>());
     }

@@ -12,16 +12,19 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
     private protected override IReadOnlyList<RequiredSetting> Wanted => RequiredSettings.MariaDb;
 
     private protected override ReplicaStatus ReadStatus(DbConnection connection) =>
-        ReplicaRow
-            .Read(connection, "SHOW SLAVE STATUS")
-            ?.ToStatus(
-                host: "Master_Host",
-                port: "Master_Port",
-                receiver: "Slave_IO_Running",
-                applier: "Slave_SQL_Running",
-                lag: "Seconds_Behind_Master"
-            )
-        ?? ReplicaStatus.None;
+        StatusOf(ReplicaRow.Read(connection, "SHOW SLAVE STATUS"));
+
+    private protected override ReplicaStatus ReadSecondStatus(DbConnection connection) =>
+        StatusOf(ReplicaRow.Read(connection, "SHOW ALL SLAVES STATUS", second: true));
+
+    private static ReplicaStatus StatusOf(ReplicaRow? row) =>
+        row?.ToStatus(
+            host: "Master_Host",
+            port: "Master_Port",
+            receiver: "Slave_IO_Running",
+            applier: "Slave_SQL_Running",
+            lag: "Seconds_Behind_Master"
+        ) ?? ReplicaStatus.None;
 
     private protected override NewestLog ReadLog(DbConnection connection)
     {
@@ -57,13 +60,28 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
     private protected override void Point(DbConnection connection, ServerAddress source, Account replication, ServerTls tls, long lacking)
     {
         connection.Execute("STOP SLAVE");
+        RemoveSecond(connection);
         RestorePosition(connection);
+        Connect(connection, channel: "", source, replication, tls);
+    }
+
+    private protected override void PointSecond(DbConnection connection, ServerAddress source, Account replication, ServerTls tls) =>
+        Connect(connection, ReplicaRow.SecondChannel, source, replication, tls);
+
+    private protected override void RemoveSecond(DbConnection connection)
+    {
+        if (ReadSecondStatus(connection).Source is not null)
+            connection.Execute($"STOP SLAVE '{ReplicaRow.SecondChannel}'; RESET SLAVE '{ReplicaRow.SecondChannel}' ALL");
+    }
+
+    private static void Connect(DbConnection connection, string channel, ServerAddress source, Account replication, ServerTls tls)
+    {
         // Use current_pos, because own transactions are only in the binary log. With slave_pos the source would send this server's whole
         // history. Writing the merged position to gtid_slave_pos would work too, but can crash MariaDB 10.11.19 (signal 11 in
         // rpl_slave_state::gtid_grab_pending_delete_list).
         connection.Execute(
             $"""
-            CHANGE MASTER TO MASTER_HOST=@host, MASTER_PORT={source.Port}, MASTER_USER=@user, MASTER_PASSWORD=@password,
+            CHANGE MASTER '{channel}' TO MASTER_HOST=@host, MASTER_PORT={source.Port}, MASTER_USER=@user, MASTER_PASSWORD=@password,
               MASTER_USE_GTID=current_pos, MASTER_CONNECT_RETRY=1, MASTER_HEARTBEAT_PERIOD=0.5, MASTER_SSL={(
                 tls.On ? 1 : 0
             )}, MASTER_SSL_CA=@ca,
@@ -77,7 +95,7 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
                 ca = tls.CaFile ?? "",
             }
         );
-        connection.Execute("START SLAVE");
+        connection.Execute($"START SLAVE '{channel}'");
     }
 
     /// <summary>Restores gtid_slave_pos from the binary log if somebody emptied it by hand. Otherwise the source would be asked for
@@ -96,7 +114,8 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
 
     private protected override void Filter(DbConnection connection, ReplicationFilter filter)
     {
-        StopReplication(connection, "STOP SLAVE", (beside, _) => EndForeignChange(beside));
+        StopReplication(connection, "STOP SLAVE; STOP ALL SLAVES", (beside, _) => EndForeignChange(beside));
+        RemoveSecond(connection);
         connection.Execute(
             """
             SET GLOBAL replicate_do_table = @tables, GLOBAL replicate_wild_do_table = @pattern, GLOBAL replicate_do_db = '',
@@ -124,6 +143,7 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
     private protected override void Forget(DbConnection connection)
     {
         connection.Execute("STOP SLAVE");
+        RemoveSecond(connection);
         connection.Execute("RESET SLAVE ALL"); // keeps gtid_slave_pos
     }
 

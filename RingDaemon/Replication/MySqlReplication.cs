@@ -22,11 +22,14 @@ public sealed partial class MySqlReplication(DatabaseSettings settings, Account 
 
     private protected override IReadOnlyList<RequiredSetting> Wanted => RequiredSettings.MySql;
 
-    private protected override ReplicaStatus ReadStatus(DbConnection connection) => WithError(connection, ReadRow(connection));
+    private protected override ReplicaStatus ReadStatus(DbConnection connection) =>
+        WithError(connection, ReadRow(connection, second: false));
 
-    private static ReplicaStatus ReadRow(DbConnection connection) =>
+    private protected override ReplicaStatus ReadSecondStatus(DbConnection connection) => ReadRow(connection, second: true);
+
+    private static ReplicaStatus ReadRow(DbConnection connection, bool second) =>
         ReplicaRow
-            .Read(connection, "SHOW REPLICA STATUS")
+            .Read(connection, "SHOW REPLICA STATUS", second)
             ?.ToStatus(
                 host: "Source_Host",
                 port: "Source_Port",
@@ -46,7 +49,7 @@ public sealed partial class MySqlReplication(DatabaseSettings settings, Account 
     {
         if (ReplicaRow.Read(connection, "SHOW REPLICA STATUS") is null)
             return;
-        connection.Execute("STOP REPLICA IO_THREAD");
+        connection.Execute("STOP REPLICA IO_THREAD FOR CHANNEL ''");
         var since = Stopwatch.GetTimestamp();
         while (ReplicaRow.Read(connection, "SHOW REPLICA STATUS") is { } row && row["Replica_SQL_Running"] == "Yes")
         {
@@ -63,19 +66,48 @@ public sealed partial class MySqlReplication(DatabaseSettings settings, Account 
         }
     }
 
-    /// <remarks>GTID_ONLY turns off file positions, which each applier would write with every transaction and at every start. MySQL allows
-    /// it only with REQUIRE_ROW_FORMAT: the applier then stops at a statement in the source's log, which might have a different result
-    /// here.</remarks>
     private protected override void Point(DbConnection connection, ServerAddress source, Account replication, ServerTls tls, long lacking)
     {
         StopApplier(connection);
+        ChangeSource(connection, channel: "", source, replication, tls);
+        Start(connection, many: lacking >= Much && !_manyStartSlowly);
+    }
+
+    /// <remarks>The channel has one applier. With several, each channel could own a transaction for which the other one waits.</remarks>
+    private protected override void PointSecond(DbConnection connection, ServerAddress source, Account replication, ServerTls tls)
+    {
+        ChangeSource(connection, ReplicaRow.SecondChannel, source, replication, tls);
+        var appliers = connection.ExecuteScalar<int>("SELECT @@GLOBAL.replica_parallel_workers");
+        try
+        {
+            connection.Execute($"SET GLOBAL replica_parallel_workers = 1; START REPLICA FOR CHANNEL '{ReplicaRow.SecondChannel}'");
+        }
+        finally
+        {
+            connection.Execute($"SET GLOBAL replica_parallel_workers = {appliers}");
+        }
+    }
+
+    private protected override void RemoveSecond(DbConnection connection)
+    {
+        if (ReadSecondStatus(connection).Source is null)
+            return;
+        // If this kills the workers of the first channel too, the daemon starts that one again.
+        StopReplication(connection, $"STOP REPLICA FOR CHANNEL '{ReplicaRow.SecondChannel}'", KillIdleWorkers);
+        connection.Execute($"RESET REPLICA ALL FOR CHANNEL '{ReplicaRow.SecondChannel}'");
+    }
+
+    /// <remarks>GTID_ONLY turns off file positions, which each applier would write with every transaction and at every start. MySQL allows
+    /// it only with REQUIRE_ROW_FORMAT: the applier then stops at a statement in the source's log, which might have a different result
+    /// here.</remarks>
+    private static void ChangeSource(DbConnection connection, string channel, ServerAddress source, Account replication, ServerTls tls) =>
         connection.Execute(
             $"""
             CHANGE REPLICATION SOURCE TO SOURCE_HOST=@host, SOURCE_PORT={source.Port}, SOURCE_USER=@user, SOURCE_PASSWORD=@password,
               SOURCE_AUTO_POSITION=1, REQUIRE_ROW_FORMAT=1, GTID_ONLY=1,
               SOURCE_CONNECT_RETRY=1, SOURCE_RETRY_COUNT=0, SOURCE_HEARTBEAT_PERIOD=0.5,
               SOURCE_SSL={(tls.On ? 1 : 0)}, SOURCE_SSL_CA=@ca, SOURCE_SSL_VERIFY_SERVER_CERT={(tls.CaFile is null ? 0 : 1)},
-              GET_SOURCE_PUBLIC_KEY={(tls.On ? 0 : 1)}
+              GET_SOURCE_PUBLIC_KEY={(tls.On ? 0 : 1)} FOR CHANNEL '{channel}'
             """,
             new
             {
@@ -85,8 +117,6 @@ public sealed partial class MySqlReplication(DatabaseSettings settings, Account 
                 ca = tls.CaFile ?? "",
             }
         );
-        Start(connection, many: lacking >= Much && !_manyStartSlowly);
-    }
 
     /// <summary>Runs START REPLICA, with more appliers if the server has much to catch up on. Their number is reset at the next change of
     /// source, because that requires a stop. An operator's own number is changed only for catching up.</summary>
@@ -114,7 +144,11 @@ public sealed partial class MySqlReplication(DatabaseSettings settings, Account 
     /// <summary>The applier's coordinator waits up to 60 s for the rest of a partial transaction (MySQL 9.7.4), although a stopped receiver
     /// or a dead source never sends it. Killing the idle workers rolls the partial transaction back, and the next source sends it
     /// again.</summary>
-    private void StopApplier(DbConnection connection) => StopReplication(connection, "STOP REPLICA", KillIdleWorkers);
+    private void StopApplier(DbConnection connection)
+    {
+        StopReplication(connection, "STOP REPLICA", KillIdleWorkers);
+        RemoveSecond(connection);
+    }
 
     /// <param name="beside">The connection to use.</param>
     /// <param name="isStopped">Whether replication has stopped meanwhile. The workers of the next start must not be killed.</param>

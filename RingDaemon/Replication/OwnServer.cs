@@ -10,7 +10,7 @@ using Dapper;
 namespace Connect.RingDaemon.Replication;
 
 /// <summary>The code that both engines share: connections to the own server, deadlines and waits.</summary>
-public abstract class OwnServer : IReplicationServer, IServerSessions, IDisposable
+public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSessions, IDisposable
 {
     /// <summary>The default deadline of a call. Two seconds.</summary>
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(2);
@@ -85,21 +85,33 @@ public abstract class OwnServer : IReplicationServer, IServerSessions, IDisposab
                 Drain(connection, applyReceived, cancel);
                 if (!ReadStatus(connection).Applying) // so a normal failover does not wait for this
                     ReplicationTables.Restore(connection, Schema);
-                try
-                {
-                    PointWithRetry(connection, source, replication, tls, lacking);
-                }
-                catch (DbException e) when (e.Message.Contains(replication.Password, StringComparison.Ordinal))
-                {
-                    // A syntax error quotes the statement, so the password must be kept out of the log.
-                    throw new DatabaseUnavailableException(
-                        $"{_changes.Server} refused to change its source. The error message contains a secret and is not shown."
-                    );
-                }
+                HidePassword(replication, () => PointWithRetry(connection, source, replication, tls, lacking));
             },
             applyReceived + ChangeDeadline,
             cancel
         );
+
+    public Task<ReplicaStatus> SecondStatusAsync(CancellationToken cancel = default) => AskAsync(ReadSecondStatus, cancel);
+
+    public async Task<bool> PointSecondAtAsync(ServerAddress source, Account replication, ServerTls tls, CancellationToken cancel = default)
+    {
+        var isPointed = false;
+        await ChangeAsync(
+            connection =>
+            {
+                RemoveSecond(connection);
+                if (ReadStatus(connection) is not { Running: true, Filter: ReplicationFilter.Everything } first || first.Source == source)
+                    return;
+                HidePassword(replication, () => PointSecond(connection, source, replication, tls));
+                isPointed = true;
+            },
+            ChangeDeadline,
+            cancel
+        );
+        return isPointed;
+    }
+
+    public Task RemoveSecondAsync(CancellationToken cancel = default) => ChangeAsync(RemoveSecond, ChangeDeadline, cancel);
 
     public Task FilterAsync(ReplicationFilter filter, CancellationToken cancel = default) =>
         ChangeAsync(connection => Filter(connection, filter), ChangeDeadline, cancel);
@@ -270,6 +282,13 @@ public abstract class OwnServer : IReplicationServer, IServerSessions, IDisposab
 
     private protected abstract ReplicaStatus ReadStatus(DbConnection connection);
 
+    private protected abstract ReplicaStatus ReadSecondStatus(DbConnection connection);
+
+    private protected abstract void PointSecond(DbConnection connection, ServerAddress source, Account replication, ServerTls tls);
+
+    /// <summary>Does nothing if there is no second channel.</summary>
+    private protected abstract void RemoveSecond(DbConnection connection);
+
     private protected abstract NewestLog ReadLog(DbConnection connection);
 
     /// <summary>Stops the receiver and lets the applier finish the received transactions.</summary>
@@ -283,6 +302,21 @@ public abstract class OwnServer : IReplicationServer, IServerSessions, IDisposab
     private protected abstract void Forget(DbConnection connection);
 
     private protected abstract void Adopt(DbConnection connection, string position);
+
+    /// <summary>A syntax error quotes the statement, so the password must be kept out of the log.</summary>
+    private void HidePassword(Account account, Action change)
+    {
+        try
+        {
+            change();
+        }
+        catch (DbException e) when (e.Message.Contains(account.Password, StringComparison.Ordinal))
+        {
+            throw new DatabaseUnavailableException(
+                $"{_changes.Server} refused to change its source. The error message contains a secret and is not shown."
+            );
+        }
+    }
 
     /// <summary>Points the server at the source. A server that was killed during a change of source can have unreadable replication files,
     /// and then refuses every change. These files are not needed, because the position says what to request next. So they are deleted, and

@@ -6,9 +6,12 @@ using Dapper;
 
 namespace Connect.RingDaemon.Replication;
 
-/// <summary>The row of <c>SHOW REPLICA STATUS</c> or <c>SHOW SLAVE STATUS</c>. Every node uses one unnamed channel.</summary>
+/// <summary>The row of <c>SHOW REPLICA STATUS</c> or <c>SHOW SLAVE STATUS</c>. A node's first channel has no name.</summary>
 internal sealed class ReplicaRow
 {
+    /// <summary>The name of the channel of <see cref="ISecondSource"/>.</summary>
+    public const string SecondChannel = "second";
+
     /// <summary>Errors that have nothing to do with the transaction: locks (1205, 1213), ended sessions (1053, 1317, 1927, 3169), and a
     /// full disk or memory (1021, 1030, 1037, 1041, 1114).</summary>
     private static readonly FrozenSet<string> NotItsFault =
@@ -53,9 +56,14 @@ internal sealed class ReplicaRow
     /// <inheritdoc cref="ReplicaStatus.Restrictions"/>
     public string? Restrictions => Set(RestrictionColumns);
 
-    /// <summary>Null if the server has no source.</summary>
-    public static ReplicaRow? Read(DbConnection connection, string statement) =>
-        connection.Query(statement).FirstOrDefault() is IDictionary<string, object> columns ? new(columns) : null;
+    private bool IsSecond => _columns.Any(c => c is { Key: "Channel_Name" or "Connection_name", Value: SecondChannel });
+
+    /// <summary>Null if the channel has no source.</summary>
+    public static ReplicaRow? Read(DbConnection connection, string statement, bool second = false) =>
+        connection
+            .Query(statement)
+            .Select(columns => new ReplicaRow((IDictionary<string, object>)columns))
+            .FirstOrDefault(row => row.IsSecond == second);
 
     public ReplicaStatus ToStatus(string host, string port, string receiver, string applier, string lag)
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Connect.Node.Settings;
 
 namespace Connect.RingDaemon.Replication;
 
@@ -33,14 +34,15 @@ internal sealed record RequiredSetting(
     public static RequiredSetting AtStart(string variable, string wanted, string why) => new(variable, wanted, why) { Sql = null };
 
     /// <summary>For a variable with one right value that cannot be changed while the server replicates.</summary>
-    public static RequiredSetting WhileStopped(string variable, string wanted, string why)
+    public static RequiredSetting WhileStopped(Engine engine, string variable, string wanted, string why)
     {
         var setting = new RequiredSetting(variable, wanted, why);
-        return setting with { Sql = Stopped(setting.Sql!) };
+        return setting with { Sql = Stopped(engine, setting.Sql!) };
     }
 
     /// <summary>Stops replication first. The daemon starts it again, unless it holds the server back until its data is compared.</summary>
-    public static string Stopped(string sql) => $"STOP REPLICA; {sql}";
+    public static string Stopped(Engine engine, string sql) =>
+        $"{(engine == Engine.MariaDB ? "STOP ALL REPLICAS" : "STOP REPLICA")}; {sql}";
 
     /// <summary>For a limit that must not be too low.</summary>
     /// <param name="variable">The name.</param>

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Connect.Node.Settings;
 using Dapper;
 using static Connect.RingDaemon.Replication.RequiredSetting;
 
@@ -50,7 +51,7 @@ internal static class RequiredSettings
         AtStart("enforce_gtid_consistency", "ON", "statements that do not work with GTIDs must be refused"),
         AtStart("log_replica_updates", "ON", "this node would not pass on the transactions of the others"),
         new("replica_exec_mode", "IDEMPOTENT", "a row that is already there would stop replication"),
-        WhileStopped("replica_preserve_commit_order", "ON", "transactions of a node could be applied in the wrong order"),
+        WhileStopped(Engine.MySQL, "replica_preserve_commit_order", "ON", "transactions of a node could be applied in the wrong order"),
         AtMost("replica_net_timeout", 10, 8, "a silent source would be noticed after a minute"),
         AtLeast("replica_max_allowed_packet", 64 * MiB, 1024 * MiB, "a large transaction would stop replication"),
         new("transaction_read_only", "OFF", "replication would stop at its next start"),
@@ -69,7 +70,7 @@ internal static class RequiredSettings
             "if two nodes use the same domain, each hides transactions of the other",
             null // open sessions would go on with the wrong one
         ),
-        WhileStopped("gtid_ignore_duplicates", "ON", "transactions that arrive twice would be executed twice"),
+        WhileStopped(Engine.MariaDB, "gtid_ignore_duplicates", "ON", "transactions that arrive twice would be executed twice"),
         new("tx_read_only", "OFF", "replication would stop at its next start"),
         new("gtid_strict_mode", "OFF", "a source that is behind in one domain would refuse this node"),
         new("slave_exec_mode", "IDEMPOTENT", "a row that is already there would stop replication"),
@@ -80,7 +81,7 @@ internal static class RequiredSettings
             "CONSERVATIVE or OPTIMISTIC",
             (found, _) => found is "CONSERVATIVE" or "OPTIMISTIC",
             "other modes do not keep the commit order of one origin, or do not apply in parallel",
-            Stopped("SET GLOBAL slave_parallel_mode = optimistic")
+            Stopped(Engine.MariaDB, "SET GLOBAL slave_parallel_mode = optimistic")
         ),
         new(
             "init_connect",

@@ -1,0 +1,20 @@
+using Connect.Node.Database;
+using Connect.Node.Settings;
+
+namespace Connect.RingDaemon.Replication;
+
+/// <summary>A second replication channel of this node's server (docs/adr/0045-second-source.md). Every change of the first channel removes
+/// it, so a server that must not replicate never does so through this one.</summary>
+/// <remarks>Deadlines and errors are those of <see cref="IReplicationServer"/>.</remarks>
+public interface ISecondSource
+{
+    /// <summary><see cref="ReplicaStatus.None"/> if there is no second channel.</summary>
+    Task<ReplicaStatus> SecondStatusAsync(CancellationToken cancel = default);
+
+    /// <summary>Replicates from <paramref name="source"/> too, in place of an earlier second source.</summary>
+    /// <returns>False if the first channel does not run, has a filter, or has the same source. There is no second channel then.</returns>
+    Task<bool> PointSecondAtAsync(ServerAddress source, Account replication, ServerTls tls, CancellationToken cancel = default);
+
+    /// <summary>Does nothing if there is no second channel.</summary>
+    Task RemoveSecondAsync(CancellationToken cancel = default);
+}
