@@ -143,6 +143,7 @@ public static class Board
         services.AddSingleton<PostHtml>().AddSingleton<LiveListHtml>().AddSingleton<LastWrite>();
         services.AddFiles();
         services.AddDrafts();
+        services.AddDrawings();
         services.AddReview();
         services.AddSingleton<SenderSelection>();
         services.AddMail();

@@ -178,6 +178,9 @@ public static class RingCreator
         public Task<PresenceResponse> ExchangePresenceAsync(PresenceRequest told, CancellationToken cancel) =>
             throw new RingDaemonException("The daemon is not running yet.");
 
+        public Task<CursorList> ExchangeCursorsAsync(CursorList own, CancellationToken cancel) =>
+            throw new RingDaemonException("The daemon is not running yet.");
+
         public Task SendSkippedRowsAsync(SkippedRowsReport report, CancellationToken cancel) =>
             throw new RingDaemonException("The daemon is not running yet.");
 

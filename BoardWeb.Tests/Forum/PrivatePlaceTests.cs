@@ -22,8 +22,8 @@ namespace Connect.BoardWeb.Tests.Forum;
 /// <summary>Channels and topics that not everybody can see.</summary>
 public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysql)
 {
-    /// <summary>Endpoints that do not end. Other tests of this class read them. A new one must be added to those tests too.</summary>
-    private static readonly string[] Streams = ["/live", "/t/{topic:guid}/live"];
+    /// <summary>Endpoints that do not end. Other tests of this class and DrawingTests read them. A new one needs such a test too.</summary>
+    private static readonly string[] Streams = ["/live", "/t/{id:guid}/drawing/live", "/t/{topic:guid}/live"];
 
     /// <summary>Endpoints where the audience must see the content. Otherwise the search for it elsewhere proves nothing.</summary>
     private static readonly string[] Shown =

@@ -43,6 +43,7 @@ public static class ApiEndpoints
         api.MapWebhooks();
         api.MapTopicLists();
         api.MapConversations();
+        api.MapDrawingCalls();
         api.MapGet("/channels", ListChannels).Produces<Listing<ChannelItem>>().WithSummary("List all channels");
         api.MapPost("/channels", CreateChannel)
             .Produces<ChannelCreated>(201)
@@ -258,7 +259,7 @@ public static class ApiEndpoints
         CancellationToken cancel
     )
     {
-        var result = await posting.CreateTopicAsync(user, slug, body.Title, body.Body, body.Audience, key, cancel);
+        var result = await posting.CreateTopicAsync(user, slug, body.Title, body.Body, body.Audience, key, cancel, body.Drawing);
         if (result.Refusal is { } refusal)
             return Refused(refusal, context);
         var (post, topic, _, write) = result.Posted;

@@ -17,7 +17,8 @@ namespace Connect.BoardWeb.Api;
 public sealed record NewChannelBody(string? Slug, string? Title, string? Audience, IReadOnlyList<string?>? People);
 
 /// <param name="Audience">Who can see the topic, if not everybody who can see its channel: <c>members</c> or <c>moderators</c>.</param>
-public sealed record NewTopicBody(string? Title, string? Body, string? Audience);
+/// <param name="Drawing">A whiteboard or a canvas for the topic.</param>
+public sealed record NewTopicBody(string? Title, string? Body, string? Audience, DrawingFormat? Drawing = null);
 
 public sealed record NewPostBody(string? Body, Guid? InReplyTo);
 

@@ -22,7 +22,13 @@ public sealed class SkippedRows
     }
 
     /// <summary>Replaces the rows that the same check found before.</summary>
-    public void Found(string by, IReadOnlyCollection<SkippedRow> rows) => _found[by] = rows;
+    public void Found(string by, IReadOnlyCollection<SkippedRow> rows)
+    {
+        if (rows.Count == 0)
+            _found.TryRemove(by, out _);
+        else
+            _found[by] = rows;
+    }
 
     public static SkippedRow Name(string table, Guid id, string reason) => new(table, id.ToString("N"), reason);
 }

@@ -43,13 +43,15 @@ public sealed class Posting(
         string? body,
         string? audience,
         string? key,
-        CancellationToken cancel
+        CancellationToken cancel,
+        DrawingFormat? drawing = null
     ) =>
-        // A topic for fewer readers is never the same as an earlier one that everybody can see.
-        (Audiences.Named(audience) ?? Audience.Everybody) == Audience.Everybody
+        // A topic for fewer readers, or with a drawing, is never the same as an earlier one without that.
+        drawing is null
+        && (Audiences.Named(audience) ?? Audience.Everybody) == Audience.Everybody
         && await repeated.FindTopicAsync(channel.Id, AuthorOf(user), title, body, cancel) is { } earlier
             ? new Posted(earlier, earlier, earlier, await AcknowledgeAsync("topic", earlier))
-            : await CreateTopicAsync(user, channel.Slug, title, body, audience, key, cancel);
+            : await CreateTopicAsync(user, channel.Slug, title, body, audience, key, cancel, drawing);
 
     /// <summary>As <see cref="ReplyAsync"/>, for a form that people can send again (<see cref="RepeatedForms"/>).</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
@@ -69,6 +71,7 @@ public sealed class Posting(
     /// <param name="audience">One of <see cref="Audiences.NameOf"/>, if the topic should have fewer readers than the channel; else
     /// null.</param>
     /// <param name="key">Makes a retry safe: a second request with this key saves nothing. Null if the client sent none.</param>
+    /// <param name="drawing">The whiteboard or canvas of the topic; null for none.</param>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<PostingResult> CreateTopicAsync(
         ClaimsPrincipal user,
@@ -77,7 +80,8 @@ public sealed class Posting(
         string? body,
         string? audience,
         string? key,
-        CancellationToken cancel
+        CancellationToken cancel,
+        DrawingFormat? drawing = null
     )
     {
         if (
@@ -86,6 +90,7 @@ public sealed class Posting(
                 body,
                 ("title", PostRules.Title(title)),
                 ("audience", Audiences.Fault(audience, user)),
+                ("drawing", drawing?.Fault()),
                 (KeyField, PostRules.Key(key))
             ) is
             { } refusal
@@ -98,24 +103,31 @@ public sealed class Posting(
         var readers = Audiences.Named(audience) is { } wanted && wanted > target.Audience ? wanted : Audience.Everybody;
         if (readers != Audience.Everybody && !writes.HidesPrivatePlaces)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, T["PrivateNotYet"]);
+        if (drawing is not null && writes.WhyNoDrawings is { } why)
+            return new Refusal(StatusCodes.Status503ServiceUnavailable, why);
         var reviewed = await review.ReviewPostAsync(user, title, body!, cancel);
         var author = AuthorOf(user);
+        List<(string Property, string Value)> decisions = [];
+        // The same text for other readers, or with another drawing, is another topic.
+        if (readers != Audience.Everybody)
+        {
+            decisions.Add((DecisionProperty.TopicAudience, Audiences.ValueOf(readers)));
+            key = key is null ? null : $"{key} {readers}";
+        }
+        if (drawing is not null)
+        {
+            decisions.Add((DecisionProperty.Drawing, drawing.ToString()));
+            key = key is null ? null : $"{key} {drawing}";
+        }
         return reviewed.Refusal
             ?? await SaveTopicAsync(
                 target.Id,
                 author,
                 title!,
                 body!,
-                // The same text for other readers is another topic.
-                readers == Audience.Everybody
-                || key is null
-                    ? key
-                    : $"{key} {readers}",
+                key,
                 reviewed.HeldFor,
-                (next, topic, _) =>
-                    readers == Audience.Everybody
-                        ? []
-                        : [new NewDecision(next(), topic, DecisionProperty.TopicAudience, Audiences.ValueOf(readers), author, "")],
+                (next, topic, _) => decisions.Select(d => new NewDecision(next(), topic, d.Property, d.Value, author, "")),
                 cancel
             );
     }
@@ -267,7 +279,7 @@ public sealed class Posting(
         );
     }
 
-    /// <param name="readers">Creates the rows that say who can read the topic, from a source of ids, the topic and its first post.</param>
+    /// <param name="more">Creates further rows, such as who can read the topic, from a source of ids, the topic and its first post.</param>
     private async Task<PostingResult> SaveTopicAsync(
         Guid channel,
         Guid author,
@@ -275,7 +287,7 @@ public sealed class Posting(
         string body,
         string? key,
         string? heldFor,
-        Func<Func<Guid>, Guid, Guid, IEnumerable<NewRow>> readers,
+        Func<Func<Guid>, Guid, Guid, IEnumerable<NewRow>> more,
         CancellationToken cancel
     )
     {
@@ -293,7 +305,7 @@ public sealed class Posting(
                         new NewReadMark(next(), author, topic, post),
                         .. Held(next, topic, author, heldFor),
                         .. Files(next, body, topic, author),
-                        .. readers(next, topic, post),
+                        .. more(next, topic, post),
                         .. to.Rows(next, post, post, topic),
                     ];
                 },

@@ -22,6 +22,10 @@ public interface IRingDaemonClient
     /// <exception cref="RingDaemonException">The daemon did not answer within a second.</exception>
     Task<PresenceResponse> ExchangePresenceAsync(PresenceRequest sent, CancellationToken cancel);
 
+    /// <summary>Sends the cursors on this node's whiteboards, and returns those on the other nodes.</summary>
+    /// <exception cref="RingDaemonException">The daemon did not answer within a second.</exception>
+    Task<CursorList> ExchangeCursorsAsync(CursorList own, CancellationToken cancel);
+
     /// <summary>Sends the invalid rows that this node skips, for <c>status</c>.</summary>
     /// <exception cref="RingDaemonException">The daemon did not answer within a second.</exception>
     Task SendSkippedRowsAsync(SkippedRowsReport report, CancellationToken cancel);

@@ -80,6 +80,13 @@ public sealed class RingDaemonClient : IRingDaemonClient, IDisposable
             cancel
         );
 
+    public Task<CursorList> ExchangeCursorsAsync(CursorList own, CancellationToken cancel) =>
+        AskAsync<CursorList>(
+            () => new HttpRequestMessage(HttpMethod.Post, "/v1/cursors") { Content = JsonContent.Create(own) },
+            NodeDeadline,
+            cancel
+        );
+
     public Task SendSkippedRowsAsync(SkippedRowsReport report, CancellationToken cancel) =>
         AskAsync<object>(
             () => new HttpRequestMessage(HttpMethod.Post, "/v1/rows/skipped") { Content = JsonContent.Create(report) },

@@ -38,6 +38,12 @@ public static class BoardSchema
     /// <summary>The step that creates the tables of second factors and of the list of sessions.</summary>
     public const int SecondFactorStep = 8;
 
+    /// <summary>The table with the strokes of whiteboards and the pixels of canvases.</summary>
+    public const string DrawingEdit = "drawing_edit";
+
+    /// <summary>The step that creates <see cref="DrawingEdit"/>.</summary>
+    public const int DrawingStep = 10;
+
     /// <summary>A view of each server's own. It has one row and one column, <c>step</c>: the last step that the server has run.</summary>
     public const string StepView = "schema_step";
 

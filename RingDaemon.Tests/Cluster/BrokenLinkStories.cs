@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 using Connect.LoadTests.Nemesis;
 using Connect.LoadTests.Ring;
 using Connect.Node.Ring;
@@ -87,6 +89,104 @@ public sealed class BrokenLinkStories(NamespacedRing ring) : IClassFixture<Names
         await ring.HealthyAsync();
 
         static bool IsAboutUdp(RingProblem warning) => warning.Problem.StartsWith("no UDP packets", StringComparison.Ordinal);
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Drawings_merge_after_a_partition()
+    {
+        await ring.HealthyAsync();
+        var (board, canvas) = (await DrawingAsync("whiteboard"), await DrawingAsync("canvas"));
+        Task EditAsync(string node, object edit) =>
+            ring.AcknowledgedAsync(ring.BoardOf(node), $"/api/v1/topics/{board}/drawing/edits", new { edits = new[] { edit } });
+        Task PlaceAsync(string node, int x) =>
+            ring.AcknowledgedAsync(
+                ring.BoardOf(node),
+                $"/api/v1/topics/{canvas}/drawing/pixels",
+                new
+                {
+                    x,
+                    y = 0,
+                    color = 5,
+                }
+            );
+        await EditAsync("n1", Line("shared00"));
+        await HashAsync(board, edits: 1);
+        var wires = new Wires(RingUnderTest.Open(ring.Folder));
+        try
+        {
+            foreach (var (one, other) in new[] { ("n1", "n3"), ("n1", "n4"), ("n2", "n3"), ("n2", "n4") })
+                await wires.CutBothAsync(one, other, Cancel);
+            foreach (var (node, x) in new[] { ("n1", 0), ("n3", 1) })
+            {
+                await EditAsync(node, Line($"drawnon{node}"));
+                await EditAsync(
+                    node,
+                    new
+                    {
+                        op = "move",
+                        key = "shared00",
+                        points = new[] { x, 7 },
+                    }
+                );
+                await PlaceAsync(node, x);
+            }
+        }
+        finally
+        {
+            await wires.MendAsync(Cancel);
+        }
+        // The later move counts, and the later pixel is dropped.
+        Assert.Equal(Hash("shared00 1 7\ndrawnonn1 0 0\ndrawnonn3 0 0\n"u8), await HashAsync(board, edits: 5));
+        Assert.Equal(Hash([0x50, .. new byte[31]]), await HashAsync(canvas, edits: 2));
+        await ring.HealthyAsync();
+
+        static object Line(string key) =>
+            new
+            {
+                op = "line",
+                key,
+                points = Enumerable.Range(1, 4),
+                color = "#000000",
+                width = 2,
+            };
+        static string Hash(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+    }
+
+    private async Task<string> DrawingAsync(string kind)
+    {
+        var topic = new
+        {
+            title = kind,
+            body = "Draw here.",
+            drawing = new
+            {
+                kind,
+                width = 8,
+                height = 8,
+                waitSeconds = 3600,
+            },
+        };
+        return (string)(await ring.AcknowledgedAsync(ring.BoardOf("n1"), "/api/v1/channels/general/topics", topic))["id"]!;
+    }
+
+    /// <summary>Waits until all nodes have this many edits of a drawing, and returns their hash.</summary>
+    private async Task<string> HashAsync(string topic, int edits)
+    {
+        var hashes = new HashSet<string>();
+        foreach (var node in ring.Names)
+            await Eventually.IsTrueAsync(
+                async () =>
+                {
+                    using var answer = await ring.GetAsync($"{ring.BoardOf(node)}/t/{topic}/drawing/state");
+                    var state = answer.IsSuccessStatusCode ? JsonNode.Parse(await answer.Content.ReadAsStringAsync(Cancel)) : null;
+                    if ((int?)state?["edits"] != edits)
+                        return false;
+                    hashes.Add((string)state!["hash"]!);
+                    return true;
+                },
+                TimeSpan.FromMinutes(2)
+            );
+        return Assert.Single(hashes);
     }
 
     /// <summary>How many full states n1 has received over TCP.</summary>

@@ -261,7 +261,8 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
         }
     }
 
-    private async Task<JsonNode> AcknowledgedAsync(string board, string path, object content, bool confirmed = false)
+    /// <summary>Sends a request of the API with the administrator's token until it is accepted, and returns the answer.</summary>
+    public async Task<JsonNode> AcknowledgedAsync(string board, string path, object content, bool confirmed = false)
     {
         var key = Guid.NewGuid().ToString();
         JsonNode? answer = null;

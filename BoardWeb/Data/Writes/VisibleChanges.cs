@@ -1,3 +1,5 @@
+using Connect.Node.Database;
+
 namespace Connect.BoardWeb.Data.Writes;
 
 /// <summary>Counts the commits of this node that others can notice, and remembers which topics they can have changed. One thread adds, and
@@ -20,7 +22,7 @@ public sealed class VisibleChanges
     /// <param name="writes">The rows of each write in a transaction that was committed.</param>
     public void Add(IEnumerable<IReadOnlyList<NewRow>> writes)
     {
-        var visible = writes.Where(rows => rows.Any(r => r.Shape.Table != "read_mark")).ToList();
+        var visible = writes.Where(rows => rows.Any(r => r.Shape.Table is not ("read_mark" or BoardSchema.DrawingEdit))).ToList();
         if (visible.Count == 0)
             return;
         var count = Interlocked.Increment(ref _count);

@@ -92,6 +92,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <inheritdoc cref="IWriteGate.HidesPrivatePlaces"/>
     public bool HidesPrivatePlaces => _gate.HidesPrivatePlaces;
 
+    /// <summary>Why drawings cannot be saved, as a message for the user; null if they can.</summary>
+    public string? WhyNoDrawings => _gate.Closed ?? (_gate.SchemaStep < BoardSchema.DrawingStep ? T["Drawing.NotYet"] : null);
+
     /// <summary>The number of waiting writes.</summary>
     public int Queued => _queue.Reader.Count;
 

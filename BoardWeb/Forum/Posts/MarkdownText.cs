@@ -51,6 +51,9 @@ public sealed partial class MarkdownText(TimeProvider time)
     /// <summary>If one side of a picture is longer than the other by this factor, readers scroll it in a frame.</summary>
     private const int LongPicture = 4;
 
+    /// <summary>The frame for the picture of a drawing, whose own size changes.</summary>
+    private static readonly (int, int) DrawingSize = (800, 500);
+
     private static readonly MarkdownPipeline Pipeline = Build();
     private readonly BoundedCache<Guid, string> _rendered = new(MaxCachedBytes, time);
 
@@ -220,7 +223,13 @@ public sealed partial class MarkdownText(TimeProvider time)
         link.Title = null;
         if (link.IsImage && FileAddress.Of(link.Url) is { Size: { } size } picture && pictures++ < MaxPictures)
         {
-            Show(link, picture, size);
+            Show(link, picture.Whole, Uri.UnescapeDataString(picture.Name), size);
+            return;
+        }
+        if (link.IsImage && DrawingAddress().Match(link.Url ?? "") is { Success: true } drawing && pictures++ < MaxPictures)
+        {
+            link.GetAttributes().AddClass("drawing");
+            Show(link, drawing.Groups[1].Value, drawing.Groups[1].Value, DrawingSize);
             return;
         }
         if (LinkAddress.Of(link.Url) is not { } address)
@@ -301,11 +310,12 @@ public sealed partial class MarkdownText(TimeProvider time)
     /// Shows an image that is stored on this board, with its size, so that the page does not move while it loads. It links to the full
     /// image, unless the author already put it into a link.
     /// </summary>
-    private static void Show(LinkInline link, FileAddress picture, (int Width, int Height) size)
+    /// <param name="name">The alternative text, if the author wrote none.</param>
+    private static void Show(LinkInline link, string target, string name, (int Width, int Height) size)
     {
         // The alternative text, which the link also needs.
         if (link.Descendants<LiteralInline>().All(l => l.Content.IsEmptyOrWhitespace()))
-            link.AppendChild(new LiteralInline(Uri.UnescapeDataString(picture.Name)));
+            link.AppendChild(new LiteralInline(name));
         var attributes = link.GetAttributes();
         attributes.AddProperty("width", $"{size.Width}");
         attributes.AddProperty("height", $"{size.Height}");
@@ -313,13 +323,17 @@ public sealed partial class MarkdownText(TimeProvider time)
         attributes.AddProperty("decoding", "async");
         if (IsInLink(link))
             return;
-        var whole = new LinkInline(picture.Whole, "");
+        var whole = new LinkInline(target, "");
         AddRel(whole);
         if (Math.Max(size.Width, size.Height) > Math.Min(size.Width, size.Height) * LongPicture)
             whole.GetAttributes().AddClass(size.Width > size.Height ? "wide" : "tall");
         link.ReplaceBy(whole, copyChildren: false);
         whole.AppendChild(link);
     }
+
+    /// <summary>The picture of a whiteboard or canvas. The group is the address of its topic.</summary>
+    [GeneratedRegex(@"\A(/t/[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/drawing/picture\z")]
+    private static partial Regex DrawingAddress();
 
     private static bool IsInLink(Inline inline)
     {

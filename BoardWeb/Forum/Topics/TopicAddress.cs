@@ -14,7 +14,7 @@ public static class TopicAddress
     private const int MaxWords = 80;
 
     /// <summary>Other addresses that start with <c>/t/ID/</c>. A topic with such a title has an address without words.</summary>
-    private static readonly FrozenSet<string> Reserved = FrozenSet.ToFrozenSet(["feed", "live", "move", "settings"]);
+    private static readonly FrozenSet<string> Reserved = FrozenSet.ToFrozenSet(["drawing", "feed", "live", "move", "settings"]);
 
     /// <summary>The address with the title. Letters outside ASCII are encoded; browsers show them as letters.</summary>
     public static string Of(Guid id, string title) =>

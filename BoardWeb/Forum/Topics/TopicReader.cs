@@ -43,6 +43,9 @@ public sealed record TopicView(
     /// <summary>Who can see the topic, if they can also see its channel.</summary>
     public Audience Audience => Audiences.Of(State.Text(DecisionProperty.TopicAudience));
 
+    /// <summary>Its whiteboard or canvas; null if it has none.</summary>
+    public DrawingFormat? Drawing => DrawingFormat.Parse(State.Text(DecisionProperty.Drawing));
+
     /// <summary>The address of its page.</summary>
     public string Address => TopicAddress.Of(Id, Title);
 

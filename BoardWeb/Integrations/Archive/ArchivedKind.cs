@@ -7,6 +7,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.Node.Database;
 using Connect.Node.Files;
 
 namespace Connect.BoardWeb.Integrations.Archive;
@@ -167,6 +168,15 @@ internal sealed partial record ArchivedKind(string Name, string Table, string Au
         [Id("file", "file_id"), Id("topic", "topic_id"), Id("author", "author_id")]
     );
 
+    /// <summary>A stroke, a pixel or another change of a drawing. Readers skip one that is not valid for its drawing.</summary>
+    public static readonly ArchivedKind DrawingEdit = new(
+        "drawing-edit",
+        BoardSchema.DrawingEdit,
+        "author_id",
+        [Id("topic", "topic_id"), Id("author", "author_id"), new("body", "body", FieldType.Text, EditJson)],
+        Counts: $"CHAR_LENGTH(x.body) <= {Drawings.DrawingEdit.MaxLength}"
+    );
+
     /// <summary>Erased files are not exported, even if they are still in the database.</summary>
     public static readonly ArchivedKind File = new(
         "file",
@@ -280,6 +290,7 @@ internal sealed partial record ArchivedKind(string Name, string Table, string Au
             ]
         ),
         new("report", "report", "author_id", [Id("post", "post_id"), Id("author", "author_id"), Reason()]),
+        DrawingEdit,
     ];
 
     public static ArchivedKind? Named(string? name) => All.FirstOrDefault(k => k.Name == name);
@@ -364,6 +375,9 @@ internal sealed partial record ArchivedKind(string Name, string Table, string Au
 
     /// <summary>The text of an erased post is empty.</summary>
     private static string? Body(string? body) => body?.Length == 0 ? null : PostRules.StoredBody(body).Fault;
+
+    private static string? EditJson(string? json) =>
+        json?.Length <= Drawings.DrawingEdit.MaxLength ? null : $"The value must have at most {Drawings.DrawingEdit.MaxLength} characters.";
 
     private static string? Word10(string? word) =>
         word?.Length <= 10 && Word().IsMatch(word) ? null : "The value must be a word of at most 10 letters.";

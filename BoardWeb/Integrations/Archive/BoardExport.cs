@@ -46,8 +46,10 @@ public sealed class BoardExport(BoardDatabase database, BoardImport boardImport,
         await NextLineAsync();
         var objects = 0L;
         var hasPrivatePlaces = await ExportRetry.ReadAsync(() => database.ReadAsync(database.HasPrivatePlaces, cancel), cancel);
-        foreach (var kind in ArchivedKind.All.Where(k => k != ArchivedKind.FilePart && (k != ArchivedKind.FileUse || hasPrivatePlaces)))
+        foreach (var kind in ArchivedKind.All.Where(k => k != ArchivedKind.FilePart))
         {
+            if (!await ExportRetry.ReadAsync(() => database.ReadAsync(c => database.HasTable(c, kind.Table), cancel), cancel))
+                continue;
             for (var after = Guid.Empty; ; )
             {
                 // Write a page only after it was read completely, because reading can be repeated.

@@ -36,6 +36,39 @@ public sealed class NewTopicModel(ChannelReader channels, Posting posting, FormF
     [BindProperty]
     public string? Audience { get; set; }
 
+    /// <summary><see cref="DrawingFormat.Kind"/>; empty for a topic without a drawing.</summary>
+    [BindProperty]
+    public string? Kind { get; set; }
+
+    /// <summary>For a canvas. The numbers are texts here, so that <see cref="DrawingFormat"/> explains all errors.</summary>
+    [BindProperty]
+    public string? Width { get; set; } = $"{Usual.Width}";
+
+    /// <inheritdoc cref="Width"/>
+    [BindProperty]
+    public string? Height { get; set; } = $"{Usual.Height}";
+
+    /// <inheritdoc cref="Width"/>
+    [BindProperty]
+    public string? WaitSeconds { get; set; } = $"{Usual.WaitSeconds}";
+
+    /// <summary>The colors of a canvas, separated by spaces or commas.</summary>
+    [BindProperty]
+    public string? Palette { get; set; }
+
+    private static DrawingFormat Usual => new(DrawingFormat.Canvas);
+
+    private DrawingFormat? Drawing =>
+        string.IsNullOrEmpty(Kind)
+            ? null
+            : new(
+                Kind,
+                DrawingFormat.Number(Width),
+                DrawingFormat.Number(Height),
+                DrawingFormat.Number(WaitSeconds),
+                Palette?.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries)
+            );
+
     private DraftPlace Place => DraftPlace.OfNewTopic(Channel?.Slug);
 
     public async Task<IActionResult> OnGetAsync(string? slug, CancellationToken cancel)
@@ -77,7 +110,8 @@ public sealed class NewTopicModel(ChannelReader channels, Posting posting, FormF
             Body,
             Audience,
             KeyOf(channel.Slug, Audience, Title, Body),
-            cancel
+            cancel,
+            Drawing
         );
         return result.Refusal is { } refusal
             ? Refused(refusal)

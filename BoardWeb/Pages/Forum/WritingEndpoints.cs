@@ -34,6 +34,7 @@ internal static class WritingEndpoints
         writing.MapGet("/people", PeopleAsync);
         writing.MapGet("/channels", ChannelsAsync);
         writing.MapGet("/quote", QuoteAsync);
+        app.MapDrawingPages(writing);
     }
 
     private static async ValueTask<object?> CheckAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Drawings;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Languages;
@@ -78,6 +79,10 @@ public sealed class ModerationLogModel(DecisionReader decisions, LastWrite lastW
             (DecisionProperty.MergedInto, "") => T.Html("Log.Unmerged", about),
             (DecisionProperty.MergedInto, var target) => T.Html("Log.Merged", about, target),
             (DecisionProperty.InvitationsRevoked, _) => T.Html("Log.InvitationsRevoked"),
+            (DecisionProperty.Drawing, _) => T.Html("Log.Drawing", about),
+            (DecisionProperty.DrawingEdit, EditOp.Clear) => T.Html("Log.DrawingCleared", about),
+            (DecisionProperty.DrawingEdit, EditOp.Restore) => T.Html("Log.DrawingRestored", about),
+            (DecisionProperty.DrawingEdit, _) => T.Html("Log.DrawingProtected", about),
             (DecisionProperty.Handled, _) => T.Html("Log.Handled", about),
             (DecisionProperty.Word, var value) => WordList.Read(value) switch
             {

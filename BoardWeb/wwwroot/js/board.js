@@ -43,7 +43,7 @@ export function replace(old, fresh) {
 // Keeps a stream of server-sent events open. The browser reconnects after a lost connection, but not after an error such as 503. Another
 // node may be available then. Handlers get the event; connected(true or false) tells whether the stream is open.
 export function openStream(address, handlers, connected = () => {}) {
-  let source, silence, wait = 500;
+  let source, silence, ended, wait = 500;
   // The server sends a ping every 15 s. If its machine or the network fails, the browser sees no error.
   const expectEvent = () => {
     clearTimeout(silence);
@@ -74,8 +74,11 @@ export function openStream(address, handlers, connected = () => {}) {
   };
   listen();
   addEventListener('pagehide', () => source.close());
-  addEventListener('pageshow', event => { if (event.persisted) listen(); });
-  return () => source.close();
+  addEventListener('pageshow', event => { if (event.persisted && !ended) listen(); });
+  return () => {
+    ended = true;
+    source.close();
+  };
 }
 
 // The number of reports, posts and people that wait for moderators.
@@ -282,6 +285,8 @@ else if (here && 'EventSource' in window) {
   });
 }
 document.addEventListener('more-posts', () => localTimes(posts));
+const reload = img => { img.src = `${img.src.split('?')[0]}?${Date.now()}`; };
+setInterval(() => document.hidden || document.querySelectorAll('img.drawing').forEach(reload), 10000);
 setInterval(() => document.querySelectorAll('time.ago').forEach(time => showAge(time, new Date(time.dateTime))), 30000);
 addEventListener('load', () => navigator.serviceWorker?.register('/worker.js').catch(() => { /* not allowed in this browser */ }));
 // A click beside the open menu closes it, and so does Escape.
