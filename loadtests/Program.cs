@@ -13,6 +13,7 @@ var root = new RootCommand(
     SpeedVerb.Create(),
     FalseBridgesVerb.Create(),
     LiveVerb.Create(),
+    DrawingsVerb.Create(),
     AbuseVerb.Create(),
     NemesisVerb.Create(),
     IdleVerb.Create(),
