@@ -1,4 +1,5 @@
 using Connect.Cli.Local;
+using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Dapper;
 
@@ -29,8 +30,24 @@ public abstract class SecondSourceStories(Engine engine)
         await posts.StopAsync();
         await ring.EverywhereAsync();
         await ring.EqualAsync();
+
+        await ring.Administrator("n3").ExecuteAsync(FilterSecond);
+        await Eventually.IsTrueAsync(
+            async () =>
+                await ring.AskDaemonAsync<ExplainReport>(HttpMethod.Get, "n3", "/v1/explain") is var report
+                && report.Recent.Any(entry => entry.Evidence.Contains("Replicate_Wild_Ignore_Table", StringComparison.Ordinal))
+                && report.Doing.EndsWith("its second source is n1", StringComparison.Ordinal),
+            TimeSpan.FromMinutes(1)
+        );
+        await SourcesAsync(ring, 2, "n3");
     }
 
+    private string FilterSecond =>
+        engine == Engine.MariaDB
+            ? "STOP SLAVE 'second'; SET default_master_connection = 'second'; SET GLOBAL replicate_wild_ignore_table = '%.post'"
+            : "STOP REPLICA FOR CHANNEL 'second'; CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('%.post') FOR CHANNEL 'second'";
+
+    /// <summary>Waits until the nodes have this many channels, which all run without a filter.</summary>
     private async Task SourcesAsync(TestRing ring, int count, params string[] nodes)
     {
         var (sql, word) = engine == Engine.MariaDB ? ("SHOW ALL SLAVES STATUS", "Slave") : ("SHOW REPLICA STATUS", "Replica");
@@ -42,6 +59,7 @@ public abstract class SecondSourceStories(Engine engine)
                             connection.Query(sql).Cast<IDictionary<string, object>>().ToList() is var rows
                             && rows.Count == count
                             && rows.TrueForAll(row => $"{row[word + "_IO_Running"]}{row[word + "_SQL_Running"]}" == "YesYes")
+                            && rows.TrueForAll(row => $"{row["Replicate_Wild_Ignore_Table"]}" == "")
                         ),
                 TimeSpan.FromMinutes(1)
             );

@@ -11,6 +11,7 @@ using Connect.RingDaemon.LoadBalancing.Elb;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication.Acknowledgement;
 using Connect.RingDaemon.Ring;
+using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.RingDaemon.Api;
 
@@ -122,8 +123,13 @@ public static class DaemonEndpoints
         RingJoin join,
         AuditLog audit,
         IMembership membership,
-        RetentionWatch retention
-    ) => DaemonReports.Explain(settings.Name, agent.Report, join, membership.Current, retention.Outlooks, audit.Newest(5));
+        RetentionWatch retention,
+        [FromServices] SecondSourceCheck? second
+    )
+    {
+        var report = DaemonReports.Explain(settings.Name, agent.Report, join, membership.Current, retention.Outlooks, audit.Newest(5));
+        return second?.Running is { } name ? report with { Doing = $"{report.Doing}; its second source is {name}" } : report;
+    }
 
     private static async Task<IResult> AckAsync(
         AckRequest request,

@@ -56,7 +56,8 @@ internal static class NodeCheckServices
         if (settings.Database.SecondSource)
             services
                 .AddSingleton(p => (ISecondSource)p.GetRequiredService<IReplicationServer>())
-                .AddSingleton<INodeCheck, SecondSourceCheck>();
+                .AddSingleton<SecondSourceCheck>()
+                .AddSingleton<INodeCheck>(p => p.GetRequiredService<SecondSourceCheck>());
         AddServerChecks(services, settings, accounts);
         services.AddSingleton<NodeChecks>().AddHostedService(p => p.GetRequiredService<NodeChecks>());
     }

@@ -28,25 +28,27 @@ public sealed class SecondSourceCheck(
     private long _pointedAt;
     private string? _fault;
 
+    /// <summary>The member from which the second channel replicates; null if it does not run.</summary>
+    public string? Running { get; private set; }
+
     public TimeSpan Every => TimeSpan.FromSeconds(1);
 
     public async Task<CheckResult> RunAsync(CancellationToken cancel)
     {
         var report = agent.Report;
         var isServing = report is { Phase: Phase.Serving, Condition: { MysqlFault: null, Damage: null } };
-        var status = await server.SecondStatusAsync(cancel);
-        if (!isServing || SecondSourceRule.Of(membership.Current, settings.Name, report.Source) is not { } wanted)
+        var wanted = isServing ? SecondSourceRule.Of(membership.Current, settings.Name, report.Source) : null;
+        var address = wanted is null ? null : new ServerAddress(wanted.Facts.MysqlHost, wanted.Facts.MysqlPort);
+        var status = report.Condition.MysqlFault is null ? await server.SecondStatusAsync(cancel) : ReplicaStatus.None;
+        Running = status.Source == address && status.Running ? wanted?.Name : null;
+        if ((status.Restrictions ?? (status.Filter == ReplicationFilter.Everything ? null : "a filter")) is { } restrictions)
+            return await RemoveAsync($"somebody set {restrictions} for the second source", cancel);
+        if (wanted is null && status.Source is not null)
         {
-            _fault = null;
-            if (status.Source is not null)
-            {
-                await server.RemoveSecondAsync(cancel);
-                audit.Add("stop replicating from the second source", "it cannot be used now", "stopped");
-            }
-            return CheckResult.Passed;
+            await server.RemoveSecondAsync(cancel);
+            audit.Add("stop replicating from the second source", "it cannot be used now", "stopped");
         }
-        var address = new ServerAddress(wanted.Facts.MysqlHost, wanted.Facts.MysqlPort);
-        if (status.Source == address && status.Running)
+        if (wanted is null || Running is not null)
         {
             _fault = null;
             return CheckResult.Passed;
@@ -54,10 +56,20 @@ public sealed class SecondSourceCheck(
         var hasFailed = status.Source == address || _fault is not null;
         if (!hasFailed || settings.Clock.GetElapsedTime(_pointedAt) > RetryAfter)
         {
-            _fault = status.Source == address ? status.LastError ?? "its replication does not run" : null;
-            await PointAsync(wanted.Name, address, cancel);
+            _fault = status.Source == address ? status.LastError : null;
+            await PointAsync(wanted.Name, address!, cancel);
         }
         return _fault is null ? CheckResult.Passed : Warning($"it does not replicate from {wanted.Name}: {_fault}");
+    }
+
+    /// <summary>A transaction that this channel has skipped counts as executed, so the first channel skips it too. The next run creates
+    /// the channel again, and the next comparison with another node finds the missing rows.</summary>
+    private async Task<CheckResult> RemoveAsync(string evidence, CancellationToken cancel)
+    {
+        await server.RemoveSecondAsync(cancel);
+        audit.Add("replicate all changes again", evidence, "removed");
+        var reason = $"{evidence}. Its daemon removes this, but rows can be missing";
+        return CheckResult.Problem(new(settings.Name, ProblemKind.SkipsChanges, reason, commands.Verb("checksum")));
     }
 
     private async Task PointAsync(string name, ServerAddress address, CancellationToken cancel)
@@ -80,5 +92,5 @@ public sealed class SecondSourceCheck(
     }
 
     private CheckResult Warning(string reason) =>
-        CheckResult.Warning(new(settings.Name, ProblemKind.NoSecondSource, reason, commands.Verb("audit")));
+        CheckResult.Warning(new(settings.Name, ProblemKind.NoSecondSource, reason, commands.Verb($"rejoin {settings.Name}")));
 }
