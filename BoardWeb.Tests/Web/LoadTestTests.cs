@@ -52,6 +52,12 @@ public sealed class LoadTestTests(MariaDbStage stage) : IDisposable
         Assert.Contains("A target was missed.", await File.ReadAllTextAsync(Report("html")), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("--during", "0")]
+    [InlineData("--inject", "0")]
+    public async Task A_load_test_without_requests_is_refused(string option, string value) =>
+        Assert.Contains("no request would be measured", (await RunAsync("read", option, value)).Output, StringComparison.Ordinal);
+
     private string Report(string type) => Assert.Single(Directory.GetFiles(_folder, "*." + type));
 
     private async Task<(int Code, string Output)> RunAsync(params string[] arguments)

@@ -119,9 +119,13 @@ internal static class LoadVerb
                 List<Threshold> thresholds = [Threshold.Failed(parse.GetValue(maxFailed)!.Value / 100), Threshold.Wrong()];
                 if (parse.GetValue(maxP99) is { } slowest)
                     thresholds.Add(Threshold.Latency(99, TimeSpan.FromMilliseconds(slowest)));
+                if (length == TimeSpan.Zero || (rate == 0 && parse.GetValue(rampTo) is null or 0))
+                    throw new UsageException("With --during 0 or --inject 0, no request would be measured.");
+                RequireFolder(parse.GetValue(results)!);
                 var output = parse.InvocationConfiguration.Output;
                 var provenance = Provenance.Now(CommandOf(parse));
                 output.WriteLine($"{chosen.Description} Target: {board.Url}. Ctrl-C ends the test and writes the report.");
+                output.WriteLine("Waiting for the board, and preparing topics and accounts. This can take half a minute.");
                 var result = await BoardLoad.RunAsync(
                     board,
                     chosen,
@@ -145,6 +149,19 @@ internal static class LoadVerb
 
     /// <summary>True if a line can be overwritten.</summary>
     public static bool IsTerminal(TextWriter output) => ReferenceEquals(output, Console.Out) && !Console.IsOutputRedirected;
+
+    /// <exception cref="UsageException">It cannot be created.</exception>
+    private static void RequireFolder(string folder)
+    {
+        try
+        {
+            Directory.CreateDirectory(folder);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new UsageException($"The folder '{folder}' for the report cannot be created. Name another one with --out.");
+        }
+    }
 
     private static Option<double?> Number(string name, string unit, string description, double? usual = null)
     {

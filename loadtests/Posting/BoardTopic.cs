@@ -33,6 +33,8 @@ public sealed record BoardTopic(Guid Id, Guid FirstPost)
     private static async Task<BoardTopic> TryAsync(HttpClient http, string title, CancellationToken cancel)
     {
         using var channel = await http.PostAsJsonAsync("/api/v1/channels", new { slug = "measurements", title = "Measurements" }, cancel);
+        if (channel.StatusCode == HttpStatusCode.Unauthorized)
+            throw new HttpRequestException("The board does not accept the token. It must be a valid token of an administrator.");
         if (
             !channel.IsSuccessStatusCode
             && channel.StatusCode is not (HttpStatusCode.Conflict or HttpStatusCode.UnprocessableEntity or HttpStatusCode.BadRequest)

@@ -23,7 +23,11 @@ public sealed record BoardLoadResult(
 {
     /// <summary>Reasons why the result is not valid; empty if it is.</summary>
     public IReadOnlyList<string> Void =>
-        LedgerError is null ? Load.Void : [.. Load.Void, $"the acknowledged posts could not be compared: {LedgerError}"];
+        [
+            .. Load.Void,
+            .. Stopped ? ["the run was stopped before its end"] : Array.Empty<string>(),
+            .. LedgerError is null ? Array.Empty<string>() : [$"the acknowledged posts could not be compared: {LedgerError}"],
+        ];
 
     /// <summary>The thresholds, and that no acknowledged post is missing.</summary>
     public IReadOnlyList<Verdict> Verdicts =>
