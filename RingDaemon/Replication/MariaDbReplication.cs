@@ -62,11 +62,25 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
         connection.Execute("STOP SLAVE");
         RemoveSecond(connection);
         RestorePosition(connection);
-        Connect(connection, channel: "", source, replication, tls);
+        ChangeSource(connection, channel: "", source, replication, tls);
+        connection.Execute("START SLAVE");
     }
 
-    private protected override void PointSecond(DbConnection connection, ServerAddress source, Account replication, ServerTls tls) =>
-        Connect(connection, ReplicaRow.SecondChannel, source, replication, tls);
+    /// <remarks>The server keeps the filters of a channel that was removed, so they are cleared before it starts.</remarks>
+    private protected override void PointSecond(DbConnection connection, ServerAddress source, Account replication, ServerTls tls)
+    {
+        ChangeSource(connection, ReplicaRow.SecondChannel, source, replication, tls);
+        try
+        {
+            connection.Execute($"SET SESSION default_master_connection = '{ReplicaRow.SecondChannel}'");
+            SetFilter(connection, ReplicationFilter.Everything);
+            connection.Execute("START SLAVE");
+        }
+        finally
+        {
+            connection.Execute("SET SESSION default_master_connection = ''");
+        }
+    }
 
     private protected override void RemoveSecond(DbConnection connection)
     {
@@ -74,7 +88,7 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
             connection.Execute($"STOP SLAVE '{ReplicaRow.SecondChannel}'; RESET SLAVE '{ReplicaRow.SecondChannel}' ALL");
     }
 
-    private static void Connect(DbConnection connection, string channel, ServerAddress source, Account replication, ServerTls tls)
+    private static void ChangeSource(DbConnection connection, string channel, ServerAddress source, Account replication, ServerTls tls)
     {
         // Use current_pos, because own transactions are only in the binary log. With slave_pos the source would send this server's whole
         // history. Writing the merged position to gtid_slave_pos would work too, but can crash MariaDB 10.11.19 (signal 11 in
@@ -95,7 +109,6 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
                 ca = tls.CaFile ?? "",
             }
         );
-        connection.Execute($"START SLAVE '{channel}'");
     }
 
     /// <summary>Restores gtid_slave_pos from the binary log if somebody emptied it by hand. Otherwise the source would be asked for
@@ -116,14 +129,7 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
     {
         StopReplication(connection, "STOP SLAVE; STOP ALL SLAVES", (beside, _) => EndForeignChange(beside));
         RemoveSecond(connection);
-        connection.Execute(
-            """
-            SET GLOBAL replicate_do_table = @tables, GLOBAL replicate_wild_do_table = @pattern, GLOBAL replicate_do_db = '',
-              GLOBAL replicate_ignore_db = '', GLOBAL replicate_ignore_table = '', GLOBAL replicate_wild_ignore_table = '',
-              GLOBAL replicate_rewrite_db = ''
-            """,
-            new { tables = string.Join(',', ReplicationFilters.Tables(filter, Schema)), pattern = ReplicationFilters.Pattern(filter) }
-        );
+        SetFilter(connection, filter);
         if (ReplicaRow.Read(connection, "SHOW SLAVE STATUS") is not { } row)
             return;
         // Without a heartbeat period, the server would go back to its default, which is longer.
@@ -134,6 +140,17 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
             );
         connection.Execute("START SLAVE");
     }
+
+    /// <summary>For the session's default channel, which must be stopped.</summary>
+    private void SetFilter(DbConnection connection, ReplicationFilter filter) =>
+        connection.Execute(
+            """
+            SET GLOBAL replicate_do_table = @tables, GLOBAL replicate_wild_do_table = @pattern, GLOBAL replicate_do_db = '',
+              GLOBAL replicate_ignore_db = '', GLOBAL replicate_ignore_table = '', GLOBAL replicate_wild_ignore_table = '',
+              GLOBAL replicate_rewrite_db = ''
+            """,
+            new { tables = string.Join(',', ReplicationFilters.Tables(filter, Schema)), pattern = ReplicationFilters.Pattern(filter) }
+        );
 
     /// <summary>A change of many rows in a table without a primary key can take days, because the server reads the whole table for each
     /// row. A server that an older version started has no procedure that ends it.</summary>
