@@ -14,6 +14,9 @@ internal sealed record DemoPost(string Author, TimeSpan Age, IReadOnlyList<(stri
 /// <param name="Posts">Oldest first.</param>
 internal sealed record DemoTopic(string Title, bool Pinned, IReadOnlyList<DemoPost> Posts)
 {
+    /// <summary>The name of the file with its whiteboard or canvas; null if it has none.</summary>
+    public string? Drawing { get; init; }
+
     /// <summary>The post that a post replies to: the latest earlier one that contains the text quoted at its start.</summary>
     /// <param name="number">The index of the replying post.</param>
     /// <returns>The index of the quoted post; null if the post starts without a quote, or if nobody has written the quoted text.</returns>
@@ -39,15 +42,18 @@ internal sealed record DemoChannel(string Slug, string Title, string About, int 
 /// <c>Cli/Demo/README.md</c>.
 /// </summary>
 /// <param name="Pictures">PNG files by name.</param>
+/// <param name="Drawings">Whiteboards and canvases by the name of their file.</param>
 internal sealed partial record DemoContent(
     IReadOnlyList<DemoPerson> People,
     IReadOnlyList<DemoChannel> Channels,
-    IReadOnlyDictionary<string, byte[]> Pictures
+    IReadOnlyDictionary<string, byte[]> Pictures,
+    IReadOnlyDictionary<string, DemoDrawing> Drawings
 )
 {
     private const string Prefix = "demo/",
         TextEnding = ".md",
         PictureEnding = ".png",
+        DrawingEnding = ".txt",
         PeopleFile = "people.md",
         PinnedMark = " [pinned]";
 
@@ -75,7 +81,10 @@ internal sealed partial record DemoContent(
         return new(
             [.. Person().Matches(texts[PeopleFile]).Select(p => new DemoPerson(p.Groups["name"].Value, p.Groups["moderates"].Success))],
             [.. texts.Where(f => f.Key != PeopleFile).Select(f => Channel(f.Key[..^TextEnding.Length], f.Value)).OrderBy(c => c.Place)],
-            files.Where(f => f.Key.EndsWith(PictureEnding, StringComparison.Ordinal)).ToDictionary()
+            files.Where(f => f.Key.EndsWith(PictureEnding, StringComparison.Ordinal)).ToDictionary(),
+            files
+                .Where(f => f.Key.EndsWith(DrawingEnding, StringComparison.Ordinal))
+                .ToDictionary(f => f.Key, f => DemoDrawing.Parse(Encoding.UTF8.GetString(f.Value)))
         );
     }
 
@@ -104,19 +113,7 @@ internal sealed partial record DemoContent(
             else
                 throw new FormatException($"{slug}, line {at + 1}: expected '## Name, 3d 4h 5m, 👍 2' below a topic, not '{lines[at]}'.");
         }
-        return new(
-            slug,
-            title,
-            about,
-            place,
-            [
-                .. topics.Select(t =>
-                    t.Title.EndsWith(PinnedMark, StringComparison.Ordinal)
-                        ? new DemoTopic(t.Title[..^PinnedMark.Length], true, t.Posts)
-                        : new DemoTopic(t.Title, false, t.Posts)
-                ),
-            ]
-        );
+        return new(slug, title, about, place, [.. topics.Select(t => Topic(t.Title, t.Posts))]);
     }
 
     /// <summary>The start of a post that quotes another one, as the board writes it: the author, and the first quoted line.</summary>
@@ -126,6 +123,15 @@ internal sealed partial record DemoContent(
     /// <summary>The address of a picture in a post: the name of its file.</summary>
     [GeneratedRegex(@"(?<=!\[[^\]]*\]\()(?<file>[\w-]+\.png)(?=\))", RegexOptions.CultureInvariant)]
     internal static partial Regex Picture();
+
+    private static DemoTopic Topic(string heading, List<DemoPost> posts)
+    {
+        if (heading.EndsWith(PinnedMark, StringComparison.Ordinal))
+            return new(heading[..^PinnedMark.Length], true, posts);
+        return heading.Split(" [") is [var title, var file] && file.EndsWith(DrawingEnding + "]", StringComparison.Ordinal)
+            ? new(title, false, posts) { Drawing = file[..^1] }
+            : new(heading, false, posts);
+    }
 
     private static DemoPost Post(Match heading, string body)
     {

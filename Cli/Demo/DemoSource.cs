@@ -118,6 +118,12 @@ internal sealed partial class DemoSource(DemoContent content, string ring, DateT
             );
             if (topic.Pinned)
                 yield return Decision(id, began, "pinned", "1");
+            if (topic.Drawing is { } file)
+            {
+                yield return Decision(id, began, "drawing", content.Drawings[file].Format);
+                foreach (var item in Edits(id, topic, content.Drawings[file].Edits))
+                    yield return item;
+            }
             Guid[] posts = [.. topic.Posts.Select((p, i) => Id(ring, start - p.Age, "post", $"{name}/{i}"))];
             foreach (var (post, i) in topic.Posts.Select((p, i) => (p, i)))
             {
@@ -139,6 +145,27 @@ internal sealed partial class DemoSource(DemoContent content, string ring, DateT
             }
         }
     }
+
+    /// <summary>The people who post in the topic draw in turn, between its first and its last post.</summary>
+    private IEnumerable<JsonObject> Edits(Guid id, DemoTopic topic, IReadOnlyList<string> edits) =>
+        edits.Select(
+            (body, i) =>
+                Made(
+                    "drawing-edit",
+                    Id(
+                        ring,
+                        start - topic.Posts[0].Age + ((topic.Posts[0].Age - topic.Posts[^1].Age) * i / edits.Count),
+                        "edit",
+                        $"{id}/{i}"
+                    ),
+                    new()
+                    {
+                        ["topic"] = id,
+                        ["author"] = _people[topic.Posts[i % topic.Posts.Count].Author],
+                        ["body"] = body,
+                    }
+                )
+        );
 
     private Guid FileId(DemoPost post, string name) => Id(ring, start - post.Age, "file", name);
 

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Drawings;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.Cli.Demo;
 using Connect.Node.Files;
 using Xunit;
@@ -62,6 +64,21 @@ public sealed class DemoContentTests
         Assert.Equal(Content.Pictures.Keys.Order(), used.Order());
         foreach (var picture in Content.Pictures.Values)
             Assert.Null((await Pictures.DrawAsync(picture, FileKind.Png)).Picture!.Shown); // it needs no smaller version
+    }
+
+    [Fact]
+    public void Every_drawing_is_used_and_has_valid_edits()
+    {
+        Assert.Equal(
+            Content.Drawings.Keys.Order(),
+            Content.Channels.SelectMany(c => c.Topics).Select(t => t.Drawing).OfType<string>().Order()
+        );
+        foreach (var drawing in Content.Drawings.Values)
+        {
+            var format = Assert.IsType<DrawingFormat>(DrawingFormat.Parse(drawing.Format));
+            Assert.Distinct(drawing.Edits);
+            Assert.All(drawing.Edits, edit => Assert.NotNull(DrawingEdit.Parse(edit, format)));
+        }
     }
 
     [Fact]
