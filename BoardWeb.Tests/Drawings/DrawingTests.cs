@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Net.ServerSentEvents;
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Drawings;
@@ -92,6 +93,34 @@ public sealed class DrawingTests(MariaDbStage ring, MySqlStage mysql)
         using var member = ring.A.Client(await ring.MemberAsync("Locked out"));
         await ApiContractTests.AssertProblemAsync(await board.EditAsync(member, Line()), 403);
         await board.HashAsync(edits: 0);
+    }
+
+    [Fact]
+    public async Task A_word_of_the_word_list_cannot_be_written_on_a_whiteboard()
+    {
+        using var board = await WhiteboardAsync(ring);
+        using var member = ring.A.Client(await ring.MemberAsync("Sign writer"));
+        var word = $"w{Guid.NewGuid():N}";
+        (await board.Admin.PutAsJsonAsync("/api/v1/words", new { word, effect = "wait" })).EnsureSuccessStatusCode();
+        var text = Line() with { Op = EditOp.Text, Points = [0, 0], Text = $"buy {word}" };
+        var problem = await ApiContractTests.AssertProblemAsync(await board.EditAsync(member, text), 422);
+        Assert.Contains(word, problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        (await board.Admin.DeleteAsync($"/api/v1/words?word={word}")).EnsureSuccessStatusCode();
+    }
+
+    [Fact]
+    public async Task People_can_draw_more_often_than_they_can_post_but_not_without_a_limit()
+    {
+        using var board = await WhiteboardAsync(ring);
+        // Edits that are not valid count too, and are fast enough on any machine.
+        async Task<HttpStatusCode[]> SendAsync(int count) =>
+            [.. (await Task.WhenAll(Enumerable.Range(0, count).Select(_ => board.EditAsync(board.Member)))).Select(a => a.StatusCode)];
+        Assert.DoesNotContain(HttpStatusCode.TooManyRequests, await SendAsync(2 * RateLimits.PostBurst));
+        await Wait.UntilAsync(
+            async () => (await SendAsync(RateLimits.DrawingBurst)).Contains(HttpStatusCode.TooManyRequests),
+            Deadline,
+            "429"
+        );
     }
 
     [Fact]

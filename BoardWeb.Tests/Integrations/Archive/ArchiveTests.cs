@@ -9,6 +9,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Archive;
 using Connect.BoardWeb.Reading.Live;
+using Connect.BoardWeb.Tests.Drawings;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Publishing;
 using Connect.BoardWeb.Tests.Reading;
@@ -50,6 +51,7 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
                 "account",
                 "channel",
                 "decision",
+                "drawing-edit",
                 "file",
                 "file-part",
                 "file-use",
@@ -642,7 +644,9 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
         (
             await admin.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = $"{picture.Markdown} {text.Markdown}" })
         ).EnsureSuccessStatusCode();
-        return [picture.Address, picture.Shown, text.Address];
+        using var board = await TestDrawing.WhiteboardAsync(stage);
+        (await board.EditAsync(board.Admin, TestDrawing.Line())).EnsureSuccessStatusCode();
+        return [picture.Address, picture.Shown, text.Address, $"/t/{board.Topic}/drawing/picture"];
     }
 
     private sealed record Sent(Guid Id, string Address, string Markdown)
