@@ -57,7 +57,7 @@ function refresh() {
 // --- Geometry ----------------------------------------------------------------------------------------------------------------------
 
 const measuring = new OffscreenCanvas(1, 1).getContext('2d');
-const outlines = new WeakMap(), pictures = new Map();
+const pictures = new Map();
 const fontOf = edit => `${edit.width}px sans-serif`;
 
 // As WhiteboardSvg.PathOf on the server.
@@ -83,21 +83,24 @@ function pathOf({ op, points: p, width }) {
 
 const boxAround = (xs, ys, margin = 0) => [Math.min(...xs) - margin, Math.min(...ys) - margin, Math.max(...xs) + margin, Math.max(...ys) + margin];
 
-// The box of a shape before it was moved, and its path if it has one.
-function outlineOf(edit) {
-  if (outlines.has(edit)) return outlines.get(edit);
-  const { op, points: p, width = 0 } = edit, step = op === 'pen' ? 3 : 2;
-  const result = {};
-  if (op === 'text') {
-    measuring.font = fontOf(edit);
-    result.box = [p[0], p[1] - width, p[0] + measuring.measureText(edit.text).width, p[1] + width / 4];
-  } else result.box = boxAround(p.filter((_, i) => i % step === 0), p.filter((_, i) => i % step === 1), width / 2);
-  if (op !== 'text' && op !== 'picture') result.path = pathOf(edit);
-  outlines.set(edit, result);
-  return result;
+// Remembers a result for each edit.
+function cached(compute) {
+  const results = new WeakMap();
+  return edit => results.get(edit) ?? results.set(edit, compute(edit)).get(edit);
 }
 
-const boxOf = shape => outlineOf(shape.edit).box.map((side, i) => side + (i % 2 ? shape.y : shape.x));
+const outlineOf = cached(pathOf);
+const hasOutline = edit => edit.op !== 'text' && edit.op !== 'picture';
+
+// The box of a shape before it was moved.
+const ownBoxOf = cached(edit => {
+  const { op, points: p, width = 0 } = edit, step = op === 'pen' ? 3 : 2;
+  if (op !== 'text') return boxAround(p.filter((_, i) => i % step === 0), p.filter((_, i) => i % step === 1), width / 2);
+  measuring.font = fontOf(edit);
+  return [p[0], p[1] - width, p[0] + measuring.measureText(edit.text).width, p[1] + width / 4];
+});
+
+const boxOf = shape => ownBoxOf(shape.edit).map((side, i) => side + (i % 2 ? shape.y : shape.x));
 const overlap = (a, b) => a[0] <= b[2] && b[0] <= a[2] && a[1] <= b[3] && b[1] <= a[3];
 
 // Shapes that are far from most others are left out. Otherwise one dot could make all others too small to see. As WhiteboardSvg.Reach.
@@ -114,7 +117,7 @@ function shapeAt({ x, y }) {
   const near = 6 / view.scale;
   return shapes.findLast(shape => {
     if (!overlap(boxOf(shape), [x - near, y - near, x + near, y + near])) return false;
-    const { path } = outlineOf(shape.edit), isPen = shape.edit.op === 'pen', at = [x - shape.x, y - shape.y];
+    const path = hasOutline(shape.edit) && outlineOf(shape.edit), isPen = shape.edit.op === 'pen', at = [x - shape.x, y - shape.y];
     measuring.lineWidth = 2 * near + (isPen ? 0 : shape.edit.width);
     return !path || measuring.isPointInStroke(path, ...at) || (isPen && measuring.isPointInPath(path, ...at));
   });
@@ -125,19 +128,32 @@ function pictureOf(address) {
   return pictures.get(address);
 }
 
-function paintShape(context, { edit, x, y }) {
-  const { box, path } = outlineOf(edit);
+// A stroke that is this thin on the screen shows no pressure. A line through some of its points is much faster than its outline.
+function paintThin(context, { points: p, color, width }, scale) {
+  context.beginPath();
+  for (let i = 0, last = -1; i < p.length; i += 3) {
+    if (last >= 0 && i < p.length - 3 && (Math.abs(p[i] - p[last]) + Math.abs(p[i + 1] - p[last + 1])) * scale < 2) continue;
+    context.lineTo(p[i], p[i + 1]);
+    last = i;
+  }
+  context.strokeStyle = color;
+  context.lineWidth = width;
+  context.stroke();
+}
+
+function paintShape(context, { edit, x, y }, scale = view.scale) {
   if (x || y) context.translate(x, y);
   context.fillStyle = edit.color ?? '#e2e0d8';
-  if (edit.op === 'pen') context.fill(path);
-  else if (path) {
+  if (edit.op === 'pen' && edit.width * scale < 1.5 && edit.points.length > 6) paintThin(context, edit, scale);
+  else if (edit.op === 'pen') context.fill(outlineOf(edit));
+  else if (hasOutline(edit)) {
     Object.assign(context, { strokeStyle: edit.color, lineWidth: edit.width, lineCap: 'round', lineJoin: 'round' });
-    context.stroke(path);
+    context.stroke(outlineOf(edit));
   } else if (edit.op === 'text') {
     context.font = fontOf(edit);
     context.fillText(edit.text, ...edit.points);
   } else {
-    const picture = pictureOf(edit.text), place = [box[0], box[1], box[2] - box[0], box[3] - box[1]];
+    const picture = pictureOf(edit.text), box = ownBoxOf(edit), place = [box[0], box[1], box[2] - box[0], box[3] - box[1]];
     if (picture.naturalWidth) context.drawImage(picture, ...place);
     else context.fillRect(...place);
   }
@@ -318,7 +334,7 @@ function exportPng() {
   context.fillStyle = '#ffffff';
   context.fillRect(0, 0, canvas.width, canvas.height);
   context.setTransform(scale, 0, 0, scale, -left * scale, -top * scale);
-  for (const shape of shapes) paintShape(context, shape);
+  for (const shape of shapes) paintShape(context, shape, scale);
   canvas.convertToBlob().then(blob => {
     const link = Object.assign(document.createElement('a'), { href: URL.createObjectURL(blob), download: button('png').value });
     link.click();
