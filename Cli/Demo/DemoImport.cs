@@ -27,9 +27,11 @@ internal sealed class DemoImport(string url, string token, string ring)
         var start = DemoSource.StartOf(content, ring, channels);
         if (start is null && !await IsNewAsync(channels, cancel))
             return null;
+        // A later run reads the start from an id, which has whole milliseconds. Both runs must derive their ids from the same time.
+        start ??= DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds());
         var report = new ImportReport();
         using var client = new BoardClient(url, token);
-        await new ImportRun(client).RunAsync(new DemoSource(content, ring, start ?? now, channels), report, send: true, cancel);
+        await new ImportRun(client).RunAsync(new DemoSource(content, ring, start.Value, channels), report, send: true, cancel);
         return report.Bad == 0
             ? report
             : throw new LocalRingException($"The board refused {report.Bad} objects of the demonstration: {report.BadOnes[0].Why}");

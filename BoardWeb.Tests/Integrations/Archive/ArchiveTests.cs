@@ -139,7 +139,8 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
     {
         await using var other = await BoardAsync(Node.Settings.Engine.MariaDB);
         var demo = new DemoImport(other.Node.Url, other.Token, "ring");
-        var now = DateTimeOffset.UtcNow;
+        // The last tick of a millisecond: ids cannot store it.
+        var now = DateTimeOffset.FromUnixTimeMilliseconds(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()).AddTicks(-1);
         Assert.True((await demo.RunAsync(now, default))!.Written > 0);
 
         using var http = other.Node.Client(other.Token);
