@@ -4,6 +4,8 @@ using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Api.Feeds;
 using Connect.BoardWeb.Api.Health;
+using Connect.BoardWeb.Applications;
+using Connect.BoardWeb.Applications.Documents;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.KeyRing;
@@ -144,6 +146,7 @@ public static class Board
         services.AddFiles();
         services.AddDrafts();
         services.AddDrawings();
+        services.AddApplications();
         services.AddReview();
         services.AddSingleton<SenderSelection>();
         services.AddMail();
@@ -157,7 +160,11 @@ public static class Board
         GuestPageCache.Add(services);
         services.AddSingleton<IGuestPageVersions, GuestPageVersions>();
         services.AddHealth();
-        services.AddSingleton<ConsoleClient>().AddSingleton<TrafficMeter>().AddHostedService<TrafficReporter>();
+        services
+            .AddSingleton<ConsoleClient>()
+            .AddSingleton<TrafficMeter>()
+            .AddHostedService<TrafficReporter>()
+            .AddHostedService<UsageReporter>();
         services.AddProblemDetails(o => o.CustomizeProblemDetails = c => c.ProblemDetails.Extensions["node"] = settings.Name);
         services.AddApiDescription();
         services.Configure<RouteHandlerOptions>(o => o.ThrowOnBadRequest = true);
@@ -205,6 +212,7 @@ public static class Board
         app.UseRouting();
         app.UseAuthentication();
         app.UseBearerBeforeLimits();
+        CollectionTokens.Use(app);
         app.UseRateLimiter();
         app.UseAuthorization();
         GuestPageCache.Use(app);
@@ -213,6 +221,8 @@ public static class Board
         app.MapHealth(settings.Name);
         app.MapOpenApi();
         app.MapApi();
+        app.MapDocuments();
+        app.MapGallery();
         app.MapOwnExport();
         app.MapSignIn();
         app.MapLive();

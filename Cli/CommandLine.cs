@@ -128,6 +128,7 @@ public static partial class CommandLine
             LockOutVerb.Create(),
             RejoinVerb.Create(),
             MaintenanceVerb.Create(),
+            PoolVerb.Create(),
             UpgradeVerb.Create(),
             ChecksumVerb.Create(),
             RepairVerb.Create(),

@@ -12,7 +12,7 @@ using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Gossip;
-using Connect.RingDaemon.Heartbeats;
+using Connect.RingDaemon.Health.Heartbeats;
 using Connect.RingDaemon.Keys;
 using Connect.RingDaemon.LoadBalancing;
 using Connect.RingDaemon.LoadBalancing.Elb;
@@ -237,6 +237,7 @@ public static class DaemonHost
         services.AddSingleton<MemberClient>();
         services.AddPresence();
         services.AddConsole();
+        services.AddPools(settings);
         services.AddHostedService(p => p.GetRequiredService<HistoryRecorder>());
         services.AddSingleton<BoardHeartbeats>();
         var own = new ServerAddress(settings.Database.Host, settings.Database.Port);

@@ -14,6 +14,7 @@ var root = new RootCommand(
     FalseBridgesVerb.Create(),
     LiveVerb.Create(),
     DrawingsVerb.Create(),
+    PoolsVerb.Create(),
     AbuseVerb.Create(),
     NemesisVerb.Create(),
     IdleVerb.Create(),

@@ -649,6 +649,7 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
                 "words" => ["another-title"],
                 "verb" => ["checksum"],
                 "node" => ["n1"],
+                "key" or "ride" or "collection" => ["nothing"], // GalleryTests, RideTests and DocumentTests have private ones
                 _ => throw new InvalidOperationException($"Add a value for the route parameter '{parameter}'."),
             };
 

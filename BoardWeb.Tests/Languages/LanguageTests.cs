@@ -52,6 +52,15 @@ public sealed partial class LanguageTests(MariaDbStage ring)
         "HookOutcome.",
         "WordEffect.",
         "Tool.",
+        "ChannelKind.",
+        "ChannelTab.",
+        "Pools.Nodes.",
+        "Pools.Policy.",
+        "Pools.Mode.",
+        "Pools.State.",
+        "Pools.Metric.",
+        "Pools.Eviction.",
+        "Pools.Field.",
     ];
 
     public static TheoryData<string> Translations => [.. Language.All.Skip(1).Select(l => l.Name)];

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
-using Connect.BoardWeb.Tests.Drawings;
+using Connect.BoardWeb.Tests.Applications.Drawings;
 using Connect.BoardWeb.Tests.Stage;
 using Microsoft.Playwright;
 using SixLabors.ImageSharp;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Connect.Node.Database;
+using Connect.Node.Pools;
 using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.Node.Settings;
@@ -7,7 +8,7 @@ using Connect.RingDaemon.Api;
 using Connect.RingDaemon.Api.History;
 using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Gossip;
-using Connect.RingDaemon.Heartbeats;
+using Connect.RingDaemon.Health.Heartbeats;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Presence;
 using Microsoft.AspNetCore.Builder;
@@ -57,6 +58,12 @@ public sealed class FakeDaemon : IAsyncDisposable
 
     /// <summary>The last heartbeat report of its board; null if there was none.</summary>
     public HeartbeatReport? Heartbeats { get; private set; }
+
+    /// <summary>The cache nodes that it tells its board about.</summary>
+    public CacheLayout Cache { get; set; } = CacheLayout.None;
+
+    /// <summary>The level of the last question about copies.</summary>
+    public string? AckLevel { get; private set; }
 
     /// <summary>Answers with an error when set.</summary>
     public bool Broken { get; set; }
@@ -127,6 +134,7 @@ public sealed class FakeDaemon : IAsyncDisposable
         app.MapGet("/v1/audit", () => new AuditReport(daemon.Audit));
         app.MapPost("/v1/ack", async (AckBody body) =>
         {
+            daemon.AckLevel = body.Level;
             daemon.Proofs.Enqueue(body.Rows);
             daemon.Asked.Enqueue(body.Position);
             var (satisfied, copies) = await daemon.Ack();
@@ -142,6 +150,8 @@ public sealed class FakeDaemon : IAsyncDisposable
             daemon.Heartbeats = report;
             return new { taken = true };
         });
+        app.MapGet("/v1/pools", () => new PoolReport("n1", PoolSettings.Default, PoolState.Empty, PoolState.Empty, []));
+        app.MapPost("/v1/pools/usage", () => new UsageReceived(true, daemon.Cache));
         app.MapGet("/v1/explain", () => new ExplainReport { Considered = [new("n1", true, "it is the predecessor")] });
         app.MapPost("/v1/{action}", (string action, OrderBody body) =>
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Claims;
+using System.Text;
 using System.Text.Encodings.Web;
 using Connect.BoardWeb.Accounts.Passkeys;
 using Connect.BoardWeb.Accounts.TwoFactor;
@@ -19,6 +20,9 @@ public static class Identity
 {
     /// <summary>The authentication scheme of programs.</summary>
     public const string Bearer = "Bearer";
+
+    /// <summary>The beginning of tokens that belong to a collection of the data service, and to no account.</summary>
+    public const string CollectionTokenPrefix = "connectdata_";
 
     /// <summary>The claim that exempts a user from the limits for posts.</summary>
     public const string Unlimited = "unlimited";
@@ -98,6 +102,22 @@ public static class Identity
     public static Guid? AccountOf(ClaimsPrincipal user) =>
         Guid.TryParseExact(user.FindFirstValue(ClaimTypes.NameIdentifier), "N", out var id) ? id : null;
 
+    /// <summary>The token of a program's request; null if it has none.</summary>
+    public static string? TokenOf(HttpRequest request)
+    {
+        var header = request.Headers.Authorization.ToString();
+        if (header.StartsWith("Bearer ", StringComparison.OrdinalIgnoreCase))
+            return header["Bearer ".Length..].Trim();
+        // Most HTTP libraries take a password from ~/.netrc, so these clients need no change.
+        var basic = new byte[header.Length];
+        return
+            GalleryCallAttribute.Of(request.HttpContext) is not null
+            && header.StartsWith("Basic ", StringComparison.OrdinalIgnoreCase)
+            && Convert.TryFromBase64String(header["Basic ".Length..], basic, out var length)
+            ? Encoding.UTF8.GetString(basic, 0, length).Split(':', 2)[^1]
+            : null;
+    }
+
     public static void AddIdentity(this IServiceCollection services)
     {
         services
@@ -175,10 +195,9 @@ public static class Identity
     {
         protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
         {
-            var header = Request.Headers.Authorization.ToString();
-            if (!header.StartsWith("Bearer ", StringComparison.OrdinalIgnoreCase))
+            if (TokenOf(Request) is not { } token || token.StartsWith(CollectionTokenPrefix, StringComparison.Ordinal))
                 return AuthenticateResult.NoResult();
-            return await tokens.OwnerAsync(header["Bearer ".Length..].Trim(), Context.RequestAborted) is { } owner
+            return await tokens.OwnerAsync(token, Context.RequestAborted) is { } owner
                 ? AuthenticateResult.Success(
                     new(Of(owner.Account, Bearer, TimeProvider.GetUtcNow(), unlimited: owner.Unlimited, scopes: owner.Scopes), Bearer)
                 )

@@ -47,14 +47,15 @@ public static class RateLimits
     /// <summary>The editor saves no more often. 3 s.</summary>
     public static readonly TimeSpan DraftEvery = TimeSpan.FromSeconds(3);
 
-    /// <summary>Strokes, pixels and cursors: this many requests, then <see cref="DrawingPerSecond"/>. A page sends about five per
+    /// <summary>Strokes, pixels, cursors and documents: this many requests, then <see cref="FrequentPerSecond"/>. A page sends about five
+    /// per
     /// second.</summary>
-    public const int DrawingBurst = 40;
+    public const int FrequentBurst = 40;
 
-    public const int DrawingPerSecond = 10;
+    public const int FrequentPerSecond = 10;
 
-    /// <summary>All accounts at one address together get the limits for drawing of this many accounts: a school class.</summary>
-    public const int DrawingAccountsOfAddress = 15;
+    /// <summary>All accounts at one address together get these limits of this many accounts: a school class.</summary>
+    public const int FrequentAccountsOfAddress = 15;
 
     /// <exception cref="SettingsException">The load balancer's address is needed, but not in the settings.</exception>
     public static void AddRateLimits(this IServiceCollection services, NodeSettings settings)
@@ -110,24 +111,26 @@ public static class RateLimits
         HttpMethods.IsGet(request.Method)
         || HttpMethods.IsHead(request.Method)
         || HttpMethods.IsOptions(request.Method)
-        || request.Path.StartsWithSegments("/signout");
+        || request.Path.StartsWithSegments("/signout")
+        || GalleryCallAttribute.Of(request.HttpContext) is { Writes: false };
 
-    private static bool IsDrawing(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<DrawsAttribute>() is not null;
+    private static bool IsFrequent(HttpContext context) =>
+        context.GetEndpoint()?.Metadata.GetMetadata<FrequentWritesAttribute>() is not null;
 
     /// <param name="client">Null if no limit applies.</param>
-    private static RateLimitPartition<string> DrawingPartition(string? client, int accounts) =>
-        client is null ? RateLimitPartition.GetNoLimiter("") : RateLimitPartition.GetTokenBucketLimiter("draw:" + client, _ => new()
+    private static RateLimitPartition<string> FrequentPartition(string? client, int accounts) =>
+        client is null ? RateLimitPartition.GetNoLimiter("") : RateLimitPartition.GetTokenBucketLimiter("frequent:" + client, _ => new()
                 {
-                    TokenLimit = DrawingBurst * accounts,
-                    TokensPerPeriod = DrawingPerSecond * accounts,
+                    TokenLimit = FrequentBurst * accounts,
+                    TokensPerPeriod = FrequentPerSecond * accounts,
                     ReplenishmentPeriod = TimeSpan.FromSeconds(1),
                 });
 
     /// <summary>The limits for all accounts at one address, because anybody can create many accounts.</summary>
     private static RateLimitPartition<string> PartitionOfAddress(HttpContext context)
     {
-        if (IsDrawing(context))
-            return DrawingPartition(LimitedClientOf(context)?.Address, DrawingAccountsOfAddress);
+        if (IsFrequent(context))
+            return FrequentPartition(LimitedClientOf(context)?.Address, FrequentAccountsOfAddress);
         var isExport = context.GetEndpoint()?.Metadata.GetMetadata<UsesAttribute>()?.Resource == SharedResource.Exports;
         var isPost = !IsAlwaysAllowed(context.Request) && !context.Request.Path.StartsWithSegments("/write");
         if (!(isExport || isPost) || LimitedClientOf(context) is not { Account: not null } client)
@@ -149,8 +152,8 @@ public static class RateLimits
     {
         var address = ClientOf(context.Connection.RemoteIpAddress);
         var path = context.Request.Path;
-        if (IsDrawing(context))
-            return DrawingPartition(LimitedClientOf(context)?.Name, accounts: 1);
+        if (IsFrequent(context))
+            return FrequentPartition(LimitedClientOf(context)?.Name, accounts: 1);
         if (path.StartsWithSegments("/write/draft"))
         {
             return RateLimitPartition.GetTokenBucketLimiter($"draft:{Identity.AccountOf(context.User)?.ToString() ?? address}", _ => new()

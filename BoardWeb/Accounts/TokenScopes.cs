@@ -62,6 +62,12 @@ public sealed class TokenScopes
     public static TokenScopes? Of(ClaimsPrincipal user) =>
         user.HasClaim(c => c.Type == ClaimType) ? Of(user.FindAll(ClaimType).Select(c => c.Value)) : null;
 
+    /// <summary>Why the user's token is not enough for a request that needs this scope; null if it is.</summary>
+    public static string? WhyLacking(ClaimsPrincipal user, string needed) =>
+        Of(user) is { } scopes && !scopes.Names.Contains(needed)
+            ? $"This token has the scopes '{scopes}', but this request needs '{needed}'. Create a token with that scope."
+            : null;
+
     /// <summary>The role with these scopes. The permissions of a role need the scope of the same name.</summary>
     public string RoleOf(string role) =>
         role switch
@@ -102,9 +108,8 @@ internal sealed class ScopeRequirement : AuthorizationHandler<ScopeRequirement>,
                     ? TokenScopes.Reading
                     : TokenScopes.Writing
             );
-        if (TokenScopes.Of(context.User) is { } scopes && !scopes.Names.Contains(needed))
-            http.Items[ErrorResponses.ReasonKey] =
-                $"This token has the scopes '{scopes}', but this request needs '{needed}'. Create a token with that scope.";
+        if (TokenScopes.WhyLacking(context.User, needed) is { } why)
+            http.Items[ErrorResponses.ReasonKey] = why;
         else
             context.Succeed(requirement);
         return Task.CompletedTask;

@@ -44,6 +44,8 @@ public static class ApiEndpoints
         api.MapTopicLists();
         api.MapConversations();
         api.MapDrawingCalls();
+        api.MapCollections();
+        api.MapRides();
         api.MapGet("/channels", ListChannels).Produces<Listing<ChannelItem>>().WithSummary("List all channels");
         api.MapPost("/channels", CreateChannel)
             .Produces<ChannelCreated>(201)
@@ -172,6 +174,7 @@ public static class ApiEndpoints
             body.Title,
             body.Audience,
             body.People,
+            body.Kind,
             context.RequestAborted
         );
         return refusal is null

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Drawings;
+using Connect.BoardWeb.Applications.Drawings;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Web;
 using Connect.Node.Database;
@@ -71,7 +71,7 @@ internal static class DrawingEndpoints
         reading.MapGet("/author", AuthorAsync);
         var changing = writing.MapGroup("/t/{id:guid}/drawing");
         MapWriting(changing);
-        changing.MapPost("/cursor", MoveCursorAsync).WithMetadata(new DrawsAttribute());
+        changing.MapPost("/cursor", MoveCursorAsync).WithMetadata(new FrequentWritesAttribute());
     }
 
     private static void MapReading(RouteGroupBuilder drawing)
@@ -101,7 +101,7 @@ internal static class DrawingEndpoints
     {
         drawing
             .MapPost("/edits", EditAsync)
-            .WithMetadata(new DrawsAttribute())
+            .WithMetadata(new FrequentWritesAttribute())
             .Produces<EditsSaved>(201)
             .Produces<EditsSaved>(202)
             .ProducesProblem(403)
@@ -110,7 +110,7 @@ internal static class DrawingEndpoints
             .WithSummary("Draw on a whiteboard; moderators can also clear it, and restore and protect parts of drawings");
         drawing
             .MapPost("/pixels", PlaceAsync)
-            .WithMetadata(new DrawsAttribute())
+            .WithMetadata(new FrequentWritesAttribute())
             .Produces<PixelPlaced>(201)
             .Produces<PixelPlaced>(202)
             .ProducesProblem(403)

@@ -14,7 +14,8 @@ namespace Connect.BoardWeb.Api;
 
 /// <param name="Audience">Who can see the channel: <c>everybody</c> (default), <c>members</c>, <c>people</c> or <c>moderators</c>.</param>
 /// <param name="People">For the audience <c>people</c>: the names or ids of the accounts that can see it besides moderators.</param>
-public sealed record NewChannelBody(string? Slug, string? Title, string? Audience, IReadOnlyList<string?>? People);
+/// <param name="Kind"><c>gallery</c> or <c>rides</c>; null for a channel with only topics.</param>
+public sealed record NewChannelBody(string? Slug, string? Title, string? Audience, IReadOnlyList<string?>? People, string? Kind = null);
 
 /// <param name="Audience">Who can see the topic, if not everybody who can see its channel: <c>members</c> or <c>moderators</c>.</param>
 /// <param name="Drawing">A whiteboard or a canvas for the topic.</param>
@@ -107,7 +108,8 @@ public sealed record ChannelItem(
     int? Place,
     bool Archived,
     string Audience,
-    IReadOnlyList<Guid> People
+    IReadOnlyList<Guid> People,
+    string? Kind
 )
 {
     public static ChannelItem Of(ChannelView c, NodeNames names) =>
@@ -121,7 +123,8 @@ public sealed record ChannelItem(
             c.Place,
             c.IsArchived,
             Audiences.NameOf(c.Audience),
-            c.Audience == Forum.Access.Audience.People ? [.. c.People.Order()] : []
+            c.Audience == Forum.Access.Audience.People ? [.. c.People.Order()] : [],
+            c.Kind
         );
 }
 

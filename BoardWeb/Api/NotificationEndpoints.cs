@@ -37,6 +37,7 @@ public sealed record UnreadItem(Guid Topic, string Title, Guid FirstUnread);
 /// <param name="Posts">The number of new posts, at most 100; 1 for other kinds.</param>
 /// <param name="New">The user has neither seen it in the list nor read it in the topic.</param>
 /// <param name="Text">What happened, with the moderator's reason.</param>
+/// <param name="Ride">For the kinds <c>seat-lost</c> and <c>ride-off</c>: the id of the ride. Their topic is the id of its channel.</param>
 public sealed record NotificationItem(
     Guid Id,
     string Kind,
@@ -47,10 +48,12 @@ public sealed record NotificationItem(
     DateTimeOffset At,
     int Posts,
     bool New,
-    string Text
+    string Text,
+    string? Ride
 )
 {
-    public static NotificationItem Of(Notification n) => new(n.Id, n.Kind, n.Topic, n.Title, n.Post, n.By, n.At, n.Posts, n.IsNew, n.Text);
+    public static NotificationItem Of(Notification n) =>
+        new(n.Id, n.Kind, n.Topic, n.Title, n.Post, n.By, n.At, n.Posts, n.IsNew, n.Text, n.Ride);
 }
 
 /// <summary>API endpoints for unread posts, notifications and notification levels. They always refer to the user's own account.</summary>

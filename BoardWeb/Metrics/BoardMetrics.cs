@@ -33,6 +33,8 @@ public sealed class BoardMetrics
         MailsFailed = Count("connect_board_mails_failed_total", "Attempts to send an email that failed or whose result is unknown.");
         HooksDelivered = Count("connect_board_hooks_delivered_total", "Successful webhook deliveries.");
         HooksFailed = Count("connect_board_hooks_failed_total", "Failed webhook deliveries.");
+        CacheHits = Count("connect_board_cache_hits_total", "Parts of files that came from a cache node.");
+        CacheMisses = Count("connect_board_cache_misses_total", "Parts of files that the cache lacked, or did not send in time.");
         BatchSize = Distribution("connect_board_batch_writes", "Writes in a batch.", [1, 2, 5, 10, 25, 50, 100, 250]);
         Commit = Distribution("connect_board_commit_seconds", "Time from the start of a batch to its commit.", Latencies);
         Ack = Distribution("connect_board_ack_seconds", "Time from the commit of a batch to the answer about its copies.", Latencies);
@@ -74,6 +76,10 @@ public sealed class BoardMetrics
     public Counter HooksDelivered { get; }
 
     public Counter HooksFailed { get; }
+
+    public Counter CacheHits { get; }
+
+    public Counter CacheMisses { get; }
 
     public Histogram BatchSize { get; }
 

@@ -4,7 +4,9 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Publishing;
 
@@ -17,14 +19,16 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
 
     /// <param name="audience">One of <see cref="Audiences.NameOf"/>; null for everybody.</param>
     /// <param name="names">The people for <see cref="Audience.People"/>.</param>
+    /// <param name="kind">One of <see cref="ChannelKind.All"/>; null or empty for only topics.</param>
     /// <returns>The result of the write, or why the channel was not created.</returns>
-    /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
+    /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<(WriteResult? Result, Refusal? Refusal)> CreateAsync(
         ClaimsPrincipal user,
         string? slug,
         string? title,
         string? audience,
         IReadOnlyList<string?>? names,
+        string? kind,
         CancellationToken cancel
     )
     {
@@ -38,7 +42,8 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
                 ("slug", PostRules.Slug(slug)),
                 ("title", PostRules.Title(title)),
                 ("audience", Audiences.Fault(audience, user, ofChannel: true)),
-                ("people", fault)
+                ("people", fault),
+                ("kind", ChannelKind.Fault(kind))
             ) is
             { } refusal
         )
@@ -46,24 +51,26 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
         var (author, value) = (Identity.AccountOf(user)!.Value, Audiences.ValueOf(readers));
         if (value.Length > 0 && !writes.HidesPrivatePlaces)
             return (null, new(StatusCodes.Status503ServiceUnavailable, T["PrivateNotYet"]));
+        List<(string Property, string Value)> decisions =
+            value.Length == 0 ? [] : [(DecisionProperty.ChannelAudience, value), .. NamedPeople.Changes([], people ?? [])];
+        if (!string.IsNullOrEmpty(kind))
+        {
+            if (writes.WhyNotWritable(BoardSchema.DocumentStep) is { } why)
+                return (null, new(StatusCodes.Status503ServiceUnavailable, why));
+            decisions.Add((DecisionProperty.Kind, kind));
+        }
         var result = await writes.WriteAsync(
             new(
                 next =>
                 {
                     var channel = new NewChannel(next(), author, slug!, title!);
-                    return value.Length == 0
-                        ? [channel]
-                        :
-                        [
-                            channel,
-                            new NewDecision(next(), channel.Id, DecisionProperty.ChannelAudience, value, author, ""),
-                            .. NamedPeople
-                                .Changes([], people ?? [])
-                                .Select(c => new NewDecision(next(), channel.Id, c.Property, c.Value, author, "")),
-                        ];
+                    return [channel, .. decisions.Select(d => new NewDecision(next(), channel.Id, d.Property, d.Value, author, ""))];
                 },
                 new UniqueValue("channel", "slug", slug!)
             )
+            {
+                Everywhere = !string.IsNullOrEmpty(kind),
+            }
         );
         return result.Existing is null ? (result, null) : (null, new(StatusCodes.Status409Conflict, [("slug", T["SlugTaken"])]));
     }

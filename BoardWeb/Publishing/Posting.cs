@@ -103,7 +103,7 @@ public sealed class Posting(
         var readers = Audiences.Named(audience) is { } wanted && wanted > target.Audience ? wanted : Audience.Everybody;
         if (readers != Audience.Everybody && !writes.HidesPrivatePlaces)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, T["PrivateNotYet"]);
-        if (drawing is not null && writes.WhyNoDrawings is { } why)
+        if (drawing is not null && writes.WhyNotWritable(BoardSchema.DrawingStep) is { } why)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, why);
         var reviewed = await review.ReviewPostAsync(user, title, body!, cancel);
         var author = AuthorOf(user);

@@ -1,3 +1,4 @@
+using Connect.Node.Pools;
 using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.Node.Settings;
@@ -60,6 +61,26 @@ public sealed class ConsoleClient(NodeSettings settings, IClusterKeys keys) : ID
     public Task SendTrafficAsync(Sample traffic, CancellationToken cancel) =>
         _daemon.AskAsync<object>(
             () => new(HttpMethod.Post, "/v1/traffic") { Content = JsonContent.Create(traffic) },
+            TrafficDeadline,
+            cancel
+        );
+
+    /// <summary>The pools with their last 30 minutes.</summary>
+    public Task<PoolReport> PoolsAsync(CancellationToken cancel) => GetAsync<PoolReport>("/v1/pools", cancel);
+
+    /// <summary>Changes a pool, kills a worker or clears the cache.</summary>
+    /// <param name="by">The name for the audit log (<see cref="OperatorName"/>).</param>
+    public Task<ConsoleAnswer> OrderAsync(PoolOrder order, string by, CancellationToken cancel) =>
+        _daemon.AskAsync<ConsoleAnswer>(
+            () => new(HttpMethod.Post, "/v1/pools") { Content = JsonContent.Create(order), Headers = { { OperatorName.Header, by } } },
+            ConsoleOrder.Deadline + ReadDeadline,
+            cancel
+        );
+
+    /// <summary>Sends this board's work since the last call, and returns the layout of the cache.</summary>
+    public Task<UsageReceived> SendUsageAsync(Usage usage, CancellationToken cancel) =>
+        _daemon.AskAsync<UsageReceived>(
+            () => new(HttpMethod.Post, "/v1/pools/usage") { Content = JsonContent.Create(usage) },
             TrafficDeadline,
             cancel
         );

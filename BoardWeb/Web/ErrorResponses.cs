@@ -4,6 +4,7 @@ using Connect.Node.Database;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.WebUtilities;
 
 namespace Connect.BoardWeb.Web;
 
@@ -102,7 +103,10 @@ public static class ErrorResponses
     {
         PrepareRetry(context, status);
         context.Response.StatusCode = status;
-        return Results.Problem(detail, statusCode: status, instance: context.Request.Path).ExecuteAsync(context);
+        var answer = GalleryCallAttribute.HasPath(context.Request)
+            ? GalleryCallAttribute.Failure(status, detail ?? ReasonPhrases.GetReasonPhrase(status))
+            : Results.Problem(detail, statusCode: status, instance: context.Request.Path);
+        return answer.ExecuteAsync(context);
     }
 
     /// <summary>The generated code of endpoints gives no reason for a parameter that it cannot read, like <c>?limit=x</c>.</summary>

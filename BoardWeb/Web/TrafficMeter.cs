@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Metrics;
+using Connect.Node.Pools;
 using Connect.Node.Ring;
 
 namespace Connect.BoardWeb.Web;
@@ -18,9 +19,24 @@ public sealed class TrafficMeter(BoardMetrics metrics, TimeProvider time)
     private const double Percentile = 0.99;
 
     private readonly int[] _reads = new int[Buckets];
+    private readonly long _began = time.GetTimestamp();
+    private long _allReads,
+        _receivedBytes;
     private int _errors;
     private double _posts;
     private long _since = time.GetTimestamp();
+
+    /// <summary>The work of this board since its start, for the pools. Reads include downloads and static files.</summary>
+    public Usage Total =>
+        new()
+        {
+            Seconds = time.GetElapsedTime(_began).TotalSeconds,
+            Reads = Interlocked.Read(ref _allReads),
+            ReceivedBytes = Interlocked.Read(ref _receivedBytes),
+            ProcessorSeconds = Environment.CpuUsage.TotalTime.TotalSeconds,
+            Hits = (long)metrics.CacheHits.Value,
+            Misses = (long)metrics.CacheMisses.Value,
+        };
 
     /// <summary>Counts a finished request. Thread-safe.</summary>
     public void Answered(HttpContext context, TimeSpan took)
@@ -28,6 +44,14 @@ public sealed class TrafficMeter(BoardMetrics metrics, TimeProvider time)
         var request = context.Request;
         if (request.Path.StartsWithSegments("/health") || request.Path.StartsWithSegments("/ops"))
             return;
+        // Requests that were refused must not start nodes, and their bodies may never have been sent.
+        if (context.Response.StatusCode < StatusCodes.Status400BadRequest)
+        {
+            if (HttpMethods.IsGet(request.Method) || GalleryCallAttribute.Of(context) is { Writes: false })
+                Interlocked.Increment(ref _allReads);
+            else
+                Interlocked.Add(ref _receivedBytes, request.ContentLength ?? 0);
+        }
         if (context.Response.StatusCode >= StatusCodes.Status500InternalServerError)
             Interlocked.Increment(ref _errors);
         // Streams, downloads and static files do not count as reads. Their time depends on the client.

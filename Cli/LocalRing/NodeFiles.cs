@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Pools.Boards;
 using Connect.RingDaemon.Replication;
 
 namespace Connect.Cli.Local;
@@ -53,7 +54,7 @@ internal static class NodeFiles
         {
             ["name"] = node.Name,
             ["cluster"] = ring.Cluster,
-            ["zone"] = "local",
+            ["zone"] = node.ForPool ? LocalRingNodes.Zone : "local",
             ["place"] = node.Index,
             ["minority"] = ring.Minority.ToString().ToLowerInvariant(),
             ["stateFolder"] = "state",
@@ -87,6 +88,12 @@ internal static class NodeFiles
                     : new JsonArray(),
             },
         };
+        if (ring.Network is null)
+            settings["workers"] = new JsonObject
+            {
+                ["ringCommand"] = new JsonArray("dotnet", Programs.Find().Cli),
+                ["ringFolder"] = folder.Path,
+            };
         if (ring.SecondSource)
             settings["database"]!["secondSource"] = true;
         File.WriteAllText(place.SettingsFile + ".new", settings.ToJsonString(Indented) + "\n");

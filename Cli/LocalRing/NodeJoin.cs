@@ -15,6 +15,9 @@ public sealed record JoinOptions
     /// <summary>Only reports what would be done.</summary>
     public bool DryRun { get; init; }
 
+    /// <inheritdoc cref="RingNode.ForPool"/>
+    public bool ForPool { get; init; }
+
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(180);
 }
 
@@ -30,7 +33,7 @@ internal sealed class NodeJoin(RingFolder folder, IRingProgress progress)
         {
             var before = RingDescription.Load(folder);
             Refuse(before, options);
-            ring = before.WithNewNode();
+            ring = before.WithNewNode(options.ForPool);
             node = ring.Nodes[^1];
             var busy = Ports.Busy(Ports.All(ring.Port, [node.Index]).Skip(1));
             if (busy.Count > 0)

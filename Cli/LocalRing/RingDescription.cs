@@ -20,7 +20,8 @@ public enum RingPhase
 /// <param name="Index">Its number, which determines its ports.</param>
 /// <param name="ServerId">The server id of its current data.</param>
 /// <param name="Newcomer">True while it still has to copy the data of the ring. Its daemon is started with <c>--join</c>.</param>
-public sealed record RingNode(string Name, int Index, uint ServerId, bool Newcomer = false);
+/// <param name="ForPool">The pool of board nodes added it, and may remove it.</param>
+public sealed record RingNode(string Name, int Index, uint ServerId, bool Newcomer = false, bool ForPool = false);
 
 /// <summary>The description of a local ring, saved in <c>ring.json</c>. Immutable.</summary>
 public sealed record RingDescription
@@ -133,14 +134,14 @@ public sealed record RingDescription
         ?? throw new LocalRingException($"This ring has no node '{name}'. Its nodes: {string.Join(", ", Nodes.Select(n => n.Name))}.");
 
     /// <summary>Adds a node with the next number and a new server id.</summary>
-    public RingDescription WithNewNode()
+    public RingDescription WithNewNode(bool forPool = false)
     {
         var index = Nodes.Max(n => n.Index) + 1;
         if (index > Ports.MaxNodes)
             throw new LocalRingException($"A local ring has at most {Ports.MaxNodes} nodes.");
         return this with
         {
-            Nodes = [.. Nodes, new($"n{index}", index, HighestServerId + 1, Newcomer: true)],
+            Nodes = [.. Nodes, new($"n{index}", index, HighestServerId + 1, Newcomer: true, forPool)],
             HighestServerId = HighestServerId + 1,
         };
     }

@@ -20,7 +20,8 @@ internal static class JoinVerb
             Description = "Address of the machine that made the code (without it: add a node to a local ring)",
         };
         var code = new Option<string?>("--code") { Description = "The code from connect init or connect invite", HelpName = "CODE" };
-        var command = new Command("join", "Add a node. It first copies the ring's data, then it gets traffic.") { host, code };
+        var forPool = new Option<bool>("--for-pool") { Description = "The pool of board nodes may remove the node", Hidden = true };
+        var command = new Command("join", "Add a node. It first copies the ring's data, then it gets traffic.") { host, code, forPool };
         var machine = MachineOptions.AddTo(command, engine, dryRun, wait);
         var options = RingTargetOptions.AddTo(command);
         Examples.Add(
@@ -53,6 +54,7 @@ internal static class JoinVerb
                     Engine = EngineOption.Of(parse.GetValue(engine)),
                     KeyFile = options.KeyFile(parse),
                     DryRun = parse.GetValue(dryRun),
+                    ForPool = parse.GetValue(forPool),
                     Timeout = TimeSpan.FromSeconds(parse.GetValue(wait)),
                 };
                 var name = await ProgressDisplay.RunAsync(parse.InvocationConfiguration.Error, progress =>

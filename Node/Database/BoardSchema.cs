@@ -44,6 +44,12 @@ public static class BoardSchema
     /// <summary>The step that creates <see cref="DrawingEdit"/>.</summary>
     public const int DrawingStep = 10;
 
+    /// <summary>The table of the data service.</summary>
+    public const string Document = "document";
+
+    /// <summary>The step that creates <see cref="Document"/>.</summary>
+    public const int DocumentStep = 11;
+
     /// <summary>A view of each server's own. It has one row and one column, <c>step</c>: the last step that the server has run.</summary>
     public const string StepView = "schema_step";
 

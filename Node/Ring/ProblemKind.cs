@@ -64,6 +64,7 @@ public sealed class ProblemKind
         IgnoresSchemas = Add("ignores changes of other schemas", "other-data"),
         SkipsRow = Add("skips row …", "skipped-rows"),
         SkipsMoreRows = Add("skips … more rows", "skipped-rows"),
+        PoolLacksWorkers = Add("the pool of … nodes cannot reach its size", "pools"),
         UnknownSettings = Add("has unknown settings", "unknown-settings");
 
     private ProblemKind(string name, string page) => (Name, Page) = (name, page);

@@ -102,7 +102,7 @@ public sealed partial class ElbSettings
         IPAddress.TryParse(host, out var address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
 
     /// <summary>Requests contain a session token, so plain HTTP is allowed only on this machine.</summary>
-    private static bool IsEndpoint(string text) =>
+    internal static bool IsEndpoint(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url)
         && url is { PathAndQuery: "/", UserInfo: "" } and ({ Scheme: "https" } or { Scheme: "http", IsLoopback: true });
 

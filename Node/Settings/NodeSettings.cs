@@ -50,6 +50,8 @@ public sealed partial class NodeSettings
 
     public HookSettings Hooks { get; set; } = new();
 
+    public WorkerSettings Workers { get; set; } = new();
+
     /// <summary>The time in seconds for which a node must have been the first by name of the members that it sees before it sends digests
     /// and webhooks. 60: longer than all members need to learn of a failure.</summary>
     public int SenderSettleSeconds { get; set; } = 60;
@@ -158,7 +160,7 @@ public sealed partial class NodeSettings
             yield return "clockOffsetSeconds must be -86400 to 86400";
         if (Daemon.CheckRowsPerSecond is < 0 or > 100_000)
             yield return "daemon:checkRowsPerSecond must be 0 to 100000";
-        foreach (var fault in SignInSettings.Faults(Web.SignIn).Concat(Mail.Faults()).Concat(Hooks.Faults()))
+        foreach (var fault in SignInSettings.Faults(Web.SignIn).Concat(Mail.Faults()).Concat(Hooks.Faults()).Concat(Workers.Faults()))
             yield return fault;
         if (SenderSettleSeconds is < 0 or > 3600)
             yield return "senderSettleSeconds must be 0 to 3600";

@@ -6,7 +6,7 @@ using Connect.Node.Settings;
 using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Health;
-using Connect.RingDaemon.Heartbeats;
+using Connect.RingDaemon.Health.Heartbeats;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Tests.Daemon;
 using Connect.RingDaemon.Tests.Local;

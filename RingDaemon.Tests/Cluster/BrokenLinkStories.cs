@@ -152,6 +152,78 @@ public sealed class BrokenLinkStories(NamespacedRing ring) : IClassFixture<Names
         static string Hash(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task After_a_partition_the_earlier_request_keeps_a_seat_and_the_other_person_is_told()
+    {
+        await ring.HealthyAsync();
+        var (board, slug) = (ring.BoardOf("n1"), $"rides-{Guid.NewGuid():N}");
+        await ring.AcknowledgedAsync(
+            board,
+            "/api/v1/channels",
+            new
+            {
+                slug,
+                title = "Rides",
+                kind = "rides",
+            }
+        );
+        var offer = new
+        {
+            from = "A",
+            to = "B",
+            departure = $"{DateTime.UtcNow.AddDays(2):yyyy-MM-dd}T08:00",
+            seats = 1,
+        };
+        var ride = $"/api/v1/channels/{slug}/rides/{(await ring.AcknowledgedAsync(board, $"/api/v1/channels/{slug}/rides", offer))["id"]}";
+        var tokens = new Dictionary<string, string>();
+        foreach (var (name, node) in new[] { ("Early", "n3"), ("Late", "n1") })
+        {
+            tokens[name] = (string)
+                (await ring.AcknowledgedAsync(board, "/api/v1/tokens", new { account = name, label = "rides" }))["token"]!;
+            await CallAsync(HttpMethod.Get, node, ride, name);
+        }
+        var wires = new Wires(RingUnderTest.Open(ring.Folder));
+        JsonNode early,
+            late;
+        try
+        {
+            foreach (var (one, other) in new[] { ("n1", "n3"), ("n1", "n4"), ("n2", "n3"), ("n2", "n4") })
+                await wires.CutBothAsync(one, other, Cancel);
+            early = (await CallAsync(HttpMethod.Put, "n3", ride + "/seat", "Early"))["passengers"]!;
+            late = (await CallAsync(HttpMethod.Put, "n1", ride + "/seat", "Late"))["passengers"]!;
+        }
+        finally
+        {
+            await wires.MendAsync(Cancel);
+        }
+        foreach (var node in ring.Names)
+        {
+            var told = await CallAsync(HttpMethod.Get, node, "/api/v1/notifications", "Late", a => a["items"]!.AsArray().Count > 0);
+            Assert.Equal("seat-lost", (string?)Assert.Single(told["items"]!.AsArray())!["kind"]);
+            var merged = await CallAsync(HttpMethod.Get, node, ride, "Late", a => a["refused"]!.AsArray().Count > 0);
+            Assert.Equal(($"{early}", $"{late}"), ($"{merged["passengers"]}", $"{merged["refused"]}"));
+        }
+        await ring.HealthyAsync();
+
+        async Task<JsonNode> CallAsync(HttpMethod method, string node, string path, string name, Func<JsonNode, bool>? until = null)
+        {
+            using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+            http.DefaultRequestHeaders.Authorization = new("Bearer", tokens[name]);
+            var text = "";
+            await Eventually.IsTrueAsync(
+                async () =>
+                {
+                    using var answer = await http.SendAsync(new(method, ring.BoardOf(node) + path), Cancel);
+                    text = await answer.Content.ReadAsStringAsync(Cancel);
+                    return answer.IsSuccessStatusCode && until?.Invoke(JsonNode.Parse(text)!) != false;
+                },
+                TimeSpan.FromMinutes(2),
+                () => Task.FromResult(text)
+            );
+            return JsonNode.Parse(text)!;
+        }
+    }
+
     private async Task<string> DrawingAsync(string kind)
     {
         var topic = new

@@ -1,6 +1,6 @@
 using Connect.Node.Ring;
 using Connect.RingDaemon.Api.History;
-using Connect.RingDaemon.Heartbeats;
+using Connect.RingDaemon.Health.Heartbeats;
 
 namespace Connect.RingDaemon.Api;
 

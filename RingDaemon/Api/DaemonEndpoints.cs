@@ -56,6 +56,7 @@ public static class DaemonEndpoints
         v1.MapPresence();
         v1.MapHeartbeats();
         v1.MapConsole();
+        v1.MapPools();
         v1.MapBackups();
         v1.MapGet(
             "/node",

@@ -1,5 +1,5 @@
 using Connect.Node.Ring;
-using Connect.RingDaemon.Heartbeats;
+using Connect.RingDaemon.Health.Heartbeats;
 
 namespace Connect.RingDaemon.Api;
 

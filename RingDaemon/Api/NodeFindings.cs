@@ -1,7 +1,7 @@
 using Connect.Node.Ring;
 using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Daemon;
-using Connect.RingDaemon.Heartbeats;
+using Connect.RingDaemon.Health.Heartbeats;
 
 namespace Connect.RingDaemon.Api;
 

@@ -98,6 +98,7 @@ internal static class NodeCheckServices
             .AddSingleton<INodeCheck, ReplicationFilterCheck>()
             .AddSingleton<INodeCheck, ServerSettingsCheck>()
             .AddSingleton<INodeCheck, SilentDiskCheck>()
+            .AddSingleton<INodeCheck, PoolCheck>()
             .AddSingleton<INodeCheck>(p => ActivatorUtilities.CreateInstance<BinaryLogCheck>(p, server))
             .AddSingleton<INodeCheck>(p => ActivatorUtilities.CreateInstance<LagCheck>(p, server));
     }

@@ -3,7 +3,7 @@ using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Health;
-using Connect.RingDaemon.Heartbeats;
+using Connect.RingDaemon.Health.Heartbeats;
 using Connect.RingDaemon.Replication;
 
 namespace Connect.RingDaemon.Checks;

@@ -39,6 +39,7 @@ public sealed class RingUnderTest
         var nodes = Directory.Exists(path)
             ? Directory
                 .EnumerateDirectories(path)
+                .Where(d => !d.EndsWith(".left", StringComparison.Ordinal)) // the files of a node that has left
                 .Select(d => Path.Combine(d, "node.json"))
                 .Where(File.Exists)
                 .Select(file => new RingMember(NodeSettings.Load(file), Path.GetDirectoryName(file)!))

@@ -9,7 +9,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Archive;
 using Connect.BoardWeb.Reading.Live;
-using Connect.BoardWeb.Tests.Drawings;
+using Connect.BoardWeb.Tests.Applications.Drawings;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Publishing;
 using Connect.BoardWeb.Tests.Reading;

@@ -46,6 +46,16 @@ public static class DecisionProperty
     /// <summary>Channel, <see cref="Yes"/> or empty: it is read-only.</summary>
     public const string Archived = "archived";
 
+    /// <summary>Channel: one of <c>ChannelKind.All</c>. It is written with the channel, and never changes.</summary>
+    public const string Kind = "kind";
+
+    /// <summary>Channel: all pictures of its gallery were deleted. Only for the log. The value is empty.</summary>
+    public const string GalleryCleared = "gallery-cleared";
+
+    /// <summary>Channel: the key of somebody else's picture that was deleted or replaced, or the id of somebody else's ride that was
+    /// cancelled. Only for the log.</summary>
+    public const string Removed = "removed";
+
     /// <summary>Channel: it was deleted. The value is its audience before, as <c>Audiences.NameOf</c>; empty if it was restored.</summary>
     public const string Deleted = "deleted";
 

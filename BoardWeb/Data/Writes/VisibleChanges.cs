@@ -22,7 +22,9 @@ public sealed class VisibleChanges
     /// <param name="writes">The rows of each write in a transaction that was committed.</param>
     public void Add(IEnumerable<IReadOnlyList<NewRow>> writes)
     {
-        var visible = writes.Where(rows => rows.Any(r => r.Shape.Table is not ("read_mark" or BoardSchema.DrawingEdit))).ToList();
+        var visible = writes
+            .Where(rows => rows.Any(r => r.Shape.Table is not ("read_mark" or BoardSchema.DrawingEdit or BoardSchema.Document)))
+            .ToList();
         if (visible.Count == 0)
             return;
         var count = Interlocked.Increment(ref _count);

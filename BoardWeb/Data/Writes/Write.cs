@@ -3,7 +3,11 @@ namespace Connect.BoardWeb.Data.Writes;
 /// <summary>A set of rows that are inserted together or not at all.</summary>
 /// <param name="Rows">Creates the rows. The writer calls it once and passes the source of ids.</param>
 /// <param name="UniqueValue">A value that must not exist on this node yet; null if there is none.</param>
-public sealed record Write(Func<Func<Guid>, IReadOnlyList<NewRow>> Rows, UniqueValue? UniqueValue = null);
+public sealed record Write(Func<Func<Guid>, IReadOnlyList<NewRow>> Rows, UniqueValue? UniqueValue = null)
+{
+    /// <summary>Waits for all nodes that are alive, so that the next request sees it on any of them.</summary>
+    public bool Everywhere { get; init; }
+}
 
 /// <summary>
 /// A value that only one row should have. The node's only writer checks it, so two requests on one node cannot both succeed. Requests on

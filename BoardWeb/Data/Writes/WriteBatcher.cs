@@ -92,8 +92,8 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <inheritdoc cref="IWriteGate.HidesPrivatePlaces"/>
     public bool HidesPrivatePlaces => _gate.HidesPrivatePlaces;
 
-    /// <summary>Why drawings cannot be saved, as a message for the user; null if they can.</summary>
-    public string? WhyNoDrawings => _gate.Closed ?? (_gate.SchemaStep < BoardSchema.DrawingStep ? T["Drawing.NotYet"] : null);
+    /// <summary>Why the tables of a schema step cannot be written, as a message for the user; null if they can.</summary>
+    public string? WhyNotWritable(int step) => _gate.Closed ?? (_gate.SchemaStep < step ? T["NeedsUpgrade"] : null);
 
     /// <summary>The number of waiting writes.</summary>
     public int Queued => _queue.Reader.Count;
@@ -128,8 +128,14 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         _queue.Writer.TryComplete();
-        if (await Task.WhenAny(_loop, Task.Delay(TotalTimeout, CancellationToken.None)) != _loop)
+        try
+        {
+            await _loop.WaitAsync(TotalTimeout, CancellationToken.None);
+        }
+        catch (TimeoutException)
+        {
             _log.LogWarning("The board stops while writes are still waiting. They were not acknowledged.");
+        }
     }
 
     public void Dispose() => _acks.Dispose();
@@ -432,15 +438,11 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <summary>Starts to wait for copies in the background. It only blocks if too many batches are already waiting.</summary>
     private async Task AcknowledgeAsync(List<Pending> batch, Positions positions)
     {
-        var fresh = batch.Where(p => p.Inserts).ToList();
-        var found = batch.Where(p => !p.Inserts).ToList();
-        // Existing rows can come from any node, so another node must have everything that this server has.
-        foreach (
-            var (members, position) in new[] { (fresh, positions.Own), (found, positions.ExecutedPosition) }.Where(g => g.Item1.Count > 0)
-        )
+        foreach (var group in batch.GroupBy(p => (p.Inserts, p.Write.Everywhere)))
         {
             await _acks.WaitAsync();
-            _ = ReportAsync(members, position, Proof(members));
+            // Existing rows can come from any node, so another node must have everything that this server has.
+            _ = ReportAsync([.. group], group.Key.Inserts ? positions.Own : positions.ExecutedPosition, Proof([.. group]));
         }
     }
 
@@ -463,8 +465,8 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         var copies = new AckResult(true, 0, 0, []);
         try
         {
-            if (_settings.Acknowledge != Acknowledgement.Local)
-                copies = await AskAsync(position, rows);
+            if ((members[0].Write.Everywhere ? Acknowledgement.All : _settings.Acknowledge) is var level and not Acknowledgement.Local)
+                copies = await AskAsync(position, rows, level);
         }
         finally
         {
@@ -474,25 +476,22 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         }
     }
 
-    private async Task<AckResult> AskAsync(string position, List<RowKey> rows)
+    private async Task<AckResult> AskAsync(string position, List<RowKey> rows, Acknowledgement level)
     {
         var began = Stopwatch.GetTimestamp();
         var answer = new AckResult(false, 0, 1, []);
         try
         {
-            answer = await _daemon.AckAsync(
-                position,
-                rows,
-                _settings.Acknowledge,
-                TimeSpan.FromMilliseconds(_settings.WaitMilliseconds),
-                default
-            );
+            answer = await _daemon.AckAsync(position, rows, level, TimeSpan.FromMilliseconds(_settings.WaitMilliseconds), default);
         }
         catch (RingDaemonException e)
         {
             _log.LogWarning("It is unknown whether {Position} has copies: {Reason}", position, e.Message);
         }
         _metrics.Ack.Observe(Stopwatch.GetElapsedTime(began).TotalSeconds);
+        // A write for all nodes is as safe as a post when it has the copies of a post.
+        if (_settings.Acknowledge == Acknowledgement.Local || (_settings.Acknowledge != level && answer.Copies > 0))
+            answer = answer with { Satisfied = true };
         if (!answer.Satisfied)
             _metrics.AcksPending.Inc();
         return answer;

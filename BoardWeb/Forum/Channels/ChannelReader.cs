@@ -24,6 +24,12 @@ public sealed record ChannelView(Guid Id, string Slug, string Title, long Origin
     /// <summary>The position on the front page. Channels without one come last.</summary>
     public int? Place => int.TryParse(State.Text(DecisionProperty.Place), CultureInfo.InvariantCulture, out var place) ? place : null;
 
+    /// <summary>One of <see cref="ChannelKind.All"/>; null if the channel has only topics.</summary>
+    public string? Kind => State.Text(DecisionProperty.Kind) is { } kind && ChannelKind.All.Contains(kind) ? kind : null;
+
+    /// <summary>The page with its pictures or rides; null if it has only topics.</summary>
+    public string? KindAddress => Kind is null ? null : $"/c/{Slug}/{(Kind == ChannelKind.Gallery ? "pictures" : "rides")}";
+
     /// <summary>The channel is read-only.</summary>
     public bool IsArchived => State.Is(DecisionProperty.Archived);
 
@@ -110,6 +116,19 @@ public sealed class ChannelReader(
                 : null
             : await FindAsync(id, user, cancel);
     }
+
+    /// <summary>The channels of a kind, oldest first. They are as current as in <see cref="FindToWriteAsync"/>.</summary>
+    /// <param name="kind">One of <see cref="ChannelKind.All"/>.</param>
+    public async Task<List<ChannelView>> OfKindAsync(string kind, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        await directory.DecidedAsync(cancel);
+        return [.. (await FirstAsync(useKnown: true, cancel)).Where(v => v.Kind == kind && v.IsOpenTo(Viewer.Of(user)))];
+    }
+
+    /// <summary>The channel of this kind with this slug or id. Most calls need no query.</summary>
+    public async Task<ChannelView?> FindAsync(string kind, string slug, ClaimsPrincipal user, CancellationToken cancel) =>
+        (await OfKindAsync(kind, user, cancel)).Find(v => v.Slug == slug || DecisionProperty.IdText(v.Id) == slug)
+        ?? (await FindAsync(slug, user, cancel) is { } other && other.Kind == kind ? other : null);
 
     /// <param name="query">Finds a channel that is not kept in memory.</param>
     private async Task<ChannelView?> FindAsync(

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Connect.BoardWeb.Applications.Documents;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
@@ -113,6 +114,9 @@ internal sealed record ArchivedField(
 /// <param name="Counts">An SQL condition for the rows <c>x</c> that are exported.</param>
 internal sealed partial record ArchivedKind(string Name, string Table, string Author, ArchivedField[] Fields, string Counts = "TRUE")
 {
+    /// <summary>All members must have run this step before such objects are imported. See also <see cref="NeedsPrivatePlaces"/>.</summary>
+    public int SchemaStep { get; init; } = 1;
+
     /// <summary>
     /// An SQL condition for the rows <c>x</c> that an export of the whole board contains: those outside of private conversations. Files
     /// that were used only there are left out too.
@@ -173,9 +177,33 @@ internal sealed partial record ArchivedKind(string Name, string Table, string Au
         "drawing-edit",
         BoardSchema.DrawingEdit,
         "author_id",
-        [Id("topic", "topic_id"), Id("author", "author_id"), new("body", "body", FieldType.Text, EditJson)],
-        Counts: $"CHAR_LENGTH(x.body) <= {Drawings.DrawingEdit.MaxLength}"
-    );
+        [
+            Id("topic", "topic_id"),
+            Id("author", "author_id"),
+            new("body", "body", FieldType.Text, json => Longest(json, Applications.Drawings.DrawingEdit.MaxLength)),
+        ],
+        Counts: $"CHAR_LENGTH(x.body) <= {Applications.Drawings.DrawingEdit.MaxLength}"
+    )
+    {
+        SchemaStep = BoardSchema.DrawingStep,
+    };
+
+    /// <summary>A revision of a document, also of galleries and rides. Tokens are not exported.</summary>
+    public static readonly ArchivedKind Document = new(
+        "document",
+        BoardSchema.Document,
+        "author_id",
+        [
+            new("collection", "collection", FieldType.Text, name => Longest(name, DocumentRules.MaxStoredName)),
+            new("key", "doc_key", FieldType.Text, key => Longest(key, DocumentRules.MaxKey)),
+            Id("author", "author_id"),
+            new("body", "body", FieldType.OptionalText, json => Longest(json, DocumentRules.MaxBytes)),
+        ],
+        Counts: $"x.collection NOT LIKE '{CollectionTokens.Prefix}%' AND COALESCE(LENGTH(x.body), 0) <= {DocumentRules.MaxBytes}"
+    )
+    {
+        SchemaStep = BoardSchema.DocumentStep,
+    };
 
     /// <summary>Erased files are not exported, even if they are still in the database.</summary>
     public static readonly ArchivedKind File = new(
@@ -291,6 +319,7 @@ internal sealed partial record ArchivedKind(string Name, string Table, string Au
         ),
         new("report", "report", "author_id", [Id("post", "post_id"), Id("author", "author_id"), Reason()]),
         DrawingEdit,
+        Document,
     ];
 
     public static ArchivedKind? Named(string? name) => All.FirstOrDefault(k => k.Name == name);
@@ -376,8 +405,7 @@ internal sealed partial record ArchivedKind(string Name, string Table, string Au
     /// <summary>The text of an erased post is empty.</summary>
     private static string? Body(string? body) => body?.Length == 0 ? null : PostRules.StoredBody(body).Fault;
 
-    private static string? EditJson(string? json) =>
-        json?.Length <= Drawings.DrawingEdit.MaxLength ? null : $"The value must have at most {Drawings.DrawingEdit.MaxLength} characters.";
+    private static string? Longest(string? text, int max) => text?.Length <= max ? null : $"The value must have at most {max} characters.";
 
     private static string? Word10(string? word) =>
         word?.Length <= 10 && Word().IsMatch(word) ? null : "The value must be a word of at most 10 letters.";

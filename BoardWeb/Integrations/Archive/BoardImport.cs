@@ -94,7 +94,7 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
         try
         {
             var row = kind.Row(id, item);
-            if (kind == ArchivedKind.DrawingEdit && writes.WhyNoDrawings is { } why)
+            if (kind.SchemaStep > 1 && writes.WhyNotWritable(kind.SchemaStep) is { } why)
                 throw new RefusedException(why);
             return writes.HidesPrivatePlaces || !kind.NeedsPrivatePlaces(row) ? row : throw new RefusedException(T["PrivateNotYet"]);
         }

@@ -44,6 +44,8 @@ public sealed class ChannelModel(
             return await channels.FindAsync(slug.ToLowerInvariant(), User, cancel) is { } other
                 ? RedirectPermanent($"/c/{other.Slug}{Request.QueryString}")
                 : NotFound();
+        if (channel.KindAddress is { } address && sort is null && before is null)
+            return LocalRedirect(address);
         Channel = channel;
         Overview = await overview.ReadAsync(User, cancel);
         (IsLaterPage, IsByCreation) = (before is not null, sort == "new");

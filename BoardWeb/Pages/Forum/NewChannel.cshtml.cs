@@ -25,11 +25,15 @@ public sealed class NewChannelModel(ChannelCreation creation, LastWrite lastWrit
     [BindProperty]
     public string? People { get; set; }
 
+    /// <summary>One of <c>ChannelKind.All</c>; empty for only topics.</summary>
+    [BindProperty]
+    public string? Kind { get; set; }
+
     public IActionResult OnGet() => creation.MayCreate(User) ? Page() : Refused(T["ChannelsByModerators"]);
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
-        var (result, refusal) = await creation.CreateAsync(User, Slug, Title, Audience, ChannelPeople.Split(People), cancel);
+        var (result, refusal) = await creation.CreateAsync(User, Slug, Title, Audience, ChannelPeople.Split(People), Kind, cancel);
         return refusal is null ? Written($"/c/{Slug}", result!) : Refused(refusal);
     }
 }

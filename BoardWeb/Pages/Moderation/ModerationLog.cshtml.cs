@@ -1,6 +1,6 @@
+using Connect.BoardWeb.Applications.Drawings;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Drawings;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Languages;
@@ -79,6 +79,9 @@ public sealed class ModerationLogModel(DecisionReader decisions, LastWrite lastW
             (DecisionProperty.MergedInto, "") => T.Html("Log.Unmerged", about),
             (DecisionProperty.MergedInto, var target) => T.Html("Log.Merged", about, target),
             (DecisionProperty.InvitationsRevoked, _) => T.Html("Log.InvitationsRevoked"),
+            (DecisionProperty.Kind, var kind) => T.Html("Log.Kind", about, T["ChannelTab." + kind]),
+            (DecisionProperty.GalleryCleared, _) => T.Html("Log.GalleryCleared", about),
+            (DecisionProperty.Removed, var key) => T.Html("Log.Removed", about, key),
             (DecisionProperty.Drawing, _) => T.Html("Log.Drawing", about),
             (DecisionProperty.DrawingEdit, EditOp.Clear) => T.Html("Log.DrawingCleared", about),
             (DecisionProperty.DrawingEdit, EditOp.Restore) => T.Html("Log.DrawingRestored", about),

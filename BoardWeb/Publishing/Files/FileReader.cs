@@ -50,9 +50,12 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions,
     public async Task<StoredFile?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel) =>
         (await FindAsync([id], user, cancel)).FirstOrDefault();
 
-    public async Task<List<StoredFile>> FindAsync(IReadOnlyCollection<Guid> wanted, ClaimsPrincipal user, CancellationToken cancel)
+    public async Task<List<StoredFile>> FindAsync(IReadOnlyCollection<Guid> wanted, ClaimsPrincipal user, CancellationToken cancel) =>
+        await VisibleAsync(await FindAsync(wanted, cancel), user, cancel);
+
+    /// <summary>Those of these files that the user can see. Most calls need no query.</summary>
+    public async Task<List<StoredFile>> VisibleAsync(IReadOnlyList<StoredFile> found, ClaimsPrincipal user, CancellationToken cancel)
     {
-        var found = await FindAsync(wanted, cancel);
         List<Guid> places = [.. found.SelectMany(f => f.UsedIn ?? []).Distinct()];
         var visible = await access.VisibleAsync(places, user, cancel);
         var forEverybody = await access.VisibleAsync(places, Identity.Guest, cancel);
@@ -119,6 +122,25 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions,
                 ),
             cancel
         );
+
+    /// <summary>Those of these contents whose parts have all arrived on this node. For contents that belong to no file.</summary>
+    public Task<HashSet<Content>> CompleteAsync(IReadOnlyList<Content> contents, CancellationToken cancel) =>
+        contents.Count == 0
+            ? Task.FromResult<HashSet<Content>>([])
+            : database.ReadAsync(
+                c =>
+                {
+                    var parts = c.Query<(byte[] Id, long Parts)>(
+                            "SELECT content_id, COUNT(*) FROM file_part WHERE content_id IN @ids GROUP BY content_id",
+                            new { ids = contents.Select(content => Ids.Bytes(content.Id)) }
+                        )
+                        .ToDictionary(row => Ids.Of(row.Id), row => row.Parts);
+                    return contents
+                        .Where(content => parts.GetValueOrDefault(content.Id, -1) == FileRules.PartsOf(content.Size))
+                        .ToHashSet();
+                },
+                cancel
+            );
 
     /// <summary>Some parts of a content, in order.</summary>
     public Task<List<byte[]>> PartsAsync(Guid content, int first, int count, CancellationToken cancel) =>

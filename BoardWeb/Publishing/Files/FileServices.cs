@@ -7,6 +7,8 @@ internal static class FileServices
         services
             .AddSingleton<PictureConverter>()
             .AddSingleton<FileReader>()
+            .AddSingleton<FileCache>()
+            .AddSingleton<KnownFiles>()
             .AddSingleton<FileStorage>()
             .AddSingleton<FormFiles>()
             .AddSingleton<AvatarStorage>()

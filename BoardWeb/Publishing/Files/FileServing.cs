@@ -1,4 +1,4 @@
-using System.Security.Claims;
+using System.Runtime.CompilerServices;
 using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Connect.Node.Files;
@@ -7,12 +7,13 @@ using Microsoft.Net.Http.Headers;
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>
-/// <c>GET /f/{id}/{name}</c>: sends a file from this node's database server, part by part. Images are displayed, all other files are only
+/// <c>GET /f/{id}/{name}</c>: sends a file from the cache or this node's database server, part by part. Images are displayed, all other
+/// files are only
 /// downloaded. The content security policy prevents any file from running scripts on the board.
 /// </summary>
-public sealed class FileServing(FileReader files, ClientShares shares)
+public sealed class FileServing(FileReader files, KnownFiles known, FileCache cache, ClientShares shares)
 {
-    /// <summary>The number of parts in one query.</summary>
+    /// <summary>The number of parts in one query, and in one item of the cache: 512 KiB.</summary>
     public const int PartsAtATime = 8;
 
     /// <summary>The maximum duration of a download. 2 minutes.</summary>
@@ -37,12 +38,11 @@ public sealed class FileServing(FileReader files, ClientShares shares)
             .WithMetadata(new UsesAttribute(SharedResource.Downloads))
             .ExcludeFromDescription();
 
-    private async Task<IResult> ServeAsync(Guid id, string name, HttpContext context)
+    /// <summary>Answers a request for a content that the user can see.</summary>
+    /// <param name="file">Gives the name, and says who can keep a copy.</param>
+    /// <param name="type">The media type of the content.</param>
+    public async Task<IResult> SendAsync(HttpContext context, StoredFile file, Content content, string type)
     {
-        var file = await InTurnAsync(context, () => files.FindAsync(id, context.User, context.RequestAborted));
-        // The name is only compared with the stored one, and never used as a path.
-        if (file?.Named(name) is not { } content || !FilePermissions.MaySee(file, context.User))
-            return Results.NotFound();
         AddHeaders(context, file, content);
         var tag = new EntityTagHeaderValue($"\"{content.Id:N}\"");
         context.Response.GetTypedHeaders().ETag = tag;
@@ -52,18 +52,45 @@ public sealed class FileServing(FileReader files, ClientShares shares)
                 .IfNoneMatch.Any(t => t == EntityTagHeaderValue.Any || t.Compare(tag, useStrongComparison: false))
         )
             return Results.StatusCode(StatusCodes.Status304NotModified);
-        context.Response.ContentType = file.Type;
+        context.Response.ContentType = type;
         context.Response.ContentLength = content.Size;
         if (!HttpMethods.IsHead(context.Request.Method))
-            await SendAsync(content, context);
+            await CopyAsync(context, content, (bytes, cancel) => context.Response.Body.WriteAsync(bytes, cancel));
         return Results.Empty;
     }
 
+    /// <summary>Passes a content to a function that writes the response. A failure after its start ends the connection.</summary>
+    public async Task CopyAsync(HttpContext context, Content content, Func<byte[], CancellationToken, ValueTask> write)
+    {
+        using var late = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
+        late.CancelAfter(MaxDuration);
+        try
+        {
+            await foreach (var bytes in ReadAsync(context, content, late.Token))
+                await write(bytes, late.Token);
+        }
+        catch (Exception e)
+            when (e is OperationCanceledException or DatabaseUnavailableException or TooManyRequestsException && context.Response.HasStarted
+            )
+        {
+            context.Abort(); // abort, so that an incomplete file is not taken for a complete one
+        }
+    }
+
     /// <summary>Queries count like pages. Otherwise fast downloads of one client could use all connections to the database.</summary>
-    private async Task<TResult> InTurnAsync<TResult>(HttpContext context, Func<Task<TResult>> query)
+    public async Task<TResult> InTurnAsync<TResult>(HttpContext context, Func<Task<TResult>> query)
     {
         using (await shares.EnterAsync(SharedResource.Pages, context))
             return await query();
+    }
+
+    private async Task<IResult> ServeAsync(Guid id, string name, HttpContext context)
+    {
+        var file = await InTurnAsync(context, () => known.FindAsync(id, context.User, context.RequestAborted));
+        // The name is only compared with the stored one, and never used as a path.
+        return file?.Named(name) is { } content && FilePermissions.MaySee(file, context.User)
+            ? await SendAsync(context, file, content, file.Type)
+            : Results.NotFound();
     }
 
     private static void AddHeaders(HttpContext context, StoredFile file, Content content)
@@ -80,21 +107,38 @@ public sealed class FileServing(FileReader files, ClientShares shares)
         headers.ContentDisposition = disposition.ToString();
     }
 
-    private async Task SendAsync(Content content, HttpContext context)
+    private async IAsyncEnumerable<byte[]> ReadAsync(
+        HttpContext context,
+        Content content,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
-        using var late = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
-        late.CancelAfter(MaxDuration);
-        try
+        for (var first = 0; first < FileRules.PartsOf(content.Size); first += PartsAtATime)
         {
-            for (var first = 0; first < FileRules.PartsOf(content.Size); first += PartsAtATime)
-                foreach (var part in await InTurnAsync(context, () => files.PartsAsync(content.Id, first, PartsAtATime, late.Token)))
-                    await context.Response.Body.WriteAsync(part, late.Token);
+            var key = $"{content.Id:N}:{first}";
+            var length = Math.Min(PartsAtATime * FileRules.PartBytes, content.Size - (first * FileRules.PartBytes));
+            if (cache.IsOn && await cache.FindAsync(key, length) is { } cached)
+            {
+                yield return cached;
+                continue;
+            }
+            var parts = await InTurnAsync(context, () => files.PartsAsync(content.Id, first, PartsAtATime, cancel));
+            if (cache.IsOn && parts.Sum(part => part.Length) == length)
+                cache.Add(key, Joined(parts, length));
+            foreach (var part in parts)
+                yield return part;
         }
-        catch (Exception e)
-            when (e is OperationCanceledException or DatabaseUnavailableException or TooManyRequestsException && context.Response.HasStarted
-            )
+    }
+
+    private static byte[] Joined(List<byte[]> parts, int length)
+    {
+        var bytes = new byte[length];
+        var at = 0;
+        foreach (var part in parts)
         {
-            context.Abort(); // abort, so that an incomplete file is not taken for a complete one
+            part.CopyTo(bytes, at);
+            at += part.Length;
         }
+        return bytes;
     }
 }

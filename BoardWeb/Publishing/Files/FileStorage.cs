@@ -84,6 +84,15 @@ public sealed class FileStorage(
         }
     }
 
+    /// <summary>Saves a content that belongs to no file, so it has no address. The caller has checked it, and keeps the result.</summary>
+    /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
+    public async Task<Content> StoreContentAsync(byte[] bytes, int width, int height)
+    {
+        var content = new Content(ids.Next(), bytes.Length, width, height);
+        await WriteAsync(content, bytes);
+        return content;
+    }
+
     public void Dispose()
     {
         foreach (var semaphore in _locks)

@@ -26,6 +26,11 @@ public static class NotificationKind
 
     /// <summary>A moderator changed a post or topic of the user.</summary>
     public const string Decision = "decision";
+
+    /// <summary>An earlier request got the user's seat of a ride; the ride was cancelled. The topic of such a notification is the channel,
+    /// and its post is the request.</summary>
+    public const string SeatLost = "seat-lost",
+        RideCancelled = "ride-off";
 }
 
 /// <summary>A notification.</summary>
@@ -57,7 +62,12 @@ public sealed record Notification(
     public DateTimeOffset At => Uuid7.TimeOf(Id);
 
     /// <summary>The page that it leads to.</summary>
-    public string Address =>
+    public string Address => Ride is null ? PostAddress : $"/c/{Topic:N}/rides/{Uri.EscapeDataString(Ride)}";
+
+    /// <summary>The id of the ride that it is about; null for other kinds.</summary>
+    public string? Ride { get; init; }
+
+    private string PostAddress =>
         Decision?.Property == DecisionProperty.PostsMoved ? $"/p/{Post}" // leads to the new place
         : IsVisible ? $"/t/{Topic}?at={Post}#p-{Post}"
         : "/notifications";
@@ -67,6 +77,8 @@ public sealed record Notification(
         Kind switch
         {
             NotificationKind.Reply => T["NotifiedReply", By],
+            NotificationKind.SeatLost => T["NotifiedSeatLost"],
+            NotificationKind.RideCancelled => T["NotifiedRideCancelled"],
             NotificationKind.Mention => T["NotifiedMention", By],
             NotificationKind.Decision => Decision!.Reason.Length > 0 ? T["NotifiedBecause", Decided, Decision.Reason] : Decided,
             NotificationKind.Conversation => T["NotifiedConversation", By],
@@ -153,6 +165,9 @@ public sealed class NotificationReader(
             AND e.kind NOT IN ('{NotificationKind.Decision}', '{NotificationKind.Reaction}') AND e.id < m.id))
         """;
 
+    /// <summary>It names only the ride, so it is shown also to somebody who cannot see the channel any more.</summary>
+    private const string IsAboutRide = $"m.kind IN ('{NotificationKind.SeatLost}', '{NotificationKind.RideCancelled}')";
+
     /// <summary>The decision gives a topic a title. The author of a hidden topic must not learn it.</summary>
     private const string IsNewTitle =
         $"EXISTS (SELECT 1 FROM decision t WHERE t.id = m.text_id AND t.property = '{DecisionProperty.Title}')";
@@ -170,11 +185,11 @@ public sealed class NotificationReader(
     /// <param name="before">A further condition, or an empty string.</param>
     private static string Addressed(string before, int limit) =>
         $"""
-            SELECT m.id, m.text_id, m.post_id, m.topic_id, m.author_id, m.kind,
-              (m.kind = '{NotificationKind.Decision}' AND m.named = '{NewMention.Closing}') AS closing,
+            SELECT m.id, m.text_id, m.post_id, m.topic_id, m.author_id, m.kind, IF({IsAboutRide}, m.named, NULL) AS ride,
+              (m.kind = '{NotificationKind.Decision}' AND m.named = '{NewMention.Closing}' OR {IsAboutRide}) AS closing,
               IF(m.kind = '{NotificationKind.Decision}', {Visible("m.topic_id")} OR NOT {IsNewTitle},
-                (m.author_id <> @me AND {Exists("m.post_id")} AND {Unmuted("m.topic_id")}
-                AND {Visible("m.topic_id")} AND {IsOnlyOne})) AS shown,
+                (({IsAboutRide} OR m.author_id <> @me AND {Exists("m.post_id")} AND {Unmuted("m.topic_id")}
+                AND {Visible("m.topic_id")}) AND {IsOnlyOne})) AS shown,
               {IsSeen} AS seen
             FROM (
               SELECT id, text_id, post_id, topic_id, account_id, author_id, kind, named FROM mention a
@@ -281,7 +296,9 @@ public sealed class NotificationReader(
         foreach (var found in page.Where(p => p.IsClosing || isStillOpen(p.Topic)))
         {
             var topic = visible.GetValueOrDefault(found.Topic);
-            if (found.Kind == NotificationKind.Decision)
+            if (found.Ride is { } ride)
+                items.Add(new(found.Id, found.Kind, found.Topic, T["ChannelTab.rides"], found.Post, null, 1, !found.Seen) { Ride = ride });
+            else if (found.Kind == NotificationKind.Decision)
             {
                 if (
                     decided.TryGetValue(found.Text, out var decision)
@@ -360,7 +377,8 @@ public sealed class NotificationReader(
                 1,
                 Convert.ToBoolean(r.shown),
                 Convert.ToBoolean(r.seen),
-                Convert.ToBoolean(r.closing)
+                Convert.ToBoolean(r.closing),
+                (string?)r.ride
             ))
             .Concat(
                 connection
@@ -447,6 +465,7 @@ public sealed class NotificationReader(
         int Posts,
         bool Shown,
         bool Seen,
-        bool IsClosing = false
+        bool IsClosing = false,
+        string? Ride = null
     );
 }

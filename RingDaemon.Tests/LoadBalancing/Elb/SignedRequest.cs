@@ -14,15 +14,15 @@ internal sealed partial class SignedRequest(NameValueCollection headers, byte[] 
 
     public string? SessionToken => headers["X-Amz-Security-Token"];
 
-    /// <summary>Whether it was signed with this secret, for Elastic Load Balancing in this region.</summary>
-    public bool IsSignedWith(string secret, string region)
+    /// <summary>Whether it was signed with this secret, for this service in this region.</summary>
+    public bool IsSignedWith(string secret, string region, string service = "elasticloadbalancing")
     {
         var names = _authorization.Groups["headers"].Value.Split(';');
         if (headers["X-Amz-Date"] is not { Length: 16 } time || !names.Contains("host") || !names.Contains("x-amz-date"))
             return false;
         var canonicalHeaders = string.Concat(names.Select(name => $"{name}:{headers[name]?.Trim()}\n"));
         var canonicalRequest = string.Join('\n', "POST", "/", "", canonicalHeaders, string.Join(';', names), Hash(body));
-        string[] scope = [time[..8], region, "elasticloadbalancing", "aws4_request"];
+        string[] scope = [time[..8], region, service, "aws4_request"];
         var toSign = string.Join('\n', "AWS4-HMAC-SHA256", time, string.Join('/', scope), Hash(Encoding.UTF8.GetBytes(canonicalRequest)));
         var signingKey = scope.Aggregate(Encoding.UTF8.GetBytes($"AWS4{secret}"), Hmac);
         return _authorization.Groups["signature"].Value == Convert.ToHexStringLower(Hmac(signingKey, toSign));

@@ -1,7 +1,7 @@
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Gossip;
-using Connect.RingDaemon.Heartbeats;
+using Connect.RingDaemon.Health.Heartbeats;
 using Connect.RingDaemon.Membership;
 
 namespace Connect.RingDaemon.Api.History;

@@ -1,0 +1,141 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Http.Json;
+using Connect.BoardWeb.Metrics;
+using Connect.BoardWeb.Publishing.Files;
+using Connect.BoardWeb.Tests.Applications;
+using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Security;
+using Connect.RingDaemon.Pools.Cache;
+using Xunit;
+using static Connect.BoardWeb.Tests.Applications.TestChannel;
+
+namespace Connect.BoardWeb.Tests.Publishing;
+
+/// <summary>Both boards use a real Redis server.</summary>
+public sealed class FileCacheTests(MariaDbStage ring) : IAsyncLifetime
+{
+    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
+
+    private LocalRedis _redis = null!;
+    private CacheServer _server = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _redis = new(ring.A.Settings, ring.A.Service<IClusterKeys>(), TimeProvider.System);
+        await _redis.StartAsync(1, default);
+        _server = (await _redis.ListAsync(default))[0];
+        await UseAsync(new([_server.Address]));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await UseAsync(Node.Pools.CacheLayout.None);
+        _redis.Release();
+    }
+
+    [Fact]
+    public async Task Cached_pictures_of_posts_and_galleries_cause_no_query()
+    {
+        using var gallery = await CreateAsync(ring, "gallery");
+        var photo = Photo(500); // two items
+        await JsonAsync(gallery.UploadAsync(gallery.Member, "cat", photo));
+        var (unused, used) = (await UploadAsync(), await UploadAsync());
+        await ring.TopicAsync(body: $"![a]({used})");
+        using var guest = ring.B.Client();
+        await CachedAsync(async () => Assert.Equal(photo, await gallery.ContentAsync(gallery.Member, "cat")));
+        await CachedAsync(() => guest.GetByteArrayAsync(unused));
+        await CachedAsync(() => guest.GetByteArrayAsync(used));
+
+        // Other keys and posts do not matter.
+        await JsonAsync(gallery.UploadAsync(gallery.Admin, "dog", Photo()));
+        await ring.TopicAsync();
+        using var trace = new SqlTrace();
+        await guest.GetByteArrayAsync(used);
+        Assert.DoesNotContain(trace.Statements, sql => sql.Contains("FROM file f", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_other_board_shows_a_replaced_picture_at_once_although_the_old_one_is_cached()
+    {
+        using var gallery = await CreateAsync(ring, "gallery");
+        using var reader = ring.Admin(ring.B);
+        foreach (var photo in new[] { Photo(), Photo(), Photo() })
+        {
+            await JsonAsync(gallery.UploadAsync(gallery.Admin, "cat", photo));
+            Assert.Equal(photo, await gallery.ContentAsync(reader, "cat"));
+            await CachedAsync(() => gallery.ContentAsync(reader, "cat"));
+        }
+    }
+
+    [Fact]
+    public async Task A_cached_file_that_is_deleted_or_becomes_private_is_refused_at_once()
+    {
+        using var admin = ring.Admin(ring.B);
+        using var guest = ring.B.Client();
+        var (deleted, hidden) = (await UploadAsync(), await UploadAsync());
+        await CachedAsync(() => guest.GetByteArrayAsync(deleted));
+        await JsonAsync(admin.DeleteAsync($"/api/v1/files/{deleted.Split('/')[2]}"));
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(deleted)).StatusCode);
+
+        await CachedAsync(() => guest.GetByteArrayAsync(hidden));
+        await JsonAsync(
+            admin.PostAsJsonAsync(
+                "/api/v1/channels/general/topics",
+                new
+                {
+                    title = "Private",
+                    body = $"![a]({hidden})",
+                    audience = "moderators",
+                }
+            ),
+            201
+        );
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(hidden)).StatusCode);
+    }
+
+    [Theory]
+    [InlineData("-KILL")]
+    [InlineData("-STOP")]
+    public async Task A_dead_or_frozen_cache_node_causes_misses_and_no_errors(string signal)
+    {
+        using var guest = ring.B.Client(retries: false);
+        var (address, misses) = (await UploadAsync(), ring.B.Service<BoardMetrics>().CacheMisses);
+        var bytes = await guest.GetByteArrayAsync(address);
+        await CachedAsync(() => guest.GetByteArrayAsync(address));
+        await Process.Start("/bin/kill", [signal, _server.Id["process ".Length..]]).WaitForExitAsync();
+        var before = misses.Value;
+        for (var i = 0; i < 20; i++)
+            Assert.Equal(bytes, await guest.GetByteArrayAsync(address));
+        Assert.Equal(before + 20, misses.Value);
+    }
+
+    /// <summary>Repeats a request until it needs no statement. Tokens and channels are read again every few seconds.</summary>
+    private static Task CachedAsync(Func<Task> request) =>
+        Wait.UntilAsync(
+            async () =>
+            {
+                using var trace = new SqlTrace();
+                await request();
+                return trace.Statements.Count == 0;
+            },
+            Deadline,
+            "a request without a query"
+        );
+
+    private async Task<string> UploadAsync()
+    {
+        using var admin = ring.Admin(ring.A);
+        return (string)(await JsonAsync(admin.PostAsync("/api/v1/files?name=a.png", new ByteArrayContent(Photo())), 201))["address"]!;
+    }
+
+    private async Task UseAsync(Node.Pools.CacheLayout layout)
+    {
+        (ring.A.Daemon.Cache, ring.B.Daemon.Cache) = (layout, layout);
+        await Wait.UntilAsync(
+            () => Task.FromResult(new[] { ring.A, ring.B }.All(node => node.Service<FileCache>().IsOn == layout.Nodes.Count > 0)),
+            Deadline,
+            "the boards have the layout"
+        );
+    }
+}

@@ -1,0 +1,46 @@
+using Connect.BoardWeb.Publishing.Files;
+using Connect.BoardWeb.Ring;
+using Connect.BoardWeb.Web;
+using Connect.Node;
+using Connect.Node.Pools;
+
+namespace Connect.BoardWeb.Api.Health;
+
+/// <summary>Tells the daemon how much this board works, and learns from it where the cache nodes are (docs/pools.md).</summary>
+public sealed class UsageReporter(TrafficMeter meter, FileCache cache, ConsoleClient daemon, TimeProvider time) : BackgroundService
+{
+    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1),
+        PaceWithoutPools = TimeSpan.FromSeconds(3);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        try
+        {
+            for (var reported = meter.Total; ; )
+            {
+                var total = meter.Total;
+                var answer = await SendAsync(total.Minus(reported), stoppingToken);
+                reported = total;
+                if (answer is not null)
+                    cache.Use(answer.Layout);
+                await time.NextTickAsync(answer?.IsOn == true || cache.IsOn ? Pace : PaceWithoutPools, stoppingToken);
+            }
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // Stopping.
+        }
+    }
+
+    private async Task<UsageReceived?> SendAsync(Usage usage, CancellationToken cancel)
+    {
+        try
+        {
+            return await daemon.SendUsageAsync(usage, cancel);
+        }
+        catch (RingDaemonException)
+        {
+            return null; // DaemonProbe detects a daemon that does not answer
+        }
+    }
+}

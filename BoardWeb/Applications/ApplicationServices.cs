@@ -1,0 +1,17 @@
+using Connect.BoardWeb.Applications.Documents;
+using Connect.BoardWeb.Applications.Galleries;
+using Connect.BoardWeb.Applications.Rides;
+
+namespace Connect.BoardWeb.Applications;
+
+/// <summary>Registers the data service, and the galleries and rides that use it.</summary>
+internal static class ApplicationServices
+{
+    public static void AddApplications(this IServiceCollection services)
+    {
+        services.AddSingleton<DocumentStore>().AddSingleton<Collections>().AddSingleton<CollectionTokens>();
+        services.AddSingleton<DocumentWatch>().AddHostedService(p => p.GetRequiredService<DocumentWatch>());
+        services.AddSingleton<ContributionRules>().AddSingleton<GalleryReader>().AddSingleton<GalleryWriter>();
+        services.AddSingleton<RideReader>().AddSingleton<RideWriter>().AddHostedService<RideNotices>();
+    }
+}

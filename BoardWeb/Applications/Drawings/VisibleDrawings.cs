@@ -1,0 +1,22 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Topics;
+
+namespace Connect.BoardWeb.Applications.Drawings;
+
+/// <summary>Finds drawings for readers. A drawing has the readers of its topic.</summary>
+public sealed class VisibleDrawings(TopicReader topics, TopicDirectory directory, DrawingWatch watch)
+{
+    /// <summary>Null if the topic has no drawing, or if the user cannot see it.</summary>
+    /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
+    public async Task<OpenDrawing?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel) =>
+        await topics.FindToWriteAsync(id, user, cancel) is { Drawing: { } format } topic
+            ? await watch.OpenAsync(topic.Id, format, cancel)
+            : null;
+
+    /// <summary>True if guests can see the topic.</summary>
+    /// <inheritdoc cref="FindAsync" path="/exception"/>
+    public async Task<bool> IsPublicAsync(Guid topic, CancellationToken cancel) =>
+        (await directory.DecidedAsync(cancel)).IsSeenBy(Viewer.Of(Identity.Guest), topic);
+}

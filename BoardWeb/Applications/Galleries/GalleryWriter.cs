@@ -1,0 +1,129 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Applications.Documents;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Publishing.Files;
+using Connect.Node.Files;
+
+namespace Connect.BoardWeb.Applications.Galleries;
+
+/// <summary>A picture that somebody sends.</summary>
+/// <param name="Name">The name of the file; can be any text.</param>
+/// <param name="KeepsOriginal">The sender can read these exact bytes again.</param>
+public sealed record PictureUpload(string? Key, string? Name, byte[] Bytes, bool KeepsOriginal = false);
+
+/// <summary>Adds, replaces and deletes the pictures of galleries. It checks everything itself. When a method returns, all nodes that are
+/// alive show the result.</summary>
+public sealed class GalleryWriter(
+    DocumentStore store,
+    FileStorage storage,
+    PictureConverter converter,
+    ContributionRules rules,
+    ChannelReader channels,
+    TimeProvider time
+)
+{
+    /// <summary>The side of a thumbnail in pixels. The grid shows half of it, for screens with a high resolution.</summary>
+    private const int ThumbnailSide = 400;
+
+    /// <summary>Only the person who added a picture and moderators can replace or delete it.</summary>
+    public static bool MayChange(Guid author, ClaimsPrincipal user) => Identity.AccountOf(user) == author || Identity.MayModerate(user);
+
+    /// <summary>Adds a picture, or replaces the one with this key.</summary>
+    public async Task<(WriteResult? Result, Refusal? Refusal)> SaveAsync(
+        ClaimsPrincipal user,
+        ChannelView gallery,
+        PictureUpload upload,
+        CancellationToken cancel
+    )
+    {
+        var (key, collection, author) = (upload.Key!, PictureEntry.CollectionOf(gallery), Identity.AccountOf(user)!.Value);
+        var kind = FileKind.Of(upload.Bytes);
+        var refusal = Refusal.OfFields(
+            StatusCodes.Status422UnprocessableEntity,
+            ("key", DocumentRules.KeyFault(key)),
+            ("file", kind is { IsPicture: true } ? null : T["Gallery.NoPicture"])
+        ) ?? await rules.WhyNotAsync(user, gallery, key, cancel);
+        if (refusal is not null)
+            return (null, refusal);
+        if (await store.FindAsync(collection, key, cancel) is { } taken && !MayChange(taken.Author, user))
+            return (null, Taken);
+        var stored = await storage.StoreAsync(upload.Name, upload.Bytes, user, cancel);
+        if (stored.File is not { } file)
+            return (null, new(stored.Status, [("file", stored.Fault ?? T["DatabaseSlow"])]));
+
+        var entry = new PictureEntry(file.Id, Original: upload.KeepsOriginal ? await storage.StoreContentAsync(upload.Bytes, 0, 0) : null);
+        if (
+            Math.Min(file.Whole.Width, file.Whole.Height) > ThumbnailSide
+            && (await converter.DrawAsync(upload.Bytes, kind!, ThumbnailSide, cancel)).Picture is { Whole: var small, Kind.Type: var type }
+        )
+            entry = entry with
+            {
+                Thumbnail = await storage.StoreContentAsync(small.Bytes, small.Width, small.Height),
+                ThumbnailType = type,
+            };
+        // The channel is no topic, so only the owner can use the file's own address.
+        var result = await ChangeAsync(user, gallery, key, entry, next => [new NewFileUse(next(), file.Id, gallery.Id, author)], cancel);
+        return (result, result is null ? Taken : null);
+    }
+
+    /// <summary>Deletes the picture with this key, if there is one.</summary>
+    public async Task<(WriteResult? Result, Refusal? Refusal)> DeleteAsync(
+        ClaimsPrincipal user,
+        ChannelView gallery,
+        string key,
+        CancellationToken cancel
+    )
+    {
+        if (ContributionRules.WhyClosed(user, gallery) is { } closed)
+            return (null, closed);
+        if (DocumentRules.KeyFault(key) is not null || await store.FindAsync(PictureEntry.CollectionOf(gallery), key, cancel) is null)
+            return (WriteResult.Unchanged, null);
+        var result = await ChangeAsync(user, gallery, key, null, _ => [], cancel);
+        return (result, result is null ? new(StatusCodes.Status403Forbidden, T["OnlyAuthorAndModerators"]) : null);
+    }
+
+    /// <summary>Deletes all pictures of all galleries. The caller has checked that the user is an administrator.</summary>
+    public async Task ClearAsync(ClaimsPrincipal administrator, CancellationToken cancel)
+    {
+        var by = Identity.AccountOf(administrator)!.Value;
+        foreach (var gallery in (await channels.AllAsync(administrator, cancel)).Where(c => c.Kind == ChannelKind.Gallery))
+            await store.ClearAsync(
+                PictureEntry.CollectionOf(gallery),
+                by,
+                next => [new NewDecision(next(), gallery.Id, DecisionProperty.GalleryCleared, "", by, "")],
+                CancellationToken.None
+            );
+        await Task.Delay(DocumentWatch.Lease, time, CancellationToken.None);
+    }
+
+    private static Refusal Taken => new(StatusCodes.Status409Conflict, [("key", T["Gallery.KeyTaken"])]);
+
+    /// <summary>Null if the key belongs to somebody else.</summary>
+    private async Task<WriteResult?> ChangeAsync(
+        ClaimsPrincipal user,
+        ChannelView gallery,
+        string key,
+        PictureEntry? entry,
+        Func<Func<Guid>, NewRow[]> rows,
+        CancellationToken cancel
+    )
+    {
+        var author = Identity.AccountOf(user)!.Value;
+        var change = new DocumentChange(PictureEntry.CollectionOf(gallery), key, author, entry)
+        {
+            If = current => current is null || MayChange(current.Author, user),
+            With = (next, current) =>
+                current is null || current.Author == author
+                    ? rows(next)
+                    : [.. rows(next), new NewDecision(next(), gallery.Id, DecisionProperty.Removed, key, author, "")],
+        };
+        var (result, before) = await store.WriteAsync(change, cancel);
+        if (result is not null && before is not null)
+            await Task.Delay(DocumentWatch.Lease, time, CancellationToken.None); // boards may remember the old picture
+        return result;
+    }
+}

@@ -1,0 +1,80 @@
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Pages.Accounts;
+using Connect.BoardWeb.Ring;
+using Connect.BoardWeb.Web;
+using Connect.Node.Pools;
+using Connect.Node.Ring;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Mvc;
+
+namespace Connect.BoardWeb.Pages.Ops;
+
+/// <summary>The console's page for the pools of cache nodes and board nodes (docs/pools.md). The script of an open page asks the same two
+/// handlers as on the first page.</summary>
+[Authorize(Roles = Roles.Administrator)]
+public sealed class PoolsModel(ConsoleClient daemon, LastWrite lastWrite) : BoardPage(lastWrite)
+{
+    /// <summary>The query parameter of the redirect after an action.</summary>
+    public const string DoneQuery = "done";
+
+    private PoolChange? _refused;
+
+    /// <summary>Null if the daemon does not answer.</summary>
+    public PoolReport? Report { get; private set; }
+
+    /// <summary>Why an action was refused, or the report is missing.</summary>
+    public string? Fault { get; private set; }
+
+    /// <summary>The values for the forms.</summary>
+    public PoolSettings Entered => _refused?.ApplyTo(Report!.Settings) ?? Report!.Settings;
+
+    public Task OnGetAsync(CancellationToken cancel) => ReadAsync(cancel);
+
+    public Task<IActionResult> OnGetRingAsync(CancellationToken cancel) => PartAsync("_Workers", cancel);
+
+    public Task<IActionResult> OnGetHistoryAsync(CancellationToken cancel) => PartAsync("_PoolCharts", cancel);
+
+    public async Task<IActionResult> OnPostChangeAsync([Bind(Prefix = "")] PoolChange change, CancellationToken cancel) =>
+        ModelState.IsValid && change.IsFinite ? await RunAsync(new() { Change = change }, cancel) : BadRequest();
+
+    public Task<IActionResult> OnPostKillAsync(string? worker, CancellationToken cancel) => RunAsync(new() { Kill = worker }, cancel);
+
+    public Task<IActionResult> OnPostClearAsync(CancellationToken cancel) => RunAsync(new() { Clear = true }, cancel);
+
+    private async Task<IActionResult> PartAsync(string name, CancellationToken cancel)
+    {
+        await ReadAsync(cancel);
+        return Report is null ? StatusCode(StatusCodes.Status503ServiceUnavailable) : Partial(name, this);
+    }
+
+    private async Task ReadAsync(CancellationToken cancel)
+    {
+        try
+        {
+            Report = await daemon.PoolsAsync(cancel);
+        }
+        catch (RingDaemonException e)
+        {
+            Fault ??= e.Message;
+        }
+    }
+
+    private async Task<IActionResult> RunAsync(PoolOrder order, CancellationToken cancel)
+    {
+        if (RequiresRecentSignInAttribute.Redirect(HttpContext) is { } signIn)
+            return signIn;
+        try
+        {
+            Fault = (await daemon.OrderAsync(order, OperatorName.OfAccount(User.Identity!.Name!, Me!.Value), cancel)).Fault;
+        }
+        catch (RingDaemonException e)
+        {
+            Fault = e.Message;
+        }
+        if (Fault is null)
+            return LocalRedirect($"/ops/pools?{DoneQuery}=1");
+        _refused = order.Change;
+        await ReadAsync(cancel);
+        return FormWithErrors(StatusCodes.Status409Conflict);
+    }
+}

@@ -1,0 +1,88 @@
+using System.Collections.Concurrent;
+using Connect.BoardWeb.Metrics;
+using Connect.Node.Pools;
+using Connect.Node.Security;
+using StackExchange.Redis;
+
+namespace Connect.BoardWeb.Publishing.Files;
+
+/// <summary>The contents of files on the cache nodes (docs/pools.md#the-cache). A content never changes, so an item is never outdated. No
+/// method fails: a node that is dead or slow causes misses. Thread-safe.</summary>
+public sealed class FileCache(IClusterKeys keys, BoardMetrics metrics, TimeProvider time) : IDisposable
+{
+    /// <summary>A slower lookup counts as a miss. 250 ms.</summary>
+    private static readonly TimeSpan Deadline = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>A node is not asked for this time after a failure, so that few requests wait for it. 1 s.</summary>
+    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(1);
+
+    /// <summary>So that erased files also leave the cache. One day.</summary>
+    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(1);
+
+    /// <summary>The maximum number of items that are being stored. Further ones are not cached.</summary>
+    private const int MaxStoring = 32;
+
+    private readonly CacheConnections _connections = new(keys, isDaemon: false);
+    private readonly ConcurrentDictionary<CacheAddress, long> _failedAt = new();
+    private volatile CacheLayout _layout = CacheLayout.None;
+    private int _storing;
+
+    public bool IsOn => _layout.Nodes.Count > 0;
+
+    /// <summary>Takes the current layout from the daemon.</summary>
+    public void Use(CacheLayout layout)
+    {
+        if (!IsOn && layout.Nodes.Count == 0)
+            return; // a board without a cache never loads the client library
+        _connections.Use([.. layout.Nodes.OfType<CacheAddress>()]);
+        _layout = layout;
+        foreach (var node in _failedAt.Keys.Except(layout.Nodes))
+            _failedAt.TryRemove(node!, out _);
+    }
+
+    /// <summary>An item; null for a miss.</summary>
+    /// <param name="length">Its size in bytes. An item with another size is a miss.</param>
+    public async Task<byte[]?> FindAsync(string key, int length)
+    {
+        var (node, found) = (_layout.NodeOf(key), (byte[]?)null);
+        try
+        {
+            if (ItemsOf(node) is { } items)
+                found = await items.StringGetAsync(key).WaitAsync(Deadline, time);
+        }
+        catch (Exception e) when (CacheConnections.IsFailure(e))
+        {
+            _failedAt[node!] = time.GetTimestamp();
+        }
+        var isHit = found?.Length == length;
+        (isHit ? metrics.CacheHits : metrics.CacheMisses).Inc();
+        return isHit ? found : null;
+    }
+
+    /// <summary>Stores an item in the background.</summary>
+    public void Add(string key, byte[] bytes) => _ = AddAsync(key, bytes);
+
+    public void Dispose() => _connections.Dispose();
+
+    private async Task AddAsync(string key, byte[] bytes)
+    {
+        try
+        {
+            if (Interlocked.Increment(ref _storing) <= MaxStoring && ItemsOf(_layout.NodeOf(key)) is { } items)
+                await items.StringSetAsync(key, bytes, Lifetime);
+        }
+        catch (Exception e) when (CacheConnections.IsFailure(e))
+        {
+            // The next lookup is a miss.
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _storing);
+        }
+    }
+
+    private IDatabase? ItemsOf(CacheAddress? node) =>
+        node is null || (_failedAt.TryGetValue(node, out var at) && time.GetElapsedTime(at) < Rest)
+            ? null
+            : _connections.Find(node)?.GetDatabase();
+}

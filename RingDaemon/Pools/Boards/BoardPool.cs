@@ -1,0 +1,114 @@
+using Connect.Node.Pools;
+using Connect.RingDaemon.Audit;
+using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Membership;
+
+namespace Connect.RingDaemon.Pools.Boards;
+
+/// <summary>Keeps the ring at the wanted size, one node at a time. It never removes a node that an operator added.</summary>
+/// <param name="host">Null if this ring has no way to start nodes.</param>
+public sealed class BoardPool(IMembership membership, UpgradeLock upgrade, IAudit audit, TimeProvider time, IBoardHost? host = null) : IPool
+{
+    /// <summary>A worker is replaced when it has been down for this time, so that restarts by others can finish. 10 s.</summary>
+    private static readonly TimeSpan MaxDown = TimeSpan.FromSeconds(10);
+
+    /// <summary>The pause after an action that failed. 30 s.</summary>
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(30);
+
+    /// <summary>Gossip needs a moment to show the result of an action. 3 s.</summary>
+    private static readonly TimeSpan GossipDelay = TimeSpan.FromSeconds(3);
+
+    private IReadOnlyList<BoardWorker> _workers = [];
+    private Dictionary<string, long> _downSince = [];
+    private Task _action = Task.CompletedTask;
+    private volatile string? _fault;
+
+    public PoolKind Kind => PoolKind.Board;
+
+    public string? WhyImpossible =>
+        host is null ? "This ring cannot start board nodes. That needs a local ring, or workers:ec2:boardTemplate (docs/pools.md)." : null;
+
+    public int FixedNodes => Members.Count(m => _workers.All(w => w.Member?.Name != m.Name));
+
+    private List<Member> Members => [.. membership.Current.Members.Where(m => m.Liveness != Liveness.Left)];
+
+    public async Task<PoolState> StepAsync(PoolSettings settings, CancellationToken cancel)
+    {
+        if (host is null)
+            return new(Members.Count, true, [], settings.Board.Mode == PoolMode.Off ? null : WhyImpossible);
+        var isIdle = _action.IsCompleted; // before the list, which must show the result of the action
+        _workers = await host.ListAsync(Members, cancel);
+        _downSince = _workers
+            .Where(w => StateOf(w) == WorkerState.Failed)
+            .DistinctBy(w => w.Name)
+            .ToDictionary(w => w.Name, w => _downSince.GetValueOrDefault(w.Name, time.GetTimestamp()));
+        var wanted = settings.Board.Mode == PoolMode.Off ? 0 : Math.Max(0, settings.Board.Size - FixedNodes);
+        var isSettled = isIdle && _workers.Count == wanted && _workers.All(w => StateOf(w) == WorkerState.Ready);
+        if (isSettled)
+            _fault = null;
+        else if (isIdle && upgrade.HeldBy is null)
+            _action = Begin(host, wanted, cancel);
+        return new(
+            Members.Count,
+            isSettled,
+            [.. _workers.Select(w => new Worker(w.Name, StateOf(w), w.Member?.Facts.WebUrl ?? "", w.Id))],
+            _fault
+        );
+    }
+
+    public Task KillAsync(string name, CancellationToken cancel) => host!.KillAsync(_workers.First(w => w.Name == name), cancel);
+
+    public Usage TakeUsage(Usage boards) => boards;
+
+    public void Release() => (_workers, _downSince, _fault) = ([], [], null);
+
+    private static WorkerState StateOf(BoardWorker worker) =>
+        worker switch
+        {
+            { HasEnded: true } or { Member.Liveness: Liveness.Unreachable } => WorkerState.Failed,
+            { Member.Facts.Phase: Phase.Leaving } => WorkerState.Draining,
+            { Member.Facts: { Phase: Phase.Maintenance } or { Phase: Phase.Serving, MysqlUp: true, WebUp: true } } => WorkerState.Ready,
+            { Member.Facts: { MysqlUp: false } or { Phase: Phase.Serving } } => WorkerState.Failed,
+            _ => WorkerState.Starting,
+        };
+
+    private Task Begin(IBoardHost nodes, int wanted, CancellationToken cancel)
+    {
+        var need = $"the pool needs {FixedNodes + wanted} nodes, and has {FixedNodes + _workers.Count}";
+        if (_workers.FirstOrDefault(w => _downSince.TryGetValue(w.Name, out var at) && time.GetElapsedTime(at) > MaxDown) is { } failed)
+            return RunAsync($"replace {failed.Name}", "it is down", () => nodes.RecoverAsync(failed, cancel), cancel);
+        if (_workers.Any(w => StateOf(w) is WorkerState.Starting or WorkerState.Failed))
+            return Task.CompletedTask;
+        if (_workers.Count < wanted)
+            return RunAsync("add a board node", need, () => ThenAsync(nodes.AddAsync(cancel), "it was started"), cancel);
+        // A removal that an earlier controller began is completed first.
+        var surplus = _workers.FirstOrDefault(w => StateOf(w) == WorkerState.Draining)
+            ?? _workers.LastOrDefault(w => w.Name != PoolController.ControllerOf(membership.Current)?.Name);
+        return surplus is null
+            ? Task.CompletedTask
+            : RunAsync($"remove {surplus.Name}", need, () => ThenAsync(nodes.RemoveAsync(surplus, cancel), "it has left the ring"), cancel);
+
+        static async Task<string> ThenAsync(Task action, string outcome)
+        {
+            await action;
+            return outcome;
+        }
+    }
+
+    private async Task RunAsync(string action, string reason, Func<Task<string>> run, CancellationToken cancel)
+    {
+        var began = time.GetTimestamp();
+        try
+        {
+            audit.Add(action, reason, $"{await run()}, after {time.GetElapsedTime(began).TotalSeconds:0} s");
+            _fault = null;
+            await Task.Delay(GossipDelay, time, cancel);
+        }
+        catch (WorkerException e)
+        {
+            _fault = $"It could not {action}: {e.Message}";
+            audit.AddFailure(action, reason, $"failed: {e.Message}");
+            await Task.Delay(RetryAfter, time, cancel);
+        }
+    }
+}
