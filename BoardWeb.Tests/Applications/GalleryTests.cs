@@ -1,8 +1,10 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text;
+using System.Text.Json.Nodes;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
+using Dapper;
 using SixLabors.ImageSharp;
 using Xunit;
 using static Connect.BoardWeb.Tests.Applications.TestChannel;
@@ -141,6 +143,27 @@ public sealed class GalleryTests(MariaDbStage ring, MySqlStage mysql)
         Assert.NotNull((await admin.SendAsync("#confirm")).QuerySelector("#done"));
         await FailsAsync(404, gallery.CallAsync(gallery.Member, "key/dog"));
         await JsonAsync(gallery.UploadAsync(gallery.Admin, "dog", Photo()));
+    }
+
+    [Fact]
+    public async Task A_repeated_upload_stores_nothing_again_and_an_administrator_can_erase_it()
+    {
+        using var gallery = await CreateAsync(ring, "gallery");
+        var (key, photo) = (PageTests.Unique(), Photo());
+        for (var i = 0; i < 2; i++)
+            await JsonAsync(gallery.UploadAsync(gallery.Member, key, photo));
+        var bodies = await ring.SqlAsync(c =>
+            c.Query<string>("SELECT DISTINCT body FROM document WHERE doc_key = @key", new { key }).AsList()
+        );
+        var entry = JsonNode.Parse(Assert.Single(bodies))!;
+        Assert.NotNull(entry["original"]!["id"]); // the daemons find it under these names
+
+        using var admin = new PlainBrowser(ring.A.Url);
+        await admin.SignInAsync("administrator", ring.Token);
+        await admin.GoAsync($"/c/{gallery.Slug}/pictures/{key}");
+        Assert.Empty((await admin.SendAsync("#erase", ("reason", "a law"))).QuerySelectorAll(".pictures li"));
+        var erased = $"SELECT reason FROM decision WHERE property = 'erased' AND subject_id = 0x{(Guid)entry["file"]!:N}";
+        Assert.Equal("a law", await ring.SqlAsync(c => c.QuerySingle<string>(erased)));
     }
 
     private static async Task<string> TextAsync(Task<HttpResponseMessage> request) => await (await request).Content.ReadAsStringAsync();

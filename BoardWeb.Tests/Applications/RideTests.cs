@@ -47,6 +47,27 @@ public sealed class RideTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     [Fact]
+    public async Task A_moderator_removes_the_texts_of_a_ride_also_after_its_driver_has_cancelled_it()
+    {
+        using var channel = await CreateAsync(ring, "rides");
+        var offer = new
+        {
+            from = "Buy pills",
+            to = "Bonn",
+            departure = $"{Day}T08:00",
+            seats = 1,
+            note = "Buy pills",
+        };
+        var rides = $"/api/v1/channels/{channel.Slug}/rides";
+        var ride = $"{rides}/{(await JsonAsync(channel.Member.PostAsJsonAsync(rides, offer), 201))["id"]}";
+        await JsonAsync(channel.Member.DeleteAsync(ride));
+        Assert.Equal("Bonn", await FindAsync(channel, ""));
+        await JsonAsync(channel.Admin.DeleteAsync(ride));
+        Assert.Equal("", await FindAsync(channel, ""));
+        Assert.DoesNotContain("pills", await channel.Member.GetStringAsync(ride), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_seat_goes_to_an_earlier_request_that_arrives_later_and_the_other_person_is_told_once()
     {
         using var channel = await CreateAsync(ring, "rides");

@@ -165,18 +165,14 @@ internal static class GalleryEndpoints
         return json;
     }
 
-    /// <summary>The gallery that the form names, else the default one, else the oldest one.</summary>
-    private static async Task<ChannelView?> GalleryAsync(HttpContext context, ChannelReader channels)
-    {
-        var (user, cancel) = (context.User, context.RequestAborted);
-        if ((string?)context.Request.Form["gallery"] is { } slug)
-            return await channels.FindAsync(ChannelKind.Gallery, slug, user, cancel);
-        // A gallery that another node has just created is not in memory yet.
-        return Preferred(await channels.OfKindAsync(ChannelKind.Gallery, user, cancel)) ?? Preferred(await channels.AllAsync(user, cancel));
-
-        static ChannelView? Preferred(List<ChannelView> found) =>
-            found.Where(c => c is { Kind: ChannelKind.Gallery, IsDeleted: false }).MinBy(c => (c.Slug != DefaultSlug, c.Id));
-    }
+    /// <summary>The gallery that the form names, else the default one.</summary>
+    private static Task<ChannelView?> GalleryAsync(HttpContext context, ChannelReader channels) =>
+        channels.FindAsync(
+            ChannelKind.Gallery,
+            (string?)context.Request.Form["gallery"] ?? DefaultSlug,
+            context.User,
+            context.RequestAborted
+        );
 
     private static IResult NoGallery() => Failure(404, "There is no such gallery. Create a channel of the kind 'gallery' at /new-channel.");
 }

@@ -44,6 +44,13 @@ public sealed partial class PostErasure(BoardDatabase database, FileReader files
     /// <summary>Only administrators can erase a post.</summary>
     public static bool MayErase(PostView post, ClaimsPrincipal user) => Identity.MayAdminister(user) && !post.IsErased;
 
+    /// <summary>The decisions that erase a file.</summary>
+    public static NewRow[] OfFile(Func<Guid> next, Guid file, Guid by, string reason) =>
+        [
+            new NewDecision(next(), file, DecisionProperty.Hidden, DecisionProperty.Yes, by, reason),
+            new NewDecision(next(), file, DecisionProperty.Erased, "file", by, reason),
+        ];
+
     /// <summary>The error in the reason, or null. The reason stays visible for moderators.</summary>
     public static string? ReasonFault(string? reason) => UserText.IsInvisible(reason) ? T["EraseReasonMissing"] : PostRules.Reason(reason);
 
@@ -100,13 +107,7 @@ public sealed partial class PostErasure(BoardDatabase database, FileReader files
                             new NewDecision(next(), copy, DecisionProperty.Erased, "post", author, reason),
                         }
                     ),
-                    .. plan.Files.SelectMany(f =>
-                        new[]
-                        {
-                            new NewDecision(next(), f.Id, DecisionProperty.Hidden, DecisionProperty.Yes, author, reason),
-                            new NewDecision(next(), f.Id, DecisionProperty.Erased, "file", author, reason),
-                        }
-                    ),
+                    .. plan.Files.SelectMany(f => OfFile(next, f.Id, author, reason)),
                 ]
             )
         );

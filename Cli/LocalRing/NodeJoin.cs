@@ -26,6 +26,9 @@ internal sealed class NodeJoin(RingFolder folder, IRingProgress progress)
 {
     public async Task<string> RunAsync(JoinOptions options, CancellationToken cancel)
     {
+        // The pool tries again and again. Each attempt must not leave another node behind.
+        if (options.ForPool && RingDescription.Load(folder).Nodes.FirstOrDefault(n => n is { ForPool: true, Newcomer: true }) is { } begun)
+            return await ResumeAsync(begun, options.Timeout, cancel);
         RingDescription ring;
         RingNode node;
         NodeProcesses processes;
@@ -79,6 +82,17 @@ internal sealed class NodeJoin(RingFolder folder, IRingProgress progress)
                 e
             );
         }
+    }
+
+    private async Task<string> ResumeAsync(RingNode node, TimeSpan timeout, CancellationToken cancel)
+    {
+        var ring = RingDescription.Load(folder);
+        var processes = new NodeProcesses(folder, ring, await ServerPrograms.FindAsync(ring.Engine, progress, cancel), Programs.Find());
+        using (await FolderLock.TakeAsync(folder, cancel))
+            foreach (var part in Enum.GetValues<NodePart>().Where(part => folder.Node(node.Name).Process(part).Running is null))
+                processes.Start(node, part);
+        await new NodeReadiness(folder, ring, processes).RunAsync(node.Name, timeout, cancel);
+        return node.Name;
     }
 
     /// <summary>Removes the new node from the ring's folder. The caller has locked the folder.</summary>

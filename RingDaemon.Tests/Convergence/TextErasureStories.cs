@@ -51,6 +51,23 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
             """,
             post
         );
+        // A gallery has the original of this file, next to a document that is not JSON.
+        await WriteAsync(
+            pair[0],
+            "INSERT INTO file_use (id, node, file_id, topic_id, author_id) VALUES (@id, 1, @post, @post, @post)",
+            file
+        );
+        await WriteAsync(
+            pair[0],
+            """
+            INSERT INTO file_part (id, node, content_id, number, bytes) VALUES (@id, 1, @id2, 0, @secret);
+            INSERT INTO document (id, node, collection, doc_key, author_id, body)
+            VALUES (@id, 1, CONCAT('gallery:', LOWER(HEX(@post))), 'a', @post,
+                JSON_OBJECT('file', HEX(@post), 'original', JSON_OBJECT('id', HEX(@id2)))),
+              (@id2, 1, CONCAT('gallery:', LOWER(HEX(@post))), 'b', @post, '{')
+            """,
+            file
+        );
         // Another node answered the same request too, so there is a second row with the same text.
         var twin = await WritePostAsync(pair[0], Secret, keyOf: post);
         var (topic, opening) = await WriteTopicAsync(pair[0], null);
@@ -63,7 +80,7 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
 
         var changed = await left.TextErasure.RunAsync(Cancel);
         Assert.Equal(
-            (4, 2, 1, 1, 1, 2),
+            (4, 2, 1, 1, 1, 3),
             (changed["post"], changed["post_revision"], changed["mention"], changed["report"], changed["file"], changed["file_part"])
         );
         Assert.Empty(await left.TextErasure.RunAsync(Cancel)); // a second run changes nothing

@@ -85,20 +85,28 @@ public sealed class Ec2PoolTests : IDisposable
 
         Join("n4!", 0);
         await StepsAsync(4, state => state.Fault?.Contains("may have posts", StringComparison.Ordinal) == true);
-        Assert.False(Assert.Single(_ec2.Instances).IsTerminated);
+        await StepsAsync(4, state => _ec2.Instances.Count == 2); // the pool does not wait for the repair
+        Assert.False(_ec2.Instances[0].IsTerminated);
         await pool.KillAsync("n4", Cancel);
-        await StepsAsync(4, state => _ec2.Instances.Count == 2);
+        await StepsAsync(4, state => !orders.IsEmpty && state.Workers.Count == 1);
         Assert.Equal(["/v1/forget"], orders);
 
+        Join("n5", 1, "n1 n2 n3!");
+        await StepsAsync(3, state => state.Fault?.Contains("while n3 is unreachable", StringComparison.Ordinal) == true);
         Join("n5", 1);
         await StepsAsync(3, state => state.Fault?.EndsWith("still draining", StringComparison.Ordinal) == true);
         Assert.False(_ec2.Instances[1].IsTerminated);
-        isDrained = true;
+        membership.Current = Members.View("n1 n2 n3"); // it has left, and the answer was lost
         await StepsAsync(3, state => state is { IsSettled: true, Size: 3 } && _ec2.Instances[1].IsTerminated);
 
-        void Join(string word, int instance)
+        await StepsAsync(4, state => _ec2.Instances.Count == 3);
+        Join("n6", 2);
+        isDrained = true;
+        await StepsAsync(3, state => state is { IsSettled: true, Size: 3 } && _ec2.Instances[2].IsTerminated);
+
+        void Join(string word, int instance, string others = "n1 n2 n3")
         {
-            var view = Members.View($"n1 n2 n3 {word}");
+            var view = Members.View($"{others} {word}");
             var facts = view.Members[3].Facts with
             {
                 DaemonUrl = $"http://{_ec2.Instances[instance].Address}:7081",

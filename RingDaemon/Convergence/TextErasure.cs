@@ -18,6 +18,9 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
     /// <summary>The maximum number of ids in one statement.</summary>
     private const int MaxIdsPerStatement = 500;
 
+    /// <summary>ER_NO_SUCH_TABLE.</summary>
+    private const int NoSuchTableError = 1146;
+
     private const string NoHash = "REPEAT(CHAR(0), 32)";
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
@@ -97,7 +100,8 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
                             """,
                             new { subjects }
                         )
-                        .AsList();
+                        .Concat(GalleryContents(connection, subjects))
+                        .ToList();
                     Erase(connection, File, subjects, changed);
                     if (contents.Count > 0)
                         Erase(connection, FilePart, contents, changed);
@@ -123,6 +127,34 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
             """,
             new { subjects }
         );
+
+    /// <summary>Finds the thumbnails and originals of erased pictures. Only the documents of their galleries name them.</summary>
+    private IEnumerable<byte[]> GalleryContents(DbConnection connection, byte[][] subjects)
+    {
+        try
+        {
+            return connection
+                .Query<byte[]?>(
+                    $"""
+                    SELECT DISTINCT {IdIn("v.path")}
+                    FROM (SELECT DISTINCT file_id, topic_id FROM {Table("file_use")} WHERE file_id IN @subjects) u
+                      JOIN {Table("document")} d
+                        ON d.collection = CONVERT(CONCAT('gallery:', LOWER(HEX(u.topic_id))) USING utf8mb4) COLLATE utf8mb4_bin
+                      CROSS JOIN (SELECT '$.thumbnail.id' AS path UNION SELECT '$.original.id') v
+                    WHERE {IdIn("'$.file'")} = u.file_id
+                    """,
+                    new { subjects }
+                )
+                .OfType<byte[]>();
+        }
+        catch (DbException e) when (Database.ErrorNumber(e) == NoSuchTableError)
+        {
+            return []; // a schema from before galleries
+        }
+
+        static string IdIn(string path) =>
+            $"IF(JSON_VALID(d.body), UNHEX(REPLACE(JSON_UNQUOTE(JSON_EXTRACT(d.body, {path})), '-', '')), NULL)";
+    }
 
     private void Erase(DbConnection connection, ErasableText text, IReadOnlyCollection<byte[]> of, SortedDictionary<string, int> changed)
     {

@@ -182,6 +182,16 @@ Resources:
       FromPort: 8081
       ToPort: 8081
 
+  CacheIngress:
+    Type: AWS::EC2::SecurityGroupIngress
+    Properties:
+      Description: Cache nodes, if the pool is on
+      GroupId: !Ref NodeGroup
+      SourceSecurityGroupId: !Ref NodeGroup
+      IpProtocol: tcp
+      FromPort: 6380
+      ToPort: 6411
+
   # The load balancer. The daemons register and deregister the targets (docs/elastic-load-balancing.md).
 
   Balancer:

@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Files;
 
@@ -19,6 +20,7 @@ public sealed record PictureUpload(string? Key, string? Name, byte[] Bytes, bool
 /// alive show the result.</summary>
 public sealed class GalleryWriter(
     DocumentStore store,
+    GalleryReader pictures,
     FileStorage storage,
     PictureConverter converter,
     ContributionRules rules,
@@ -55,9 +57,13 @@ public sealed class GalleryWriter(
         if (stored.File is not { } file)
             return (null, new(stored.Status, [("file", stored.Fault ?? T["DatabaseSlow"])]));
 
-        var entry = new PictureEntry(file.Id, Original: upload.KeepsOriginal ? await storage.StoreContentAsync(upload.Bytes, 0, 0) : null);
+        // Equal bytes are the same file. So a repeated upload stores no content again.
+        var entry = (await pictures.FindAsync(gallery, key, cancel))?.Entry is { } same && same.File == file.Id ? same : new(file.Id);
+        if (upload.KeepsOriginal && entry.Original is null)
+            entry = entry with { Original = await storage.StoreContentAsync(upload.Bytes, 0, 0) };
         if (
-            Math.Min(file.Whole.Width, file.Whole.Height) > ThumbnailSide
+            entry.Thumbnail is null
+            && Math.Min(file.Whole.Width, file.Whole.Height) > ThumbnailSide
             && (await converter.DrawAsync(upload.Bytes, kind!, ThumbnailSide, cancel)).Picture is { Whole: var small, Kind.Type: var type }
         )
             entry = entry with
@@ -84,6 +90,22 @@ public sealed class GalleryWriter(
             return (WriteResult.Unchanged, null);
         var result = await ChangeAsync(user, gallery, key, null, _ => [], cancel);
         return (result, result is null ? new(StatusCodes.Status403Forbidden, T["OnlyAuthorAndModerators"]) : null);
+    }
+
+    /// <summary>Deletes a picture, and makes the daemons erase all versions of its file. The caller has checked that the user is an
+    /// administrator.</summary>
+    public async Task<WriteResult> EraseAsync(ClaimsPrincipal administrator, Picture picture, string reason, CancellationToken cancel)
+    {
+        var by = Identity.AccountOf(administrator)!.Value;
+        var result = await ChangeAsync(
+            administrator,
+            picture.Gallery,
+            picture.Key,
+            null,
+            next => PostErasure.OfFile(next, picture.File.Id, by, reason),
+            cancel
+        );
+        return result!;
     }
 
     /// <summary>Deletes all pictures of all galleries. The caller has checked that the user is an administrator.</summary>

@@ -23,8 +23,7 @@ public sealed record SeatRequest(Guid Id, Guid Account);
 
 /// <summary>A ride: its offer, and the result of its events in the order of their ids. So all nodes agree about the seats.</summary>
 /// <param name="Id">The time of departure and 12 hexadecimal digits, like <c>202612301430-0a1b2c3d4e5f</c>. So rides are stored in the
-/// order
-/// of their departures.</param>
+/// order of their departures.</param>
 /// <param name="Departure">The local time at the start, as in a timetable.</param>
 /// <param name="Refused">Requests that came too late: they were accepted on a node that did not have an earlier one yet.</param>
 /// <param name="Requests">How often each account has asked for a seat.</param>
@@ -44,6 +43,9 @@ public sealed partial record Ride(
 
     /// <summary>The beginning of an id.</summary>
     public const string TimeFormat = "yyyyMMddHHmm";
+
+    /// <summary>A moderator has cancelled it. It is in no list, and has no texts.</summary>
+    public bool IsRemoved { get; init; }
 
     public int FreeSeats => Math.Max(0, Offer.Seats - Passengers.Count);
 
@@ -90,7 +92,14 @@ public sealed partial record Ride(
                 requests[account] = requests.GetValueOrDefault(account) + 1;
             }
         }
-        return new(id, departure, offer, offered.Author, passengers, refused, isCancelled, requests);
+        var ride = new Ride(id, departure, offer, offered.Author, passengers, refused, isCancelled, requests);
+        return documents.Any(d => d.Author != ride.Driver && d.As<RideEvent>()?.Action == RideEvent.Cancel)
+            ? ride with
+            {
+                Offer = new("…", "…", offer.Seats),
+                IsRemoved = true,
+            }
+            : ride;
     }
 
     public bool HasPassenger(Guid? account) => Passengers.Any(p => p.Account == account);

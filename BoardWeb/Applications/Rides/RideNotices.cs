@@ -97,7 +97,12 @@ public sealed class RideNotices(
             string? after = null;
             do
             {
-                (var page, after) = await rides.FindAsync(channel.Id, new RideSearch(After: after), DocumentStore.MaxPage, cancel);
+                (var page, after) = await rides.FindAsync(
+                    channel.Id,
+                    new(After: after) { WithRemoved = true },
+                    DocumentStore.MaxPage,
+                    cancel
+                );
                 foreach (var ride in page)
                     await NotifyAsync(channel.Id, ride, cancel);
             } while (after is not null);

@@ -8,7 +8,11 @@ namespace Connect.BoardWeb.Applications.Rides;
 /// <param name="To">The same for the destination.</param>
 /// <param name="Date">The day of departure; null for all that have not departed.</param>
 /// <param name="After">The cursor of the previous page.</param>
-public sealed record RideSearch(string? From = null, string? To = null, DateOnly? Date = null, string? After = null);
+public sealed record RideSearch(string? From = null, string? To = null, DateOnly? Date = null, string? After = null)
+{
+    /// <summary>Also finds the rides that moderators have removed.</summary>
+    public bool WithRemoved { get; init; }
+}
 
 /// <summary>Reads the rides of a channel from the data service.</summary>
 public sealed class RideReader(DocumentStore store, TimeProvider time)
@@ -28,7 +32,9 @@ public sealed class RideReader(DocumentStore store, TimeProvider time)
         var first = day is null ? Ride.Earliest(time).ToString(Ride.TimeFormat, CultureInfo.InvariantCulture) : "";
         // A semicolon follows the colon, so this key is after all events of that ride.
         var after = search.After is { } ride ? ride + ";" : first;
-        return ReadAsync(channel, after, day ?? "", r => Has(r.Offer.From, search.From) && Has(r.Offer.To, search.To), limit, cancel);
+        return ReadAsync(channel, after, day ?? "", IsWanted, limit, cancel);
+
+        bool IsWanted(Ride r) => (search.WithRemoved || !r.IsRemoved) && Has(r.Offer.From, search.From) && Has(r.Offer.To, search.To);
 
         static bool Has(string place, string? wanted) => place.Contains(wanted?.Trim() ?? "", StringComparison.OrdinalIgnoreCase);
     }

@@ -42,7 +42,9 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
 
     private readonly KeyLocks _locks = new();
 
-    public static bool MayCancel(Ride ride, ClaimsPrincipal user) => Identity.AccountOf(user) == ride.Driver || Identity.MayModerate(user);
+    /// <summary>A moderator can also remove a ride that its driver has cancelled.</summary>
+    public static bool CancelHasEffect(Ride ride, ClaimsPrincipal user) =>
+        Identity.AccountOf(user) == ride.Driver ? !ride.IsCancelled : Identity.MayModerate(user) && !ride.IsRemoved;
 
     /// <param name="requestKey">The same key and departure offer no second ride; null if there is none.</param>
     public async Task<RideResult> OfferAsync(
@@ -101,7 +103,7 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
             return RideResult.Of(new(StatusCodes.Status404NotFound, T["Ride.NotFound"]));
         if ((ContributionRules.WhyClosed(user, channel) ?? WhyNot(ride, user, action)) is { } refusal)
             return RideResult.Of(refusal);
-        if (action == RideEvent.Cancel ? ride.IsCancelled : ride.HasPassenger(me) == (action == RideEvent.Join))
+        if (action == RideEvent.Cancel ? !CancelHasEffect(ride, user) : ride.HasPassenger(me) == (action == RideEvent.Join))
             return new(ride, WriteResult.Unchanged, null);
 
         var isLogged = action == RideEvent.Cancel && me != ride.Driver;
@@ -120,7 +122,7 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
     private Refusal? WhyNot(Ride ride, ClaimsPrincipal user, string action)
     {
         var me = Identity.AccountOf(user)!.Value;
-        if (action == RideEvent.Cancel && !MayCancel(ride, user))
+        if (action == RideEvent.Cancel && me != ride.Driver && !Identity.MayModerate(user))
             return new(StatusCodes.Status403Forbidden, T["Ride.OnlyDriver"]);
         var conflict = ride switch
         {

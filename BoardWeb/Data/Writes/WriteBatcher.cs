@@ -31,6 +31,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <summary>The maximum number of batches that wait for copies. Then the writer waits too, and batches grow.</summary>
     public const int MaxAcksInFlight = 32;
 
+    /// <summary>The maximum number of batches that wait for all nodes, see <see cref="Write.Everywhere"/>.</summary>
+    private const int MaxSpreading = 24;
+
     /// <summary>ER_OPTION_PREVENTS_STATEMENT: the server is read-only.</summary>
     private const int ReadOnlyError = 1290;
 
@@ -51,7 +54,8 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     private Task _loop = Task.CompletedTask;
     private Pending? _leftOver;
     private long _commits,
-        _decisions;
+        _decisions,
+        _spreading;
 
     // Used only on the database thread of the writer.
     private DbConnection? _connection;
@@ -438,11 +442,11 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <summary>Starts to wait for copies in the background. It only blocks if too many batches are already waiting.</summary>
     private async Task AcknowledgeAsync(List<Pending> batch, Positions positions)
     {
-        foreach (var group in batch.GroupBy(p => (p.Inserts, p.Write.Everywhere)))
+        foreach (var group in batch.GroupBy(p => p.Inserts))
         {
             await _acks.WaitAsync();
             // Existing rows can come from any node, so another node must have everything that this server has.
-            _ = ReportAsync([.. group], group.Key.Inserts ? positions.Own : positions.ExecutedPosition, Proof([.. group]));
+            _ = ReportAsync([.. group], group.Key ? positions.Own : positions.ExecutedPosition, Proof([.. group]));
         }
     }
 
@@ -465,12 +469,35 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         var copies = new AckResult(true, 0, 0, []);
         try
         {
-            if ((members[0].Write.Everywhere ? Acknowledgement.All : _settings.Acknowledge) is var level and not Acknowledgement.Local)
-                copies = await AskAsync(position, rows, level);
+            if (_settings.Acknowledge != Acknowledgement.Local)
+                copies = await AskAsync(position, rows, _settings.Acknowledge);
+            if (!copies.Satisfied)
+                _metrics.AcksPending.Inc();
         }
         finally
         {
             _acks.Release();
+            var waitsForAll = copies.Satisfied && _settings.Acknowledge != Acknowledgement.All;
+            var spreading = members.FindAll(p => waitsForAll && p.Write.Everywhere);
+            foreach (var pending in members.Except(spreading))
+                pending.Succeed(position, copies);
+            if (spreading.Count > 0)
+                await SpreadAsync(spreading, position, rows, copies);
+        }
+    }
+
+    /// <summary>Waits until all nodes have writes that are already safe. A slow node must not delay posts, so this has its own limit, and
+    /// further writes are answered without waiting.</summary>
+    private async Task SpreadAsync(List<Pending> members, string position, List<RowKey> rows, AckResult copies)
+    {
+        try
+        {
+            if (Interlocked.Increment(ref _spreading) <= MaxSpreading)
+                await AskAsync(position, rows, Acknowledgement.All);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _spreading);
             foreach (var pending in members)
                 pending.Succeed(position, copies);
         }
@@ -489,11 +516,6 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             _log.LogWarning("It is unknown whether {Position} has copies: {Reason}", position, e.Message);
         }
         _metrics.Ack.Observe(Stopwatch.GetElapsedTime(began).TotalSeconds);
-        // A write for all nodes is as safe as a post when it has the copies of a post.
-        if (_settings.Acknowledge == Acknowledgement.Local || (_settings.Acknowledge != level && answer.Copies > 0))
-            answer = answer with { Satisfied = true };
-        if (!answer.Satisfied)
-            _metrics.AcksPending.Inc();
         return answer;
     }
 

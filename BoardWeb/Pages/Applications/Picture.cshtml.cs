@@ -1,12 +1,14 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Applications;
 using Connect.BoardWeb.Applications.Galleries;
 using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Applications;
 
-/// <summary>One picture of a gallery. Its form deletes it.</summary>
+/// <summary>One picture of a gallery. Its forms delete and erase it.</summary>
 public sealed class PictureModel(ChannelReader channels, GalleryReader pictures, GalleryWriter writer, LastWrite lastWrite)
     : BoardPage(lastWrite)
 {
@@ -39,5 +41,16 @@ public sealed class PictureModel(ChannelReader channels, GalleryReader pictures,
             return NotFound();
         var (result, refusal) = await writer.DeleteAsync(User, gallery, key, cancel);
         return refusal is null ? Written(gallery.KindAddress!, result!) : Refused(refusal.Reason);
+    }
+
+    public async Task<IActionResult> OnPostEraseAsync(string slug, [FromRoute] string key, string? reason, CancellationToken cancel)
+    {
+        if (!Identity.MayAdminister(User))
+            return Refused();
+        if (await OnGetAsync(slug, key, cancel) is NotFoundResult missing)
+            return missing;
+        return PostErasure.ReasonFault(reason) is { } fault
+            ? Refused(fault)
+            : Written(Picture.Gallery.KindAddress!, await writer.EraseAsync(User, Picture, reason!, cancel));
     }
 }

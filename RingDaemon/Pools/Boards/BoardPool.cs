@@ -18,8 +18,16 @@ public sealed class BoardPool(IMembership membership, UpgradeLock upgrade, IAudi
     /// <summary>Gossip needs a moment to show the result of an action. 3 s.</summary>
     private static readonly TimeSpan GossipDelay = TimeSpan.FromSeconds(3);
 
+    /// <summary>A worker that is still starting after this time is reported. 10 minutes.</summary>
+    private static readonly TimeSpan SlowStart = TimeSpan.FromMinutes(10);
+
     private IReadOnlyList<BoardWorker> _workers = [];
-    private Dictionary<string, long> _downSince = [];
+    private Dictionary<(string Name, WorkerState State), long> _since = [];
+
+    /// <summary>A worker that could not be recovered. It does not count, so that the pool can still grow. One is the limit,
+    /// because a fault that hits every new node must not start machines without end.</summary>
+    private volatile string? _broken;
+
     private Task _action = Task.CompletedTask;
     private volatile string? _fault;
 
@@ -38,10 +46,10 @@ public sealed class BoardPool(IMembership membership, UpgradeLock upgrade, IAudi
             return new(Members.Count, true, [], settings.Board.Mode == PoolMode.Off ? null : WhyImpossible);
         var isIdle = _action.IsCompleted; // before the list, which must show the result of the action
         _workers = await host.ListAsync(Members, cancel);
-        _downSince = _workers
-            .Where(w => StateOf(w) == WorkerState.Failed)
-            .DistinctBy(w => w.Name)
-            .ToDictionary(w => w.Name, w => _downSince.GetValueOrDefault(w.Name, time.GetTimestamp()));
+        _since = _workers
+            .Select(w => (w.Name, StateOf(w)))
+            .Distinct()
+            .ToDictionary(state => state, state => _since.GetValueOrDefault(state, time.GetTimestamp()));
         var wanted = settings.Board.Mode == PoolMode.Off ? 0 : Math.Max(0, settings.Board.Size - FixedNodes);
         var isSettled = isIdle && _workers.Count == wanted && _workers.All(w => StateOf(w) == WorkerState.Ready);
         if (isSettled)
@@ -60,7 +68,7 @@ public sealed class BoardPool(IMembership membership, UpgradeLock upgrade, IAudi
 
     public Usage TakeUsage(Usage boards) => boards;
 
-    public void Release() => (_workers, _downSince, _fault) = ([], [], null);
+    public void Release() => (_workers, _since, _broken, _fault) = ([], [], null, null);
 
     private static WorkerState StateOf(BoardWorker worker) =>
         worker switch
@@ -72,21 +80,48 @@ public sealed class BoardPool(IMembership membership, UpgradeLock upgrade, IAudi
             _ => WorkerState.Starting,
         };
 
+    private bool HasBeen(BoardWorker worker, WorkerState state, TimeSpan duration) =>
+        _since.TryGetValue((worker.Name, state), out var at) && time.GetElapsedTime(at) > duration;
+
     private Task Begin(IBoardHost nodes, int wanted, CancellationToken cancel)
     {
-        var need = $"the pool needs {FixedNodes + wanted} nodes, and has {FixedNodes + _workers.Count}";
-        if (_workers.FirstOrDefault(w => _downSince.TryGetValue(w.Name, out var at) && time.GetElapsedTime(at) > MaxDown) is { } failed)
-            return RunAsync($"replace {failed.Name}", "it is down", () => nodes.RecoverAsync(failed, cancel), cancel);
-        if (_workers.Any(w => StateOf(w) is WorkerState.Starting or WorkerState.Failed))
-            return Task.CompletedTask;
-        if (_workers.Count < wanted)
+        var counted = _workers.Where(w => w.Name != _broken || StateOf(w) != WorkerState.Failed).ToList();
+        var need = $"the pool needs {FixedNodes + wanted} nodes, and has {FixedNodes + counted.Count}";
+        var isSteady = !counted.Exists(w => StateOf(w) is WorkerState.Starting or WorkerState.Failed);
+        if (isSteady && counted.Count < wanted)
             return RunAsync("add a board node", need, () => ThenAsync(nodes.AddAsync(cancel), "it was started"), cancel);
-        // A removal that an earlier controller began is completed first.
-        var surplus = _workers.FirstOrDefault(w => StateOf(w) == WorkerState.Draining)
-            ?? _workers.LastOrDefault(w => w.Name != PoolController.ControllerOf(membership.Current)?.Name);
-        return surplus is null
-            ? Task.CompletedTask
-            : RunAsync($"remove {surplus.Name}", need, () => ThenAsync(nodes.RemoveAsync(surplus, cancel), "it has left the ring"), cancel);
+        if (_workers.Where(w => HasBeen(w, WorkerState.Failed, MaxDown)).MinBy(w => w.Name == _broken) is { } failed)
+            return RunAsync($"replace {failed.Name}", "it is down", () => RecoverAsync(failed), cancel);
+        if (_workers.FirstOrDefault(w => HasBeen(w, WorkerState.Starting, SlowStart)) is { } slow)
+            _fault =
+                $"{slow.Name} is still starting after {SlowStart.TotalMinutes:0} minutes. "
+                + $"If it is not copying data, give it up: connect pool kill {slow.Name}";
+        if (!isSteady || counted.Count <= wanted)
+            return Task.CompletedTask;
+        // A smaller ring could lose its majority.
+        if (Members.Find(m => m.Liveness == Liveness.Unreachable) is { } missing)
+        {
+            _fault = $"It removes no node while {missing.Name} is unreachable. To see why: connect status";
+            return Task.CompletedTask;
+        }
+        // A removal that an earlier controller began is completed first. The controller's own node is the last one.
+        var surplus = counted.Find(w => StateOf(w) == WorkerState.Draining)
+            ?? counted.FindLast(w => w.Name != PoolController.ControllerOf(membership.Current)?.Name)
+            ?? counted[^1];
+        return RunAsync(
+            $"remove {surplus.Name}",
+            need,
+            () => ThenAsync(nodes.RemoveAsync(surplus, cancel), "it has left the ring"),
+            cancel
+        );
+
+        async Task<string> RecoverAsync(BoardWorker worker)
+        {
+            _broken = counted.Count < _workers.Count ? _broken : worker.Name;
+            var outcome = await nodes.RecoverAsync(worker, cancel);
+            _broken = _broken == worker.Name ? null : _broken;
+            return outcome;
+        }
 
         static async Task<string> ThenAsync(Task action, string outcome)
         {

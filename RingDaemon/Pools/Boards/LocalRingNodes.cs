@@ -20,7 +20,18 @@ public sealed class LocalRingNodes(WorkerSettings settings) : IBoardHost
 
     public Task AddAsync(CancellationToken cancel) => RunAsync(cancel, "join", "--for-pool");
 
-    public Task RemoveAsync(BoardWorker worker, CancellationToken cancel) => RunAsync(cancel, "leave", worker.Name, "--yes");
+    public async Task RemoveAsync(BoardWorker worker, CancellationToken cancel)
+    {
+        try
+        {
+            await RunAsync(cancel, "leave", worker.Name, "--yes");
+        }
+        catch (WorkerException)
+        {
+            // It may have left after the command gave up. Then it is no worker any more, and nothing else would end its processes.
+            await RunAsync(cancel, "leave", worker.Name, "--yes");
+        }
+    }
 
     public async Task<string> RecoverAsync(BoardWorker worker, CancellationToken cancel)
     {

@@ -46,7 +46,9 @@ public sealed class CachePool(ICacheHost host, IClusterKeys keys, IAudit audit, 
         await StartMissingAsync(wanted, cancel);
 
         var isComplete = Enumerable.Range(1, wanted).All(number => Find(number)?.State is not null);
-        var next = isComplete && _moving.IsCompleted ? wanted : size;
+        // Without a layout there is nothing to keep, so one node that cannot start does not leave the others unused.
+        var isUsable = isComplete || (size == 0 && _failure is not null && _nodes.Exists(n => n.State is not null));
+        var next = isUsable && _moving.IsCompleted ? wanted : size;
         Layout = new([.. Enumerable.Range(1, next).Select(n => Find(n) is { State: not null } node ? node.Server.Address : null)]);
         if (next != size)
             _moving = MoveAsync([.. Addresses], Layout, size, cancel);

@@ -14,9 +14,16 @@ public sealed class Ec2Boards(Ec2Instances instances, NodeSettings node, MemberC
     /// <summary>A terminated instance has no address any more, so this tag says which member it was. Server ids are never reused.</summary>
     public const string ServerTag = "connect:server-id";
 
+    /// <summary>When the pool asked this member to leave, in Unix seconds. So the next controller can complete a removal.</summary>
+    public const string LeavingTag = "connect:leaving";
+
     /// <summary>An instance that is no member after this time has given up. Its user data waits 30 minutes for an invitation, and then it
     /// copies the data. 2 hours.</summary>
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromHours(2);
+
+    /// <summary>A member that is gone later than this was removed by an operator, and may have the only copy of a post. 10
+    /// minutes.</summary>
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromMinutes(10);
 
     public async Task<IReadOnlyList<BoardWorker>> ListAsync(IReadOnlyList<Member> members, CancellationToken cancel)
     {
@@ -31,6 +38,8 @@ public sealed class Ec2Boards(Ec2Instances instances, NodeSettings node, MemberC
                 await instances.TagAsync(instance, ServerTag, $"{member.Facts.ServerId}", cancel);
             if (member is not null)
                 workers.Add(new(instance.Id, member, instance.HasEnded));
+            else if (!instance.HasEnded && WasAskedToLeave(instance))
+                await instances.TerminateAsync(instance.Id, cancel);
             else if (instance.HasEnded || tagged is not null)
                 continue; // an operator has removed this member, and decides about its instance
             else if (time.GetUtcNow() - instance.LaunchedAt > JoinTimeout)
@@ -46,6 +55,8 @@ public sealed class Ec2Boards(Ec2Instances instances, NodeSettings node, MemberC
 
     public async Task RemoveAsync(BoardWorker worker, CancellationToken cancel)
     {
+        var instance = (await instances.ListAsync(cancel)).First(i => i.Id == worker.Id);
+        await instances.TagAsync(instance, LeavingTag, $"{time.GetUtcNow().ToUnixTimeSeconds()}", cancel);
         await OrderAsync(worker.Member!.Facts.DaemonUrl, "/v1/leave", new { dryRun = false }, cancel);
         await instances.TerminateAsync(worker.Id, cancel);
     }
@@ -62,6 +73,10 @@ public sealed class Ec2Boards(Ec2Instances instances, NodeSettings node, MemberC
     }
 
     public Task KillAsync(BoardWorker worker, CancellationToken cancel) => instances.TerminateAsync(worker.Id, cancel);
+
+    private bool WasAskedToLeave(PoolInstance instance) =>
+        long.TryParse(instance.Tags.GetValueOrDefault(LeavingTag), out var at)
+        && time.GetUtcNow().ToUnixTimeSeconds() - at < LeaveTimeout.TotalSeconds;
 
     private async Task OrderAsync(string daemon, string path, object body, CancellationToken cancel)
     {
