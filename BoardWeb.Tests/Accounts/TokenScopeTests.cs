@@ -3,10 +3,12 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Applications.Documents;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Tests.Api;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Dapper;
 using Microsoft.AspNetCore.Routing;
@@ -316,6 +318,7 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
                 .SelectMany(s => s.Endpoints)
                 .OfType<RouteEndpoint>()
                 .Where(e => e.RoutePattern.RawText!.TrimStart('/').StartsWith("api/", StringComparison.Ordinal))
+                .Where(e => e.Metadata.GetMetadata<GalleryCallAttribute>() is null) // they read with POST; see GalleryTests
                 .SelectMany(e =>
                     (e.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["GET", "POST"]).Select(m =>
                         (
@@ -325,6 +328,11 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
                                     .Replace("{slug}", "general", StringComparison.Ordinal)
                                     .Replace("{kind}", "like", StringComparison.Ordinal)
                                     .Replace("{id:guid}", id, StringComparison.Ordinal)
+                                    .Replace("{id}", id, StringComparison.Ordinal)
+                                    .Replace("{name}", "notes", StringComparison.Ordinal)
+                                    .Replace($"{{{CollectionTokens.RouteValue}}}", "notes", StringComparison.Ordinal)
+                                    .Replace("{key}", "key", StringComparison.Ordinal)
+                                    .Replace("{ride}", "ride", StringComparison.Ordinal)
                         )
                     )
                 )

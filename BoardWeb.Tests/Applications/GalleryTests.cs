@@ -57,6 +57,9 @@ public sealed class GalleryTests(MariaDbStage ring, MySqlStage mysql)
         );
         await FailsAsync(401, gallery.UploadAsync(guest, "cat", Photo()));
         await FailsAsync(401, gallery.CallAsync(stranger, "list_keys"));
+        var token = await JsonAsync(gallery.Admin.PostAsJsonAsync("/api/v1/tokens", new { scopes = (string[])["read"] }), 201);
+        using var reader = ring.A.Client((string)token["token"]!);
+        await FailsAsync(403, gallery.UploadAsync(reader, "cat", Photo()));
         await FailsAsync(404, member.PostAsync("/api/key/", null));
         await FailsAsync(405, member.GetAsync("/api/list_keys"));
         await FailsAsync(409, gallery.UploadAsync(member, "taken", Photo()));

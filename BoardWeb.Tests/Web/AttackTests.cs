@@ -499,6 +499,8 @@ public sealed class AttackTests(MariaDbStage mariaDb, MySqlStage mysql)
             route
                 .Replace("{slug}", "general", StringComparison.Ordinal)
                 .Replace("{code}", "code", StringComparison.Ordinal)
+                .Replace("{key}", "key", StringComparison.Ordinal)
+                .Replace("{ride}", "ride", StringComparison.Ordinal)
                 .Replace("{verb}/{node?}", "rejoin/{node}", StringComparison.Ordinal)
                 .Replace("{node}", "n1", StringComparison.Ordinal)
                 .Replace("{id}", "{id:guid}", StringComparison.Ordinal)

@@ -71,10 +71,10 @@ internal static class DocumentEndpoints
             context.Response.Headers.WWWAuthenticate = Identity.Bearer;
             return Problem(401, "This request needs a valid token of this collection, or of an account.");
         }
-        if (access?.MayRead(user) != true)
-            return CollectionEndpoints.NoCollection();
         if (TokenScopes.WhyLacking(user, reads ? TokenScopes.Reading : TokenScopes.Writing) is { } lacking)
             return Problem(403, lacking);
+        if (access?.MayRead(user) != true)
+            return CollectionEndpoints.NoCollection();
         if (
             !reads
             && (Identity.ReadOnlyReason(user) ?? (access.MayWrite(user) ? null : "This token can only read this collection.")) is { } why
