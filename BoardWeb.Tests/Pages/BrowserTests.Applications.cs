@@ -52,7 +52,7 @@ public sealed partial class BrowserTests
         await Assertions.Expect(ann.Locator(".menu")).ToBeVisibleAsync();
         await ann.GotoAsync("/new-channel");
         await ann.GetByLabel("Title").FillAsync("Lifts");
-        await ann.GetByLabel("Address").FillAsync(slug);
+        await ann.Locator("#slug").FillAsync(slug);
         await ann.GetByLabel("Kind of channel").SelectOptionAsync("rides");
         await ann.GetByRole(AriaRole.Button, new() { Name = "Create channel" }).ClickAsync();
         await ann.GetByRole(AriaRole.Link, new() { Name = "Offer a ride" }).ClickAsync();

@@ -4,11 +4,13 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Archive;
 using Connect.BoardWeb.Reading.Live;
+using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Applications.Drawings;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Publishing;
@@ -51,6 +53,7 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
                 "account",
                 "channel",
                 "decision",
+                "document",
                 "drawing-edit",
                 "file",
                 "file-part",
@@ -647,7 +650,11 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
         ).EnsureSuccessStatusCode();
         using var board = await TestDrawing.WhiteboardAsync(stage);
         (await board.EditAsync(board.Admin, TestDrawing.Line())).EnsureSuccessStatusCode();
-        return [picture.Address, picture.Shown, text.Address, $"/t/{board.Topic}/drawing/picture"];
+        using var gallery = await TestChannel.CreateAsync(stage, "gallery");
+        await TestChannel.JsonAsync(gallery.UploadAsync(gallery.Admin, "cat", TestChannel.Photo()));
+        var page = await admin.GetStringAsync($"/c/{gallery.Slug}/pictures/cat");
+        var image = Regex.Match(page, "src=\"(/c/[^\"]+)\"").Groups[1].Value;
+        return [picture.Address, picture.Shown, text.Address, $"/t/{board.Topic}/drawing/picture", image];
     }
 
     private sealed record Sent(Guid Id, string Address, string Markdown)
