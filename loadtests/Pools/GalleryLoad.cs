@@ -18,7 +18,12 @@ public sealed class GalleryLoad : IDisposable
 
     public GalleryLoad(RingUnderTest ring)
     {
-        _http = new(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new(ring.BoardUrl), Timeout = TimeSpan.FromSeconds(30) };
+        // With the load balancer's cookie, all requests would go to one node.
+        _http = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
+        {
+            BaseAddress = new(ring.BoardUrl),
+            Timeout = TimeSpan.FromSeconds(30),
+        };
         _http.DefaultRequestHeaders.Authorization = new("Bearer", ring.BoardToken);
     }
 
