@@ -93,15 +93,18 @@ public sealed class PoolRun(RingUnderTest ring, CancellationToken cancel) : IDis
         Charts.Add(Misses("A load that swings around the high threshold every 6 minutes", trace));
     }
 
-    /// <summary>Reads above the threshold add a node. When they fall to a tenth, it leaves.</summary>
+    /// <summary>Reads above the threshold add a node. When they fall to a fifth, it leaves.</summary>
     public async Task BoardsAsync()
     {
-        const int GrowAfter = 120;
+        // There is no cache, and the new node starts on the same processors. So twice this load would overload two of them.
+        const int GrowAfter = 120,
+            Many = 5 * Rate;
         await _gallery.UploadAsync(Pictures, cancel);
         using var boards = new PoolOperator(ring, PoolKind.Board);
+        await boards.WatchAsync(Reading("warm-up", Pictures, RampingInject(1, Many, TimeSpan.FromSeconds(30))), null, cancel);
         var size = ring.Nodes.Count;
         // The load is 5/4 of the threshold, and 15/16 of it with a fourth node.
-        var high = Tenfold * Rate * 0.8 / size;
+        var high = Many * 0.8 / size;
         await boards.ChangeAsync(
             new()
             {
@@ -117,7 +120,7 @@ public sealed class PoolRun(RingUnderTest ring, CancellationToken cancel) : IDis
         );
         var up = await WatchAsync(
             boards,
-            Reading("board nodes, many reads", Pictures, Inject(Tenfold * Rate, TimeSpan.FromMinutes(5))),
+            Reading("board nodes, many reads", Pictures, Inject(Many, TimeSpan.FromMinutes(5))),
             moment => Task.FromResult(moment.Size > size && moment.IsSettled)
         );
         var down = await WatchAsync(boards, Reading("board nodes, few reads", Pictures, Inject(Rate, TimeSpan.FromMinutes(3))), moment =>
