@@ -68,7 +68,7 @@ public sealed partial class BrowserTests
         await bob.Locator("#find-rides [name=to]").FillAsync("otta");
         Assert.Empty(await BarriersAsync(bob, Wcag));
         await bob.GetByRole(AriaRole.Button, new() { Name = "Find rides" }).ClickAsync();
-        await ArriveAsync(bob, "to=otta");
+        await bob.WaitForURLAsync(url => url.Contains("to=otta", StringComparison.Ordinal));
         await bob.GetByText("From Toronto to Ottawa").ClickAsync();
         await bob.GetByRole(AriaRole.Button, new() { Name = "Take a seat" }).ClickAsync();
         await Assertions.Expect(bob.Locator(".ride")).ToContainTextAsync("2 of 3 free");
