@@ -32,6 +32,7 @@ public sealed class RideTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal("Aachen Bonn", await FindAsync(channel, "from=KÖLN"));
         Assert.Equal("Aachen", await FindAsync(channel, $"from=köln&date={Day}"));
         Assert.Equal("Bonn", await FindAsync(channel, "to=bon"));
+        Assert.Equal("Aachen", await FindAsync(channel, "from=koln hbf"));
 
         await JsonAsync(driver.PutAsync($"{ride}/seat", null), 409);
         for (var i = 0; i < 2; i++)

@@ -173,7 +173,8 @@ internal static class PoolVerb
         {
             var state = report.Of(pool);
             output.WriteLine();
-            WrappedText.Write(output, $"{pool} nodes: {state.Size}{(state.IsSettled ? "" : ", changing")}");
+            var size = report.Controller is null ? "unknown" : $"{state.Size}{(state.IsSettled ? "" : ", changing")}";
+            WrappedText.Write(output, $"{pool} nodes: {size}");
             WrappedText.Write(output, $"  Policy: {report.Settings.Describe(pool)}");
             if (state.Judgement is { } judgement)
                 WrappedText.Write(output, $"  Last judgement: {judgement}");
@@ -184,7 +185,7 @@ internal static class PoolVerb
         List<Worker> workers = [.. report.Cache.Workers, .. report.Board.Workers];
         foreach (var w in workers)
             table.Add(w.Name, w.State.Word(), w.Address, $"{w.Items}", $"{w.Bytes / (double)(1 << 20):0.0}", w.Host);
-        if (workers.Count == 0)
+        if (workers.Count == 0 || report.Controller is null)
             return;
         output.WriteLine();
         table.Write(output, Terminal.Of(output));

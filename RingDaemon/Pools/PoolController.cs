@@ -124,7 +124,8 @@ public sealed class PoolController(
         foreach (var pool in _pools)
         {
             pool.Workers.Release();
-            (pool.State, pool.Judged) = (PoolState.Empty, null);
+            // After a takeover, the members see this state first.
+            (pool.State, pool.Judged) = (new(pool.Workers.FixedNodes, IsSettled: false, []), null);
         }
         (_sample, _sampled, _sampledSince) = (null, Usage.None, time.GetTimestamp());
     }
@@ -266,7 +267,7 @@ public sealed class PoolController(
 
         public PoolJudge Judge { get; } = new();
 
-        public PoolState State { get; set; } = PoolState.Empty;
+        public PoolState State { get; set; } = PoolState.Empty with { IsSettled = false };
 
         /// <summary>The policy at the start of the period.</summary>
         public PoolPolicy? Judged { get; set; }

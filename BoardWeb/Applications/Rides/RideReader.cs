@@ -1,10 +1,11 @@
 using System.Globalization;
 using Connect.BoardWeb.Applications.Documents;
+using Connect.BoardWeb.Reading.Search;
 
 namespace Connect.BoardWeb.Applications.Rides;
 
 /// <summary>Which rides to find.</summary>
-/// <param name="From">A part of the name of the start, in any case; null for all.</param>
+/// <param name="From">A part of the name of the start, compared as in the search of posts; null for all.</param>
 /// <param name="To">The same for the destination.</param>
 /// <param name="Date">The day of departure; null for all that have not departed.</param>
 /// <param name="After">The cursor of the previous page.</param>
@@ -36,7 +37,10 @@ public sealed class RideReader(DocumentStore store, TimeProvider time)
 
         bool IsWanted(Ride r) => (search.WithRemoved || !r.IsRemoved) && Has(r.Offer.From, search.From) && Has(r.Offer.To, search.To);
 
-        static bool Has(string place, string? wanted) => place.Contains(wanted?.Trim() ?? "", StringComparison.OrdinalIgnoreCase);
+        static bool Has(string place, string? wanted) =>
+            string.IsNullOrEmpty(wanted) || Folded(place).Contains(Folded(wanted), StringComparison.Ordinal);
+
+        static string Folded(string text) => string.Join(' ', SearchWords.Of(text).Select(word => word.Text));
     }
 
     private async Task<(List<Ride> Rides, string? Next)> ReadAsync(

@@ -89,7 +89,7 @@ public sealed class BoardPool(IMembership membership, UpgradeLock upgrade, IAudi
         var need = $"the pool needs {FixedNodes + wanted} nodes, and has {FixedNodes + counted.Count}";
         var isSteady = !counted.Exists(w => StateOf(w) is WorkerState.Starting or WorkerState.Failed);
         if (isSteady && counted.Count < wanted)
-            return RunAsync("add a board node", need, () => ThenAsync(nodes.AddAsync(cancel), "it was started"), cancel);
+            return RunAsync("add a board node", need, AddAsync, cancel);
         if (_workers.Where(w => HasBeen(w, WorkerState.Failed, MaxDown)).MinBy(w => w.Name == _broken) is { } failed)
             return RunAsync($"replace {failed.Name}", "it is down", () => RecoverAsync(failed), cancel);
         if (_workers.FirstOrDefault(w => HasBeen(w, WorkerState.Starting, SlowStart)) is { } slow)
@@ -108,12 +108,7 @@ public sealed class BoardPool(IMembership membership, UpgradeLock upgrade, IAudi
         var surplus = counted.Find(w => StateOf(w) == WorkerState.Draining)
             ?? counted.FindLast(w => w.Name != PoolController.ControllerOf(membership.Current)?.Name)
             ?? counted[^1];
-        return RunAsync(
-            $"remove {surplus.Name}",
-            need,
-            () => ThenAsync(nodes.RemoveAsync(surplus, cancel), "it has left the ring"),
-            cancel
-        );
+        return RunAsync($"remove {surplus.Name}", need, RemoveAsync, cancel);
 
         async Task<string> RecoverAsync(BoardWorker worker)
         {
@@ -123,16 +118,30 @@ public sealed class BoardPool(IMembership membership, UpgradeLock upgrade, IAudi
             return outcome;
         }
 
-        static async Task<string> ThenAsync(Task action, string outcome)
+        async Task<string> AddAsync()
         {
-            await action;
-            return outcome;
+            await nodes.AddAsync(cancel);
+            return "it was started";
+        }
+
+        async Task<string> RemoveAsync()
+        {
+            try
+            {
+                await nodes.RemoveAsync(surplus, cancel);
+                return "it has left the ring";
+            }
+            catch (WorkerException e) when (!Members.Exists(m => m.Name == surplus.Name))
+            {
+                return $"it is no member any more ({e.Message})"; // the previous controller may have removed it
+            }
         }
     }
 
     private async Task RunAsync(string action, string reason, Func<Task<string>> run, CancellationToken cancel)
     {
         var began = time.GetTimestamp();
+        audit.Add($"begin to {action}", reason, "in progress"); // the action can outlive this daemon
         try
         {
             audit.Add(action, reason, $"{await run()}, after {time.GetElapsedTime(began).TotalSeconds:0} s");
