@@ -25,7 +25,7 @@ public sealed partial class BrowserTests
             );
         await ann.GetByLabel("Key", new() { Exact = true }).FillAsync("a/b");
         await ann.GetByRole(AriaRole.Button, new() { Name = "Upload" }).ClickAsync();
-        await Assertions.Expect(ann.Locator("#upload .fault")).ToContainTextAsync("slashes");
+        await Assertions.Expect(ann.Locator("#upload .fault")).ToContainTextAsync("must not contain");
         await ann.GetByLabel("Key", new() { Exact = true }).FillAsync("");
         var held = new TaskCompletionSource<IRoute>(TaskCreationOptions.RunContinuationsAsynchronously);
         await ann.RouteAsync("**/pictures", route => held.SetResult(route), new() { Times = 1 });

@@ -118,10 +118,8 @@ public sealed class PoolRun(RingUnderTest ring, CancellationToken cancel) : IDis
             },
             cancel
         );
-        var up = await WatchAsync(
-            boards,
-            Reading("board nodes, many reads", Pictures, Inject(Many, TimeSpan.FromMinutes(5))),
-            moment => Task.FromResult(moment.Size > size && moment.IsSettled)
+        var up = await WatchAsync(boards, Reading("board nodes, many reads", Pictures, Inject(Many, TimeSpan.FromMinutes(5))), moment =>
+            Task.FromResult(moment.Size > size && moment.IsSettled)
         );
         var down = await WatchAsync(boards, Reading("board nodes, few reads", Pictures, Inject(Rate, TimeSpan.FromMinutes(3))), moment =>
             Task.FromResult(moment.Size == size && moment.IsSettled)
