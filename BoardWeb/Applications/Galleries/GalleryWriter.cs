@@ -51,14 +51,16 @@ public sealed class GalleryWriter(
         ) ?? await rules.WhyNotAsync(user, gallery, key, cancel);
         if (refusal is not null)
             return (null, refusal);
-        if (await store.FindAsync(collection, key, cancel) is { } taken && !MayChange(taken.Author, user))
+        var taken = await store.FindAsync(collection, key, cancel);
+        if (taken is not null && !MayChange(taken.Author, user))
             return (null, Taken);
         var stored = await storage.StoreAsync(upload.Name, upload.Bytes, user, cancel);
         if (stored.File is not { } file)
             return (null, new(stored.Status, [("file", stored.Fault ?? T["DatabaseSlow"])]));
 
         // Equal bytes are the same file. So a repeated upload stores no content again.
-        var entry = (await pictures.FindAsync(gallery, key, cancel))?.Entry is { } same && same.File == file.Id ? same : new(file.Id);
+        var current = taken is null ? null : (await pictures.FindAsync(gallery, key, cancel))?.Entry;
+        var entry = current?.File == file.Id ? current : new(file.Id);
         if (upload.KeepsOriginal && entry.Original is null)
             entry = entry with { Original = await storage.StoreContentAsync(upload.Bytes, 0, 0) };
         if (

@@ -478,9 +478,14 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         {
             _acks.Release();
             var waitsForAll = copies.Satisfied && _settings.Acknowledge != Acknowledgement.All;
-            var spreading = members.FindAll(p => waitsForAll && p.Write.Everywhere);
-            foreach (var pending in members.Except(spreading))
-                pending.Succeed(position, copies);
+            var spreading = new List<Pending>();
+            foreach (var pending in members)
+            {
+                if (waitsForAll && pending.Write.Everywhere)
+                    spreading.Add(pending);
+                else
+                    pending.Succeed(position, copies);
+            }
             if (spreading.Count > 0)
                 await SpreadAsync(spreading, position, rows, copies);
         }
