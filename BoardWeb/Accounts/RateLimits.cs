@@ -48,8 +48,7 @@ public static class RateLimits
     public static readonly TimeSpan DraftEvery = TimeSpan.FromSeconds(3);
 
     /// <summary>Strokes, pixels, cursors and documents: this many requests, then <see cref="FrequentPerSecond"/>. A page sends about five
-    /// per
-    /// second.</summary>
+    /// per second.</summary>
     public const int FrequentBurst = 40;
 
     public const int FrequentPerSecond = 10;

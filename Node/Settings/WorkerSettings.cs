@@ -1,8 +1,7 @@
 namespace Connect.Node.Settings;
 
 /// <summary>Where the workers of the pools run (docs/pools.md). The same on every node. Sizes and policies are not here, because they
-/// change
-/// without a restart.</summary>
+/// change without a restart.</summary>
 public sealed class WorkerSettings
 {
     /// <summary>The program of a cache node that runs as a local process.</summary>

@@ -12,8 +12,7 @@ public sealed class DocumentWatch(BoardDatabase database, FileCache cache, TimeP
     : BackgroundService
 {
     /// <summary><see cref="VersionOf"/> includes all changes that arrived at least this long ago. So a writer that waits for this time
-    /// knows
-    /// that no node still uses the old document. 500 ms.</summary>
+    /// knows that no node still uses the old document. 500 ms.</summary>
     public static readonly TimeSpan Lease = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Documents are kept in memory only while there is a cache.</summary>

@@ -8,8 +8,7 @@ namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>
 /// <c>GET /f/{id}/{name}</c>: sends a file from the cache or this node's database server, part by part. Images are displayed, all other
-/// files are only
-/// downloaded. The content security policy prevents any file from running scripts on the board.
+/// files are only downloaded. The content security policy prevents any file from running scripts on the board.
 /// </summary>
 public sealed class FileServing(FileReader files, KnownFiles known, FileCache cache, ClientShares shares)
 {
