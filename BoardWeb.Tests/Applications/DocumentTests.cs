@@ -152,6 +152,7 @@ public sealed class DocumentTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Contains(ring.A.Service<SkippedRows>().Report.Rows!, row => row.Table == BoardSchema.Document);
         await ring.SqlAsync(c => c.Execute("DELETE FROM document WHERE collection = @_name", new { _name }));
         ring.A.Service<SkippedRows>().Found(nameof(DocumentStore), []);
+        await ring.ClocksAgreeAsync();
     }
 
     [Fact]

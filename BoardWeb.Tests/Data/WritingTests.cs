@@ -228,6 +228,20 @@ public sealed class WritingTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     [Fact]
+    public async Task A_reply_follows_the_first_post_although_the_clock_of_its_node_is_behind()
+    {
+        using var http = ring.Admin(ring.B);
+        // With its first write, a board sets its clock from the rows of its server.
+        (await http.PostAsJsonAsync($"/api/v1/topics/{await ring.TopicAsync()}/posts", new { body = "early" })).EnsureSuccessStatusCode();
+        ring.A.Service<Uuid7>().Observe(Guid.CreateVersion7(DateTimeOffset.UtcNow.AddSeconds(2)));
+        var topic = await ring.TopicAsync(body: "first");
+        (await http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "second" })).EnsureSuccessStatusCode();
+        var items = (await http.GetFromJsonAsync<JsonElement>($"/api/v1/topics/{topic}/posts")).GetProperty("items");
+        await ring.ClocksAgreeAsync();
+        Assert.Equal(["first", "second"], items.EnumerateArray().Select(post => post.GetProperty("body").GetString()));
+    }
+
+    [Fact]
     public async Task Of_two_channels_with_one_slug_the_earlier_one_keeps_it()
     {
         var ids = new Uuid7(TimeProvider.System);

@@ -322,13 +322,10 @@ public sealed class ModerationTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Empty(await TopicsAsync(admin, here));
         Assert.Equal([topic], await TopicsAsync(admin, there));
         // A new decision gets a later id than all that its node has seen, even if the clock of another node is ahead.
-        var future = new Uuid7(new FastClock());
-        await ArriveAsync(mariaDb, future.Next(), topic, DecisionProperty.Locked, "");
+        await ArriveAsync(mariaDb, Guid.CreateVersion7(DateTimeOffset.UtcNow.AddSeconds(2)), topic, DecisionProperty.Locked, "");
         Assert.Equal(["locked"], await DecideAsync(admin, $"/api/v1/topics/{topic}", new { locked = true }));
         Assert.True((await admin.GetFromJsonAsync<JsonElement>($"/api/v1/topics/{topic}")).GetProperty("locked").GetBoolean());
-        // The two boards share a server, and so an origin. Readers of new rows would skip rows of other tests until the clock has reached
-        // the ids from the future.
-        await Task.Delay(FastClock.By, TestContext.Current.CancellationToken);
+        await mariaDb.ClocksAgreeAsync();
     }
 
     [Theory]
@@ -609,12 +606,4 @@ public sealed class ModerationTests(MariaDbStage mariaDb, MySqlStage mysql)
         );
 
     private static string Text(JsonElement element, string name) => element.GetProperty(name).GetString()!;
-
-    /// <summary>A clock that is ahead, by less than Uuid7.MaxDrift.</summary>
-    private sealed class FastClock : TimeProvider
-    {
-        public static readonly TimeSpan By = TimeSpan.FromSeconds(2);
-
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UtcNow + By;
-    }
 }

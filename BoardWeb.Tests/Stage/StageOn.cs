@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Database;
 using Connect.Node.Settings;
 using Xunit;
 
@@ -94,6 +95,17 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
                 ClientSecret = FakeFacebook.Secret,
             },
         ];
+
+    /// <summary>
+    /// Waits until new ids of both boards have the real time again. A test that lets them see ids from the future must end with this.
+    /// Otherwise rows of the next tests sort in the wrong order, and readers of new rows skip some: the two boards share an origin.
+    /// </summary>
+    public Task ClocksAgreeAsync() =>
+        Wait.UntilAsync(
+            () => Task.FromResult(new[] { A, B }.All(board => Uuid7.TimeOf(board.Service<Uuid7>().Next()) <= DateTimeOffset.UtcNow)),
+            Uuid7.MaxDrift,
+            "the ids of both boards have the real time"
+        );
 
     /// <summary>A client with the administrator's token.</summary>
     public HttpClient Admin(BoardNode node) => node.Client(Token);

@@ -62,6 +62,7 @@ public sealed class TopicReader(
     TopicDirectory directory,
     ReadAccess access,
     DecisionReader decisions,
+    Uuid7 ids,
     TimeProvider time
 )
 {
@@ -260,6 +261,8 @@ public sealed class TopicReader(
         var rows = found.Select(r => (Row: r, Id: Ids.Of((byte[])r.id))).ToList();
         if (rows.Count == 0)
             return [];
+        // A reply must sort after the posts of its topic, even if the clock of another node is ahead.
+        ids.Observe(rows.Max(r => latest(r.Id)));
         var authors = connection
             .Query(
                 $"""
