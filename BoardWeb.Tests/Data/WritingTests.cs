@@ -230,7 +230,7 @@ public sealed class WritingTests(MariaDbStage ring, MySqlStage mysql)
     [Fact]
     public async Task A_reply_follows_the_first_post_although_the_clock_of_its_node_is_behind()
     {
-        using var http = ring.Admin(ring.B);
+        using var http = ring.B.Client(await ring.MemberAsync($"Ann {PageTests.Unique()}"));
         // With its first write, a board sets its clock from the rows of its server.
         (await http.PostAsJsonAsync($"/api/v1/topics/{await ring.TopicAsync()}/posts", new { body = "early" })).EnsureSuccessStatusCode();
         ring.A.Service<Uuid7>().Observe(Guid.CreateVersion7(DateTimeOffset.UtcNow.AddSeconds(2)));
