@@ -43,7 +43,7 @@ public abstract class PasswordStories(TestRing ring)
         {
             Assert.Equal(AccountsOf("n1").Replication.Password, AccountsOf(node).Replication.Password);
             foreach (var account in old[node].All.Concat(between.All))
-                Assert.False(await CanLogInAsync(ring, node, account), $"{account} can log in to {node} with an old password");
+                await RefusedAsync(node, account);
         }
         // A failover needs new connections.
         await ring.KillAsync("n2", Target.Mysql);
@@ -66,6 +66,18 @@ public abstract class PasswordStories(TestRing ring)
                 Cancel
             ),
             $"{node} has not repaired its accounts"
+        );
+
+    /// <summary>MySQL can accept an old password until the daemon has emptied its cache.</summary>
+    private async Task RefusedAsync(string node, Account old) =>
+        Assert.True(
+            await Eventually.TrueAsync(
+                async _ => !await CanLogInAsync(ring, node, old),
+                TimeSpan.FromSeconds(60),
+                TimeSpan.FromMilliseconds(200),
+                Cancel
+            ),
+            $"{old} can log in to {node} with an old password"
         );
 
     private async Task RotateAsync()

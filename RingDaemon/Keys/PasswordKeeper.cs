@@ -47,6 +47,9 @@ public sealed partial class PasswordKeeper(
 
     private static readonly TimeSpan AfterFailure = TimeSpan.FromSeconds(1);
 
+    /// <summary>Longer than a server waits for a client that logs in (<c>connect_timeout</c>).</summary>
+    private static readonly TimeSpan LoginTakes = TimeSpan.FromSeconds(15);
+
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
     private readonly SealedPackets _seal = new(keys, settings.Cluster, "passwords", LargestBody, time);
@@ -59,6 +62,9 @@ public sealed partial class PasswordKeeper(
     /// <summary>The first session after the last change of the passwords. If the daemon was restarted since, all sessions count as
     /// old.</summary>
     private long _firstNewSession = long.MaxValue;
+
+    /// <summary>The timestamp of the last change, while logins with the old passwords can still be in progress.</summary>
+    private long? _changedAt;
 
     public PasswordState State
     {
@@ -227,7 +233,10 @@ public sealed partial class PasswordKeeper(
             return TimeSpan.Zero;
         }
         if (State.IsSettled)
+        {
+            await ForgetOldLoginsAsync(cancel);
             return AskOneEvery;
+        }
         if (others.Any(o => o.State is null))
             return AskAllEvery; // gossip will notice if it is down
         await _one.WaitAsync(cancel);
@@ -250,6 +259,16 @@ public sealed partial class PasswordKeeper(
         {
             _one.Release();
         }
+    }
+
+    private async Task ForgetOldLoginsAsync(CancellationToken cancel)
+    {
+        if (_changedAt is not { } changedAt)
+            return;
+        var isLast = time.GetElapsedTime(changedAt) > LoginTakes;
+        await server.ForgetLoginsAsync(cancel);
+        if (isLast)
+            _changedAt = null;
     }
 
     private async Task FetchAsync(string daemonUrl, CancellationToken cancel)
@@ -278,6 +297,7 @@ public sealed partial class PasswordKeeper(
         SecretFile.Write(init, text);
         // The daemon's own account is the last one, because the others need it.
         await server.SetAsync([.. saved.All.OrderBy(a => a == saved.Daemon).Select(a => (a.User, saved.NewestOf(a)))], cancel);
+        _changedAt = time.GetTimestamp();
         file.Write(saved.Changed());
         Interlocked.Exchange(ref _firstNewSession, await server.SessionAsync(cancel));
         audit.Add(

@@ -105,6 +105,12 @@ public sealed class AccountPasswords(DatabaseSettings settings, Account daemon)
         );
     }
 
+    /// <summary>Empties MySQL's cache of accepted passwords. A login that is in progress while its password changes puts the old one into
+    /// this cache, and the server then accepts it until somebody logs in with the new one. MariaDB has no such cache.</summary>
+    /// <exception cref="DatabaseUnavailableException">The server does not answer.</exception>
+    public Task ForgetLoginsAsync(CancellationToken cancel) =>
+        settings.Engine == Engine.MySQL ? RunAsync(connection => connection.Execute("FLUSH LOCAL PRIVILEGES"), cancel) : Task.CompletedTask;
+
     /// <summary>The number of a new session. Later ones have higher numbers.</summary>
     /// <exception cref="DatabaseUnavailableException">The server does not answer.</exception>
     public Task<long> SessionAsync(CancellationToken cancel) =>
