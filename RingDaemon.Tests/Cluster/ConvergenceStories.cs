@@ -244,10 +244,14 @@ public abstract class ConvergenceStories(TestRing ring)
             ring.Names.Select(node =>
                 ring.Administrator(node)
                     .RunAsync(connection =>
-                        Rows(connection, "SHOW BINARY LOGS")
+                    {
+                        // Only closed logs are read. MariaDB fails at an event that is still being written, such as a heartbeat.
+                        connection.Execute("FLUSH LOCAL BINARY LOGS");
+                        return Rows(connection, "SHOW BINARY LOGS")
+                            .SkipLast(1)
                             .SelectMany(log => Rows(connection, $"SHOW BINLOG EVENTS IN '{log["Log_name"]}'"))
-                            .Count(e => ((string)e["Info"]!).Contains("(connect.post)", StringComparison.Ordinal))
-                    )
+                            .Count(e => ((string)e["Info"]!).Contains("(connect.post)", StringComparison.Ordinal));
+                    })
             )
         );
 
