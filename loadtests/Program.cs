@@ -19,6 +19,7 @@ var root = new RootCommand(
     NemesisVerb.Create(),
     IdleVerb.Create(),
     ChecksumVerb.Create(),
+    BackupVerb.Create(),
     UpVerb.Create(),
     CompareVerb.Create(),
     BurstVerb.Create(),

@@ -126,6 +126,8 @@ public static class LiveRun
         // The latest post first, so that waiting takes little processor time from the ring.
         while (Enumerable.Reverse(counted).Any(a => pages.Any(p => p.SeenAt(a.Token) is null)) && Clock.Now < deadline)
             await Task.Delay(50, cancel);
+        foreach (var ((node, end), count) in pages.Where(p => p.End is not null).CountBy(p => (p.Node, p.End)))
+            Console.WriteLine($"{count:n0} streams of {node} are closed: {end}");
         var seen = counted
             .Select(a => (Due: due[a.Token], a.At, Seen: pages.Select(p => p.SeenAt(a.Token)).OfType<long>().ToArray()))
             .ToArray();

@@ -25,6 +25,9 @@ public sealed class OpenPage : IDisposable
     /// <summary>The name of the node that serves the page.</summary>
     public string Node => _answer.Headers.GetValues("X-Connect-Node").First();
 
+    /// <summary>Why the stream has ended; null while it is open.</summary>
+    public string? End { get; private set; }
+
     /// <summary>Opens the stream. Returns when the node has answered.</summary>
     /// <exception cref="HttpRequestException">The board refused the request.</exception>
     public static async Task<OpenPage> OpenAsync(HttpClient http, Guid topic, CancellationToken cancel)
@@ -47,10 +50,11 @@ public sealed class OpenPage : IDisposable
         {
             while (await events.ReadAsync(buffer.AsMemory(kept)) is > 0 and var read)
                 kept = Record(buffer.AsSpan(0, kept + read));
+            End = "ended by the board";
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException or IOException or ObjectDisposedException)
         {
-            // Later posts count as missing.
+            End = e.GetBaseException().Message; // later posts count as missing
         }
     }
 
