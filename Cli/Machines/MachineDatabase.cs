@@ -76,7 +76,7 @@ internal static class MachineDatabase
     }
 
     private static ServerPlan ServerPlanOf(MachinePlan plan, uint id) =>
-        new(plan.Server, Installation.DataFolder, InitFile, plan.Address.ToString(), MachinePlan.DatabasePort, id)
+        new(plan.Server, Installation.DataFolder, InitFile, plan.Address.ToString(), plan.DatabasePort, id)
         {
             AsRoot = false,
             BufferPoolMiB =

@@ -11,7 +11,7 @@ namespace Connect.Cli.Machines;
 /// <param name="Server">The programs of the database server.</param>
 internal sealed record MachinePlan(string Name, IPAddress Address, Uri PublicUrl, ServerBinaries Server)
 {
-    public const int DatabasePort = 3306;
+    public const int UsualDatabasePort = 3306;
 
     public const int DaemonPort = 7081;
 
@@ -22,6 +22,9 @@ internal sealed record MachinePlan(string Name, IPAddress Address, Uri PublicUrl
 
     /// <summary>The port that redirects to HTTPS.</summary>
     public const int HttpPort = 80;
+
+    /// <summary>The port of the node's database server. It can differ between machines.</summary>
+    public int DatabasePort { get; init; } = UsualDatabasePort;
 
     /// <summary>The TCP ports that the other machines use.</summary>
     public IReadOnlyList<int> MemberPorts =>

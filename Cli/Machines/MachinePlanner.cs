@@ -38,7 +38,14 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
         if (url.Host == member.ToString())
             url.Host = address.ToString();
         var plan = current is null ? await PlanAsync(enrollment.Name, address, url.Uri, ring.Engine, cancel) : await CurrentAsync(cancel);
-        return plan with { Cluster = enrollment.Cluster, Minority = enrollment.Minority, Donors = [MachinePlan.DaemonAt(member)] };
+        return plan with
+        {
+            Cluster = enrollment.Cluster,
+            Minority = enrollment.Minority,
+            Donors = [MachinePlan.DaemonAt(member)],
+            // With the same port on all machines, they need the same firewall rules.
+            DatabasePort = DatabasePort ?? enrollment.DatabasePort ?? MachinePlan.UsualDatabasePort,
+        };
     }
 
     /// <summary>The plan for the node that this machine already is.</summary>
@@ -54,6 +61,13 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
 
     private IPAddress? Floating =>
         IPAddress.None.Equals(request.FloatingAddress) ? null : request.FloatingAddress ?? FloatingAddress.Remembered;
+
+    private int? DatabasePort =>
+        current is null ? request.DatabasePort
+        : request.DatabasePort is null || request.DatabasePort == current.Database.Port ? current.Database.Port
+        : throw new SettingsException(
+            $"The database server of {current.Name} has port {current.Database.Port}. To change it, remove the node and join again."
+        );
 
     private IPAddress CurrentAddress()
     {
@@ -82,7 +96,11 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
 
     private async Task<MachinePlan> PlanAsync(string name, IPAddress address, Uri url, Engine? engine, CancellationToken cancel)
     {
-        var plan = new MachinePlan(name, address, request.PublicUrl ?? url, await ServerAsync(engine, cancel)) { IsNew = current is null };
+        var plan = new MachinePlan(name, address, request.PublicUrl ?? url, await ServerAsync(engine, cancel))
+        {
+            IsNew = current is null,
+            DatabasePort = DatabasePort ?? MachinePlan.UsualDatabasePort,
+        };
         if (request.OtherBalancer is { } wanted && current is not null && !IsUsed(wanted, current))
             throw new SettingsException(
                 $"--trusted-proxies and --target-group are for a new node. To change them on {name}, edit {Installation.SettingsFile}."

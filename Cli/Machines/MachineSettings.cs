@@ -26,7 +26,7 @@ internal static class MachineSettings
                 {
                     ["engine"] = plan.Server.Engine.ToString(),
                     ["host"] = plan.Address.ToString(),
-                    ["port"] = MachinePlan.DatabasePort,
+                    ["port"] = plan.DatabasePort,
                     ["tls"] = true,
                     ["dataFolder"] = Installation.DataFolder,
                     ["accountsFile"] = MachineDatabase.AccountsFile,

@@ -80,8 +80,10 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
         var daemon = MachinePlan.DaemonAt(member);
         var ring = await inviter.IntroductionAsync(daemon, cancel);
         var own = MachinePlan.DaemonAt(planner.AddressTowards(member));
-        var plan = await planner.NewcomerAsync(member, ring, await inviter.EnrollAsync(daemon, ring, own, dryRun: true, cancel), cancel);
-        await Preconditions.RequireAsync(plan, current, member, cancel);
+        var offer = await inviter.EnrollAsync(daemon, ring, own, dryRun: true, cancel);
+        var plan = await planner.NewcomerAsync(member, ring, offer, cancel);
+        var ofMember = plan with { Address = member, DatabasePort = offer.DatabasePort ?? MachinePlan.UsualDatabasePort };
+        await Preconditions.RequireAsync(plan, current, ofMember, cancel);
         return (plan, EnrollAsync);
 
         // The code is used here, so Ctrl-C must not stop it.
@@ -151,7 +153,7 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
     {
         string[] found = ["found", "--settings", Installation.SettingsFile, "--token-file", Installation.TokenFile];
         await changes.DoAsync("Create the board", () =>
-            Services.RunAsync([Environment.ProcessPath!, Programs.Find().Board, .. found], cancel)
+            Services.RunAsync([$"{Installation.ProgramFolder}/dotnet/dotnet", Programs.Find().Board, .. found], cancel)
         );
         // Otherwise the node would start a new board after it has lost its data.
         await MachineSettings.SetAsync(changes, "daemon", "founder", false);
@@ -170,7 +172,7 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
         [
             plan.IsFounder ? "Create the ring's keys, passwords and certificate authority" : "Get the ring's keys and passwords",
             $"Write the files of {plan.Name} ({plan.Address}) to {Installation.SettingsFolder} and {Installation.StateFolder}",
-            $"Run {plan.Server.Engine} {plan.Server.Version} with its data in {Installation.DataFolder}",
+            $"Run {plan.Server.Engine} {plan.Server.Version} on port {plan.DatabasePort}, with its data in {Installation.DataFolder}",
             $"Enable and start {string.Join(", ", plan.Programs)}",
             plan.IsFounder ? $"Create the board at {plan.Board}" : $"Copy the ring's data, and serve the board at {plan.Board}",
         ];

@@ -47,9 +47,9 @@ internal static class Preconditions
     /// <summary>Checks a plan.</summary>
     /// <param name="plan">The plan.</param>
     /// <param name="current">The settings of this machine's node; null if it has none.</param>
-    /// <param name="member">The machine through which this one joins; null if there is none.</param>
+    /// <param name="member">The node through which this machine joins; null if there is none.</param>
     /// <exception cref="SettingsException">The message lists all faults.</exception>
-    public static async Task RequireAsync(MachinePlan plan, NodeSettings? current, IPAddress? member, CancellationToken cancel)
+    public static async Task RequireAsync(MachinePlan plan, NodeSettings? current, MachinePlan? member, CancellationToken cancel)
     {
         List<string> faults =
         [
@@ -57,6 +57,8 @@ internal static class Preconditions
             .. OfData(plan, current),
             .. FloatingAddress.Faults(plan),
         ];
+        if (plan.PublicPorts.Concat(plan.MemberPorts).Count(port => port == plan.DatabasePort) > 1)
+            faults.Add($"Connect needs port {plan.DatabasePort} for something else. Use another one in --database-port.");
         if (!plan.UsesOtherBalancer && !File.Exists("/usr/sbin/haproxy"))
             faults.Add("HAProxy is not installed. Run: apt-get install haproxy");
         if (OwnAddress.Find(plan.Address) is not null)
@@ -64,14 +66,16 @@ internal static class Preconditions
         else
             faults.Add($"{plan.Address} is not an address of this machine. {DescribeAddresses()}");
         if (member is not null)
-            faults.AddRange((await Task.WhenAll(plan.MemberPorts.Select(port => OfMemberAsync(member, port, cancel)))).OfType<string>());
+            faults.AddRange(
+                (await Task.WhenAll(member.MemberPorts.Select(port => OfMemberAsync(member.Address, port, cancel)))).OfType<string>()
+            );
         if (faults.Count > 0)
             throw new SettingsException($"Nothing was changed. Fix this, then run the command again:\n- {string.Join("\n- ", faults)}");
     }
 
     private static IEnumerable<string> OfBoardAddress(MachinePlan plan)
     {
-        if (plan.PublicPorts.Concat(plan.MemberPorts).CountBy(port => port).Any(port => port.Value > 1))
+        if (plan.PublicPorts.Concat(plan.MemberPorts).Count(port => port == plan.PublicUrl.Port) > 1)
             yield return $"Connect needs port {plan.PublicUrl.Port} for something else. Use another port in --public-url.";
         if (plan.IsHttps && plan.Certificate is null)
             yield return $"{plan.Board} needs a certificate. Add --certificate FILE --key FILE.";
@@ -103,7 +107,7 @@ internal static class Preconditions
         var known = current is null ? [] : MachinePlan.PortsOf(new(current.Web.LinksBegin));
         (string? Service, IPAddress Address, int Port, SocketType Type)[] needed =
         [
-            (Installation.DatabaseService, plan.Address, MachinePlan.DatabasePort, SocketType.Stream),
+            (Installation.DatabaseService, plan.Address, plan.DatabasePort, SocketType.Stream),
             (Installation.DaemonService, plan.Address, MachinePlan.DaemonPort, SocketType.Stream),
             (Installation.DaemonService, plan.Address, MachinePlan.DaemonPort, SocketType.Dgram),
             (Installation.BoardService, plan.Address, MachinePlan.BoardPort, SocketType.Stream),
@@ -115,8 +119,11 @@ internal static class Preconditions
         var faults = new List<string>();
         foreach (var (service, address, port, type) in needed)
         {
-            if (!IsFree(new(address, port), type) && (service is null || !await Services.IsActiveAsync(service, cancel)))
-                faults.Add($"Another program uses port {port}. Stop it. This shows which one it is: ss -lntup 'sport = {port}'");
+            if (IsFree(new(address, port), type) || (service is not null && await Services.IsActiveAsync(service, cancel)))
+                continue;
+            var choice =
+                plan.IsNew && service == Installation.DatabaseService ? ", or keep it and add --database-port with a free port" : "";
+            faults.Add($"Another program uses port {port}. Stop it{choice}. This shows which one it is: ss -lntup 'sport = {port}'");
         }
         return faults;
     }

@@ -22,6 +22,9 @@ internal sealed record SetupRequest(
     /// <summary>The load balancer that a new node uses instead of its own HAProxy.</summary>
     public OtherBalancer? OtherBalancer { get; init; }
 
+    /// <summary>The port of a new node's database server, for a machine on which another server has the usual one.</summary>
+    public int? DatabasePort { get; init; }
+
     /// <summary>The address that moves between the machines; <see cref="IPAddress.None"/> to stop using one.</summary>
     public IPAddress? FloatingAddress { get; init; }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Connect.Cli.Machines;
@@ -44,8 +45,13 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
         Description = "Use your own load balancer, or that of --target-group, which connects from these networks (like 10.0.0.0/24)",
         HelpName = "NETWORKS",
     };
+    private readonly Option<string?> _databasePort = new("--database-port")
+    {
+        Description = "Run the node's database server on this port, beside an existing one (default: the member's, or 3306)",
+        HelpName = "PORT",
+    };
 
-    private Option<string?>[] Own => [_address, _publicUrl, _certificate, _key, _floating, _targetGroup, _proxies];
+    private Option<string?>[] Own => [_address, _publicUrl, _certificate, _key, _floating, _targetGroup, _proxies, _databasePort];
 
     /// <summary>Adds the options to a command, also the three that it has created itself.</summary>
     public static MachineOptions AddTo(Command command, Option<string?> engine, Option<bool> dryRun, Option<int> wait)
@@ -75,6 +81,7 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
         )
         {
             OtherBalancer = OtherBalancerOf(parse),
+            DatabasePort = parse.GetValue(_databasePort) is { } port ? PortOf(port) : null,
             FloatingAddress = parse.GetValue(_floating) switch
             {
                 null => null,
@@ -111,6 +118,12 @@ internal sealed class MachineOptions(Option<string?> engine, Option<bool> dryRun
             : throw new UsageException(
                 $"{option.Name} must be an IPv4 address that other machines can reach, like 10.0.0.11, not '{text}'."
             );
+
+    /// <summary>The database server does not run as root, so it cannot use the ports below 1024.</summary>
+    private static int PortOf(string text) =>
+        ushort.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port >= 1024
+            ? port
+            : throw new UsageException($"--database-port must be a number from 1024 to 65535, not '{text}'.");
 
     private static Uri UrlOf(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out var url)

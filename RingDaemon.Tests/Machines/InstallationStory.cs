@@ -19,6 +19,8 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
 {
     private const string Install = "apt-get install --yes --no-install-recommends /shared/connect_*.deb";
     private const string Https = "--certificate /shared/board.crt --key /shared/board.key";
+    private const string NextVersion = "0.2.0";
+    private const string Upgrade = $"connect upgrade {NextVersion} --from /shared/releases";
 
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(5);
 
@@ -51,14 +53,18 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
             Three_commands_a_machine_make_a_healthy_ring,
             Traffic_is_encrypted,
             A_second_run_changes_nothing_but_loads_a_renewed_certificate,
+            Posts_and_an_open_page_go_on_after_their_load_balancer_is_killed,
             A_floating_address_leaves_a_machine_whose_load_balancer_is_stopped,
             The_first_machine_is_killed_and_comes_back,
             A_machine_that_lost_its_data_is_repaired_by_the_command_that_status_suggests,
             A_server_with_an_old_copy_of_its_data_gets_a_new_identity,
             Reinstalling_and_removing_keep_the_data,
+            A_release_that_fails_on_the_last_machine_is_rolled_back_on_all,
+            A_machine_that_loses_power_during_an_upgrade_starts_with_its_previous_version,
             A_machine_that_lost_everything_joins_again_with_its_name,
             A_machine_leaves,
             A_new_ring_can_use_a_load_balancer_on_another_machine,
+            A_machine_with_another_database_server_joins_and_leaves_that_server_alone,
         ];
         foreach (var chapter in chapters)
         {
@@ -135,6 +141,39 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
         Assert.Equal(before, await First.RunAsync(Processes));
     }
 
+    private async Task Posts_and_an_open_page_go_on_after_their_load_balancer_is_killed()
+    {
+        const int Posts = 200;
+        using var browser = _machines.BrowserAt(Second);
+        using var end = new CancellationTokenSource();
+        var page = new ReconnectingPage(browser, _posts.Keys.First());
+        var listening = page.ListenAsync(end.Token);
+        await page.Opened.WaitAsync(Deadline);
+        List<Task<(TimeSpan Saved, TimeSpan Shown)>> replies = [];
+        using var pace = new PeriodicTimer(TimeSpan.FromMilliseconds(50));
+        while (replies.Count < Posts && await pace.WaitForNextTickAsync())
+        {
+            replies.Add(ReplyAsync());
+            if (replies.Count == Posts / 2)
+                await Second.RunAsync("systemctl kill --signal KILL connect-balancer");
+        }
+        var after = (await Task.WhenAll(replies))[(Posts / 2)..];
+        output.WriteLine($"{after.Max(r => r.Saved).TotalSeconds, 4:0.0} s  the longest wait of a post after the kill, at 20 a second");
+        output.WriteLine($"{after.Max(r => r.Shown).TotalSeconds, 4:0.0} s  the longest time until the open page had it");
+        Assert.Equal("1", (await Second.RunAsync("systemctl show --value --property NRestarts connect-balancer")).Trim());
+        await end.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => listening);
+
+        async Task<(TimeSpan, TimeSpan)> ReplyAsync()
+        {
+            var (text, began) = ($"Reply {Guid.NewGuid():N}", Stopwatch.GetTimestamp());
+            await CreateAsync(Second, $"/api/v1/topics/{_posts.Keys.First()}/posts", new { body = text });
+            var saved = Stopwatch.GetElapsedTime(began);
+            await UntilAsync(() => Task.FromResult(page.ArrivalOf(text) is not null));
+            return (saved, Stopwatch.GetElapsedTime(began, page.ArrivalOf(text)!.Value));
+        }
+    }
+
     private async Task A_floating_address_leaves_a_machine_whose_load_balancer_is_stopped()
     {
         var init = $"connect init --floating-address {_machines.FreeAddress}";
@@ -207,6 +246,41 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
         await UntilAsync(async () => (await Third.TryAsync("connect checksum")).ExitCode == 0);
     }
 
+    /// <summary>The last machine was installed from the archive, and the others from the package.</summary>
+    private async Task A_release_that_fails_on_the_last_machine_is_rolled_back_on_all()
+    {
+        var before = await VersionsAsync();
+        await _machines.AddHalfBrokenReleaseAsync(NextVersion);
+        Assert.Contains("trusts no key", (await First.TryAsync(Upgrade)).Output, StringComparison.Ordinal);
+        foreach (var machine in _machines.All)
+            await machine.RunAsync($"install -D /shared/release.pem {Installation.ReleaseKeysFolder}/release.pem");
+
+        var result = await First.TryAsync(Upgrade);
+        output.WriteLine(result.Output);
+        Assert.Equal(1, result.ExitCode);
+        Assert.Contains("its services end again and again", result.Output, StringComparison.Ordinal);
+        await Second.RunAsync($"grep -q 'status installed connect.* {NextVersion}' /var/log/dpkg.log");
+        Assert.Equal(before, await VersionsAsync());
+        await HealthyAsync();
+        await AllPostsAreAtAsync(Third);
+    }
+
+    private async Task A_machine_that_loses_power_during_an_upgrade_starts_with_its_previous_version()
+    {
+        var before = await VersionsAsync();
+        var upgrade = Second.TryAsync(Upgrade);
+        await UntilAsync(async () => (await First.TryAsync($"grep -q ' trial$' {Installation.InstallerFolder}/state")).ExitCode == 0);
+        await First.KillAsync();
+        await PostAsync(Second);
+        await First.BootAsync();
+        var result = await upgrade;
+        output.WriteLine(result.Output);
+        Assert.Equal(1, result.ExitCode);
+        Assert.Equal(before, await VersionsAsync());
+        await HealthyAsync();
+        await AllPostsAreAtAsync(First);
+    }
+
     private async Task A_machine_that_lost_everything_joins_again_with_its_name()
     {
         await First.RunAsync("systemctl stop 'connect-*'; rm -r /etc/connect /var/lib/connect /var/lib/connect-database");
@@ -236,6 +310,31 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
         await UntilAsync(async () => (await browser.GetAsync($"http://{First.Address}/")).IsSuccessStatusCode);
         Assert.Equal(HttpStatusCode.NotFound, (await browser.GetAsync($"http://{First.Address}/metrics")).StatusCode);
     }
+
+    private async Task A_machine_with_another_database_server_joins_and_leaves_that_server_alone()
+    {
+        const string Client = "mariadb --no-defaults -S /srv/shop/sock -N -e";
+        await Second.RunAsync(
+            """
+            rm -r /etc/connect /var/lib/connect /var/lib/connect-database
+            mariadb-install-db --no-defaults --force --datadir=/srv/shop --user=nobody
+            systemd-run --unit shop /usr/sbin/mariadbd --no-defaults --datadir=/srv/shop --user=nobody --socket=sock
+            """
+        );
+        await UntilAsync(async () => (await Second.TryAsync($"{Client} 'CREATE DATABASE shop'")).ExitCode == 0);
+        var join = $"{JoinCommand().Match(await Third.RunAsync("connect invite")).Value} --trusted-proxies {First.Address}/32";
+        await RefusedAsync(Second, join, "keep it and add --database-port");
+        await RefusedAsync(Second, $"{join} --database-port {MachinePlan.DaemonPort}", "Use another one in --database-port");
+        Assert.Contains("TCP 3307, ", await Second.RunAsync($"{join} --database-port 3307"), StringComparison.Ordinal);
+        await StatusAsync(Third, status => status is { Healthy: true, Nodes.Count: 2 });
+        Assert.Contains("Nothing had to be changed", await Second.RunAsync("connect init"), StringComparison.Ordinal);
+        Assert.Contains("has port 3307", (await Second.TryAsync("connect init --database-port 3308")).Output, StringComparison.Ordinal);
+        var schemas = (await Second.RunAsync($"{Client} 'SHOW DATABASES'")).Split('\n');
+        Assert.Equal((true, false), (schemas.Contains("shop"), schemas.Contains("connect")));
+    }
+
+    private Task<string[]> VersionsAsync() =>
+        Task.WhenAll(_machines.All.Select(machine => machine.RunAsync($"cat {Installation.ProgramFolder}/VERSION")));
 
     /// <summary>Waits until only this machine has the floating address, and users get pages there.</summary>
     private async Task FloatingAddressIsAtAsync(Container wanted)
@@ -288,21 +387,36 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
         RingReport Read() => JsonNode.Parse(last)!.Read<RingReport>();
     }
 
-    /// <summary>Starts a topic through the load balancer of a machine. Like a client, it tries again while a failure is handled.</summary>
+    /// <summary>Starts a topic through the load balancer of a machine.</summary>
     private async Task PostAsync(Container machine)
     {
-        using var browser = _machines.BrowserAt(machine);
         var text = $"Post {Guid.NewGuid():N}";
+        _posts[await CreateAsync(machine, "/api/v1/channels/general/topics", new { title = text, body = text })] = text;
+    }
+
+    /// <summary>Like a client, it tries again while a failure is handled.</summary>
+    /// <returns>The id of what was created.</returns>
+    private async Task<string> CreateAsync(Container machine, string path, object content)
+    {
+        using var browser = _machines.BrowserAt(machine);
         browser.DefaultRequestHeaders.Authorization = new("Bearer", _token);
         browser.DefaultRequestHeaders.Add("Idempotency-Key", Guid.NewGuid().ToString());
+        string? id = null;
         await UntilAsync(async () =>
         {
-            using var answer = await browser.PostAsJsonAsync("/api/v1/channels/general/topics", new { title = text, body = text });
-            if (answer.StatusCode != HttpStatusCode.Created)
-                return false;
-            _posts[(await answer.Content.ReadFromJsonAsync<JsonObject>())!["id"]!.ToString()] = text;
-            return true;
+            try
+            {
+                using var answer = await browser.PostAsJsonAsync(path, content);
+                if (answer.StatusCode is HttpStatusCode.Created or HttpStatusCode.OK)
+                    id = (await answer.Content.ReadFromJsonAsync<JsonObject>())!["id"]!.ToString();
+            }
+            catch (HttpRequestException)
+            {
+                // The load balancer is down.
+            }
+            return id is not null;
         });
+        return id!;
     }
 
     /// <summary>Reads all posts through the load balancer of a machine, until that machine's own node has served each of them.</summary>

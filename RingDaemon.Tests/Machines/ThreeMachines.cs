@@ -2,8 +2,10 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using Connect.Cli.Local;
 using Connect.Node.Security;
+using Connect.Node.Settings;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Tests.Local;
+using Connect.RingDaemon.Tests.Upgrades;
 
 namespace Connect.RingDaemon.Tests.Machines;
 
@@ -42,6 +44,25 @@ internal sealed class ThreeMachines : IAsyncDisposable
         for (var n = 1; n <= 3; n++)
             _all.Add(new($"{_bridge}-{n}", $"{network}.1{n}", [debian, _folder.At($"{n}"), _bridge, Shared]));
         await Task.WhenAll(_all.Select(machine => machine.BootAsync()));
+    }
+
+    /// <summary>Creates a signed release in <c>/shared/releases</c>, whose package works and whose archive has a damaged board. The public
+    /// key is <c>/shared/release.pem</c>.</summary>
+    public async Task AddHalfBrokenReleaseAsync(string version)
+    {
+        const string Script = """
+            cd "$1"; mkdir releases; dpkg-deb --raw-extract connect_*.deb "$2"
+            name=$PWD/releases/connect_$3_$4; cd "$2"
+            echo "$3" >opt/connect/VERSION; sed -i "s/^Version: .*/Version: $3/" DEBIAN/control
+            dpkg-deb -Zzstd -z1 --build . "$name.deb"
+            truncate --size 1000 opt/connect/BoardWeb.dll
+            tar -cf "$name.tar.gz" -I 'gzip -1' opt/connect usr/bin/connect usr/lib/sysusers.d/* usr/lib/systemd/system/*
+            """;
+        await RunAsync("sh", "-ec", Script, "sh", Shared, _folder.At("release"), version, Installation.Architecture);
+        using var key = new SigningKey();
+        await File.WriteAllTextAsync(Path.Combine(Shared, "release.pem"), key.PublicPem);
+        foreach (var file in Directory.GetFiles(Path.Combine(Shared, "releases")))
+            key.Sign(file);
     }
 
     /// <summary>Replaces the board's certificate.</summary>

@@ -25,7 +25,15 @@ public sealed record EnrollmentRequest(string Proof, string DaemonUrl, bool DryR
 /// <param name="PublicUrl">The board's address in the member's settings.</param>
 /// <param name="Minority">The member's setting, which must be the same on all nodes.</param>
 /// <param name="Secrets">Null in a dry run.</param>
-public sealed record Enrollment(string Name, string Cluster, string PublicUrl, MinorityPolicy Minority, RingSecrets? Secrets);
+/// <param name="DatabasePort">The port of the member's database server; null from older versions, which use the usual one.</param>
+public sealed record Enrollment(
+    string Name,
+    string Cluster,
+    string PublicUrl,
+    MinorityPolicy Minority,
+    RingSecrets? Secrets,
+    int? DatabasePort = null
+);
 
 /// <summary>The secrets that a new machine gets.</summary>
 /// <param name="KeyFile">The content of the cluster's key file.</param>

@@ -52,7 +52,14 @@ public sealed class Invitations(
                         + "or is misspelled. Run 'connect invite' on a machine of the ring to get a new command."
                 );
             var name = NameFor(request.DaemonUrl, entries);
-            var enrollment = new Enrollment(name, settings.Cluster, settings.Web.PublicUrl, settings.Minority, null);
+            var enrollment = new Enrollment(
+                name,
+                settings.Cluster,
+                settings.Web.PublicUrl,
+                settings.Minority,
+                null,
+                settings.Database.Port
+            );
             if (request.DryRun)
                 return enrollment;
             var keyFile = SecretFile.Read(settings.Resolve(settings.KeyFile));
