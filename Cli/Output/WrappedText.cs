@@ -17,7 +17,9 @@ internal static class WrappedText
             output.WriteLine(line);
     }
 
-    internal static IEnumerable<string> Lines(string text)
+    internal static IEnumerable<string> Lines(string text) => text.Split('\n').SelectMany(LinesOfParagraph);
+
+    private static IEnumerable<string> LinesOfParagraph(string text)
     {
         var indent = text[..(text.Length - text.TrimStart(' ').Length)];
         var line = indent;

@@ -20,6 +20,13 @@ public sealed class TextTests
     }
 
     [Fact]
+    public void A_line_break_in_the_text_begins_a_new_line_of_full_width()
+    {
+        string[] lines = [new('a', 90), "The upgrade was rolled back."];
+        Assert.Equal(lines, WrappedText.Lines(string.Join('\n', lines)));
+    }
+
+    [Fact]
     public void An_entry_of_the_audit_log_has_a_time_in_UTC_with_tenths_of_a_second() =>
         Assert.Equal(
             """

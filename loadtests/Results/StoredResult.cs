@@ -56,7 +56,8 @@ public sealed record StoredResult(
         var page = new StringBuilder($"# {Title}\n\n");
         foreach (var reason in Void)
             page.Append($"**Void:** {reason}.\n\n");
-        page.Append("| target | limit | measured | |\n| --- | ---: | ---: | --- |\n");
+        if (Verdicts.Count > 0)
+            page.Append("| target | limit | measured | |\n| --- | ---: | ---: | --- |\n");
         foreach (var v in Verdicts)
             page.Append(
                 $"| {v.Target} | {v.Limit:0.##} | {(v.Measured is { } m ? m.ToString("0.##") : "none")} "
