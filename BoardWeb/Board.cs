@@ -184,6 +184,7 @@ public static class Board
         services.AddAntiforgery(o =>
         {
             o.Cookie.Name = "connect-form";
+            o.Cookie.SecurePolicy = CookieSecurePolicy.SameAsRequest;
             o.SuppressXFrameOptionsHeader = true; // the content security policy has frame-ancestors instead
         });
     }

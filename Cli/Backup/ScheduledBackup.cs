@@ -10,6 +10,18 @@ namespace Connect.Cli.Backup;
 /// <param name="messages">Gets a line if the daemon does not answer. That does not change the result of the backup.</param>
 internal sealed class ScheduledBackup(NodeSettings node, int maxAgeHours, TextWriter messages)
 {
+    /// <summary>The service <c>connect-backup</c> has temporary folders of its own, which are deleted when it ends.</summary>
+    /// <exception cref="BackupException">The target is in such a folder.</exception>
+    public static void RequireLastingTarget(string target)
+    {
+        var folder = Path.GetFullPath(target) + "/";
+        if (
+            Installation.HasThisProgram
+            && Array.Exists(["/tmp/", "/var/tmp/"], temporary => folder.StartsWith(temporary, StringComparison.Ordinal))
+        )
+            throw new BackupException($"A scheduled backup in {target} would be deleted. Use a folder like /var/backups/connect.");
+    }
+
     /// <summary>Runs the backup. Its exceptions are passed on.</summary>
     public async Task<BackupReport> RunAsync(Func<Task<BackupReport>> backup)
     {

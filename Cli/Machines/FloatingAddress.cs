@@ -24,8 +24,8 @@ internal static partial class FloatingAddress
             yield break;
         if (!File.Exists("/usr/sbin/keepalived"))
             yield return "keepalived is not installed. Run: apt-get install keepalived";
-        if (floating.Equals(plan.Address))
-            yield return $"{floating} is the address of this machine. --floating-address needs an address that no machine has.";
+        if (floating.Equals(plan.Address) || plan.OtherMachines.Contains(floating.ToString()))
+            yield return $"{floating} is the address of a node. --floating-address needs an address that no machine has.";
         else if (OwnAddress.Find(plan.Address) is { } own && !IsHostIn(own.Network, floating))
             yield return $"{floating} is not an address for a machine in {own.Network}. Name a free one with --floating-address.";
     }

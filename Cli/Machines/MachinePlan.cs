@@ -64,6 +64,9 @@ internal sealed record MachinePlan(string Name, IPAddress Address, Uri PublicUrl
     /// <summary>The daemons that are asked for the ring's data; empty if the node has the data, or creates the ring.</summary>
     public IReadOnlyList<string> Donors { get; init; } = [];
 
+    /// <summary>The addresses of the other members, as far as this machine knows them.</summary>
+    public IReadOnlyList<string> OtherMachines { get; init; } = [];
+
     public bool IsHttps => PublicUrl.Scheme == Uri.UriSchemeHttps;
 
     /// <summary><see cref="PublicUrl"/> without a slash at the end.</summary>

@@ -43,6 +43,7 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
             Cluster = enrollment.Cluster,
             Minority = enrollment.Minority,
             Donors = [MachinePlan.DaemonAt(member)],
+            OtherMachines = [member.ToString(), .. plan.OtherMachines],
             // With the same port on all machines, they need the same firewall rules.
             DatabasePort = DatabasePort ?? enrollment.DatabasePort ?? MachinePlan.UsualDatabasePort,
         };
@@ -56,6 +57,7 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
         {
             IsFounder = current.Daemon.Founder,
             Donors = MachineDatabase.IsUsable(plan.Server.Engine) ? [] : KnownMembers(),
+            OtherMachines = [.. KnownMembers().Select(daemon => new Uri(daemon).Host)],
         };
     }
 

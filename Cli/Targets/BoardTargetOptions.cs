@@ -40,7 +40,10 @@ internal sealed class BoardTargetOptions
             ?? (isHere && File.Exists(Installation.TokenFile) ? Installation.TokenFile : null)
             ?? (
                 _ring.NamesDaemon(parse)
-                    ? throw new UsageException("An administrator's token is needed. Name the file that contains it with --token-file FILE.")
+                    ? throw new UsageException(
+                        "An administrator's token is needed. Name the file that contains it with --token-file FILE. "
+                            + $"The first machine of a ring has one in {Installation.TokenFile}."
+                    )
                     : RingTargetOptions.Folder(_ring.Data(parse)).TokenFile
             );
         var url = parse.GetValue(_board);

@@ -1,3 +1,4 @@
+using Connect.Cli.Local;
 using Connect.Node.Ring;
 using Connect.RingDaemon.Replication;
 
@@ -69,6 +70,8 @@ internal sealed class GitSource(string url) : IReleaseSource
 
     private async Task<string> GitAsync(string[] arguments, CancellationToken cancel)
     {
+        if (ServerPrograms.OnPath("git") is null)
+            throw new UpgradeException("--git needs the program git. Run: apt-get install git");
         var result = await Tool.RunAsync(["git", .. arguments], Deadline, cancel, NoQuestions);
         return result.ExitCode == 0
             ? result.Output

@@ -40,13 +40,14 @@ internal sealed class BackupOptions
     public RingFolder Folder(ParseResult parse) => RingTargetOptions.Folder(parse.GetValue(_data));
 
     /// <summary>The node on this machine; null for a local ring.</summary>
+    /// <param name="isNeeded">False if the command also works on a machine that has the package and is no node.</param>
     /// <exception cref="UsageException">The options name both, or this machine has the package and is no node.</exception>
-    public NodeSettings? Machine(ParseResult parse) =>
+    public NodeSettings? Machine(ParseResult parse, bool isNeeded = true) =>
         (parse.GetValue(_settings), parse.GetValue(_data)) switch
         {
             (not null, not null) => throw new UsageException("--settings and --data cannot be used together. Use one of them."),
             ({ } file, null) => NodeSettings.Load(file),
-            (null, null) when Installation.HasThisProgram => InstalledNode.Settings(),
+            (null, null) when InstalledNode.Exists || (isNeeded && Installation.HasThisProgram) => InstalledNode.Settings(),
             _ => null,
         };
 

@@ -58,6 +58,8 @@ internal static class BackupVerb
 
                 async Task<BackupReport> BackUpAsync()
                 {
+                    if (machine is not null && parse.GetValue(maxAge) is not null)
+                        ScheduledBackup.RequireLastingTarget(parse.GetValue(target)!);
                     using var store = BackupStores.Open(parse.GetValue(target)!);
                     var passphrase = options.ReadPassphrase(parse);
                     var node = parse.GetValue(force) ? Nodes()[0] : await BackupSource.ChooseAsync(Nodes(), cancel);

@@ -35,14 +35,9 @@ internal static class RestoreVerb
         command.SetAction(
             async (parse, cancel) =>
             {
-                var machine = options.Machine(parse);
-                var local = new UpOptions(options.Folder(parse).Path)
-                {
-                    Nodes = parse.GetValue(nodes),
-                    Engine = EngineOption.Of(parse.GetValue(engine)),
-                    Port = parse.GetValue(port),
-                };
-                if (machine is not null && local is not { Nodes: null, Engine: null, Port: null })
+                var machine = options.Machine(parse, isNeeded: !parse.GetValue(verifyOnly));
+                var local = (Nodes: parse.GetValue(nodes), Engine: EngineOption.Of(parse.GetValue(engine)), Port: parse.GetValue(port));
+                if (machine is not null && local is not (null, null, null))
                     throw new UsageException("--nodes, --engine and --port describe a local ring. Name its folder with --data DIR.");
                 using var logs = logOptions.Read(parse);
                 var (place, name) = BackupStores.Split(parse.GetValue(source)!);
@@ -54,7 +49,15 @@ internal static class RestoreVerb
                     progress.Doing($"Checking {store.Locate(name)}");
                     var backup = BackupFile.Open(await store.FetchAsync(name, cancel), store.Locate(name), passphrase, cancel);
                     IRestoreTarget target = machine is null
-                        ? new LocalRestore(local, progress)
+                        ? new LocalRestore(
+                            new(options.Folder(parse).Path)
+                            {
+                                Nodes = local.Nodes,
+                                Engine = local.Engine,
+                                Port = local.Port,
+                            },
+                            progress
+                        )
                         : new MachineRestore(machine, new SystemdServices(), progress);
                     if (!parse.GetValue(verifyOnly))
                         await target.CheckAsync(backup, cancel);

@@ -75,7 +75,7 @@ internal static class StatusVerb
                 Up(terminal, node.Mysql.Up, $":{node.Mysql.Port}"),
                 Up(terminal, node.Web.Up, PortOf(node.Web.Url)),
                 Up(terminal, node.Daemon.Up, PortOf(node.Daemon.Url)),
-                Traffic(terminal, report.LoadBalancer, node),
+                Traffic(terminal, report, node),
                 $"{node.ServerId}"
             );
         }
@@ -87,10 +87,12 @@ internal static class StatusVerb
             WrappedText.Write(output, $"{node.Name} is {node.Logs}");
     }
 
-    private static string Traffic(Terminal terminal, LoadBalancerStatus balancer, NodeStatus node) =>
-        balancer switch
+    private static string Traffic(Terminal terminal, RingReport report, NodeStatus node) =>
+        report.LoadBalancer switch
         {
             { Stale: true } => terminal.Warn("unknown"),
+            // Outside a local ring, the load balancers of other machines can still send traffic.
+            { Kind: LoadBalancerKind.Haproxy, Up: false } when report.Commands is not null => terminal.Warn("unknown"),
             _ when node.InLoadBalancer => "yes",
             { Kind: LoadBalancerKind.None } => "-",
             _ => terminal.Warn("no"),

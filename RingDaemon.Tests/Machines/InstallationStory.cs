@@ -19,6 +19,7 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
 {
     private const string Install = "apt-get install --yes --no-install-recommends /shared/connect_*.deb";
     private const string Https = "--certificate /shared/board.crt --key /shared/board.key";
+    private const string Passphrase = "CONNECT_BACKUP_PASSPHRASE=only-for-this-test";
     private const string NextVersion = "0.2.0";
     private const string Upgrade = $"connect upgrade {NextVersion} --from /shared/releases";
 
@@ -62,8 +63,10 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
             A_release_that_fails_on_the_last_machine_is_rolled_back_on_all,
             A_machine_that_loses_power_during_an_upgrade_starts_with_its_previous_version,
             A_machine_that_lost_everything_joins_again_with_its_name,
+            The_backup_service_refuses_a_temporary_folder_and_writes_to_another_one,
             A_machine_leaves,
             A_new_ring_can_use_a_load_balancer_on_another_machine,
+            The_backup_is_restored_on_the_new_ring,
             A_machine_with_another_database_server_joins_and_leaves_that_server_alone,
         ];
         foreach (var chapter in chapters)
@@ -118,6 +121,10 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
                 served.UnionWith(page.Headers.GetValues("X-Connect-Node"));
             return served.Count == 3;
         });
+        using var form = await browser.GetAsync("/signin");
+        var cookies = form.Headers.GetValues("Set-Cookie").ToList();
+        Assert.Equal(["connect-form", "connect-node"], cookies.Select(cookie => cookie.Split('=')[0]).Order());
+        Assert.All(cookies, cookie => Assert.Contains("; secure", cookie, StringComparison.OrdinalIgnoreCase));
         using var plain = await browser.GetAsync($"http://{Second.Address}/channels");
         Assert.Equal($"https://{ThreeMachines.BoardName}/channels", plain.Headers.Location?.ToString());
     }
@@ -181,6 +188,8 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
         Assert.Contains("apt-get install keepalived", refusal, StringComparison.Ordinal);
         Assert.Contains("192.0.2.1 is not an address for a machine in", refusal, StringComparison.Ordinal);
         await Task.WhenAll(_machines.All.Select(machine => machine.RunAsync("apt-get install --yes --no-install-recommends keepalived")));
+        refusal = (await First.TryAsync($"connect init --floating-address {Second.Address}")).Output;
+        Assert.Contains("is the address of a node", refusal, StringComparison.Ordinal);
         await Second.RunAsync(init);
         await FloatingAddressIsAtAsync(Second);
         await First.RunAsync(init);
@@ -289,6 +298,16 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
         await AllPostsAreAtAsync(First);
     }
 
+    private async Task The_backup_service_refuses_a_temporary_folder_and_writes_to_another_one()
+    {
+        await Third.RunAsync($"! {Backup("/tmp/backups")}");
+        await StatusAsync(Third, status => status.Warnings.Any(w => w.Reason.Contains("would be deleted", StringComparison.Ordinal)));
+        await Third.RunAsync($"install -d -o connect /srv/backups; {Backup("/srv/backups")}");
+
+        static string Backup(string target) =>
+            $"(printf '%s\\n' {Passphrase} CONNECT_BACKUP_TARGET={target} >/etc/connect/backup.env; systemctl start connect-backup)";
+    }
+
     private async Task A_machine_leaves()
     {
         await UntilAsync(async () => (await Third.TryAsync("connect leave --yes")).ExitCode == 0);
@@ -309,6 +328,20 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
         using var browser = _machines.BrowserAt(First);
         await UntilAsync(async () => (await browser.GetAsync($"http://{First.Address}/")).IsSuccessStatusCode);
         Assert.Equal(HttpStatusCode.NotFound, (await browser.GetAsync($"http://{First.Address}/metrics")).StatusCode);
+    }
+
+    private async Task The_backup_is_restored_on_the_new_ring()
+    {
+        foreach (var option in (string[])["--verify-only", "--dry-run", ""])
+            await Third.RunAsync($"{Passphrase} connect restore /srv/backups {option}");
+        await StatusAsync(Third, status => status.Healthy);
+        using var browser = _machines.BrowserAt(First);
+        await UntilAsync(async () =>
+        {
+            using var page = await browser.GetAsync($"http://{First.Address}/c/general");
+            var html = await page.Content.ReadAsStringAsync();
+            return _posts.Values.All(title => html.Contains(title, StringComparison.Ordinal));
+        });
     }
 
     private async Task A_machine_with_another_database_server_joins_and_leaves_that_server_alone()

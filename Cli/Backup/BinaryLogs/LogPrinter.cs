@@ -48,7 +48,10 @@ internal static class LogPrinter
         }
         catch (Win32Exception e)
         {
-            throw new BackupException($"{start.FileName} cannot be run. Install the client programs of the database server.", e);
+            throw new BackupException(
+                $"{start.FileName} cannot be run. Install the database's client programs. For MariaDB: apt-get install mariadb-client",
+                e
+            );
         }
     }
 }
