@@ -43,7 +43,24 @@ internal static class MachineBalancer
         // All machines have the authority's key, and it does not change with the cluster's key. So all accept the same cookies.
         var secret = Encoding.UTF8.GetBytes(SecretFile.Read(NodeCertificate.AuthorityKeyFile));
         var cookieKey = Convert.ToHexStringLower(ClusterKeys.Derive(secret, "haproxy-cookie"));
-        return $"{string.Join('\n', lines)}\n\n{HaproxyProcess.Configuration(RuntimeSocket, bind, cookieKey, [], next: 1)}";
+        var slots = SlotsUpToOwn(plan);
+        return $"{string.Join('\n', lines)}\n\n{HaproxyProcess.Configuration(RuntimeSocket, bind, cookieKey, slots, slots.Count + 1)}";
+    }
+
+    /// <summary>The node's own slot is enabled. So HAProxy can answer right after a restart, before the daemon has noticed it.</summary>
+    private static List<string> SlotsUpToOwn(MachinePlan plan)
+    {
+        var names = Enumerable.Range(1, Ports.MaxNodes).Select(number => $"n{number}").ToList();
+        return
+        [
+            .. names
+                .Take(names.IndexOf(plan.Name) + 1)
+                .Select(name =>
+                    name == plan.Name
+                        ? $"  server {name} {plan.Address}:{MachinePlan.BoardTlsPort} check"
+                        : $"  server {name} 127.0.0.1:1 check disabled"
+                ),
+        ];
     }
 
     private static string AllAddresses(int port) => Socket.OSSupportsIPv6 ? $":{port},:::{port}" : $":{port}";
