@@ -99,9 +99,11 @@ public sealed class StatementCountTests(MariaDbStage ring)
             var request = await prepare();
             using var trace = new SqlTrace();
             await request();
-            if (least is null || trace.Statements.Count < least.Count)
+            // A request without statements has shared one that somebody else began. It does not show that the trace works.
+            if (trace.Statements.Count > 0 && !(least?.Count <= trace.Statements.Count))
                 least = trace.Statements;
         }
-        Assert.True(least!.Count > 0 && least.Count <= most, $"{what} needs {least.Count}:\n{string.Join("\n\n", least)}");
+        Assert.NotNull(least);
+        Assert.True(least.Count <= most, $"{what} needs {least.Count}:\n{string.Join("\n\n", least)}");
     }
 }
