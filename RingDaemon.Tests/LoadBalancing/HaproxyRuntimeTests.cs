@@ -150,6 +150,22 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_request_is_not_cut_at_once_if_no_node_answers_its_check()
+    {
+        await BothReadyAsync();
+        using var post = new HttpRequestMessage(HttpMethod.Post, $"http://127.0.0.1:{_port}/held");
+        post.Headers.Add("Cookie", await CookieOfAsync("n2"));
+        var answer = _browser.SendAsync(post, Cancel);
+        await Until(() => Task.FromResult(_boards[1].Holds));
+        (_boards[0].IsSilent, _boards[1].IsSilent) = (true, true);
+        await Until(async () => !(await _runtime.StatesAsync(Cancel)).Any(b => b.TakesTraffic));
+        await _runtime.CutAsync(limit: 2 * Deadline, Cancel);
+        _boards[1].Release();
+        using var answered = await answer;
+        Assert.Equal(HttpStatusCode.OK, answered.StatusCode);
+    }
+
+    [Fact]
     public async Task No_reader_gets_an_error_when_a_board_is_killed()
     {
         await BothReadyAsync();

@@ -55,11 +55,10 @@ public sealed class HaproxyRuntime(string socketPath, string backend, TimeSpan? 
     public async Task CutAsync(TimeSpan limit, CancellationToken cancel = default)
     {
         const string AllServers = "-1 4 -1";
-        foreach (var server in HaproxyServer.Parse(await CommandAsync($"show stat {AllServers}", cancel)))
-        {
-            if ((server.Backend == backend || server.Backend == Readable) && server.MustBeCut(limit))
-                await CommandAsync($"shutdown sessions server {server.Backend}/{server.Name}", cancel);
-        }
+        HaproxyServer[] servers = [.. HaproxyServer.Parse(await CommandAsync($"show stat {AllServers}", cancel))];
+        var anotherIsReady = servers.Any(s => s.Backend == backend && !s.GetsNoTraffic);
+        foreach (var server in servers.Where(s => (s.Backend == backend || s.Backend == Readable) && s.MustBeCut(limit, anotherIsReady)))
+            await CommandAsync($"shutdown sessions server {server.Backend}/{server.Name}", cancel);
     }
 
     public async Task<IReadOnlyList<Backend>> StatesAsync(CancellationToken cancel = default)

@@ -13,9 +13,10 @@ namespace Connect.RingDaemon.LoadBalancing;
 internal sealed record HaproxyServer(string Backend, string Name, int Sessions, string Status, TimeSpan Since, string Check)
 {
     /// <inheritdoc cref="ILoadBalancer.CutAsync"/>
-    public bool MustBeCut(TimeSpan limit) => Sessions > 0 && GetsNoTraffic && (Since >= limit || !Answers);
+    public bool MustBeCut(TimeSpan limit, bool anotherIsReady) =>
+        Sessions > 0 && GetsNoTraffic && (Since >= limit || (!Answers && anotherIsReady));
 
-    private bool GetsNoTraffic =>
+    public bool GetsNoTraffic =>
         Status.StartsWith("DOWN", StringComparison.Ordinal) || Status.StartsWith("MAINT", StringComparison.Ordinal);
 
     /// <summary>In maintenance, there are no checks.</summary>

@@ -34,6 +34,9 @@ public sealed class DaemonProbe(IRingDaemonClient daemon, NodeNames names, Sende
     /// <summary>The problem, or null.</summary>
     public string? Fault => _fault ?? (IsFresh ? null : $"The daemon of this node has not answered for 2 s. {_lastError}".TrimEnd());
 
+    /// <summary>The daemon's last answer was that the node is out of service, or it has never answered.</summary>
+    public bool SaysOutOfService => _fault is not null;
+
     /// <summary>Why the daemon forbids writes; null if it allows them (<see cref="IWriteGate.Closed"/>).</summary>
     public string? Closed => _closed?.Invoke() ?? (IsFresh ? null : T["NodeDaemonSilent"]);
 

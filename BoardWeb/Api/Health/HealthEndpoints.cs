@@ -3,7 +3,6 @@ using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Metrics;
-using Connect.BoardWeb.Reading.Live;
 using Connect.BoardWeb.Web;
 using Connect.Node;
 using Microsoft.AspNetCore.HttpOverrides;
@@ -47,35 +46,6 @@ public sealed class Readiness(
         if (!topics.IsRead)
             reasons.Add("The topics are not loaded yet.");
         return reasons;
-    }
-}
-
-/// <summary>
-/// Ends the live streams as soon as this node should get no traffic, so that browsers connect to another one. It does not wait for a
-/// request of the load balancer, which does not check a node in maintenance.
-/// </summary>
-public sealed class LiveStreamCloser(Readiness readiness, LiveStreams streams) : BackgroundService
-{
-    private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(250);
-
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        var wasReady = false;
-        try
-        {
-            while (true)
-            {
-                await TimeProvider.System.NextTickAsync(Every, stoppingToken);
-                var isReady = readiness.Reasons().Count == 0;
-                if (wasReady && !isReady)
-                    streams.EndAll();
-                wasReady = isReady;
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
-        }
     }
 }
 

@@ -260,6 +260,9 @@ public sealed class ArrivalWatch : BackgroundService
             );
         }
 
+        /// <summary>Raised after <see cref="Arrivals"/> has got an event.</summary>
+        public event Action? Pushed;
+
         public Guid TopicId { get; }
 
         /// <summary>The watermarks at the start of the subscription.</summary>
@@ -277,6 +280,7 @@ public sealed class ArrivalWatch : BackgroundService
         {
             var before = Volatile.Read(ref _dropped);
             _channel.Writer.TryWrite(arrival);
+            Pushed?.Invoke();
             if (Volatile.Read(ref _dropped) > before)
                 metrics.EventsDropped.Inc();
         }

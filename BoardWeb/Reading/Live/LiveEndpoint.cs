@@ -24,7 +24,7 @@ public static class LiveEndpoint
     public static void MapLive(this WebApplication app) =>
         app.MapGet("/t/{topic:guid}/live", ListenAsync).WithMetadata(new UsesAttribute(SharedResource.Streams)).ExcludeFromDescription();
 
-    private static async Task<Results<ServerSentEventsResult<string>, NotFound>> ListenAsync(
+    private static async Task<Results<EventStream, NotFound>> ListenAsync(
         Guid topic,
         string? after,
         HttpContext context,
@@ -52,7 +52,8 @@ public static class LiveEndpoint
         var presence = readers.Subscribe(found.Id, context.User);
         context.Response.RegisterForDispose(presence);
         var missed = marks is null ? [] : await posts.BeyondAsync(found.Id, marks, cancel);
-        return TypedResults.ServerSentEvents(
+        Viewer? guest = context.User.Identity?.IsAuthenticated == true ? null : Viewer.Of(context.User);
+        return new EventStream(
             StreamAsync(
                 subscription,
                 presence,
@@ -67,11 +68,11 @@ public static class LiveEndpoint
             )
         );
 
-        async Task<ClaimsPrincipal?> ReaderAsync()
+        async ValueTask<ClaimsPrincipal?> ReaderAsync()
         {
             // From memory, because it runs for every event. ArrivalWatch has updated it before the event.
-            var reader = await sessions.RefreshAsync(context.User, cancel);
-            return directory.Known?.IsSeenBy(Viewer.Of(reader), found.Id) == true ? reader : null;
+            var reader = guest is null ? await sessions.RefreshAsync(context.User, cancel) : Identity.Guest;
+            return directory.Known?.IsSeenBy(guest ?? Viewer.Of(reader), found.Id) == true ? reader : null;
         }
     }
 
@@ -81,7 +82,7 @@ public static class LiveEndpoint
         ArrivalWatch.Subscription subscription,
         PresenceWatch.Subscription presence,
         ClaimsPrincipal user,
-        Func<Task<ClaimsPrincipal?>> readerAsync,
+        Func<ValueTask<ClaimsPrincipal?>> readerAsync,
         Watermarks marks,
         List<ArrivedPost> missed,
         PostHtml html,

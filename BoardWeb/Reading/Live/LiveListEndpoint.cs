@@ -51,20 +51,21 @@ public static class LiveListEndpoint
                     context.Response.RegisterForDispose(subscription);
                     var presence = readers.Subscribe(PresenceWatch.Board, context.User);
                     context.Response.RegisterForDispose(presence);
-                    return TypedResults.ServerSentEvents(
-                        StreamAsync(
-                            channel,
-                            context.User,
-                            subscription,
-                            presence,
-                            () => sessions.RefreshAsync(context.User, context.RequestAborted),
-                            html,
-                            waiting,
-                            pace,
-                            streams,
-                            context.RequestAborted
-                        )
-                    );
+                    return (IResult)
+                        new EventStream(
+                            StreamAsync(
+                                channel,
+                                context.User,
+                                subscription,
+                                presence,
+                                () => sessions.RefreshAsync(context.User, context.RequestAborted),
+                                html,
+                                waiting,
+                                pace,
+                                streams,
+                                context.RequestAborted
+                            )
+                        );
                 }
             )
             .WithMetadata(new UsesAttribute(SharedResource.Streams))

@@ -190,6 +190,9 @@ public sealed class PresenceWatch(
         internal Subscription(PresenceWatch watch, Guid topic, PresentPerson? person) =>
             (_watch, TopicId, Person, _last) = (watch, topic, person, TopicPresence.Empty(topic));
 
+        /// <summary>Raised after <see cref="Lines"/> has got a list.</summary>
+        public event Action? Pushed;
+
         public Guid TopicId { get; }
 
         /// <summary>Null for guests.</summary>
@@ -206,6 +209,7 @@ public sealed class PresenceWatch(
                 return;
             _last = line;
             _lines.Writer.TryWrite(line);
+            Pushed?.Invoke();
         }
     }
 }
