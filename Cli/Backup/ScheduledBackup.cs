@@ -10,24 +10,15 @@ namespace Connect.Cli.Backup;
 /// <param name="messages">Gets a line if the daemon does not answer. That does not change the result of the backup.</param>
 internal sealed class ScheduledBackup(NodeSettings node, int maxAgeHours, TextWriter messages)
 {
-    /// <summary>The service <c>connect-backup</c> has temporary folders of its own, which are deleted when it ends.</summary>
-    /// <exception cref="BackupException">The target is in such a folder.</exception>
-    public static void RequireLastingTarget(string target)
-    {
-        var folder = Path.GetFullPath(target) + "/";
-        if (
-            Installation.HasThisProgram
-            && Array.Exists(["/tmp/", "/var/tmp/"], temporary => folder.StartsWith(temporary, StringComparison.Ordinal))
-        )
-            throw new BackupException($"A scheduled backup in {target} would be deleted. Use a folder like /var/backups/connect.");
-    }
-
     /// <summary>Runs the backup. Its exceptions are passed on.</summary>
-    public async Task<BackupReport> RunAsync(Func<Task<BackupReport>> backup)
+    /// <exception cref="BackupException">The target would be deleted when the backup ends.</exception>
+    public async Task<BackupReport> RunAsync(string target, Func<Task<BackupReport>> backup)
     {
         BackupReport report;
         try
         {
+            if (IsInPrivateTemporaryFolder(target))
+                throw new BackupException($"A scheduled backup in {target} would be deleted. Use a folder like /var/backups/connect.");
             report = await backup();
         }
         catch (Exception e)
@@ -37,6 +28,19 @@ internal sealed class ScheduledBackup(NodeSettings node, int maxAgeHours, TextWr
         }
         await TellAsync(fault: null);
         return report;
+    }
+
+    /// <summary>systemd gives a service like <c>connect-backup</c> temporary folders of its own, and deletes them when it ends.</summary>
+    private static bool IsInPrivateTemporaryFolder(string target)
+    {
+        var folder = Path.GetFullPath(target) + "/";
+        return File.ReadLines("/proc/self/mountinfo")
+            .Select(line => line.Split(' '))
+            .Any(mount =>
+                mount is [_, _, _, var source, var place, ..]
+                && source.Contains("/systemd-private-", StringComparison.Ordinal)
+                && folder.StartsWith(place + "/", StringComparison.Ordinal)
+            );
     }
 
     private async Task TellAsync(string? fault)

@@ -45,7 +45,7 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
             Donors = [MachinePlan.DaemonAt(member)],
             OtherMachines = [member.ToString(), .. plan.OtherMachines],
             // With the same port on all machines, they need the same firewall rules.
-            DatabasePort = DatabasePort ?? enrollment.DatabasePort ?? MachinePlan.UsualDatabasePort,
+            DatabasePort = DatabasePort ?? enrollment.DatabasePort ?? plan.DatabasePort,
         };
     }
 
@@ -53,11 +53,12 @@ internal sealed class MachinePlanner(SetupRequest request, NodeSettings? current
     public async Task<MachinePlan> CurrentAsync(CancellationToken cancel)
     {
         var plan = await PlanAsync(current!.Name, CurrentAddress(), new(current.Web.LinksBegin), current.Database.Engine, cancel);
+        var members = KnownMembers();
         return plan with
         {
             IsFounder = current.Daemon.Founder,
-            Donors = MachineDatabase.IsUsable(plan.Server.Engine) ? [] : KnownMembers(),
-            OtherMachines = [.. KnownMembers().Select(daemon => new Uri(daemon).Host)],
+            Donors = MachineDatabase.IsUsable(plan.Server.Engine) ? [] : members,
+            OtherMachines = [.. members.Select(daemon => new Uri(daemon).Host)],
         };
     }
 

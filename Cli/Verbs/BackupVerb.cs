@@ -49,7 +49,7 @@ internal static class BackupVerb
                 var machine = options.Machine(parse);
                 var report =
                     parse.GetValue(maxAge) is { } hours && !options.DryRun(parse)
-                        ? await new ScheduledBackup(Nodes()[0], hours, messages).RunAsync(BackUpAsync)
+                        ? await new ScheduledBackup(Nodes()[0], hours, messages).RunAsync(parse.GetValue(target)!, BackUpAsync)
                         : await BackUpAsync();
                 options.Print(parse, report, Lines(report));
                 return ExitCodes.Done;
@@ -58,8 +58,6 @@ internal static class BackupVerb
 
                 async Task<BackupReport> BackUpAsync()
                 {
-                    if (machine is not null && parse.GetValue(maxAge) is not null)
-                        ScheduledBackup.RequireLastingTarget(parse.GetValue(target)!);
                     using var store = BackupStores.Open(parse.GetValue(target)!);
                     var passphrase = options.ReadPassphrase(parse);
                     var node = parse.GetValue(force) ? Nodes()[0] : await BackupSource.ChooseAsync(Nodes(), cancel);

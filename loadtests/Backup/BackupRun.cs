@@ -13,7 +13,7 @@ public sealed class BackupRun
     private const int PostsPerTopic = 50;
 
     /// <summary>A local ring uses fewer ports than this.</summary>
-    private const int PortsOfRing = 1000;
+    private const int PortsOfRing = 100;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(30);
 
