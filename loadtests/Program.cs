@@ -16,6 +16,7 @@ var root = new RootCommand(
     DrawingsVerb.Create(),
     PoolsVerb.Create(),
     AbuseVerb.Create(),
+    AbuseVerb.CreateAttacker(),
     NemesisVerb.Create(),
     IdleVerb.Create(),
     ChecksumVerb.Create(),

@@ -4,7 +4,7 @@ using Connect.LoadTests.Ring;
 namespace Connect.LoadTests.Abuse;
 
 /// <summary>Runs each attack alone and then all at once, while other people use the board.</summary>
-internal sealed class AbuseRun(AbuseTarget target, HostileContent content, Bystanders people, TextWriter output)
+internal sealed class AbuseRun(AbuseTarget target, HostileContent content, Bystanders people, AttackerProcess attacker, TextWriter output)
 {
     /// <summary>People use the board for this time before anything is measured, so that its code is compiled. 5 s.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(5);
@@ -34,7 +34,8 @@ internal sealed class AbuseRun(AbuseTarget target, HostileContent content, Bysta
             var checks = await new SecurityChecks(target, cancel).RunAsync();
             foreach (var check in checks)
                 await output.WriteLineAsync($"{(check.Holds ? "pass" : "FAIL")}  {check.Claim}");
-            var rounds = await new AbuseRun(target, content, people, output).RoundsAsync(attacks, alone, together, cancel);
+            using var attacker = new AttackerProcess();
+            var rounds = await new AbuseRun(target, content, people, attacker, output).RoundsAsync(attacks, alone, together, cancel);
             var copies = await LedgerCheck.RunAsync(
                 () => TopicReading.ReadAsync(target.Url, target.Token, people.Topic, cancel),
                 people.Ledger,
@@ -58,39 +59,37 @@ internal sealed class AbuseRun(AbuseTarget target, HostileContent content, Bysta
     {
         await people.RunAsync(WarmUp, cancel);
         await output.WriteLineAsync(AbuseNumbers.TableHead);
-        List<AbuseRound> rounds = [await RoundAsync(AllOf("none", "nothing", []), alone, cancel)];
+        List<AbuseRound> rounds = [await RoundAsync("none", "nothing", [], alone, cancel)];
         foreach (var attack in attacks)
-            rounds.Add(await RoundAsync(attack, alone, cancel));
+            rounds.Add(await RoundAsync(attack.Name, attack.Description, [attack], alone, cancel));
         if (together == TimeSpan.Zero)
             return rounds;
         // The load balancer soon blocks an address that does everything. So a clever attacker leaves out what it would notice.
-        var quiet = AllOf("all-quiet", "all attacks that the load balancer does not block", attacks.Where(a => !a.IsBlockedByBalancer));
-        rounds.Add(await RoundAsync(quiet, together, cancel));
-        rounds.Add(await RoundAsync(AllOf("all", "all attacks", attacks), together, cancel));
+        Attack[] quiet = [.. attacks.Where(a => !a.IsBlockedByBalancer)];
+        rounds.Add(await RoundAsync("all-quiet", "all attacks that the load balancer does not block", quiet, together, cancel));
+        rounds.Add(await RoundAsync("all", "all attacks", attacks, together, cancel));
         return rounds;
     }
 
-    private static Attack AllOf(string name, string description, IEnumerable<Attack> attacks) =>
-        new(name, description, (attacker, content) => Task.WhenAll(attacks.Select(a => a.RunAsync(attacker, content))));
-
     /// <summary>Each round has a new address, because the limits remember the last one.</summary>
-    private async Task<AbuseRound> RoundAsync(Attack attack, TimeSpan during, CancellationToken cancel)
+    private async Task<AbuseRound> RoundAsync(
+        string name,
+        string description,
+        IReadOnlyList<Attack> attacks,
+        TimeSpan during,
+        CancellationToken cancel
+    )
     {
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        using var attacker = new Attacker(target.Url, target.NewAddress(), stop.Token);
         var failedBefore = people.Ledger.Failed.Count;
-        var attacking = attack.RunAsync(attacker, content);
+        await attacker.BeginAsync(target.Url, target.NewAddress(), attacks, content, cancel);
         var (reads, posts) = await people.RunAsync(during, cancel);
-        await stop.CancelAsync();
-        await attacking;
-        cancel.ThrowIfCancellationRequested();
-        var answers = attacker.Answers;
+        var answers = await attacker.EndAsync(cancel);
         var failures = reads.Failures.ToDictionary();
         if (reads.Overflow > 0)
             failures["not sent"] = reads.Overflow;
         var round = new AbuseRound(
-            attack.Name,
-            attack.Description,
+            name,
+            description,
             during.TotalSeconds,
             reads.Latency,
             reads.Steps,
@@ -98,7 +97,7 @@ internal sealed class AbuseRun(AbuseTarget target, HostileContent content, Bysta
             posts.Latency,
             people.Ledger.Failed.Count - failedBefore,
             answers,
-            attack.Refusal is { } refusal && !answers.ContainsKey(refusal) ? refusal : null
+            attacks is [{ Refusal: { } refusal }] && !answers.ContainsKey(refusal) ? refusal : null
         );
         await output.WriteLineAsync(round.Row());
         return round;

@@ -101,6 +101,14 @@ internal static class AbuseVerb
         return verb;
     }
 
+    /// <summary>The process of <see cref="AttackerProcess"/>.</summary>
+    public static Command CreateAttacker()
+    {
+        var verb = new Command(AttackerProcess.Verb, "Runs the attacks of the verb abuse.") { Hidden = true };
+        verb.SetAction((_, _) => AttackerProcess.ServeAsync());
+        return verb;
+    }
+
     private static string? DurationFault(int alone, int together) =>
         alone < MinSeconds || together < 0 ? $"--alone must be at least {MinSeconds}, and --together at least 0." : null;
 

@@ -14,6 +14,12 @@ public sealed class ChildProcess : IDisposable
 
     public StreamReader Output => _process.StandardOutput;
 
+    /// <summary>The program and the arguments that start this program again.</summary>
+    public static string[] OwnProgram() =>
+        Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet"
+            ? [Environment.ProcessPath!, Environment.GetCommandLineArgs()[0]]
+            : [Environment.ProcessPath!];
+
     /// <exception cref="MeasurementException">The program is not installed.</exception>
     public static ChildProcess Start(string program, string[] arguments)
     {

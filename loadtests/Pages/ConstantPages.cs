@@ -23,9 +23,10 @@ public sealed class ConstantPages : IDisposable
         {
             for (var i = 0; i < pages.Count; i++)
                 await File.WriteAllBytesAsync(Path.Combine(constant._folder.FullName, $"{i}"), pages[i], cancel);
+            var own = ChildProcess.OwnProgram();
             constant._server = ChildProcess.Start(
-                Environment.ProcessPath!,
-                [.. OwnProgram(), "constant", "--url", constant._url, "--folder", constant._folder.FullName]
+                own[0],
+                [.. own[1..], "constant", "--url", constant._url, "--folder", constant._folder.FullName]
             );
             await AnswersAsync(constant.UrlOf(0), cancel);
             return constant;
@@ -45,10 +46,6 @@ public sealed class ConstantPages : IDisposable
         _server?.Dispose();
         _folder.Delete(recursive: true);
     }
-
-    /// <summary>The arguments that start this program again, if it runs as <c>dotnet X.dll</c>.</summary>
-    private static string[] OwnProgram() =>
-        Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet" ? [Environment.GetCommandLineArgs()[0]] : [];
 
     private static async Task AnswersAsync(string url, CancellationToken cancel)
     {
