@@ -28,6 +28,7 @@ internal static class MachineSettings
                     ["host"] = plan.Address.ToString(),
                     ["port"] = plan.DatabasePort,
                     ["tls"] = true,
+                    ["membersOnly"] = true,
                     ["dataFolder"] = Installation.DataFolder,
                     ["accountsFile"] = MachineDatabase.AccountsFile,
                     ["renewCommand"] = new JsonArray($"{Installation.ProgramFolder}/config/request-renewal"),

@@ -290,6 +290,10 @@ public sealed class DatabaseSettings
     /// doubles the replication traffic. False by default.</summary>
     public bool SecondSource { get; set; }
 
+    /// <summary>The server accepts the accounts that all nodes share only from the addresses of members. False by default; <c>connect
+    /// init</c> and <c>connect join</c> turn it on.</summary>
+    public bool MembersOnly { get; set; }
+
     /// <summary>The maximum number of connections of one program, each with its own thread. 9 by default.</summary>
     public int MaxConnections { get; set; } = 9;
 

@@ -8,8 +8,11 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Connect.Cli.Local;
 using Connect.Cli.Machines;
+using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Replication;
+using Dapper;
 
 namespace Connect.RingDaemon.Tests.Machines;
 
@@ -53,6 +56,7 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
             _machines.BootAsync,
             Three_commands_a_machine_make_a_healthy_ring,
             Traffic_is_encrypted,
+            A_stolen_database_password_does_not_work_from_another_address,
             A_second_run_changes_nothing_but_loads_a_renewed_certificate,
             Posts_and_an_open_page_go_on_after_their_load_balancer_is_killed,
             A_floating_address_leaves_a_machine_whose_load_balancer_is_stopped,
@@ -127,6 +131,19 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
         Assert.All(cookies, cookie => Assert.Contains("; secure", cookie, StringComparison.OrdinalIgnoreCase));
         using var plain = await browser.GetAsync($"http://{Second.Address}/channels");
         Assert.Equal($"https://{ThreeMachines.BoardName}/channels", plain.Headers.Location?.ToString());
+    }
+
+    private async Task A_stolen_database_password_does_not_work_from_another_address()
+    {
+        var password = (string)JsonNode.Parse(await First.RunAsync($"cat {MachineDatabase.AccountsFile}"))!["seed"]!["password"]!;
+        foreach (var machine in _machines.All)
+        {
+            using var thief = new Database(new(machine.Address, 3306), new("connect_seed", password), null, tls: true, maxThreads: 1);
+            var error = await Assert.ThrowsAnyAsync<Exception>(() =>
+                thief.RunAsync(c => c.Execute("SELECT * FROM connect.post"), Deadline)
+            );
+            Assert.True(AllowedAddresses.IsRefusal(error), error.ToString());
+        }
     }
 
     private async Task A_second_run_changes_nothing_but_loads_a_renewed_certificate()

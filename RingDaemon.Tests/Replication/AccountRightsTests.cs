@@ -126,6 +126,8 @@ public sealed class AccountRightsTests(TestServers servers)
 
     private static readonly (string Account, Engine? Engine, string Sql)[] MayNot =
     [
+        (Peer, null, "CALL connect.allow_addresses('')"),
+        (Board, null, "CALL connect.allow_addresses('')"),
         (Repair, null, "SELECT id FROM connect.post"),
         (Repair, null, "CALL connect.restore_account('connect_board', 'Aa1_xxxxxxxx')"),
         (Board, null, "CALL connect.restore_daemon('connect_daemon', 'Aa1_xxxxxxxx')"),

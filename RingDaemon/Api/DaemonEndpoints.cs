@@ -43,10 +43,7 @@ public static class DaemonEndpoints
                 SealedAsync(request, body => Task.FromResult(membership.HandleExchange(body)), cancel)
             )
             .WithMetadata(AllowWithoutToken.Instance);
-        app.MapPost("/v1/join", (HttpRequest request, JoinCalls calls, RingJoin join, CancellationToken cancel) =>
-                SealedAsync(request, body => calls.AnswerAsync(body, newcomer => join.AnswerAsync(newcomer, cancel)), cancel)
-            )
-            .WithMetadata(AllowWithoutToken.Instance);
+        app.MapPost("/v1/join", JoinAsync).WithMetadata(AllowWithoutToken.Instance);
 
         var v1 = app.MapGroup("/v1");
         v1.MapEnrollment();
@@ -241,6 +238,25 @@ public static class DaemonEndpoints
 
     private static string Named(IReadOnlyList<string> conflicts) =>
         conflicts.Count == 0 ? "" : $": {string.Join(", ", conflicts.Take(10))}";
+
+    private static Task<IResult> JoinAsync(
+        HttpRequest request,
+        JoinCalls calls,
+        RingJoin join,
+        MemberAddressCheck addresses,
+        CancellationToken cancel
+    )
+    {
+        return SealedAsync(request, body => calls.AnswerAsync(body, AnswerAsync), cancel);
+
+        async Task<JoinReply> AnswerAsync(JoinRequest newcomer)
+        {
+            var reply = await join.AnswerAsync(newcomer, cancel);
+            if (reply is { Refusal: null, NotNow: null } && Uri.TryCreate(newcomer.DaemonUrl, UriKind.Absolute, out var url))
+                await addresses.AdmitAsync(url.IdnHost, cancel);
+            return reply;
+        }
+    }
 
     /// <summary>Bodies that are encrypted with the cluster's key need no token, because only members have the key.</summary>
     private static async Task<IResult> SealedAsync(HttpRequest request, Func<byte[], Task<byte[]?>> answer, CancellationToken cancel)

@@ -4,6 +4,7 @@ using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Membership;
+using Connect.RingDaemon.Replication;
 using Dapper;
 
 namespace Connect.RingDaemon.Checks;
@@ -38,6 +39,8 @@ public sealed class LoginCheck(
     private const string NoRights = "its rights were removed";
 
     private const string Limited = "somebody limited its statements or connections";
+
+    private const string NoMember = "its connections do not come from the address in its settings. " + AllowedAddresses.Explanation;
 
     /// <summary>The pause after a repair that did not help. One minute.</summary>
     private static readonly TimeSpan RestoreAgain = TimeSpan.FromMinutes(1);
@@ -108,6 +111,13 @@ public sealed class LoginCheck(
         var reason = server == settings.Name ? error : $"{settings.Name} tried it: {error}";
         if (error == Full)
             return new(server, ProblemKind.NoConnections, reason, commands.RestartDatabase(server));
+        if (error == NoMember)
+            return new(
+                server,
+                ProblemKind.CannotLogIn.With(account.User),
+                reason,
+                RingCommands.On(server, "set database:membersOnly to false in node.json, and restart the daemon")
+            );
         return new(
             server,
             error switch
@@ -147,6 +157,10 @@ public sealed class LoginCheck(
         {
             // On other servers, only the login matters: their own daemons check the rights.
             return await login.RunAsync(c => server.Equals(Own) ? FindRestriction(c) : null, Deadline, cancel);
+        }
+        catch (Exception e) when (e is DbException or DatabaseUnavailableException && AllowedAddresses.IsRefusal(e))
+        {
+            return NoMember;
         }
         catch (DbException e) when (Refusals.Contains(Database.ErrorNumber(e)))
         {

@@ -95,6 +95,8 @@ internal static class NodeCheckServices
                 p.GetRequiredService<RingCommands>(),
                 settings
             ))
+            .AddSingleton(p => ActivatorUtilities.CreateInstance<MemberAddressCheck>(p, NewConnection()))
+            .AddSingleton<INodeCheck>(p => p.GetRequiredService<MemberAddressCheck>())
             .AddSingleton<INodeCheck, ReplicationFilterCheck>()
             .AddSingleton<INodeCheck, ServerSettingsCheck>()
             .AddSingleton<INodeCheck, SilentDiskCheck>()

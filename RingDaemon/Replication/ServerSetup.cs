@@ -38,6 +38,9 @@ public static class ServerSetup
                 .Concat(EndOfForeignChange(engine, schema))
                 .Concat(ListOfTriggers(engine, schema))
                 .Concat(Procedure(engine, $"`{schema}`.{ReplicationTables.Procedure}", "", ReplicationTables.Body(engine)))
+                .Concat(
+                    Procedure(engine, $"`{schema}`.{AllowedAddresses.Procedure}", "addresses TEXT", AllowedAddresses.Body(accounts.Shared))
+                )
         )
             yield return statement;
         foreach (var (account, grants) in Grants(engine, schema, accounts))
@@ -254,6 +257,7 @@ public static class ServerSetup
             Execute(AccountPasswords.DropAnonymousProcedure),
             Execute(TableReader.TriggerProcedure),
             Execute(ReplicationTables.Procedure),
+            Execute(AllowedAddresses.Procedure),
         ];
         yield return (
             accounts.Board,

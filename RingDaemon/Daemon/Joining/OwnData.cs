@@ -24,7 +24,7 @@ public interface IOwnData
 public sealed class OwnData(NodeSettings settings, DatabaseAccounts accounts) : IOwnData
 {
     /// <summary>Enough for a large board over a slow connection.</summary>
-    private static readonly TimeSpan CopyTimeout = TimeSpan.FromHours(6);
+    public static readonly TimeSpan CopyTimeout = TimeSpan.FromHours(6);
 
     public async Task<Belonging> BelongingAsync(CancellationToken cancel)
     {

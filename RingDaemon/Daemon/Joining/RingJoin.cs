@@ -213,7 +213,12 @@ public sealed partial class RingJoin(
             {
                 var (reply, fault) = await members.AskAsync(member, RequestOf(belonging), stop);
                 if (reply is { Refusal: null, NotNow: null })
+                {
+                    // The donor's server may refuse addresses that its daemon does not know.
+                    if (reply.Donor is { } donor && donor.DaemonUrl != member)
+                        await members.AskAsync(donor.DaemonUrl, RequestOf(belonging), stop);
                     return reply;
+                }
                 notNow = reply?.NotNow ?? notNow;
                 var refusal = reply?.Refusal ?? fault;
                 if (refusal is null)
@@ -261,7 +266,8 @@ public sealed partial class RingJoin(
         }
         catch (Exception e) when (e is DatabaseUnavailableException or System.Data.Common.DbException or IOException)
         {
-            Report($"copying the data of {donor.Name} failed and begins again: {e.Message}");
+            var more = AllowedAddresses.IsRefusal(e) ? $". {AllowedAddresses.Explanation}" : "";
+            Report($"copying the data of {donor.Name} failed and begins again: {e.Message}{more}");
             return false;
         }
     }
