@@ -2,6 +2,9 @@ using Connect.BoardWeb;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 
+// The default is one for each processor. On a small machine, two slow requests would then block all others, health checks included.
+const int MinThreads = 8;
+
 // BoardWeb --settings node.json starts the web server of one node. BoardWeb found --settings node.json --token-file FILE creates a ring;
 // running it again changes nothing.
 try
@@ -9,6 +12,7 @@ try
     switch (args)
     {
         case ["--settings", var file]:
+            ThreadPool.SetMinThreads(Math.Max(MinThreads, Environment.ProcessorCount), 1);
             await Board.Build(NodeSettings.Load(file)).RunAsync();
             return 0;
         case ["found", "--settings", var file, "--token-file", var token]:

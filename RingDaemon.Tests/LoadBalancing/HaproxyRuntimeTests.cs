@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Connect.Cli.Local;
@@ -147,6 +148,20 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
         await Until(async () => !(await StateOfAsync("n2")).TakesTraffic);
         await _runtime.CutAsync(TimeSpan.FromSeconds(limit), Cancel);
         await EndsAsync(stream);
+    }
+
+    /// <summary>The kernel would hold each event back for 200 ms. One fast event is proof, so a busy machine does not matter.</summary>
+    [Fact]
+    public async Task A_live_event_is_passed_on_without_a_delay()
+    {
+        await BothReadyAsync();
+        var cookie = await CookieOfAsync("n2");
+        await Until(async () =>
+        {
+            var began = Stopwatch.GetTimestamp();
+            using var stream = await OpenStreamAsync(cookie);
+            return Stopwatch.GetElapsedTime(began) < TimeSpan.FromMilliseconds(150);
+        });
     }
 
     [Fact]
