@@ -22,6 +22,7 @@ using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Accounts;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Drafts;
@@ -101,6 +102,7 @@ public static class Board
         services.AddSingleton<WriteBatcher>().AddHostedService(p => p.GetRequiredService<WriteBatcher>());
         services.AddKeyRing();
         services.AddIdentity();
+        services.AddSingleton<PasswordConfirmation>();
         BoardSettingsReader.Add(services);
         SignInProviders.Add(services, settings);
         services.AddSingleton<ChannelReader>().AddSingleton<TopicReader>().AddSingleton<ReadAccess>();
@@ -218,6 +220,7 @@ public static class Board
         app.UseAuthorization();
         GuestPageCache.Use(app);
         WriteQuota.Use(app);
+        WriteWork.Use(app);
         Uploads.Use(app);
         app.MapHealth(settings.Name);
         app.MapOpenApi();

@@ -39,6 +39,7 @@ public sealed class PasskeyTests(MariaDbStage mariaDb, MySqlStage mysql, Browser
 
         // A device can be added only once.
         await page.GetByLabel("Name of the new passkey").FillAsync("Again");
+        await page.GetByLabel("Current password").FillAsync(PlainBrowser.Password);
         await page.GetByRole(AriaRole.Button, new() { Name = "Add a passkey" }).ClickAsync();
         await Assertions.Expect(page.Locator("#add-passkey [role=alert]")).ToContainTextAsync("already");
 
@@ -173,7 +174,7 @@ public sealed class PasskeyTests(MariaDbStage mariaDb, MySqlStage mysql, Browser
         Assert.Equal(HttpStatusCode.UnprocessableEntity, browser.Status);
         await browser.SignUpAsync($"Odd {PageTests.Unique()}");
         await browser.GoAsync("/account/sign-in");
-        page = await browser.SendAsync("#add-passkey", ("Label", "x"), ("Answer", answer));
+        page = await browser.SendAsync("#add-passkey", ("Label", "x"), ("Answer", answer), ("Password", PlainBrowser.Password));
         Assert.Equal(HttpStatusCode.UnprocessableEntity, browser.Status);
         Assert.Contains(
             "The passkey was not added",
@@ -195,6 +196,7 @@ public sealed class PasskeyTests(MariaDbStage mariaDb, MySqlStage mysql, Browser
         await Assertions.Expect(page.Locator(".me")).ToHaveTextAsync(name);
         await page.GotoAsync(node + "/account/sign-in");
         await page.GetByLabel("Name of the new passkey").FillAsync("My laptop");
+        await page.GetByLabel("Current password").FillAsync(PlainBrowser.Password);
         await page.GetByRole(AriaRole.Button, new() { Name = "Add a passkey" }).ClickAsync();
         await Assertions.Expect(page.Locator(".passkeys li b")).ToHaveTextAsync("My laptop");
         return name;

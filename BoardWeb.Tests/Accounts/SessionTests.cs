@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Json;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Tests.Pages;
@@ -117,13 +118,21 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
     [InlineData("/account/tokens", "#make")]
     [InlineData("/account/sign-in", "#add-passkey")]
     [InlineData("/account/two-factor", "#on")]
-    public async Task Tokens_and_sign_in_methods_can_be_changed_only_shortly_after_signing_in(string path, string form)
+    public async Task Tokens_and_sign_in_methods_can_be_changed_only_with_the_password_and_shortly_after_signing_in(
+        string path,
+        string form
+    )
     {
         var name = $"Again {PageTests.Unique()}";
         using var reader = new PlainBrowser(mariaDb.A.Url);
         await reader.SignUpAsync(name);
         await reader.GoAsync(path);
         Assert.Equal(path, reader.Path);
+
+        // A copy of the new cookie is not enough either.
+        var refusal = await reader.SendAsync(form, ("Label", "permanent access"));
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, reader.Status);
+        Assert.Contains("The password is wrong", refusal.QuerySelector(form)!.TextContent, StringComparison.Ordinal);
 
         // A form that was opened in time is not accepted much later.
         await BeginEarlierAsync(mariaDb.A, reader, name, TimeSpan.FromMinutes(21));

@@ -226,7 +226,9 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
         using var reader = new PlainBrowser(mariaDb.A.Url);
         await reader.SignUpAsync($"Cautious {PageTests.Unique()}");
         await reader.GoAsync("/account/tokens");
-        var token = (await reader.SendAsync("#make", ("Label", "script"))).QuerySelector(".secret")!.TextContent;
+        var token = (await reader.SendAsync("#make", ("Label", "script"), ("Password", PlainBrowser.Password)))
+            .QuerySelector(".secret")!
+            .TextContent;
         using var program = mariaDb.A.Client(token);
         Assert.Equal(HttpStatusCode.OK, (await program.GetAsync("/api/v1/channels")).StatusCode);
 
@@ -291,7 +293,7 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
         await reader.SignUpAsync($"Maker {PageTests.Unique()}");
         await reader.GoAsync("/account");
         await reader.FollowAsync("a[href='/account/tokens']");
-        var page = await reader.SendAsync("#make", ("Label", "<b>my script</b>"));
+        var page = await reader.SendAsync("#make", ("Label", "<b>my script</b>"), ("Password", PlainBrowser.Password));
         var token = page.QuerySelector(".secret")!.TextContent;
         Assert.Contains("<b>my script</b>", page.QuerySelector(".log b")!.TextContent, StringComparison.Ordinal);
         using var program = mariaDb.A.Client(token);

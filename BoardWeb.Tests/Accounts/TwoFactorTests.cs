@@ -52,7 +52,9 @@ public sealed class TwoFactorTests(MariaDbStage mariaDb, MySqlStage mysql)
             StringComparison.Ordinal
         );
 
-        await owner.SendAsync("#off");
+        await owner.SendAsync("#off", ("Password", "a guess"));
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, owner.Status);
+        await owner.SendAsync("#off", ("Password", PlainBrowser.Password));
         using var later = new PlainBrowser(stage.B.Url);
         await later.SignInAsync(name, PlainBrowser.Password);
         Assert.NotNull(later.Cookie("connect"));
@@ -115,9 +117,9 @@ public sealed class TwoFactorTests(MariaDbStage mariaDb, MySqlStage mysql)
             TimeSpan.FromSeconds(30),
             "the page offers a secret"
         );
-        await browser.SendAsync("#on", ("Code", "wrong"));
+        await browser.SendAsync("#on", ("Code", "wrong"), ("Password", PlainBrowser.Password));
         Assert.Equal(HttpStatusCode.UnprocessableEntity, browser.Status);
-        var page = await browser.SendAsync("#on", ("Code", CodeOf(secret)));
+        var page = await browser.SendAsync("#on", ("Code", CodeOf(secret)), ("Password", PlainBrowser.Password));
         return (name, secret, page.QuerySelector("#recovery-codes")!.TextContent.Split('\n'));
     }
 

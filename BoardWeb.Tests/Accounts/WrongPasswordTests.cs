@@ -68,13 +68,20 @@ public sealed class WrongPasswordTests(MariaDbStage mariaDb, MySqlStage mysql)
     [InlineData("Motorola2019", true)]
     [InlineData("24.12.1985", true)]
     [InlineData("١٢٣٤٥٦٧٨", true)]
+    [InlineData("ｐａｓｓｗｏｒｄ", true)]
+    [InlineData("passwordpasswordpasswordpassword", true)]
+    [InlineData("1234567890123456789012345", true)]
+    [InlineData("Anna.Kowalski", true)]
+    [InlineData("anna.kowalski2026", true)]
+    [InlineData("anna.kowalski tulip-ferry", false)]
+    [InlineData("passwordpasswordpassword tulip-ferry", false)]
     [InlineData("4@8({[<369!1|70$5+%2ilx", false)]
     [InlineData("password of the ferry", false)]
     [InlineData("dragon-4071935528", false)]
     [InlineData("tulip-ferry", false)]
     [InlineData("正しい馬の電池です", false)]
     public void Passwords_that_are_guessed_first_are_refused(string password, bool isRefused) =>
-        Assert.Equal(isRefused, Passwords.Fault(password) is not null);
+        Assert.Equal(isRefused, Passwords.Fault(password, "anna.kowalski") is not null);
 
     [Fact]
     public void The_strength_of_any_password_can_be_estimated()

@@ -194,7 +194,12 @@ public sealed partial class LanguageTests(MariaDbStage ring)
         (await admin.PatchAsJsonAsync($"/api/v1/hooks/{hook}", new { on = false })).EnsureSuccessStatusCode();
         (await admin.PostAsync($"/api/v1/hooks/{hook}/test", null)).EnsureSuccessStatusCode();
         await reader.GoAsync("/account/tokens");
-        foreign.AddRange(Foreign(await reader.SendAsync("#make", ("Label", "Probe"), ("Scopes", "read")), "/account/tokens, made"));
+        foreign.AddRange(
+            Foreign(
+                await reader.SendAsync("#make", ("Label", "Probe"), ("Scopes", "read"), ("Password", PlainBrowser.Password)),
+                "/account/tokens, made"
+            )
+        );
         ring.A.Daemon.Ring = OpsTests.With("silent");
         string[] paths =
         [

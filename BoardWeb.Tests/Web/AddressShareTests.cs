@@ -38,6 +38,7 @@ public sealed class AddressShareTests(MariaDbStage ring)
         Assert.False(budget.MustRunAlone(Greedy));
         Assert.False(budget.MustRunAlone(Other));
         Assert.True(budget.MustRunAlone(Greedy));
+        _time.Advance(budget.PauseOf(Greedy));
         Work(budget, Greedy, TimeSpan.FromMilliseconds(100));
         Assert.Equal((TimeSpan.FromMilliseconds(300), TimeSpan.Zero), (budget.PauseOf(Greedy), budget.PauseOf(Other)));
         _time.Advance(budget.OthersCountFor);
@@ -57,6 +58,35 @@ public sealed class AddressShareTests(MariaDbStage ring)
         Assert.False(second.IsCompleted);
         first.Dispose();
         (await second).Dispose();
+    }
+
+    [Fact]
+    public async Task Long_texts_use_up_the_budget_and_then_wait_for_the_turn_of_their_address()
+    {
+        var budget = new WorkBudget(_time);
+        using var shares = Shares(budget);
+        var work = new WriteWork(ClientOf, budget, shares);
+        (await shares.EnterAsync(SharedResource.Pages, Request(Other, null))).Dispose();
+        var page = await shares.EnterAsync(SharedResource.Pages, Request(Greedy, "reader"));
+        for (var i = 0; i < RateLimits.AddressPostBurst; i++)
+            await PostAsync(WriteWork.FreeBytes);
+        Assert.False(budget.IsExceeded(Greedy));
+
+        for (var i = 0; i < 4; i++)
+            await PostAsync(32_000);
+        Assert.True(budget.PauseOf(Greedy) > TimeSpan.FromSeconds(1));
+        await PostAsync(WriteWork.FreeBytes);
+        var waiting = PostAsync(32_000);
+        Assert.False(waiting.IsCompleted);
+        page.Dispose();
+        await waiting;
+
+        Task PostAsync(int bytes)
+        {
+            var context = Request(Greedy, $"{Guid.NewGuid()}");
+            (context.Request.Method, context.Request.ContentLength) = (HttpMethods.Post, bytes);
+            return work.RunAsync(context, _ => Task.CompletedTask);
+        }
     }
 
     [Fact]

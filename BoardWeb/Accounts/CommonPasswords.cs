@@ -8,7 +8,7 @@ public static class CommonPasswords
 {
     private const int MinDifferentCharacters = 5;
 
-    /// <summary>Longer passwords are not estimated, because the time grows faster than the square of the length.</summary>
+    /// <summary>Longer passwords are estimated in parts, because the time grows faster than the square of the length.</summary>
     public const int MaxEstimatedLength = 24;
 
     /// <summary>The lowest of the scores 0 to 4 that is accepted: about two million guesses. <see cref="WrongPasswords"/> allows about 300
@@ -20,9 +20,18 @@ public static class CommonPasswords
 
     private static readonly Lock Estimating = new();
 
-    public static bool Contains(string password) =>
-        password.ToLowerInvariant().Distinct().Count() < MinDifferentCharacters
-        || (password.Length <= MaxEstimatedLength && ScoreOf(password) < MinScore);
+    /// <param name="name">The name of the account, if it is known. Everybody can see it, so it does not count.</param>
+    public static bool Contains(string password, string? name = null)
+    {
+        var text = string.Concat(password.Select(Narrow));
+        if (name is { Length: >= MinDifferentCharacters })
+            text = text.Replace(name, "", StringComparison.OrdinalIgnoreCase);
+        return text.ToLowerInvariant().Distinct().Count() < MinDifferentCharacters
+            || text.Chunk(MaxEstimatedLength).All(part => ScoreOf(new(part)) < MinScore);
+    }
+
+    /// <summary>Replaces the full-width form of an ASCII character, which East Asian keyboards can type.</summary>
+    private static char Narrow(char c) => c is >= '！' and <= '～' ? (char)(c - '！' + '!') : c;
 
     private static int ScoreOf(string password)
     {

@@ -33,12 +33,13 @@ public sealed class Passwords : IDisposable
     }
 
     /// <summary>The error in a password, or null.</summary>
-    public static string? Fault(string? password) =>
+    /// <param name="name">The name of the account, if it is known.</param>
+    public static string? Fault(string? password, string? name = null) =>
         password switch
         {
             null or { Length: < MinLength } => T["PasswordTooShort", MinLength],
             { Length: > MaxLength } => T["PasswordTooLong", MaxLength],
-            _ when CommonPasswords.Contains(password) => T["PasswordCommon"],
+            _ when CommonPasswords.Contains(password, name) => T["PasswordCommon"],
             _ => null,
         };
 

@@ -74,7 +74,7 @@ public static class RateLimits
                 options.KnownIPNetworks.Add(proxy);
         });
         services.AddSingleton<Func<HttpContext, LimitedClient?>>(LimitedClientOf);
-        services.AddSingleton<WorkBudget>().AddSingleton<ClientShares>().AddSingleton<WriteQuota>();
+        services.AddSingleton<WorkBudget>().AddSingleton<ClientShares>().AddSingleton<WriteQuota>().AddSingleton<WriteWork>();
         services.AddRateLimiter(options =>
         {
             options.RejectionStatusCode = StatusCodes.Status429TooManyRequests;

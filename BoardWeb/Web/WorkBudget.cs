@@ -35,7 +35,7 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
     {
         var latest = _latest;
         var other = latest?.Address == address ? _latestOfAnother : latest;
-        if (_seconds.WaitFor(address, 0) is null)
+        if (!IsExceeded(address))
             (_latestOfAnother, _latest) = (other, new(address, time.GetTimestamp()));
         return other is not null && other.Address != address && time.GetElapsedTime(other.At) < OthersCountFor;
     }
@@ -47,13 +47,18 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
     /// <summary>Counts the time until the result is disposed.</summary>
     public IDisposable Measure(string address) => new Work(this, new(address, time.GetTimestamp()));
 
-    private void End(Request request)
+    /// <summary>Counts work that is done for an address.</summary>
+    public void Add(string address, TimeSpan work)
     {
-        var took = time.GetElapsedTime(request.At);
-        _seconds.Add(request.Address, took.TotalSeconds);
-        if (_seconds.WaitFor(request.Address, 0) is not null)
-            _pauses.Put(request.Address, TimeSpan.FromTicks(Math.Min(MaxPause.Ticks, took.Ticks * (OneSecondIn - 1))));
+        _seconds.Add(address, work.TotalSeconds);
+        if (IsExceeded(address))
+            _pauses.Put(address, TimeSpan.FromTicks(Math.Min(MaxPause.Ticks, PauseOf(address).Ticks + (work.Ticks * (OneSecondIn - 1)))));
     }
+
+    /// <summary>True while an address has used more than its budget.</summary>
+    public bool IsExceeded(string address) => _seconds.WaitFor(address, 0) is not null;
+
+    private void End(Request request) => Add(request.Address, time.GetElapsedTime(request.At));
 
     /// <param name="At">Its start, as a timestamp.</param>
     private sealed record Request(string Address, long At);

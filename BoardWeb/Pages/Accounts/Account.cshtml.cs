@@ -65,7 +65,7 @@ public sealed class AccountModel(
     {
         if (!await LoadAsync(cancel))
             return NotFound();
-        if (Passwords.Fault(New) is { } fault)
+        if (Passwords.Fault(New, Account.Name) is { } fault)
             ModelState.AddModelError(nameof(New), fault);
         if (!ModelState.IsValid)
             return FormWithErrors();

@@ -19,6 +19,7 @@ public sealed class AccountSignInModel(
     LinkTokens linkTokens,
     SignInMethods methods,
     Sessions sessions,
+    PasswordConfirmation password,
     LastWrite lastWrite
 ) : BoardPage(lastWrite)
 {
@@ -75,7 +76,7 @@ public sealed class AccountSignInModel(
             return NotFound();
         PasskeyFault = AccountTokens.LabelFault(label)
             ?? (Passkeys.Count >= PasskeyService.MaxPasskeys ? T["PasskeyMany", PasskeyService.MaxPasskeys] : "");
-        if (PasskeyFault.Length == 0)
+        if (PasskeyFault.Length == 0 && await password.IsGivenAsync(this))
         {
             if (await passkeys.AddAsync(Account, label!, state, answer, Request, cancel) is { } result)
                 return Written("/account/sign-in", result);

@@ -13,6 +13,7 @@ public sealed class AccountTokensModel(
     Registration registration,
     AccountTokens tokens,
     Sessions sessions,
+    PasswordConfirmation password,
     TimeProvider time,
     LastWrite lastWrite
 ) : BoardPage(lastWrite)
@@ -60,7 +61,7 @@ public sealed class AccountTokensModel(
             ModelState.AddModelError(nameof(Scopes), T["ScopeMissing"]);
         if (!Lifetimes.Contains(Days))
             return BadRequest();
-        if (ModelState.IsValid)
+        if (ModelState.IsValid && await password.IsGivenAsync(this))
         {
             var scopes = TokenScopes.Of(Scopes)!.Until(Days == 0 ? null : time.GetUtcNow().AddDays(Days));
             (NewToken, _, var result) = await registration.NewTokenAsync(Me!.Value, Label!, unlimited: false, scopes);

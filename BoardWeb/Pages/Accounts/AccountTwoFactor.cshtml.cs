@@ -17,6 +17,7 @@ public sealed class AccountTwoFactorModel(
     SecondFactors factors,
     FormTickets tickets,
     Sessions sessions,
+    PasswordConfirmation password,
     LastWrite lastWrite
 ) : BoardPage(lastWrite)
 {
@@ -63,6 +64,8 @@ public sealed class AccountTwoFactorModel(
         if (await tickets.ReadAsync(Address, ticket, cancel) is not var (account, secret) || account.Id != Me)
             return await AgainAsync(T["TwoFactorSetUpExpired"], cancel);
         Secret = secret;
+        if (!await password.IsGivenAsync(this))
+            return await AgainAsync(null, cancel);
         if (await factors.TurnOnAsync(account.Id, secret, code, cancel) is not var (codes, result))
             return await AgainAsync(T["TwoFactorWrong"], cancel);
         RecoveryCodes = codes;
@@ -72,13 +75,19 @@ public sealed class AccountTwoFactorModel(
         return Page();
     }
 
-    public async Task<IActionResult> OnPostOffAsync(CancellationToken cancel) =>
-        await factors.TurnOffAsync(Me!.Value, cancel) is { } result ? Written(Address, result) : LocalRedirect(Address);
+    public async Task<IActionResult> OnPostOffAsync(CancellationToken cancel)
+    {
+        if (!await password.IsGivenAsync(this))
+            return await AgainAsync(null, cancel);
+        return await factors.TurnOffAsync(Me!.Value, cancel) is { } result ? Written(Address, result) : LocalRedirect(Address);
+    }
 
-    private async Task<IActionResult> AgainAsync(string fault, CancellationToken cancel)
+    /// <param name="fault">Null if a field shows the error.</param>
+    private async Task<IActionResult> AgainAsync(string? fault, CancellationToken cancel)
     {
         await OnGetAsync(cancel);
-        ModelState.AddModelError("", fault);
+        if (fault is not null)
+            ModelState.AddModelError("", fault);
         return FormWithErrors();
     }
 }

@@ -38,7 +38,7 @@ public sealed class SignUpModel(
         Name = Name?.Trim();
         if (AccountName.Fault(Name) is { } name)
             ModelState.AddModelError(nameof(Name), name);
-        if (Passwords.Fault(Password) is { } password)
+        if (Passwords.Fault(Password, Name) is { } password)
             ModelState.AddModelError(nameof(Password), password);
         if (!ModelState.IsValid)
             return FormWithErrors(StatusCodes.Status422UnprocessableEntity);
