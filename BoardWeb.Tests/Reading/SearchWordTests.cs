@@ -137,6 +137,17 @@ public sealed class SearchWordTests : IDisposable
     public void An_excerpt_has_no_Markdown_signs(string body, string excerpt) =>
         Assert.Equal(excerpt, SearchExcerpt.Of(Parse("tea"), body));
 
+    [Theory]
+    [InlineData("", "tea")]
+    [InlineData("steam", "tea")]
+    [InlineData("", "téa")]
+    public void An_excerpt_finds_a_word_in_the_middle_of_a_long_post(string start, string word)
+    {
+        var filler = string.Concat(Enumerable.Repeat("word ", 2000));
+        var excerpt = SearchExcerpt.Of(Parse("tea"), $"{start} {filler} {word} {filler}");
+        Assert.Matches($"^….*<mark>{word}</mark>.*…$", excerpt);
+    }
+
     public void Dispose() => SearchIndex.Delete(_file);
 
     private static SearchQuery Parse(string text) => SearchQuery.Parse(text).Query!;

@@ -40,7 +40,7 @@ public sealed class AddressShareTests(MariaDbStage ring)
         Assert.True(budget.MustRunAlone(Greedy));
         _time.Advance(budget.PauseOf(Greedy));
         Work(budget, Greedy, TimeSpan.FromMilliseconds(100));
-        Assert.Equal((TimeSpan.FromMilliseconds(300), TimeSpan.Zero), (budget.PauseOf(Greedy), budget.PauseOf(Other)));
+        Assert.Equal((TimeSpan.FromMilliseconds(700), TimeSpan.Zero), (budget.PauseOf(Greedy), budget.PauseOf(Other)));
         _time.Advance(budget.OthersCountFor);
         Assert.False(budget.MustRunAlone(Greedy));
         _time.Advance(TimeSpan.FromMinutes(WorkBudget.OneSecondIn));

@@ -10,7 +10,7 @@ namespace Connect.BoardWeb.Web;
 public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
 {
     /// <summary>In the long run, the requests of an address can run for one second in this many seconds.</summary>
-    public const int OneSecondIn = 4;
+    public const int OneSecondIn = 8;
 
     /// <summary>The longest pause after a request. 3 s, less than the next request waits for its turn.</summary>
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(3);

@@ -6,8 +6,8 @@ namespace Connect.LoadTests.Abuse;
 /// <summary>Runs each attack alone and then all at once, while other people use the board.</summary>
 internal sealed class AbuseRun(AbuseTarget target, HostileContent content, Bystanders people, AttackerProcess attacker, TextWriter output)
 {
-    /// <summary>People use the board for this time before anything is measured, so that its code is compiled. 5 s.</summary>
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(5);
+    /// <summary>People use the board for this time before anything is measured, so that its code is compiled. 30 s.</summary>
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(30);
 
     /// <summary>Posts that a node lacks after this time count as lost. 60 s.</summary>
     private static readonly TimeSpan CopyTimeout = TimeSpan.FromSeconds(60);

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Diagnostics;
 using System.Globalization;
 using System.Security.Claims;
 using System.Text;
@@ -25,6 +26,13 @@ public sealed class ChannelMbox(BoardDatabase database, DecisionReader decisions
 
     /// <summary>The maximum length of a line in bytes (RFC 5322).</summary>
     private const int MaxLine = 998;
+
+    /// <summary>Any member can export, and encoding long posts is work. So an export pauses for this many times as long as it
+    /// works.</summary>
+    private const int PauseFactor = 3;
+
+    /// <summary>Timers are not exact enough for shorter pauses. 20 ms.</summary>
+    private static readonly TimeSpan MinPause = TimeSpan.FromMilliseconds(20);
 
     private static readonly FormatOptions Format = MakeFormat();
 
@@ -55,14 +63,23 @@ public sealed class ChannelMbox(BoardDatabase database, DecisionReader decisions
     private async Task WriteAsync(Stream output, Guid topic, string title, Uri root, CancellationToken cancel)
     {
         Guid? first = null;
+        var pause = TimeSpan.Zero;
         for (Guid? after = Guid.Empty; after is { } last; )
         {
             var (posts, next) = await ExportRetry.ReadAsync(() => database.ReadAsync(c => Posts(c, topic, last), cancel), cancel);
             foreach (var post in posts)
             {
                 first ??= post.Id;
-                if (post.Body is { } body)
-                    await output.WriteAsync(Mail(post, FileAddress.AbsoluteMarkdown(body, root), title, first.Value), cancel);
+                if (post.Body is not { } body)
+                    continue;
+                var began = Stopwatch.GetTimestamp();
+                var mail = Mail(post, FileAddress.AbsoluteMarkdown(body, root), title, first.Value);
+                pause += PauseFactor * Stopwatch.GetElapsedTime(began);
+                await output.WriteAsync(mail, cancel);
+                if (pause < MinPause)
+                    continue;
+                await Task.Delay(pause, cancel);
+                pause = TimeSpan.Zero;
             }
             after = next;
         }

@@ -13,6 +13,9 @@ public static class SearchExcerpt
     /// <summary>The number of characters before the first marked word.</summary>
     private const int Before = 40;
 
+    /// <summary>Of a long post, only so many characters before and after the first match are used. A page has many results.</summary>
+    private const int Around = 2000;
+
     /// <summary>
     /// The part of a post with the most matching words, as safe HTML without Markdown signs. Its beginning if the query has no words.
     /// </summary>
@@ -21,7 +24,7 @@ public static class SearchExcerpt
     {
         if (query.Wanted.Count == 0 && Excerpt.Of(body).Text is { Length: > 0 } beginning)
             return Html(beginning);
-        var text = Excerpt.PlainText(body);
+        var text = Excerpt.PlainText(SourceOf(query, body));
         var words = SearchWords.Of(text);
         var marks = Marks(query, words);
         var (start, end) = Part(text, marks);
@@ -33,6 +36,19 @@ public static class SearchExcerpt
             at = to;
         }
         return html.Append(Html(text[at..end])).Append(end < text.Length ? "…" : "").ToString();
+    }
+
+    /// <summary>The whole text if it is short, or if it has only other forms of the words.</summary>
+    private static string SourceOf(SearchQuery query, string body)
+    {
+        if (body.Length <= 4 * Around)
+            return body;
+        var found = query.Wanted.Select(term => body.IndexOf(string.Join(' ', term.Words), StringComparison.OrdinalIgnoreCase));
+        if (found.Where(at => at >= 0).DefaultIfEmpty(-1).Min() is not (>= 0 and var first))
+            return body;
+        var part = body[Math.Max(0, first - Around)..Math.Min(body.Length, first + Around)];
+        // The match may be inside another word or in the address of a link.
+        return Marks(query, SearchWords.Of(Excerpt.PlainText(part))).Count > 0 ? part : body;
     }
 
     /// <summary>The places of the matching words, in order and without overlaps.</summary>
