@@ -145,7 +145,7 @@ public sealed class SearchWordTests : IDisposable
     {
         var filler = string.Concat(Enumerable.Repeat("word ", 2000));
         var excerpt = SearchExcerpt.Of(Parse("tea"), $"{start} {filler} {word} {filler}");
-        Assert.Matches($"^….*<mark>{word}</mark>.*…$", excerpt);
+        Assert.Matches($"^….*<mark>{word}</mark>.*…$", System.Net.WebUtility.HtmlDecode(excerpt));
     }
 
     public void Dispose() => SearchIndex.Delete(_file);
