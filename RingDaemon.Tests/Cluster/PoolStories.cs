@@ -83,7 +83,9 @@ public sealed class PoolStories(MariaDbRing ring, Chromium chromium) : IClassFix
         await RunAsync(0, "set", "cache", "--automatic");
         await UntilAsync(report => report.Cache is { IsSettled: true, Size: 2 }, gallery, Many);
         var audit = await ring.AskDaemonAsync<AuditReport>(HttpMethod.Get, "n1", "/v1/audit");
-        Assert.Matches(@"^[0-9.]+ % misses, above 20 for 5 s", audit.Items.First(entry => entry.Action == "grow the cache pool").Evidence);
+        var growth = audit.Items.First(entry => entry.Action == "grow the cache pool");
+        // It grows only when the cache is full, which can take more than one period.
+        Assert.Matches(@"^[0-9.]+ % misses, above 20 for [0-9]+ s; ratio 2$", growth.Evidence);
         await RunAsync(0, "set", "cache", "--capacity", "64", "--max", "8");
     }
 
