@@ -11,6 +11,7 @@ using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Health.Heartbeats;
 using Connect.RingDaemon.Keys;

@@ -65,6 +65,9 @@ public sealed class ArchitectureTests
     [Fact]
     public void Decisions_about_membership_use_no_sockets_clocks_or_databases() => AssertPure("Membership");
 
+    [Fact]
+    public void Decisions_of_the_main_loop_use_no_sockets_clocks_or_databases() => AssertPure("Daemon.Core");
+
     private static void AssertPure(string folder)
     {
         var uses = Graphs["RingDaemon"].UsesOf([folder], Impure);

@@ -52,12 +52,12 @@ public sealed class FolderGraph
         ];
 
     /// <summary>The forbidden types and members that these namespaces use, also those of other projects.</summary>
-    /// <param name="namespaces">Relative to the root namespace. Nested namespaces are not included.</param>
+    /// <param name="namespaces">Relative to the root namespace. Nested namespaces are included.</param>
     /// <param name="forbidden">Prefixes of full names: <c>System.Net.Sockets.</c>, or <c>System.DateTime::get_Now</c> for a member.</param>
     public IReadOnlyList<string> UsesOf(IReadOnlyCollection<string> namespaces, IReadOnlyCollection<string> forbidden) =>
         [
             .. _types
-                .Where(t => namespaces.Contains(Short(t.Namespace.FullName)))
+                .Where(t => namespaces.Any(n => $"{Short(t.Namespace.FullName)}.".StartsWith($"{n}.", StringComparison.Ordinal)))
                 .SelectMany(t => t.Dependencies)
                 .Select(d =>
                     (

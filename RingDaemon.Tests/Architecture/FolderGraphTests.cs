@@ -15,9 +15,9 @@ namespace Connect.RingDaemon.Tests.Architecture
         }
 
         [Fact]
-        public void A_clock_in_a_lambda_is_found() =>
+        public void A_clock_in_a_lambda_in_a_subfolder_is_found() =>
             Assert.Equal(
-                ["Apart.Clock uses System.DateTime::get_UtcNow()"],
+                ["Apart.Inner.Clock uses System.DateTime::get_UtcNow()"],
                 Sample.UsesOf(["Apart", "Upper"], ["System.DateTime::get_UtcNow"])
             );
     }
@@ -44,7 +44,7 @@ namespace Connect.RingDaemon.Tests.Architecture.Sample.Lower
     }
 }
 
-namespace Connect.RingDaemon.Tests.Architecture.Sample.Apart
+namespace Connect.RingDaemon.Tests.Architecture.Sample.Apart.Inner
 {
     internal static class Clock
     {

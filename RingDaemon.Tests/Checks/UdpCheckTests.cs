@@ -1,7 +1,6 @@
 using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership;
-using Connect.RingDaemon.Membership.Wire;
 using Connect.Simulator.Network;
 using Xunit;
 

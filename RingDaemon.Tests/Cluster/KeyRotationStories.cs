@@ -11,6 +11,7 @@ using Connect.Cli.Output;
 using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership.Wire;
 
 namespace Connect.RingDaemon.Tests.Cluster;

@@ -9,8 +9,8 @@ using Connect.Node.Security;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Api;
 using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership;
-using Connect.RingDaemon.Membership.Wire;
 using Connect.RingDaemon.Ring;
 using Xunit;
 

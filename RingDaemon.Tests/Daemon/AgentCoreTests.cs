@@ -1,5 +1,6 @@
 using Connect.Node.Database;
 using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Health;
 using Connect.RingDaemon.LoadBalancing;
 using Connect.RingDaemon.Membership;

@@ -1,4 +1,5 @@
 using Connect.Node.Security;
+using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Membership.Wire;
 using Microsoft.Extensions.Time.Testing;

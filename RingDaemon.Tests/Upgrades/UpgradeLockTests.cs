@@ -2,6 +2,7 @@ using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Tests.Local;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,5 +1,6 @@
 using Connect.Node.Ring;
 using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Membership;
 
 namespace Connect.RingDaemon.Api;

@@ -2,7 +2,6 @@ using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership;
-using Connect.RingDaemon.Membership.Wire;
 
 namespace Connect.RingDaemon.Checks;
 

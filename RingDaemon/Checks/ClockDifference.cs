@@ -1,4 +1,4 @@
-using Connect.RingDaemon.Membership.Wire;
+using Connect.RingDaemon.Gossip;
 
 namespace Connect.RingDaemon.Checks;
 

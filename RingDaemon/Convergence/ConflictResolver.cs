@@ -2,7 +2,6 @@ using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Audit;
-using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership;
 

@@ -3,8 +3,8 @@ using System.Text;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Convergence;
+using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership;
-using Connect.RingDaemon.Membership.Wire;
 using Connect.RingDaemon.Presence;
 using Connect.RingDaemon.Replication.Acknowledgement;
 

@@ -2,6 +2,7 @@ using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Audit;
+using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Health;
 using Connect.RingDaemon.LoadBalancing;
 using Connect.RingDaemon.Membership;

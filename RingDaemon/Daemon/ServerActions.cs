@@ -1,3 +1,4 @@
+using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Ring;
 

@@ -1,5 +1,4 @@
 using Connect.RingDaemon.Membership;
-using Connect.RingDaemon.Membership.Wire;
 
 namespace Connect.RingDaemon.Gossip;
 

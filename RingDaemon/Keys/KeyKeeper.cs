@@ -4,7 +4,7 @@ using Connect.Node.Security;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Daemon;
-using Connect.RingDaemon.Membership.Wire;
+using Connect.RingDaemon.Gossip;
 
 namespace Connect.RingDaemon.Keys;
 

@@ -7,7 +7,6 @@ using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership;
-using Connect.RingDaemon.Membership.Wire;
 using Connect.RingDaemon.Replication;
 
 namespace Connect.RingDaemon.Keys;

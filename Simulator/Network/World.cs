@@ -211,7 +211,7 @@ internal sealed class World
     private void Deliver(SimulatedNode from, Send send)
     {
         var length = MessageCodec.Encode(send.Message, _buffer);
-        if (length is < 1 or > WireLimits.Packet - SealedPackets.Overhead)
+        if (length is < 1 or > WireLimits.Packet - WireLimits.Encryption)
             throw new InvalidOperationException($"A message of {length} bytes does not fit into a packet.");
         _trace.Add(Now.Ticks);
         _trace.Add(_buffer.AsSpan(0, length));

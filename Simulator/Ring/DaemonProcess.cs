@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Replication.Acknowledgement;
 using Connect.Simulator.Network;
 using Connect.Simulator.Servers;

@@ -1,6 +1,7 @@
 using Connect.Node.Settings;
 using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Membership;
 using Connect.Simulator.Network;
 using Connect.Simulator.Servers;

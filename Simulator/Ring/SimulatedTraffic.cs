@@ -1,4 +1,4 @@
-using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.LoadBalancing;
 using Connect.RingDaemon.Membership;
 

@@ -5,7 +5,7 @@ using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Ring;
 
-namespace Connect.RingDaemon.Daemon;
+namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>
 /// Decides what a node does, from the results of its checks. Pure: time and results come in, effects go out. <see cref="RingAgent"/>

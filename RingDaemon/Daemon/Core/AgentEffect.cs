@@ -3,7 +3,7 @@ using Connect.RingDaemon.LoadBalancing;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Ring;
 
-namespace Connect.RingDaemon.Daemon;
+namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>An action that <see cref="AgentCore"/> requests.</summary>
 public abstract record AgentEffect

@@ -3,7 +3,7 @@ using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Ring;
 
-namespace Connect.RingDaemon.Daemon;
+namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>An event for <see cref="AgentCore"/>. Every requested action (<see cref="AgentEffect"/>) ends with one of these.</summary>
 public abstract record AgentInput

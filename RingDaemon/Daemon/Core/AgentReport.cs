@@ -2,7 +2,7 @@ using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Ring;
 
-namespace Connect.RingDaemon.Daemon;
+namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>An immutable snapshot of what the agent knows and decided last.</summary>
 /// <param name="Why">The reason for the phase, as text; empty while the node serves.</param>

@@ -1,7 +1,7 @@
 using Connect.Node.Database;
 using Connect.RingDaemon.Membership;
 
-namespace Connect.RingDaemon.Daemon;
+namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>The state of a node that is catching up. Pure.</summary>
 internal sealed class CatchUpState(string me)

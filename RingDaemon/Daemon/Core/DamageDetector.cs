@@ -2,7 +2,7 @@ using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Ring;
 
-namespace Connect.RingDaemon.Daemon;
+namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>
 /// Finds out whether the own server needs a resync, and decides when it starts and with which donor. The reasons are listed in

@@ -1,6 +1,6 @@
 using Connect.RingDaemon.Membership;
 
-namespace Connect.RingDaemon.Daemon;
+namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>Decides when a node that an operator takes out of service may go: when another node has all of its data. Pure.</summary>
 internal sealed class Draining(string me)

@@ -1,7 +1,7 @@
 using Connect.RingDaemon.LoadBalancing;
 using Connect.RingDaemon.Membership;
 
-namespace Connect.RingDaemon.Daemon;
+namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>Decides which members get traffic from a load balancer that only this node controls. It applies the rules of each member to
 /// what the member reports by gossip. The load balancer's health check finds the rest, like lag and draining. Pure.</summary>

@@ -2,7 +2,7 @@ using Connect.Node.Settings;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Ring;
 
-namespace Connect.RingDaemon.Daemon;
+namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>With <c>minority: readonly</c>, the smaller side of a partition accepts no posts. Its nodes still replicate, serve as sources,
 /// and can be read. Pure.</summary>

@@ -1,7 +1,7 @@
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
 
-namespace Connect.RingDaemon.Daemon;
+namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>What is known about the own server's replication. Pure.</summary>
 internal sealed class OwnReplication

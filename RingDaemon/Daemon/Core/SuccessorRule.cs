@@ -1,6 +1,6 @@
 using Connect.RingDaemon.Membership;
 
-namespace Connect.RingDaemon.Daemon;
+namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>
 /// Decides whether another node replicates from this one. Only then the node gets traffic, because otherwise its posts would wait for a

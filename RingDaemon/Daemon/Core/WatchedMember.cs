@@ -2,7 +2,7 @@ using Connect.RingDaemon.Health;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Ring;
 
-namespace Connect.RingDaemon.Daemon;
+namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>The results for the member that this node watches: the nearest predecessor that is not dead. It may be unusable as a source.
 /// Pure.</summary>

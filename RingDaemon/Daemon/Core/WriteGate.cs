@@ -1,4 +1,4 @@
-namespace Connect.RingDaemon.Daemon;
+namespace Connect.RingDaemon.Daemon.Core;
 
 /// <summary>Decides when the own database server accepts writes of the board. The server itself then rejects writes at other times.
 /// Pure.</summary>

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Connect.Node.Security;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership;
-using Connect.RingDaemon.Membership.Wire;
 
 namespace Connect.RingDaemon.Daemon;
 

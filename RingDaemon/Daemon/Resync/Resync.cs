@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Connect.Node.Database;
 using Connect.RingDaemon.Audit;
+using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Ring;

@@ -10,7 +10,7 @@ public static class ExchangeCodec
     public static byte[] Encode(string peer, ImmutableArray<MemberReport> reports)
     {
         var buffer = ArrayPool<byte>.Shared.Rent(WireLimits.Exchange);
-        var writer = new WireWriter(buffer.AsSpan(0, WireLimits.Exchange - SealedPackets.Overhead));
+        var writer = new WireWriter(buffer.AsSpan(0, WireLimits.Exchange - WireLimits.Encryption));
         writer.Text(peer);
         writer.UInt16(reports.Length);
         foreach (var report in reports)

@@ -10,6 +10,9 @@ public static class WireLimits
     /// <summary>The maximum size of an encrypted full exchange in bytes: 128 members with 2 KB each.</summary>
     public const int Exchange = 256 * 1024;
 
+    /// <summary>The bytes that encryption adds: version, nonce, time and tag.</summary>
+    public const int Encryption = 1 + 12 + 8 + 16;
+
     /// <summary>The maximum size of a text in bytes.</summary>
     public const int Text = 255;
 

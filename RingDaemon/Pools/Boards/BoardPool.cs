@@ -1,6 +1,7 @@
 using Connect.Node.Pools;
 using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Membership;
 
 namespace Connect.RingDaemon.Pools.Boards;

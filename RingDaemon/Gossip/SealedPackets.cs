@@ -3,8 +3,9 @@ using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 using System.Text;
 using Connect.Node.Security;
+using Connect.RingDaemon.Membership.Wire;
 
-namespace Connect.RingDaemon.Membership.Wire;
+namespace Connect.RingDaemon.Gossip;
 
 /// <summary>
 /// Encrypts and decrypts the messages between the daemons of a cluster, for one purpose:
@@ -16,9 +17,6 @@ namespace Connect.RingDaemon.Membership.Wire;
 /// yearly.</remarks>
 public sealed class SealedPackets : IDisposable
 {
-    /// <summary>The number of bytes that encryption adds.</summary>
-    public const int Overhead = 1 + NonceLength + TimeLength + TagLength;
-
     /// <summary>The accepted difference of clocks, including delays. 30 s.</summary>
     public static readonly TimeSpan Window = TimeSpan.FromSeconds(30);
 
@@ -75,7 +73,7 @@ public sealed class SealedPackets : IDisposable
     /// <exception cref="ArgumentException">The content is too long.</exception>
     public byte[] Seal(ReadOnlySpan<byte> content)
     {
-        var packet = new byte[Overhead + content.Length];
+        var packet = new byte[WireLimits.Encryption + content.Length];
         SealInto(content, packet);
         return packet;
     }
@@ -85,7 +83,7 @@ public sealed class SealedPackets : IDisposable
     /// <exception cref="ArgumentException">The content is too long for <paramref name="packet"/> or for any packet.</exception>
     public int SealInto(ReadOnlySpan<byte> content, Span<byte> packet)
     {
-        var length = Overhead + content.Length;
+        var length = WireLimits.Encryption + content.Length;
         if (length > _limit || length > packet.Length)
             throw new ArgumentException($"{content.Length} bytes do not fit into a packet.", nameof(content));
         packet[0] = Version;
@@ -114,7 +112,7 @@ public sealed class SealedPackets : IDisposable
                 _tooLarge++;
                 return false;
             }
-            if (packet.Length < Overhead || packet[0] != Version)
+            if (packet.Length < WireLimits.Encryption || packet[0] != Version)
             {
                 _garbage++;
                 return false;

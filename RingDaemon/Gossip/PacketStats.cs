@@ -1,4 +1,4 @@
-namespace Connect.RingDaemon.Membership.Wire;
+namespace Connect.RingDaemon.Gossip;
 
 /// <summary>Counts the received packets: valid ones, and dropped ones by reason.</summary>
 /// <param name="Opened">Authentic, recent and readable.</param>

@@ -1,11 +1,12 @@
 using System.Security.Cryptography;
 using Connect.Node.Security;
+using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Membership.Wire;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
-namespace Connect.RingDaemon.Tests.Membership;
+namespace Connect.RingDaemon.Tests.Gossip;
 
 public sealed class SealedPacketsTests
 {
@@ -30,7 +31,7 @@ public sealed class SealedPacketsTests
     public void A_sealed_packet_has_the_documented_overhead_and_differs_every_time()
     {
         using var a = Open([OldKey]);
-        Assert.Equal(Hello.Length + SealedPackets.Overhead, a.Seal(Hello).Length);
+        Assert.Equal(Hello.Length + WireLimits.Encryption, a.Seal(Hello).Length);
         Assert.NotEqual(a.Seal(Hello), a.Seal(Hello));
     }
 

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Connect.RingDaemon.Membership.Wire;
+namespace Connect.RingDaemon.Gossip;
 
 /// <summary>
 /// The nonces of the last packets. Their number is limited. If more packets arrive while a packet is valid, the oldest could be replayed
