@@ -5,7 +5,8 @@ root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd -P)
 
 build() {
   "$root/connect" --help >/dev/null # builds the ring's programs if they are older than their sources
-  dotnet build "$root/loadtests/LoadTests.csproj" --configuration Release --nologo -verbosity:quiet -nodeReuse:false -p:UseSharedCompilation=false
+  dotnet build "$root/loadtests/LoadTests.csproj" --configuration Release --nologo -verbosity:quiet \
+    -nodeReuse:false -p:UseSharedCompilation=false
 }
 
 measure() {

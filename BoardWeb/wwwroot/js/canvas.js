@@ -11,7 +11,8 @@ const heatColors = ['#1e2427', '#4f8fe8', '#a56be0', '#d94fa0', '#e0484f', '#f47
 // A picture with one palette index for each pixel.
 function createLayer(packed, palette) {
   const image = new ImageData(width, height), rgba = new Uint32Array(image.data.buffer), indexes = new Uint8Array(width * height);
-  const values = new Uint32Array(Uint8Array.from(palette.flatMap(c => [1, 3, 5].map(i => parseInt(c.substr(i, 2), 16)).concat(255))).buffer);
+  const values = new Uint32Array(
+    Uint8Array.from(palette.flatMap(c => [1, 3, 5].map(i => parseInt(c.substr(i, 2), 16)).concat(255))).buffer);
   const canvas = new OffscreenCanvas(width, height);
   let changed = true;
   function set(pixel, index) {

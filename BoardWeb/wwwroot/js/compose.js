@@ -356,7 +356,8 @@ function preview(form, text) {
     if (panel.hidden || shown === text.value) return;
     shown = text.value;
     const answer = await send(form, 'preview', { Body: shown }).catch(() => null);
-    if (answer?.ok) panel.firstElementChild.replaceChildren(...new DOMParser().parseFromString(await answer.text(), 'text/html').body.childNodes);
+    if (answer?.ok)
+      panel.firstElementChild.replaceChildren(...new DOMParser().parseFromString(await answer.text(), 'text/html').body.childNodes);
     if (shown !== text.value) later();
   };
   const later = () => { timer ??= setTimeout(update, 700); };
@@ -418,7 +419,8 @@ function handleReplies(form) {
   const selected = () => {
     const selection = getSelection();
     if (selection.isCollapsed || !selection.toString().trim()) return null;
-    const [prose, end] = [selection.anchorNode, selection.focusNode].map(node => (node.closest ? node : node.parentElement)?.closest('.prose'));
+    const [prose, end] = [selection.anchorNode, selection.focusNode]
+      .map(node => (node.closest ? node : node.parentElement)?.closest('.prose'));
     return prose && prose === end ? prose.closest('article.post') : null;
   };
   const quoteSelected = post => {

@@ -102,7 +102,8 @@ document.addEventListener('keydown', event => {
   const typing = event.target.closest('input, textarea, select, [contenteditable]');
   if (typing && !dialog.contains(typing)) return; // a dialog that was just closed keeps the focus for a moment
   const two = `${before} ${event.key}`;
-  const action = (event.timeStamp - since < 1000 && Object.hasOwn(actions, two)) ? actions[two] : Object.hasOwn(actions, event.key) ? actions[event.key] : null;
+  const keys = event.timeStamp - since < 1000 && Object.hasOwn(actions, two) ? two : event.key;
+  const action = Object.hasOwn(actions, keys) ? actions[keys] : null;
   [before, since] = [event.key, event.timeStamp];
   if (!action) return;
   event.preventDefault(); // otherwise the key would be typed into the focused field

@@ -68,7 +68,8 @@ function pathOf({ op, points: p, width }) {
     const options = { size: width, streamline: .3, simulatePressure: false, last: true };
     for (const [x, y] of getStroke(points, options)) path.lineTo(x, y);
   } else if (op === 'rectangle') path.rect(p[0], p[1], p[2] - p[0], p[3] - p[1]);
-  else if (op === 'ellipse') path.ellipse((p[0] + p[2]) / 2, (p[1] + p[3]) / 2, Math.abs(p[2] - p[0]) / 2, Math.abs(p[3] - p[1]) / 2, 0, 0, 7);
+  else if (op === 'ellipse')
+    path.ellipse((p[0] + p[2]) / 2, (p[1] + p[3]) / 2, Math.abs(p[2] - p[0]) / 2, Math.abs(p[3] - p[1]) / 2, 0, 0, 7);
   else {
     path.moveTo(p[0], p[1]);
     path.lineTo(p[2], p[3]);
@@ -81,7 +82,8 @@ function pathOf({ op, points: p, width }) {
   return path;
 }
 
-const boxAround = (xs, ys, margin = 0) => [Math.min(...xs) - margin, Math.min(...ys) - margin, Math.max(...xs) + margin, Math.max(...ys) + margin];
+const boxAround = (xs, ys, margin = 0) =>
+  [Math.min(...xs) - margin, Math.min(...ys) - margin, Math.max(...xs) + margin, Math.max(...ys) + margin];
 
 // Remembers a result for each edit.
 function cached(compute) {
@@ -174,7 +176,8 @@ async function save(edits) {
   for (let wait = 250; unsaved.length;) {
     // A text or a picture can be refused, and must not take other edits with it.
     let numbers = 0;
-    const fits = ({ edit }, i) => !i || (i < maxEdits && !edit.text && !unsaved[0].edit.text && (numbers += edit.points?.length ?? 0) < maxRequestNumbers);
+    const fits = ({ edit }, i) =>
+      !i || (i < maxEdits && !edit.text && !unsaved[0].edit.text && (numbers += edit.points?.length ?? 0) < maxRequestNumbers);
     const batch = unsaved.slice(0, unsaved.concat(null).findIndex((each, i) => !each || !fits(each, i)));
     const response = await post(`${data.address}/edits`, { edits: batch.map(each => each.edit) }).catch(() => null);
     const answer = response?.ok ? await response.json().catch(() => null) : undefined;
@@ -330,7 +333,8 @@ async function addPicture(file) {
 function exportPng() {
   const [left, top, right, bottom] = bounds().map((side, i) => side + (i < 2 ? -40 : 40));
   const scale = Math.min(1, 4096 / Math.max(right - left, bottom - top));
-  const canvas = new OffscreenCanvas(Math.ceil((right - left) * scale), Math.ceil((bottom - top) * scale)), context = canvas.getContext('2d');
+  const canvas = new OffscreenCanvas(Math.ceil((right - left) * scale), Math.ceil((bottom - top) * scale));
+  const context = canvas.getContext('2d');
   context.fillStyle = '#ffffff';
   context.fillRect(0, 0, canvas.width, canvas.height);
   context.setTransform(scale, 0, 0, scale, -left * scale, -top * scale);
