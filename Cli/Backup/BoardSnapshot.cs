@@ -34,7 +34,7 @@ internal sealed class BoardSnapshot
             throw new BackupException($"{node} runs a newer version of Connect than this command. Use the command of that version.");
         var executed = Dialect.Of(engine).Executed(connection);
         connection.Execute("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
-        if (BelongingQuery.Rings(connection, connection.Database) is not [var ring])
+        if (DataOwnerQuery.Rings(connection, connection.Database) is not [var ring])
             throw new BackupException($"The table ring of {node} must have exactly one row. Take the backup on another node.");
         var members = step < BoardSchema.HeartbeatStep ? "" : $" UNION SELECT node FROM {BoardSchema.Heartbeat}";
         var sealing = ClusterKey.New(DateTimeOffset.UtcNow);

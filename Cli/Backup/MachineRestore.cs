@@ -96,7 +96,7 @@ internal sealed class MachineRestore(NodeSettings node, INodeServices services, 
                         throw Refusal("its database server has the schema of another version. Finish the upgrade first");
                     if (backup.Header.ServerIds.Contains(connection.ExecuteScalar<uint>("SELECT @@server_id")))
                         throw Refusal("the old ring used its server id. Create the node again with another one");
-                    var (note, rings) = (Note().Current, BelongingQuery.Rings(connection, node.Database.Schema));
+                    var (note, rings) = (Note().Current, DataOwnerQuery.Rings(connection, node.Database.Schema));
                     if (note is not null && rings.Count == 0)
                         return false; // the rows belong to an interrupted restore
                     if (note?.CreatedAt == backup.Header.CreatedAt && rings is [var ring] && Uuid7.FromBytes(ring.Id) == note.RingId)

@@ -4,6 +4,7 @@ using Connect.Cli.Daemons;
 using Connect.Cli.Local;
 using Connect.Cli.Output;
 using Connect.Cli.Targets;
+using Connect.Node.Ring;
 
 namespace Connect.Cli.Verbs;
 
@@ -102,7 +103,7 @@ internal static class LockOutVerb
         {
             try
             {
-                var step = (string?)(await ring.Daemon(daemon.Url).GetAsync("/v1/lock-out", cancel))["doing"];
+                var step = (await ring.Daemon(daemon.Url).GetAsync("/v1/lock-out", cancel)).Read<LockOutStep>().Doing;
                 if (step is not null && step != last)
                     progress.Doing(last = step);
             }

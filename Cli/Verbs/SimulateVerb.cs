@@ -75,7 +75,7 @@ internal static class SimulateVerb
             command,
             ("./connect simulate --seeds 2000", "run 2,000 random stories; the first that break a rule are shortened and printed"),
             ("./connect simulate --seeds 1 --seed 4711 --trace", "print all events of one story"),
-            ("./connect simulate --story 'nodes 3; at 1 kill-node n2; at 4 mend n2' --trace", "run your own story"),
+            ("./connect simulate --story 'nodes 3; at 1 kill-node n2; at 4 recover n2' --trace", "run your own story"),
             ("./connect simulate --seeds 500 --draw pauses", "only pauses of up to a second; no node may change its source"),
             ("./connect simulate --seeds 500 --plant no-hold-down", "check that this bug is found")
         );

@@ -82,9 +82,9 @@ public class AgentCoreTests
             Compared(done: false, Lost)
         );
         Assert.Equal((Phase.Resyncing, "it lost 3 transactions"), (_n3.Report.Phase, _n3.Report.Why));
-        var mend = Find<AgentEffect.Resync>()!;
-        Assert.Equal("n1", mend.Donor?.Name); // n2 is nearer, but it is still catching up
-        Assert.Equal(Lost, mend.Damage);
+        var resync = Find<AgentEffect.Resync>()!;
+        Assert.Equal("n1", resync.Donor?.Name); // n2 is nearer, but it is still catching up
+        Assert.Equal(Lost, resync.Damage);
         Assert.Null(Done<AgentEffect.Resync>(new AgentInput.Tick())); // one at a time
         Assert.Null(After(3)); // and no source is chosen meanwhile
         Tell(new AgentInput.ResyncEnded(new(null, Mine)));
@@ -105,9 +105,9 @@ public class AgentCoreTests
         Tell(Server("n2", new(1, 900, 2)));
         Assert.Equal((Phase.Resyncing, false), (_n3.Report.Phase, _n3.Report.Writable));
         Assert.False(Find<AgentEffect.AllowWrites>()!.Wanted);
-        var mend = Find<AgentEffect.Resync>()!;
-        Assert.True(mend.Damage.RetiresIdentity);
-        Assert.Equal("n2", mend.Donor?.Name);
+        var resync = Find<AgentEffect.Resync>()!;
+        Assert.True(resync.Damage.RetiresIdentity);
+        Assert.Equal("n2", resync.Donor?.Name);
         // The resync also resets the log.
         Tell(
             new AgentInput.WritesChanged(false, Done: true),

@@ -122,7 +122,7 @@ public abstract class SeedingStories(TestServers servers, ITestOutputHelper outp
         using var seeding = Seeding.For(newcomer.Settings, newcomer.Accounts);
         Assert.Equal(
             (Ownership.Ring, "test"),
-            await BelongingAsync(seeding) switch
+            await DataOwnerAsync(seeding) switch
             {
                 var b => (b.Ownership, b.Ring),
             }
@@ -216,7 +216,7 @@ public abstract class SeedingStories(TestServers servers, ITestOutputHelper outp
         Directory.CreateDirectory(Path.Combine(server.DataFolder, "lost+found")); // exists if the data folder is a disk of its own
         Assert.Equal(
             (Ownership.Ring, "connect", id),
-            await BelongingAsync(seeding) switch
+            await DataOwnerAsync(seeding) switch
             {
                 var b => (b.Ownership, b.Ring, b.RingId),
             }
@@ -239,26 +239,26 @@ public abstract class SeedingStories(TestServers servers, ITestOutputHelper outp
     {
         var server = await servers.StartAsync(engine);
         using var seeding = Seeding.For(server.Settings, server.Accounts);
-        Assert.Equal(Ownership.Empty, (await BelongingAsync(seeding)).Ownership);
+        Assert.Equal(Ownership.Empty, (await DataOwnerAsync(seeding)).Ownership);
 
         await server.WriteAsync(1);
-        var rows = await BelongingAsync(seeding);
+        var rows = await DataOwnerAsync(seeding);
         Assert.Equal(Ownership.Foreign, rows.Ownership);
         Assert.Contains("post", rows.What, StringComparison.Ordinal);
         await Assert.ThrowsAsync<InvalidOperationException>(() => SeedAsync(server, server));
 
         var id = new Uuid7(TimeProvider.System).Next();
         await server.AdminAsync($"INSERT INTO connect.ring VALUES (0x{Convert.ToHexString(Uuid7.ToBytes(id))}, 1, 'mine')");
-        Assert.Equal(new Belonging(Ownership.Ring, "mine", id, "it belongs to the ring mine."), await BelongingAsync(seeding));
+        Assert.Equal(new DataOwner(Ownership.Ring, "mine", id, "it belongs to the ring mine."), await DataOwnerAsync(seeding));
 
         await server.AdminAsync("INSERT INTO connect.ring VALUES (1, 1, 'other')");
-        var two = await BelongingAsync(seeding);
+        var two = await DataOwnerAsync(seeding);
         Assert.Equal(Ownership.Foreign, two.Ownership);
         Assert.Contains("names 2 rings: mine ", two.What, StringComparison.Ordinal);
         Assert.Contains("Delete the wrong rows", two.What, StringComparison.Ordinal);
 
         await server.AdminAsync("DELETE FROM connect.ring; DELETE FROM connect.post; CREATE DATABASE shop");
-        var foreign = await BelongingAsync(seeding);
+        var foreign = await DataOwnerAsync(seeding);
         Assert.Equal(Ownership.Foreign, foreign.Ownership);
         Assert.Contains("other data: shop.", foreign.What, StringComparison.Ordinal);
         await Assert.ThrowsAsync<InvalidOperationException>(() => SeedAsync(server, server));
@@ -279,10 +279,10 @@ public abstract class SeedingStories(TestServers servers, ITestOutputHelper outp
                 $"START TRANSACTION; INSERT INTO connect.account VALUES ({Hex()}, 1, 'a{round}', 'a{round}'); "
                     + $"INSERT INTO connect.ring VALUES ({Hex()}, 1, 'mine'); COMMIT"
             );
-            Belonging seen;
+            DataOwner seen;
             do
             {
-                seen = await BelongingAsync(seeding);
+                seen = await DataOwnerAsync(seeding);
                 Assert.NotEqual(Ownership.Foreign, seen.Ownership);
             } while (seen.Ownership != Ownership.Ring);
             await founding;
@@ -291,7 +291,7 @@ public abstract class SeedingStories(TestServers servers, ITestOutputHelper outp
         server.Dispose();
     }
 
-    private static Task<Belonging> BelongingAsync(Seeding seeding) => Eventually.AnsweredAsync(() => seeding.BelongingAsync());
+    private static Task<DataOwner> DataOwnerAsync(Seeding seeding) => Eventually.AnsweredAsync(() => seeding.DataOwnerAsync());
 
     protected static async Task<SeedResult> SeedAsync(TestServer newcomer, TestServer donor)
     {

@@ -58,7 +58,7 @@ public class RingSimulationTests
     [InlineData(
         "seed 1; nodes 3; engine MySQL; latency 0.009; loss 0.05; duplicates 0; uneven-links no; lasts 15.103; post-every 1; "
             + "acknowledge All; at 5.381 cut-one-way n1 n2 for 3.026; at 7.462 purge-logs n2; at 10.496 kill-daemon n1; "
-            + "at 12.695 mend n1; at 14.003 isolate n1 for 0.100"
+            + "at 12.695 recover n1; at 14.003 isolate n1 for 0.100"
     )]
     [InlineData(
         "seed 3; nodes 4; engine MariaDB; latency 0.013; loss 0; duplicates 0.01; uneven-links yes; lasts 29.851; post-every 0.2; "
@@ -74,12 +74,12 @@ public class RingSimulationTests
     )]
     [InlineData(
         "seed 3; nodes 2; engine MySQL; latency 0.005; loss 0; duplicates 0; uneven-links no; zones 1; lasts 32; post-every 1; "
-            + "at 17.830 restore-backup n1 for 0.518; at 22.263 power-loss n1 for 1.411; at 27.657 mend n1; "
+            + "at 17.830 restore-backup n1 for 0.518; at 22.263 power-loss n1 for 1.411; at 27.657 recover n1; "
             + "at 31.830 share-identity n1 n2"
     )]
     [InlineData(
         "seed 4743; nodes 4; engine MariaDB; latency 0.008; loss 0; duplicates 0; uneven-links no; zones 1; lasts 32; post-every 0.2; "
-            + "at 19.787 restore-backup n2 for 0.641; at 21.474 restore-backup n4 for 9.475; at 24.283 leave n1; at 27.907 mend n2; "
+            + "at 19.787 restore-backup n2 for 0.641; at 21.474 restore-backup n4 for 9.475; at 24.283 leave n1; at 27.907 recover n2; "
             + "at 28.596 flap-daemon n4 of 1; at 29.997 restore-backup n3 for 0.738; at 31.530 share-identity n2 n3"
     )]
     [InlineData(
@@ -202,7 +202,7 @@ public class RingSimulationTests
     [Fact]
     public async Task With_minority_readonly_the_last_node_of_two_admits_the_other_one_after_it_lost_its_data()
     {
-        var story = StoryText.Read("nodes 2; minority readonly; lasts 12; at 4 lose-disk n1; at 6 mend n1");
+        var story = StoryText.Read("nodes 2; minority readonly; lasts 12; at 4 lose-disk n1; at 6 recover n1");
         Assert.Null((await Task.Run(() => RingSimulation.Run(story), TestContext.Current.CancellationToken)).Violation);
     }
 

@@ -302,7 +302,5 @@ public static class DaemonEndpoints
 
     internal sealed record LockOutRequest(string Name, string[]? Without, bool DryRun);
 
-    internal sealed record LockOutStep(string? Doing);
-
     internal sealed record DryRunRequest(bool DryRun);
 }

@@ -38,7 +38,7 @@ internal static class ForeignDataQuery
 
     private static IEnumerable<string> OtherRings(DbConnection connection, string schema, string cluster)
     {
-        var rings = BelongingQuery.Rings(connection, schema);
+        var rings = DataOwnerQuery.Rings(connection, schema);
         return rings.Count < 2 ? [] : rings.Select(ring => ring.Name).Where(name => name != cluster);
     }
 }

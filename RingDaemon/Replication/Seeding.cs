@@ -38,7 +38,7 @@ public enum Ownership
 /// <param name="Ring">The ring's name; null without a ring.</param>
 /// <param name="RingId">The ring's id; null without a ring.</param>
 /// <param name="What">A description for the operator. For foreign data it also says what to do.</param>
-public sealed record Belonging(Ownership Ownership, string? Ring, Guid? RingId, string What);
+public sealed record DataOwner(Ownership Ownership, string? Ring, Guid? RingId, string What);
 
 /// <summary>Copies a member's data to a new node's own server.</summary>
 public abstract class Seeding : IDisposable
@@ -74,7 +74,7 @@ public abstract class Seeding : IDisposable
     /// <exception cref="InvalidOperationException">The own server has data that a copy would destroy.</exception>
     public async Task<SeedResult> SeedAsync(ServerAddress donor, Account seed, TimeSpan deadline, CancellationToken cancel = default)
     {
-        var found = await BelongingAsync(cancel);
+        var found = await DataOwnerAsync(cancel);
         if (found.Ownership == Ownership.Foreign)
             throw new InvalidOperationException($"{Own.Server} is not seeded: {found.What}");
         return await CopyAsync(donor, seed, deadline, cancel);
@@ -91,8 +91,8 @@ public abstract class Seeding : IDisposable
     public abstract Task<GtidSet> AfterRestartAsync(CancellationToken cancel = default);
 
     /// <summary>Finds out to whom the own server's data belongs.</summary>
-    public Task<Belonging> BelongingAsync(CancellationToken cancel = default) =>
-        Own.RunAsync(connection => BelongingQuery.Read(connection, Schema, _cluster), Deadline, cancel);
+    public Task<DataOwner> DataOwnerAsync(CancellationToken cancel = default) =>
+        Own.RunAsync(connection => DataOwnerQuery.Read(connection, Schema, _cluster), Deadline, cancel);
 
     /// <summary>Lists the data on the own server that does not belong to the board.</summary>
     public Task<ForeignData> ForeignDataAsync(CancellationToken cancel = default) =>

@@ -35,8 +35,8 @@ internal sealed class FaultPlayer(SimulatedRing ring)
             {
                 node.Request(new OperatorRequests(false, false));
                 foreach (var fault in _begun.Where(f => f.Node == node.Name))
-                    FaultKinds.Find(fault.Kind).Mend?.Invoke(ring, fault);
-                ring.Mend(node);
+                    FaultKinds.Find(fault.Kind).Recover?.Invoke(ring, fault);
+                ring.Recover(node);
             });
         }
         ring.World.After(OperatorLooks, ring.ForgetDepartedMembers);

@@ -13,11 +13,11 @@ internal sealed class SimulatedData(SimulatedDaemon daemon, NetworkCalls calls, 
     private static readonly TimeSpan CopyTakes = TimeSpan.FromSeconds(1);
 
     /// <summary>There is only one ring in a simulation.</summary>
-    private static readonly Belonging Ring = new(Ownership.Ring, "connect", new Guid(1, 0, 0, new byte[8]), "the data of the ring");
+    private static readonly DataOwner Ring = new(Ownership.Ring, "connect", new Guid(1, 0, 0, new byte[8]), "the data of the ring");
 
-    private static readonly Belonging Empty = new(Ownership.Empty, null, null, "nothing");
+    private static readonly DataOwner Empty = new(Ownership.Empty, null, null, "nothing");
 
-    public Task<Belonging> BelongingAsync(CancellationToken cancel) =>
+    public Task<DataOwner> DataOwnerAsync(CancellationToken cancel) =>
         calls.AskAsync(daemon.Server, Deadline, s => s.Disk.IsFresh ? Empty : Ring);
 
     public async Task<SeedResult> CopyAsync(MemberFacts donor, CancellationToken cancel)

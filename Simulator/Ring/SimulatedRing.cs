@@ -107,7 +107,7 @@ internal sealed class SimulatedRing
     }
 
     /// <summary>Repairs a node like an operator: resumes what is paused and starts what has stopped.</summary>
-    public void Mend(SimulatedDaemon node)
+    public void Recover(SimulatedDaemon node)
     {
         if (node.Requests.HasLeft)
             return;

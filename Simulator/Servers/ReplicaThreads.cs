@@ -235,7 +235,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
 
     /// <summary>The process that this connection was made to runs and is reached. A machine that went and came back knows nothing of the
     /// connection, and nobody tells the replica.</summary>
-    private bool Speaks(SimulatedServer source) =>
+    private bool Responds(SimulatedServer source) =>
         source.Power == Power.On && source.Life == _sourceLife && world.Reach(own.Name, source.Name);
 
     /// <summary>Heartbeats come every half second; without any the connection is given up.</summary>
@@ -245,7 +245,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
                 return;
             if (own.Power == Power.On)
             {
-                if (Speaks(Source!))
+                if (Responds(Source!))
                     _heard = world.Now;
                 else if (world.Now - _heard > NetTimeout)
                 {
@@ -260,7 +260,7 @@ internal sealed class ReplicaThreads(SimulatedServer own, World world, ServerBug
     /// <summary>Sends whatever the source has and this server does not know.</summary>
     public void Pump()
     {
-        if (!_connected || Source is not { } source || !Speaks(source))
+        if (!_connected || Source is not { } source || !Responds(source))
             return;
         for (; _cursor < source.Disk.Log.Count; _cursor++)
         {

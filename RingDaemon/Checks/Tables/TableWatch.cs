@@ -25,7 +25,7 @@ public sealed class TableWatch(Database database, string schema, OwnServerWatch 
     private readonly Lock _gate = new();
     private Task<TableDifferences>? _reading;
     private long _readingSince;
-    private volatile Look? _last;
+    private volatile TableScan? _last;
 
     /// <returns>Empty if all tables are as expected.</returns>
     /// <exception cref="DatabaseUnavailableException">The server does not answer.</exception>
@@ -103,5 +103,5 @@ public sealed class TableWatch(Database database, string schema, OwnServerWatch 
     /// <param name="Found">The differences.</param>
     /// <param name="Changes">The server's counters just before.</param>
     /// <param name="At">When the definitions were read.</param>
-    private sealed record Look(IReadOnlyList<TableDifference> Found, string Changes, long At);
+    private sealed record TableScan(IReadOnlyList<TableDifference> Found, string Changes, long At);
 }

@@ -10,8 +10,8 @@ namespace Connect.RingDaemon.Daemon;
 /// cref="System.Data.Common.DbException"/>.</remarks>
 public interface IOwnData
 {
-    /// <inheritdoc cref="Seeding.BelongingAsync"/>
-    Task<Belonging> BelongingAsync(CancellationToken cancel);
+    /// <inheritdoc cref="Seeding.DataOwnerAsync"/>
+    Task<DataOwner> DataOwnerAsync(CancellationToken cancel);
 
     /// <summary>Copies the data of this member to the own server, which must be empty.</summary>
     Task<SeedResult> CopyAsync(MemberFacts donor, CancellationToken cancel);
@@ -26,10 +26,10 @@ public sealed class OwnData(NodeSettings settings, DatabaseAccounts accounts) : 
     /// <summary>Enough for a large board over a slow connection.</summary>
     public static readonly TimeSpan CopyTimeout = TimeSpan.FromHours(6);
 
-    public async Task<Belonging> BelongingAsync(CancellationToken cancel)
+    public async Task<DataOwner> DataOwnerAsync(CancellationToken cancel)
     {
         using var seeding = Seeding.For(settings, accounts);
-        return await seeding.BelongingAsync(cancel);
+        return await seeding.DataOwnerAsync(cancel);
     }
 
     public async Task<SeedResult> CopyAsync(MemberFacts donor, CancellationToken cancel)

@@ -46,7 +46,7 @@ public sealed partial class RingJoin(
         try
         {
             var view = membership.Current;
-            var ringId = (await BelongingAsync(cancel)).RingId?.ToString();
+            var ringId = (await DataOwnerAsync(cancel)).RingId?.ToString();
             var quorum = agent.Report.Quorum;
             var reply = Admission.Judge(
                 request,
@@ -94,10 +94,10 @@ public sealed partial class RingJoin(
             return;
         }
         await OwnServerUpAsync(stop);
-        var belonging = await OwnDataAsync(stop);
-        if (belonging.Ownership == Ownership.Ring)
+        var owner = await OwnDataAsync(stop);
+        if (owner.Ownership == Ownership.Ring)
         {
-            if (await OtherRingAsync(belonging, stop) is { } other)
+            if (await OtherRingAsync(owner, stop) is { } other)
             {
                 Refuse(other);
                 return;
@@ -108,7 +108,7 @@ public sealed partial class RingJoin(
             Report("asking to join the ring");
             while (true)
             {
-                if (await AskAsync(belonging, stop) is not { Refusal: null } welcome)
+                if (await AskAsync(owner, stop) is not { Refusal: null } welcome)
                     return;
                 // The member has accepted the current identity, also for a node that lost its data.
                 state.Server.Write(state.Server.Current?.Next(own.Identity!) ?? ServerHistory.First(own.Identity!));
@@ -142,11 +142,11 @@ public sealed partial class RingJoin(
 
     /// <summary>Finds out to which ring the own server's data belongs. While it belongs to none, this waits until an operator has fixed
     /// that.</summary>
-    private async Task<Belonging> OwnDataAsync(CancellationToken stop)
+    private async Task<DataOwner> OwnDataAsync(CancellationToken stop)
     {
         while (true)
         {
-            var found = await BelongingAsync(stop);
+            var found = await DataOwnerAsync(stop);
             if (found.Ownership != Ownership.Foreign)
             {
                 Refusal = null;
@@ -162,21 +162,21 @@ public sealed partial class RingJoin(
     /// ring. If none of them answers, for example because the whole ring starts, the node joins.
     /// </summary>
     /// <returns>Why the node cannot join, or null.</returns>
-    private async Task<string?> OtherRingAsync(Belonging belonging, CancellationToken stop)
+    private async Task<string?> OtherRingAsync(DataOwner owner, CancellationToken stop)
     {
         if (state.Server.Current?.Identity.IsSameAs(own.Identity!) == true)
             return null;
-        var answers = await Task.WhenAll(Members.Select(member => members.AskAsync(member, RequestOf(belonging), stop)));
+        var answers = await Task.WhenAll(Members.Select(member => members.AskAsync(member, RequestOf(owner), stop)));
         var ring = answers.Select(a => a.Reply?.RingId).FirstOrDefault(id => id is not null);
-        return ring is null || ring == belonging.RingId.ToString()
+        return ring is null || ring == owner.RingId.ToString()
             ? null
-            : $"its database server holds the data of another ring, {belonging.Ring} ({belonging.RingId}); this ring is {ring}. "
+            : $"its database server holds the data of another ring, {owner.Ring} ({owner.RingId}); this ring is {ring}. "
                 + "Give this node an empty database server.";
     }
 
     private IEnumerable<string> Members => settings.Daemon.Join.Where(url => url != settings.Daemon.Url);
 
-    private JoinRequest RequestOf(Belonging belonging)
+    private JoinRequest RequestOf(DataOwner owner)
     {
         var identity = own.Identity!;
         return new(
@@ -187,7 +187,7 @@ public sealed partial class RingJoin(
             identity.Origin,
             settings.Daemon.Url,
             time.GetUtcNow(),
-            belonging.RingId?.ToString(),
+            owner.RingId?.ToString(),
             Foreign: null
         );
     }
@@ -204,19 +204,19 @@ public sealed partial class RingJoin(
 
     /// <summary>Asks the members in the settings, one after the other, until one accepts this node. After a refusal it stops, because an
     /// operator must change something first.</summary>
-    private async Task<JoinReply?> AskAsync(Belonging belonging, CancellationToken stop)
+    private async Task<JoinReply?> AskAsync(DataOwner owner, CancellationToken stop)
     {
         while (true)
         {
             string? notNow = null;
             foreach (var member in Members)
             {
-                var (reply, fault) = await members.AskAsync(member, RequestOf(belonging), stop);
+                var (reply, fault) = await members.AskAsync(member, RequestOf(owner), stop);
                 if (reply is { Refusal: null, NotNow: null })
                 {
                     // The donor's server may refuse addresses that its daemon does not know.
                     if (reply.Donor is { } donor && donor.DaemonUrl != member)
-                        await members.AskAsync(donor.DaemonUrl, RequestOf(belonging), stop);
+                        await members.AskAsync(donor.DaemonUrl, RequestOf(owner), stop);
                     return reply;
                 }
                 notNow = reply?.NotNow ?? notNow;
@@ -281,7 +281,7 @@ public sealed partial class RingJoin(
             try
             {
                 // The old process may still run for a moment. Then its server is still empty.
-                if ((await data.BelongingAsync(stop)).Ownership == Ownership.Ring)
+                if ((await data.DataOwnerAsync(stop)).Ownership == Ownership.Ring)
                     return await data.AfterRestartAsync(stop);
                 if (own.Fault is null && time.GetElapsedTime(started) > RestartTimeout)
                     return null;
@@ -295,13 +295,13 @@ public sealed partial class RingJoin(
     }
 
     /// <summary>Finds out to whom the own server's data belongs. Tries again until the server answers.</summary>
-    private async Task<Belonging> BelongingAsync(CancellationToken cancel)
+    private async Task<DataOwner> DataOwnerAsync(CancellationToken cancel)
     {
         while (true)
         {
             try
             {
-                return await data.BelongingAsync(cancel);
+                return await data.DataOwnerAsync(cancel);
             }
             catch (Exception e) when (e is DatabaseUnavailableException or System.Data.Common.DbException)
             {

@@ -26,5 +26,5 @@ internal sealed record FaultKind(string Name, Action<SimulatedRing, Fault> Begin
 
     /// <summary>Additional steps when everything is repaired, besides resuming and starting all processes; null if there are
     /// none.</summary>
-    public Action<SimulatedRing, Fault>? Mend { get; init; }
+    public Action<SimulatedRing, Fault>? Recover { get; init; }
 }

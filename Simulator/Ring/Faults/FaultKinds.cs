@@ -75,7 +75,7 @@ internal static class FaultKinds
             End = (ring, _) =>
             {
                 foreach (var node in ring.Present.ToArray())
-                    ring.World.After(ring.Chance.Within(Short), () => ring.Mend(node));
+                    ring.World.After(ring.Chance.Within(Short), () => ring.Recover(node));
             },
         },
         new("step-clock", (ring, f) => ring[f.Node].Gossip.ClockIsOff -= TimeSpan.FromMinutes(f.Amount)) { Most = 60 },
@@ -124,7 +124,7 @@ internal static class FaultKinds
         }),
         new("join", (ring, f) => Join(ring, ring[f.Node])),
         new("rejoin", (ring, f) => ring[f.Node].Rejoin()),
-        new("mend", (ring, f) => ring.Mend(ring[f.Node])) { Weight = 2 },
+        new("recover", (ring, f) => ring.Recover(ring[f.Node])) { Weight = 2 },
     ];
 
     private static readonly int Weights = All.Sum(k => k.Weight);

@@ -175,15 +175,15 @@ internal static class PlantedBugs
         Told(
             seed,
             "nodes 4; post-every 0.050; lasts 16; at 3 isolate n3 for 5; at 3 isolate n4 for 5; at 5 kill-node n3; at 5 kill-node n4; "
-                + "at 10 mend n3; at 10 mend n4"
+                + "at 10 recover n3; at 10 recover n4"
         );
 
     private static Story OldBackup(ulong seed) =>
-        Told(seed, "nodes 3; post-every 0.050; lasts 16; at 3 restore-backup n2 for 4; at 8 mend n2");
+        Told(seed, "nodes 3; post-every 0.050; lasts 16; at 3 restore-backup n2 for 4; at 8 recover n2");
 
     /// <summary>The backup contains rows that were written while the node was isolated.</summary>
     private static Story OldBackupOfItsOwn(ulong seed) =>
-        Told(seed, "nodes 3; post-every 0.050; lasts 18; at 3 isolate n2 for 10; at 4.500 restore-backup n2 for 3; at 8 mend n2");
+        Told(seed, "nodes 3; post-every 0.050; lasts 18; at 3 isolate n2 for 10; at 4.500 restore-backup n2 for 3; at 8 recover n2");
 
     private static Story ResetLog(ulong seed) => Told(seed, "nodes 3; post-every 0.050; lasts 14; at 5 reset-log n2");
 

@@ -89,7 +89,12 @@ internal static class StoryDraw
         return story with
         {
             PostEvery = TimeSpan.FromMilliseconds(100),
-            Faults = [new(TimeSpan.FromSeconds(3), "kill-node", $"n{away}"), .. purges, new(TimeSpan.FromSeconds(21), "mend", $"n{away}")],
+            Faults =
+            [
+                new(TimeSpan.FromSeconds(3), "kill-node", $"n{away}"),
+                .. purges,
+                new(TimeSpan.FromSeconds(21), "recover", $"n{away}"),
+            ],
         };
     }
 

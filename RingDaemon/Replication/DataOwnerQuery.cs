@@ -7,14 +7,14 @@ namespace Connect.RingDaemon.Replication;
 
 /// <summary>Finds out to which ring a server's data belongs. A server with this ring's row in its table <c>ring</c> is a member, whatever
 /// else it contains.</summary>
-internal static class BelongingQuery
+internal static class DataOwnerQuery
 {
     private const int MaxRings = 10;
 
     /// <param name="connection">A connection to the server.</param>
     /// <param name="schema">The board's schema.</param>
     /// <param name="cluster">This ring's name in the node's settings. It selects the row if the table contains several rings.</param>
-    public static Belonging Read(DbConnection connection, string schema, string cluster)
+    public static DataOwner Read(DbConnection connection, string schema, string cluster)
     {
         if (RingOf(connection, schema, cluster) is { } ring)
             return ring;
@@ -45,7 +45,7 @@ internal static class BelongingQuery
             : connection.Query<(byte[] Id, string Name)>($"SELECT id, name FROM `{schema}`.ring ORDER BY id LIMIT {MaxRings}").ToList();
 
     /// <returns>Null if the table is missing or empty.</returns>
-    private static Belonging? RingOf(DbConnection connection, string schema, string cluster)
+    private static DataOwner? RingOf(DbConnection connection, string schema, string cluster)
     {
         var all = Rings(connection, schema);
         if (all.Count == 0)
@@ -61,7 +61,7 @@ internal static class BelongingQuery
         );
     }
 
-    private static Belonging Foreign(string what) => new(Ownership.Foreign, null, null, what);
+    private static DataOwner Foreign(string what) => new(Ownership.Foreign, null, null, what);
 
     private static bool HasRows(DbConnection connection, string schema, string table) =>
         Exists(connection, schema, table) && connection.ExecuteScalar<long>($"SELECT EXISTS (SELECT 1 FROM `{schema}`.`{table}`)") == 1;
