@@ -352,7 +352,7 @@ public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
         await Wait.UntilAsync(
             async () => (await other.GoAsync("/")).QuerySelector(".me") is null,
             AccountCache.MaxAge + TimeSpan.FromSeconds(5),
-            "whoever came in that way is out"
+            "sessions of this sign-in method have ended"
         );
         page = await other.GoAsync("/signin/with/example");
         Assert.NotNull(page.QuerySelector("#name")); // no account has this link now

@@ -19,7 +19,7 @@ namespace Connect.BoardWeb.Publishing;
 
 /// <summary>
 /// Creates topics and posts, and edits posts. It checks everything itself: the text, the permissions of the author, whether the channel and
-/// the topic are open, and the review policy. The rows that contain a text are private to this file, so no other code can skip a check.
+/// the topic are open, and the review policy. All new texts of users pass through this class. Imports and moves write their own rows.
 /// </summary>
 /// <remarks>Mentions in a post that is held for review are written when it is approved.</remarks>
 public sealed class Posting(

@@ -18,6 +18,7 @@ internal static class LoadVerb
     {
         var scenario = new Argument<string>("SCENARIO")
         {
+            HelpName = "SCENARIO",
             Description = string.Join(
                 '\n',
                 [

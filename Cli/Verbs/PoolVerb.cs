@@ -16,7 +16,7 @@ internal static class PoolVerb
     {
         var command = new Command("list", "Show both pools with their policies and workers.");
         var options = RingTargetOptions.AddTo(command);
-        Examples.Add(command, ("./connect pool list", "show the workers, and the last judgement of each policy"));
+        Examples.Add(command, ("./connect pool list", "show the workers, and the last check of each policy"));
         command.SetAction(
             async (parse, cancel) =>
             {
@@ -47,7 +47,7 @@ internal static class PoolVerb
         metric.AcceptOnlyFromAmong([.. Enum.GetValues<PoolMetric>().Select(m => m.Word())]);
         var high = Value<double?>("--high", "VALUE", "Grow above this value");
         var low = Value<double?>("--low", "VALUE", "Shrink below this value");
-        var every = Value<int?>("--every", "SECONDS", "Time between two judgements");
+        var every = Value<int?>("--every", "SECONDS", "Time between two checks");
         var growAfter = Value<int?>("--grow-after", "SECONDS", "How long the metric must be above --high");
         var shrinkAfter = Value<int?>("--shrink-after", "SECONDS", "How long the metric must be below --low");
         var growRatio = Value<double?>("--grow-ratio", "RATIO", "Multiply the size by this to grow, like 2");
@@ -177,7 +177,7 @@ internal static class PoolVerb
             WrappedText.Write(output, $"{pool} nodes: {size}");
             WrappedText.Write(output, $"  Policy: {report.Settings.Describe(pool)}");
             if (state.Judgement is { } judgement)
-                WrappedText.Write(output, $"  Last judgement: {judgement}");
+                WrappedText.Write(output, $"  Last check: {judgement}");
             if (state.Fault is { } fault)
                 WrappedText.Write(output, $"  Problem: {fault}");
         }

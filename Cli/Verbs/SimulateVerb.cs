@@ -37,9 +37,17 @@ internal static class SimulateVerb
         };
         var draw = new Option<string>("--draw")
         {
-            Description =
-                "Kind of faults: all kinds, only short pauses, one long pause, a server that stops and returns repeatedly, logs purged "
-                + "while a node is away, one link cut for a minute, a reset binary log, or partitions with minority: readonly",
+            Description = """
+                faults: all kinds of faults
+                pauses: only short pauses
+                return: one long pause
+                flapping: a server stops and returns repeatedly
+                purges: logs are purged while a node is away
+                link: one link is cut for a minute
+                partitions: partitions with minority: readonly
+                resets: a binary log is reset
+                administrator: somebody changes servers by hand
+                """,
             DefaultValueFactory = _ => "faults",
             HelpName = "KIND",
         };

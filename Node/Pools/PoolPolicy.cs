@@ -98,13 +98,13 @@ public sealed record PoolPolicy
     /// <summary>The pool shrinks below this value.</summary>
     public double Low { get; init; }
 
-    /// <summary>The time between two judgements. Each uses the mean since the last one.</summary>
+    /// <summary>The time between two checks. Each uses the mean since the last one.</summary>
     public int EverySeconds { get; init; }
 
-    /// <summary>How long all judgements must be above <see cref="High"/>.</summary>
+    /// <summary>How long all checks must be above <see cref="High"/>.</summary>
     public int GrowAfterSeconds { get; init; }
 
-    /// <summary>How long all judgements must be below <see cref="Low"/>.</summary>
+    /// <summary>How long all checks must be below <see cref="Low"/>.</summary>
     public int ShrinkAfterSeconds { get; init; }
 
     /// <summary>The size is multiplied by this and rounded up.</summary>
@@ -143,7 +143,7 @@ public sealed record PoolPolicy
         if (Metric == PoolMetric.Misses && High >= 100)
             yield return "The high threshold for misses must be less than 100 %.";
         if (EverySeconds is < 5 or > 3600)
-            yield return "The time between judgements must be 5 to 3600 seconds.";
+            yield return "The time between checks must be 5 to 3600 seconds.";
         if (GrowAfterSeconds is < 5 or > 3600 || ShrinkAfterSeconds is < 5 or > 3600)
             yield return "The times before growing and shrinking must be 5 to 3600 seconds.";
         if (GrowRatio is not (> 1 and <= 8))
@@ -158,7 +158,7 @@ public sealed record PoolPolicy
         {
             PoolMode.Off => "off",
             PoolMode.Manual => $"manual, size {Size}",
-            _ => $"automatic, size {Minimum} to {Maximum}, judged every {EverySeconds} s; "
+            _ => $"automatic, size {Minimum} to {Maximum}, checked every {EverySeconds} s; "
                 + $"grows x{GrowRatio} after {GrowAfterSeconds} s above {High} {Unit}; "
                 + $"shrinks x{ShrinkRatio} after {ShrinkAfterSeconds} s below {Low}",
         };

@@ -70,9 +70,10 @@ internal static class FailoverVerb
                         var numbers = await new FailoverRun(ring, options, Console.Out).RunAsync(cancel);
                         var server = ring.Nodes[0].Settings.Database.Engine.ToString().ToLowerInvariant();
                         var name = $"failover-{server}-{options.What}-{options.Signal.ToString().ToLowerInvariant()}";
+                        var part = options.What == "node" ? "whole node" : "database server";
                         var result = new StoredResult(
                             name,
-                            $"Failover: {options.What} of a node, SIG{options.Signal.ToString().ToUpperInvariant()}, {server}",
+                            $"Failover: {part}, SIG{options.Signal.ToString().ToUpperInvariant()}, {server}",
                             provenance,
                             FailoverReport.Verdicts(numbers),
                             FailoverReport.Void(numbers),

@@ -29,7 +29,7 @@ CREATE TABLE IF NOT EXISTS api_token (
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   account_id BINARY(16) NOT NULL,
-  token_hash BINARY(32) NOT NULL,               -- SHA-256 of the token; the token itself is shown once and kept nowhere
+  token_hash BINARY(32) NOT NULL,               -- SHA-256 of the token; the token itself is shown once and not stored
   label VARCHAR(80) NOT NULL,
   unlimited BOOLEAN NOT NULL,                   -- posting limits do not apply
   KEY by_hash (token_hash)
@@ -70,7 +70,7 @@ CREATE TABLE IF NOT EXISTS passkey (            -- of each credential and accoun
   KEY by_account (account_id, id)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
-CREATE TABLE IF NOT EXISTS passkey_use (         -- a device that counts has signed; of each credential and account the greatest counts
+CREATE TABLE IF NOT EXISTS passkey_use (         -- signature counters; the greatest of each credential and account counts
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   account_id BINARY(16) NOT NULL,
@@ -80,8 +80,8 @@ CREATE TABLE IF NOT EXISTS passkey_use (         -- a device that counts has sig
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
 -- Decisions about a channel, a topic, a report, an account or somebody else's post. The latest row of each subject and property counts.
--- This table stands before those that it decides about. A repair copies tables in this order, so a post never arrives before the decision
--- that it waits for a moderator.
+-- This table comes before the tables of its subjects. A repair copies tables in this order, so a post never arrives before the decision
+-- that holds it for review.
 CREATE TABLE IF NOT EXISTS decision (
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
@@ -90,7 +90,7 @@ CREATE TABLE IF NOT EXISTS decision (
   -- word, waits, avatar, board-name, board-welcome, board-accent, board-sign-up, board-channels, board-language
   property VARCHAR(20) NOT NULL,
   value VARCHAR(400) NOT NULL,
-  author_id BINARY(16) NOT NULL,                -- whoever did it
+  author_id BINARY(16) NOT NULL,                -- the account that made the change
   reason VARCHAR(200) NOT NULL,
   KEY by_subject (subject_id, property, id),
   KEY by_value (property, value(64), id),
@@ -135,7 +135,7 @@ CREATE TABLE IF NOT EXISTS post_revision (
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   post_id BINARY(16) NOT NULL,
-  author_id BINARY(16) NOT NULL,                -- whoever did it
+  author_id BINARY(16) NOT NULL,                -- the account that made the change
   kind VARCHAR(10) NOT NULL,                    -- edit, delete, restore, erase
   body MEDIUMTEXT NULL,                         -- the whole new text of an edit
   reason VARCHAR(200) NOT NULL,
@@ -148,7 +148,7 @@ CREATE TABLE IF NOT EXISTS report (
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   post_id BINARY(16) NOT NULL,
-  author_id BINARY(16) NOT NULL,                -- whoever asks
+  author_id BINARY(16) NOT NULL,                -- the reporter
   reason VARCHAR(200) NOT NULL,
   KEY by_post (post_id, author_id)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
@@ -159,7 +159,7 @@ CREATE TABLE IF NOT EXISTS reaction (           -- of each post, person and kind
   post_id BINARY(16) NOT NULL,
   author_id BINARY(16) NOT NULL,
   kind VARCHAR(10) NOT NULL,                    -- like, thanks, laugh, wow, sad
-  given BOOLEAN NOT NULL,                       -- false: taken back
+  given BOOLEAN NOT NULL,                       -- false: removed
   KEY by_post (post_id, author_id, kind, id),
   KEY by_origin (node, id)                      -- as in post
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
@@ -184,14 +184,14 @@ CREATE TABLE IF NOT EXISTS attention (          -- of each person and topic the 
   KEY by_topic (account_id, topic_id, level, id)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
-CREATE TABLE IF NOT EXISTS mention (            -- whom a post or an edit speaks to; written together with it
+CREATE TABLE IF NOT EXISTS mention (            -- the accounts that a post or an edit mentions; written together with it
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   text_id BINARY(16) NOT NULL,                  -- the post, or the revision with another text of it
   post_id BINARY(16) NOT NULL,
   topic_id BINARY(16) NOT NULL,
   account_id BINARY(16) NOT NULL,
-  author_id BINARY(16) NOT NULL,                -- whoever wrote the text
+  author_id BINARY(16) NOT NULL,                -- the author of the text
   kind VARCHAR(10) NOT NULL,                    -- reply, mention
   named VARCHAR(170) NOT NULL,                  -- folded as account.name_key, with the suffix if it was written; empty for a reply
   KEY by_account (account_id, id),
@@ -199,12 +199,12 @@ CREATE TABLE IF NOT EXISTS mention (            -- whom a post or an edit speaks
   KEY by_post (post_id, account_id, id)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
-CREATE TABLE IF NOT EXISTS mail_address (       -- where somebody can be reached; of each account the latest counts
+CREATE TABLE IF NOT EXISTS mail_address (       -- email addresses; of each account the latest counts
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   account_id BINARY(16) NOT NULL,
-  address VARCHAR(254) NOT NULL,                -- empty: nowhere any more
-  confirmed BOOLEAN NOT NULL,                   -- whoever reads its mail has said that it is theirs
+  address VARCHAR(254) NOT NULL,                -- empty: removed
+  confirmed BOOLEAN NOT NULL,                   -- the owner has confirmed the address
   KEY by_account (account_id, id),
   KEY by_address (address, id)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
@@ -217,11 +217,11 @@ CREATE TABLE IF NOT EXISTS digest_choice (      -- how often somebody wants a di
   KEY by_account (account_id, id)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
-CREATE TABLE IF NOT EXISTS digest_sent (        -- a digest that is about to be sent, and then what became of it
+CREATE TABLE IF NOT EXISTS digest_sent (        -- one row before a digest is sent, and one with the outcome
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   account_id BINARY(16) NOT NULL,
-  period INT UNSIGNED NOT NULL,                 -- whose digest it is: days since 1970
+  period INT UNSIGNED NOT NULL,                 -- the digest's period, in days since 1970
   outcome VARCHAR(10) NOT NULL,                 -- begun, sent, failed, refused
   KEY by_account (account_id, period, id)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
@@ -238,7 +238,7 @@ CREATE TABLE IF NOT EXISTS hook (               -- a webhook as it is since this
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   hook_id BINARY(16) NOT NULL,
-  author_id BINARY(16) NOT NULL,                -- whoever did it
+  author_id BINARY(16) NOT NULL,                -- the account that made the change
   url VARCHAR(500) NOT NULL,
   events VARCHAR(100) NOT NULL,                 -- separated by spaces
   secret VARCHAR(600) NOT NULL,                 -- sealed with the ring's keys
@@ -249,7 +249,7 @@ CREATE TABLE IF NOT EXISTS hook (               -- a webhook as it is since this
   KEY by_hook (hook_id, id)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
-CREATE TABLE IF NOT EXISTS hook_delivery (      -- an attempt to tell a webhook of an event, or that it was given up
+CREATE TABLE IF NOT EXISTS hook_delivery (      -- an attempt to send an event to a webhook, or the decision to give up
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   hook_id BINARY(16) NOT NULL,
@@ -284,7 +284,7 @@ CREATE TABLE IF NOT EXISTS file (
   KEY by_author (author_id, id)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
-CREATE TABLE IF NOT EXISTS file_part (          -- bytes of a content, 64 KiB in each part but the last
+CREATE TABLE IF NOT EXISTS file_part (          -- the contents of a file, 64 KiB in each part but the last
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   content_id BINARY(16) NOT NULL,
@@ -298,7 +298,7 @@ CREATE TABLE IF NOT EXISTS import_note (
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
   topic_id BINARY(16) NOT NULL,
-  KEY by_origin (node, id)                      -- as in post: whoever keeps an index elsewhere reads these topics again
+  KEY by_origin (node, id)                      -- as in post: local indexes read these topics again
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
 
 CREATE TABLE IF NOT EXISTS data_protection_key ( -- made when the ring is founded; see docs/adr

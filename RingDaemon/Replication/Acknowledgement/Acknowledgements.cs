@@ -103,7 +103,7 @@ public sealed class Acknowledgements(Engine engine, Func<AckPeer, IPeerServer> c
         try
         {
             var result = await request.Done.Task.WaitAsync(wait, _time, cancel);
-            await Task.Yield(); // whoever completed the request holds the lock
+            await Task.Yield(); // the thread that completed the request holds the lock
             return result;
         }
         catch (TimeoutException)
