@@ -48,6 +48,7 @@ public sealed class ChannelMbox(BoardDatabase database, DecisionReader decisions
     /// <exception cref="DatabaseUnavailableException">The server did not answer after several attempts.</exception>
     public async Task WriteAsync(Stream output, ChannelView channel, ClaimsPrincipal user, Uri root, Action begin, CancellationToken cancel)
     {
+        var pause = TimeSpan.Zero;
         for (Guid? after = Guid.Empty; after is { } last; )
         {
             var (topics, next) = await ExportRetry.ReadAsync(() => database.ReadAsync(c => Topics(c, channel.Id, last), cancel), cancel);
@@ -55,15 +56,15 @@ public sealed class ChannelMbox(BoardDatabase database, DecisionReader decisions
             if (last == Guid.Empty)
                 begin();
             foreach (var (id, title) in topics.Where(t => visible.Contains(t.Id)))
-                await WriteAsync(output, id, title, root, cancel);
+                pause = await WriteAsync(output, id, title, root, pause, cancel);
             after = next;
         }
     }
 
-    private async Task WriteAsync(Stream output, Guid topic, string title, Uri root, CancellationToken cancel)
+    /// <returns>The pause that is still due. The next topic continues with it, so that many short topics also cause pauses.</returns>
+    private async Task<TimeSpan> WriteAsync(Stream output, Guid topic, string title, Uri root, TimeSpan pause, CancellationToken cancel)
     {
         Guid? first = null;
-        var pause = TimeSpan.Zero;
         for (Guid? after = Guid.Empty; after is { } last; )
         {
             var (posts, next) = await ExportRetry.ReadAsync(() => database.ReadAsync(c => Posts(c, topic, last), cancel), cancel);
@@ -83,6 +84,7 @@ public sealed class ChannelMbox(BoardDatabase database, DecisionReader decisions
             }
             after = next;
         }
+        return pause;
     }
 
     /// <summary>The topics that are in the channel now, by id. Moved topics are found by their decisions.</summary>
