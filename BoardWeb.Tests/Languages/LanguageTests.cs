@@ -200,6 +200,10 @@ public sealed partial class LanguageTests(MariaDbStage ring)
                 "/account/tokens, made"
             )
         );
+        // People can choose a title that equals an English text of the board. Pages must mark it as their text.
+        var (slug, title) = ($"l-{Guid.NewGuid():N}"[..20], English["Pools.Eviction.Random"]);
+        (await admin.PostAsJsonAsync("/api/v1/channels", new { slug, title })).EnsureSuccessStatusCode();
+        (await admin.PatchAsJsonAsync($"/api/v1/channels/{slug}", new { description = "Zufälliges" })).EnsureSuccessStatusCode();
         ring.A.Daemon.Ring = OpsTests.With("silent");
         string[] paths =
         [
@@ -545,7 +549,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
                     e.GetAttribute("data-one"),
                     e.GetAttribute("data-many"),
                     e.GetAttribute("data-reload"),
-                    e.Children.All(c => c.LocalName is "b" or "a" or "span" or "time") ? e.TextContent : null, // a sentence with links
+                    IsSentenceWithLinks(e) ? e.TextContent : null,
                 }.Concat(e.ChildNodes.OfType<IText>().Select(t => t.Text))
             )
             .OfType<string>()
@@ -553,6 +557,11 @@ public sealed partial class LanguageTests(MariaDbStage ring)
             .Where(t => t.Length > 1 && !t.Contains("English", StringComparison.Ordinal));
         return texts.Where(text => english.Any(e => e.IsMatch(text))).Select(text => $"{where}: {text}").Distinct();
     }
+
+    /// <summary>An element without words of its own is no sentence: it may contain only a title that somebody wrote.</summary>
+    private static bool IsSentenceWithLinks(IElement element) =>
+        element.Children.All(c => c.LocalName is "b" or "a" or "span" or "time")
+        && element.ChildNodes.OfType<IText>().Any(t => !string.IsNullOrWhiteSpace(t.Text));
 
     private static Dictionary<string, string> TextsIn(CultureInfo language) =>
         new ResourceManager(typeof(Texts))

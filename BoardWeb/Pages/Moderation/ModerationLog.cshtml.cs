@@ -30,7 +30,7 @@ public sealed class ModerationLogModel(DecisionReader decisions, LastWrite lastW
     public static IHtmlContent Words(LoggedDecision entry)
     {
         object about = entry.Address is { } address
-            ? new HtmlFormattableString("<a href=\"{0}\">{1}</a>", address, entry.About)
+            ? new HtmlFormattableString("<a href=\"{0}\" dir=\"auto\">{1}</a>", address, entry.About)
             : entry.About;
         return (entry.Decision.Property, entry.Decision.Value) switch
         {
