@@ -21,9 +21,6 @@ public sealed class SealedPackets : IDisposable
     public static readonly TimeSpan Window = TimeSpan.FromSeconds(30);
 
     private const byte Version = 1;
-    private const int NonceLength = 12;
-    private const int TimeLength = 8;
-    private const int TagLength = 16;
 
     /// <summary>The number of stored nonces. At 100 packets a second, this covers all packets that are still valid.</summary>
     private const int Remembered = 8192;
@@ -87,16 +84,16 @@ public sealed class SealedPackets : IDisposable
         if (length > _limit || length > packet.Length)
             throw new ArgumentException($"{content.Length} bytes do not fit into a packet.", nameof(content));
         packet[0] = Version;
-        var nonce = packet.Slice(1, NonceLength);
+        var nonce = packet.Slice(1, WireLimits.Nonce);
         RandomNumberGenerator.Fill(nonce);
-        var body = packet[(1 + NonceLength)..(length - TagLength)];
+        var body = packet[(1 + WireLimits.Nonce)..(length - WireLimits.Tag)];
         BinaryPrimitives.WriteInt64BigEndian(body, Now());
-        content.CopyTo(body[TimeLength..]);
+        content.CopyTo(body[WireLimits.Time..]);
         // Input and output may be the same span.
         lock (_gate)
         {
             KeepUp();
-            _ciphers[0].Encrypt(nonce, body, body, packet[(length - TagLength)..length], _associated);
+            _ciphers[0].Encrypt(nonce, body, body, packet[(length - WireLimits.Tag)..length], _associated);
         }
         return length;
     }
@@ -118,9 +115,9 @@ public sealed class SealedPackets : IDisposable
                 return false;
             }
             KeepUp();
-            var nonce = packet.Slice(1, NonceLength);
-            var body = new byte[packet.Length - 1 - NonceLength - TagLength];
-            if (!Decrypt(nonce, packet[(1 + NonceLength)..^TagLength], packet[^TagLength..], body))
+            var nonce = packet.Slice(1, WireLimits.Nonce);
+            var body = new byte[packet.Length - 1 - WireLimits.Nonce - WireLimits.Tag];
+            if (!Decrypt(nonce, packet[(1 + WireLimits.Nonce)..^WireLimits.Tag], packet[^WireLimits.Tag..], body))
             {
                 _wrongKey++;
                 return false;
@@ -139,7 +136,7 @@ public sealed class SealedPackets : IDisposable
                 return false;
             }
             _opened++;
-            content = body[TimeLength..];
+            content = body[WireLimits.Time..];
             return true;
         }
     }
@@ -177,7 +174,7 @@ public sealed class SealedPackets : IDisposable
         return false;
     }
 
-    private AesGcm[] Ciphers() => [.. _keys.All.Select(k => new AesGcm(ClusterKeys.Derive(k, _purpose), TagLength))];
+    private AesGcm[] Ciphers() => [.. _keys.All.Select(k => new AesGcm(ClusterKeys.Derive(k, _purpose), WireLimits.Tag))];
 
     /// <summary>Applies a change of the keys. Must be called under the lock.</summary>
     private void KeepUp()

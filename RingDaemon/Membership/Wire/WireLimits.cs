@@ -10,8 +10,17 @@ public static class WireLimits
     /// <summary>The maximum size of an encrypted full exchange in bytes: 128 members with 2 KB each.</summary>
     public const int Exchange = 256 * 1024;
 
+    /// <summary>The size of the nonce of an encrypted packet, in bytes.</summary>
+    public const int Nonce = 12;
+
+    /// <summary>The size of the time in an encrypted packet, in bytes.</summary>
+    public const int Time = sizeof(long);
+
+    /// <summary>The size of the authentication tag of an encrypted packet, in bytes.</summary>
+    public const int Tag = 16;
+
     /// <summary>The bytes that encryption adds: version, nonce, time and tag.</summary>
-    public const int Encryption = 1 + 12 + 8 + 16;
+    public const int Encryption = 1 + Nonce + Time + Tag;
 
     /// <summary>The maximum size of a text in bytes.</summary>
     public const int Text = 255;
