@@ -15,6 +15,20 @@ internal static class SimulateVerb
     /// <summary>The maximum number of violations to reduce. Each takes seconds, and they often have the same cause.</summary>
     private const int MostShrunk = 3;
 
+    /// <summary>The values of <c>--draw</c>. The default has no function, because <c>--nodes</c> and <c>--plant</c> change it.</summary>
+    private static readonly (string Name, string Description, Func<ulong, Story>? Draw)[] Kinds =
+    [
+        ("faults", "all kinds of faults", null),
+        ("pauses", "only short pauses", StoryDraw.ShortPauses),
+        ("return", "one long pause", StoryDraw.OneLongPause),
+        ("flapping", "a server stops and returns repeatedly", StoryDraw.Flapping),
+        ("purges", "logs are purged while a node is away", StoryDraw.Purges),
+        ("link", "one link is cut for a minute", StoryDraw.OneCutLink),
+        ("partitions", "partitions with minority: readonly", StoryDraw.Partitions),
+        ("resets", "a binary log is reset", StoryDraw.Resets),
+        ("administrator", "somebody changes servers by hand", StoryDraw.Administrator),
+    ];
+
     public static Command Create()
     {
         var seeds = new Option<int>("--seeds")
@@ -37,21 +51,11 @@ internal static class SimulateVerb
         };
         var draw = new Option<string>("--draw")
         {
-            Description = """
-                faults: all kinds of faults
-                pauses: only short pauses
-                return: one long pause
-                flapping: a server stops and returns repeatedly
-                purges: logs are purged while a node is away
-                link: one link is cut for a minute
-                partitions: partitions with minority: readonly
-                resets: a binary log is reset
-                administrator: somebody changes servers by hand
-                """,
+            Description = string.Join('\n', Kinds.Select(k => $"{k.Name}: {k.Description}")),
             DefaultValueFactory = _ => "faults",
             HelpName = "KIND",
         };
-        draw.AcceptOnlyFromAmong("faults", "pauses", "return", "flapping", "purges", "link", "partitions", "resets", "administrator");
+        draw.AcceptOnlyFromAmong([.. Kinds.Select(k => k.Name)]);
         var story = new Option<string?>("--story")
         {
             Description = "Run this story instead of random ones: a file, or the text itself with ';' between lines",
@@ -100,19 +104,8 @@ internal static class SimulateVerb
                     throw new UsageException("--seeds must be at least 1.");
                 var options = new RunOptions { Tells = parse.GetValue(trace), Plant = Planted(parse.GetValue(plant)) };
                 var (fewest, most) = Sizes(parse.GetValue(nodes)!);
-                Story Drawn(ulong s) =>
-                    parse.GetValue(draw) switch
-                    {
-                        "pauses" => StoryDraw.ShortPauses(s),
-                        "return" => StoryDraw.OneLongPause(s),
-                        "flapping" => StoryDraw.Flapping(s),
-                        "purges" => StoryDraw.Purges(s),
-                        "link" => StoryDraw.OneCutLink(s),
-                        "partitions" => StoryDraw.Partitions(s),
-                        "resets" => StoryDraw.Resets(s),
-                        "administrator" => StoryDraw.Administrator(s),
-                        _ => options.Plant.Draw?.Invoke(s) ?? StoryDraw.Of(s, fewest, most),
-                    };
+                var kind = Kinds.Single(k => k.Name == parse.GetValue(draw));
+                Story Drawn(ulong s) => (kind.Draw ?? options.Plant.Draw)?.Invoke(s) ?? StoryDraw.Of(s, fewest, most);
                 var (first, told) = (parse.GetValue(seed), parse.GetValue(story) is { } text ? Read(text) : null);
                 var batch = SimulationBatch.Play(
                     told is null ? parse.GetValue(seeds) : 1,
