@@ -7,7 +7,8 @@ namespace Connect.BoardWeb.Data.Decisions;
 /// <summary>An entry of the moderation log.</summary>
 /// <param name="About">A description of the subject: a title, a name or "a post".</param>
 /// <param name="Address">The page of the subject; null if it has not arrived on this node.</param>
-public sealed record LoggedDecision(Decision Decision, string About, string? Address);
+/// <param name="IsUserText">True if a user wrote <paramref name="About"/>, so that it can be in any language.</param>
+public sealed record LoggedDecision(Decision Decision, string About, string? Address, bool IsUserText = false);
 
 /// <summary>Reads decisions.</summary>
 public sealed class DecisionReader(BoardDatabase database, Uuid7 ids)
@@ -122,16 +123,15 @@ public sealed class DecisionReader(BoardDatabase database, Uuid7 ids)
             return new(decision, T["TheBoard"], "/settings");
         // A change of the title shows the original one, because the new one follows.
         var title = decision.Property == DecisionProperty.Title ? null : (string?)row.title;
-        var (about, address) = ((string?)row.topic, (string?)row.account, (string?)row.channel, (byte[]?)row.post, (string?)row.file) switch
+        return ((string?)row.topic, (string?)row.account, (string?)row.channel, (byte[]?)row.post, (string?)row.file) switch
         {
-            ({ } topic, _, _, _, _) => (title ?? topic, $"/t/{decision.Subject}"),
-            (_, { } account, _, _, _) => (account, $"/u/{decision.Subject}"),
-            (_, _, { } channel, _, _) => (title ?? channel, $"/c/{(string)row.slug}"),
-            (_, _, _, { } post, _) => (T["APost"], $"/p/{Ids.Of(post)}"),
-            (_, _, _, _, { } file) => (file, $"/f/{decision.Subject}"),
-            _ => (T["UnknownItem"], (string?)null),
+            ({ } topic, _, _, _, _) => new(decision, title ?? topic, $"/t/{decision.Subject}", IsUserText: true),
+            (_, { } account, _, _, _) => new(decision, account, $"/u/{decision.Subject}", IsUserText: true),
+            (_, _, { } channel, _, _) => new(decision, title ?? channel, $"/c/{(string)row.slug}", IsUserText: true),
+            (_, _, _, { } post, _) => new(decision, T["APost"], $"/p/{Ids.Of(post)}"),
+            (_, _, _, _, { } file) => new(decision, file, $"/f/{decision.Subject}", IsUserText: true),
+            _ => new(decision, T["UnknownItem"], null),
         };
-        return new(decision, about, address);
     }
 
     private static Decision View(dynamic row)

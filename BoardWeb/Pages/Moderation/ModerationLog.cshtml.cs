@@ -29,9 +29,12 @@ public sealed class ModerationLogModel(DecisionReader decisions, LastWrite lastW
     /// <summary>Describes a decision, with a link to its subject.</summary>
     public static IHtmlContent Words(LoggedDecision entry)
     {
-        object about = entry.Address is { } address
-            ? new HtmlFormattableString("<a href=\"{0}\" dir=\"auto\">{1}</a>", address, entry.About)
-            : entry.About;
+        object about = entry switch
+        {
+            { Address: null } => entry.About,
+            { IsUserText: true } => new HtmlFormattableString("<a href=\"{0}\" dir=\"auto\">{1}</a>", entry.Address, entry.About),
+            _ => new HtmlFormattableString("<a href=\"{0}\">{1}</a>", entry.Address, entry.About),
+        };
         return (entry.Decision.Property, entry.Decision.Value) switch
         {
             (DecisionProperty.Role, var role) => T.Html("Log.Role", about, T["Role." + role]),
