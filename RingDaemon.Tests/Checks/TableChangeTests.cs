@@ -28,6 +28,16 @@ public sealed class TableChangeTests
     }
 
     [Fact]
+    public void A_node_waits_for_the_statement_of_a_node_that_has_missed_an_answer()
+    {
+        Look("a 1-1-5", "a 1-1-5", "- 1-1-5,3-3-1");
+        Look("a 1-1-5", "a 1-1-5");
+        for (var i = 0; i < 9; i++)
+            Assert.False(Look("a 1-1-5", "a 1-1-5", "- 1-1-5,3-3-1"));
+        Assert.True(Look("a 1-1-5,3-3-1", "a 1-1-5,3-3-1", "- 1-1-5,3-3-1"));
+    }
+
+    [Fact]
     public void When_a_node_changes_its_tables_the_others_get_new_time()
     {
         Look("a 1-1-5", "- 1-1-4", "- 1-1-4");

@@ -33,8 +33,14 @@ public sealed class TableChange(string me, Engine engine)
             _goal = null;
             return false;
         }
-        var positions = others.Values.Append(mine).Select(PositionOf).OfType<GtidSet>();
-        _goal ??= positions.Aggregate(GtidSet.Empty(engine), (all, p) => all.Union(p));
+        if (_goal is null)
+        {
+            // The goal lacks the statements of a node that does not answer now. So its next answer counts as new.
+            foreach (var silent in _seen.Keys.Where(name => name != me && !others.ContainsKey(name)).ToList())
+                _seen.Remove(silent);
+            var positions = others.Values.Append(mine).Select(PositionOf).OfType<GtidSet>();
+            _goal = positions.Aggregate(GtidSet.Empty(engine), (all, p) => all.Union(p));
+        }
         return HasAll(mine) && others.Values.Any(o => o.Damaging != mine.Damaging && HasAll(o));
     }
 
