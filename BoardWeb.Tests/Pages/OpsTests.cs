@@ -239,7 +239,13 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         node.Daemon.Ring = Well() with { Nodes = [.. ring] };
         using var browser = new PlainBrowser(node.Url);
         await browser.SignInAsync("administrator", _stage.Token);
-        var page = await browser.GoAsync("/ops");
+        IDocument page = null!;
+        // The page has no charts if the daemon misses its deadline.
+        await Wait.UntilAsync(
+            async () => (page = await browser.GoAsync("/ops")).QuerySelector("[data-points]") is not null,
+            TimeSpan.Zero,
+            "the page has charts"
+        );
         Assert.Equal(7 * nodes, page.QuerySelectorAll("[data-points]").Length);
         var files = page.QuerySelectorAll("script[src], link[rel=stylesheet], link[rel=icon]");
         using var http = node.Client();

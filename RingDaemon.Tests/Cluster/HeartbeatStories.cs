@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using Connect.Node.Ring;
 using Connect.RingDaemon.LoadBalancing;
+using Dapper;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Cluster;
@@ -15,7 +16,10 @@ public sealed class MySqlHeartbeatStories(MySqlRing ring) : HeartbeatStories(rin
 /// <summary>A database server that answers, but takes no posts.</summary>
 public abstract class HeartbeatStories(TestRing ring)
 {
-    private const string Backup = "FLUSH TABLES WITH READ LOCK; DO SLEEP(15); UNLOCK TABLES";
+    /// <summary>In this time, waiting posts could take all connections that readers need.</summary>
+    private const string Backup = "FLUSH TABLES WITH READ LOCK; DO SLEEP(13)";
+
+    private const int PagesInARow = 10;
 
     [Fact, Trait("Engine", "MariaDB")]
     public async Task While_a_backup_locks_a_server_its_node_gets_no_traffic_and_no_post_is_lost()
@@ -27,26 +31,42 @@ public abstract class HeartbeatStories(TestRing ring)
         await ring.EverywhereAsync();
         await using var posts = new SteadyPosts(ring, postsPerSecond: 5);
         var began = Stopwatch.GetTimestamp();
-        var backup = ring.Administrator("n2").ExecuteAsync(Backup);
-        await SessionIsNamedAsync();
-        await TrafficAsync(false);
-        TestContext.Current.TestOutputHelper?.WriteLine($"out after {Stopwatch.GetElapsedTime(began).TotalSeconds:0.0} s");
-        await ring.UntilAsync(
-            s =>
-                s.Problems.Any(p =>
-                    p is { Node: "n2", Problem: RingProblem.CannotWrite }
-                    && p.Reason.Contains("Lock wait timeout", StringComparison.Ordinal)
-                ),
-            "n1 reports the lock on n2",
-            from: "n1"
+        var (copied, checkedAll) = (
+            new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously),
+            new TaskCompletionSource()
         );
-        // People can still read, on this node too.
-        do
+        var backup = ring.Administrator("n2")
+            .RunAsync(connection =>
+            {
+                connection.Execute(Backup);
+                copied.SetResult();
+                checkedAll.Task.Wait();
+                return connection.Execute("UNLOCK TABLES");
+            });
+        try
         {
-            // On a busy machine, a single page can miss its deadline.
+            await SessionIsNamedAsync();
+            await TrafficAsync(false);
+            TestContext.Current.TestOutputHelper?.WriteLine($"out after {Stopwatch.GetElapsedTime(began).TotalSeconds:0.0} s");
+            await ring.UntilAsync(
+                s =>
+                    s.Problems.Any(p =>
+                        p is { Node: "n2", Problem: RingProblem.CannotWrite }
+                        && p.Reason.Contains("Lock wait timeout", StringComparison.Ordinal)
+                    ),
+                "n1 reports the lock on n2",
+                from: "n1"
+            );
+            await Task.WhenAny(copied.Task, backup);
+            // People can still read, on this node too. On a busy machine, some pages miss their deadline.
             foreach (var board in new[] { ring.Balancer, ring.BoardOf("n2") })
-                Assert.True(await CanReadAsync(board) || await CanReadAsync(board), $"{board} shows no page");
-        } while (!backup.IsCompleted);
+                await Eventually.IsTrueAsync(() => CanReadAsync(board), TimeSpan.Zero, () => Task.FromResult($"{board} shows no pages"));
+            Assert.False(backup.IsCompleted, $"The lock has ended too early. {backup.Exception}");
+        }
+        finally
+        {
+            checkedAll.SetResult();
+        }
         await backup;
         var ended = Stopwatch.GetTimestamp();
         await TrafficAsync(true);
@@ -59,8 +79,13 @@ public abstract class HeartbeatStories(TestRing ring)
 
     private async Task<bool> CanReadAsync(string board)
     {
-        using var page = await ring.GetAsync(board + "/");
-        return page.StatusCode == HttpStatusCode.OK;
+        for (var n = 0; n < PagesInARow; n++)
+        {
+            using var page = await ring.GetAsync(board + "/");
+            if (page.StatusCode != HttpStatusCode.OK)
+                return false;
+        }
+        return true;
     }
 
     /// <summary>Waits until n2 reports the command that ends the lock.</summary>
