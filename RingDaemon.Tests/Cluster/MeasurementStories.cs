@@ -5,10 +5,10 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-[Collection<MariaDbRing>, Trait("Run", "all")]
+[Collection<MariaDbRing>, Trait("Run", "all"), Trait("Needs", "idle machine")]
 public sealed class MariaDbMeasurementStories(MariaDbRing ring) : MeasurementStories(ring);
 
-[Collection<MySqlRing>, Trait("Run", "all")]
+[Collection<MySqlRing>, Trait("Run", "all"), Trait("Needs", "idle machine")]
 public sealed class MySqlMeasurementStories(MySqlRing ring) : MeasurementStories(ring);
 
 /// <summary>Short versions of scripts/measure-catch-up and scripts/measure-false-bridges. They check ratios and counts, not absolute

@@ -18,10 +18,10 @@ namespace Connect.RingDaemon.Tests.Cluster;
 public sealed class RingOfFour() : TestRing(Engine.MariaDB, nodes: 4), ICollectionFixture<RingOfFour>;
 
 /// <summary><c>connect upgrade</c> in a local ring. The releases are the programs of this build with other version numbers.</summary>
-[Collection<RingOfFour>, Trait("Run", "all")]
+[Collection<RingOfFour>, Trait("Run", "all"), Trait("Needs", "idle machine")]
 public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : IDisposable
 {
-    /// <summary>Low by default, because other tests use the machine too.</summary>
+    /// <summary>Low by default, because four nodes share one machine.</summary>
     private static readonly int PostsPerSecond = int.Parse(Environment.GetEnvironmentVariable("CONNECT_UPGRADE_POSTS_PER_SECOND") ?? "5");
 
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(20);
