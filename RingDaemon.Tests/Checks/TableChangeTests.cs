@@ -38,6 +38,14 @@ public sealed class TableChangeTests
     }
 
     [Fact]
+    public void A_node_that_answers_only_every_second_time_does_not_keep_others_waiting()
+    {
+        Look("a 1-1-5", "- 1-1-4", "- 1-1-4");
+        Assert.False(Look("a 1-1-6", "- 1-1-5"));
+        Assert.True(Look("a 1-1-7", "- 1-1-6", "- 1-1-6"));
+    }
+
+    [Fact]
     public void When_a_node_changes_its_tables_the_others_get_new_time()
     {
         Look("a 1-1-5", "- 1-1-4", "- 1-1-4");

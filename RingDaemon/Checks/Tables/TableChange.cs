@@ -14,15 +14,17 @@ namespace Connect.RingDaemon.Checks.Tables;
 public sealed class TableChange(string me, Engine engine)
 {
     private readonly Dictionary<string, string> _seen = new(StringComparer.Ordinal);
-    private GtidSet? _goal;
+    private readonly HashSet<string> _inGoal = new(StringComparer.Ordinal);
+    private GtidSet _goal = GtidSet.Empty(engine);
 
     /// <summary>Must be called again and again, because the first calls only find out what the nodes must execute.</summary>
     /// <param name="mine">What is different here.</param>
     /// <param name="others">What is different on the nodes that answer, by name.</param>
     public bool IsFinal(TableDifferences mine, IReadOnlyDictionary<string, TableDifferences> others)
     {
+        var answers = others.Append(KeyValuePair.Create(me, mine));
         var isNew = false;
-        foreach (var (name, tables) in others.Append(KeyValuePair.Create(me, mine)))
+        foreach (var (name, tables) in answers)
         {
             isNew |= _seen.GetValueOrDefault(name) != tables.Damaging;
             _seen[name] = tables.Damaging;
@@ -30,22 +32,19 @@ public sealed class TableChange(string me, Engine engine)
         // A statement may have ended after the position was read. The next positions include it.
         if (isNew)
         {
-            _goal = null;
+            _inGoal.Clear();
+            _goal = GtidSet.Empty(engine);
             return false;
         }
-        if (_goal is null)
-        {
-            // The goal lacks the statements of a node that does not answer now. So its next answer counts as new.
-            foreach (var silent in _seen.Keys.Where(name => name != me && !others.ContainsKey(name)).ToList())
-                _seen.Remove(silent);
-            var positions = others.Values.Append(mine).Select(PositionOf).OfType<GtidSet>();
-            _goal = positions.Aggregate(GtidSet.Empty(engine), (all, p) => all.Union(p));
-        }
+        // Each node adds its position once. A node that does not answer now adds it later.
+        foreach (var (name, tables) in answers)
+            if (_inGoal.Add(name) && PositionOf(tables) is { } position)
+                _goal = _goal.Union(position);
         return HasAll(mine) && others.Values.Any(o => o.Damaging != mine.Damaging && HasAll(o));
     }
 
     /// <summary>The position of a node with an older version is not known.</summary>
-    private bool HasAll(TableDifferences tables) => tables.ReceivesNothing || PositionOf(tables)?.Contains(_goal!) != false;
+    private bool HasAll(TableDifferences tables) => tables.ReceivesNothing || PositionOf(tables)?.Contains(_goal) != false;
 
     private GtidSet? PositionOf(TableDifferences tables) => tables.Position is { } position ? GtidSet.Parse(engine, position) : null;
 }
