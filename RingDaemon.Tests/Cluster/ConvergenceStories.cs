@@ -212,13 +212,14 @@ public abstract class ConvergenceStories(TestRing ring)
         Assert.All(would.Nodes, n => Assert.Null(n.Saved));
         Assert.Equal("one", await BodyAsync("n1", key));
 
-        var before = await LoggedPostsAsync();
+        var logs = await Task.WhenAll(ring.Names.Select(node => ring.Administrator(node).RunAsync(c => StartNewLog(c)[^1])));
         var done = await TrustAsync("n2", dryRun: false, key);
         Assert.True(done.Done, JsonSerializer.Serialize(done));
         Assert.DoesNotContain(done.Nodes, n => n.Node == "n2");
         foreach (var node in ring.Names)
             Assert.Equal("two", await BodyAsync(node, key));
-        Assert.Equal(before, await LoggedPostsAsync());
+        foreach (var (node, log) in ring.Names.Zip(logs))
+            Assert.Equal(0, await ring.Administrator(node).RunAsync(c => LoggedPosts(c, log)));
         await ring.EqualAsync();
 
         var saved = done.Nodes.Single(n => n.Node == "n1").Saved!;
@@ -238,22 +239,23 @@ public abstract class ConvergenceStories(TestRing ring)
         Assert.Empty(again.Nodes);
     }
 
-    /// <summary>How many changes of the table post are in the binary logs of each node.</summary>
-    private Task<int[]> LoggedPostsAsync() =>
-        Task.WhenAll(
-            ring.Names.Select(node =>
-                ring.Administrator(node)
-                    .RunAsync(connection =>
-                    {
-                        // Only closed logs are read. MariaDB fails at an event that is still being written, such as a heartbeat.
-                        connection.Execute("FLUSH LOCAL BINARY LOGS");
-                        return Rows(connection, "SHOW BINARY LOGS")
-                            .SkipLast(1)
-                            .SelectMany(log => Rows(connection, $"SHOW BINLOG EVENTS IN '{log["Log_name"]}'"))
-                            .Count(e => ((string)e["Info"]!).Contains("(connect.post)", StringComparison.Ordinal));
-                    })
-            )
-        );
+    /// <returns>The names of all binary logs. The last is the new one.</returns>
+    private static string[] StartNewLog(DbConnection connection)
+    {
+        connection.Execute("FLUSH LOCAL BINARY LOGS");
+        return [.. Rows(connection, "SHOW BINARY LOGS").Select(log => (string)log["Log_name"]!)];
+    }
+
+    /// <summary>How many changes of the table post are in the binary logs, starting with <paramref name="firstLog"/>.</summary>
+    /// <remarks>MariaDB fails at an incomplete event. The open log can end with one, and so can a log of an earlier story with a full
+    /// disk.</remarks>
+    private static int LoggedPosts(DbConnection connection, string firstLog)
+    {
+        var logs = StartNewLog(connection);
+        return logs[Array.IndexOf(logs, firstLog)..^1]
+            .SelectMany(log => Rows(connection, $"SHOW BINLOG EVENTS IN '{log}'"))
+            .Count(e => ((string)e["Info"]!).Contains("(connect.post)", StringComparison.Ordinal));
+    }
 
     private static IEnumerable<IDictionary<string, object?>> Rows(DbConnection connection, string sql) =>
         connection.Query(sql).Cast<IDictionary<string, object?>>();
