@@ -2,7 +2,6 @@ using Connect.Cli.Local;
 using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.RingDaemon.Replication.Tables;
-using Dapper;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Cluster;
@@ -76,31 +75,15 @@ public abstract class AdministratorStories(TestRing ring)
         await ring.EverywhereAsync();
 
         // The next statement waits on n2 until somebody there has read the table. Until it has arrived, n2 must go on replicating.
-        using var seen = new ManualResetEventSlim();
-        using var reads = new ManualResetEventSlim();
-        var reading = ring.Administrator("n2")
-            .RunAsync(connection =>
+        await ring.Administrator("n2")
+            .WhileLockedAsync("START TRANSACTION; SELECT id FROM post LIMIT 1", async () =>
             {
-                connection.Execute("START TRANSACTION");
-                connection.Query("SELECT id FROM post LIMIT 1").AsList();
-                reads.Set();
-                seen.Wait(TimeSpan.FromMinutes(1));
-                return connection.Execute("COMMIT");
+                await ring.Administrator("n1").ExecuteAsync("ALTER TABLE post DROP KEY by_hand");
+                await ring.UntilAsync(
+                    s => s.Problems.Any(p => p is { Node: "n2", Problem: TableDifferences.Problem, Fix: "" }),
+                    "n2 waits for the statement"
+                );
             });
-        await Eventually.IsTrueAsync(() => Task.FromResult(reads.IsSet), TimeSpan.FromSeconds(20));
-        await ring.Administrator("n1").ExecuteAsync("ALTER TABLE post DROP KEY by_hand");
-        try
-        {
-            await ring.UntilAsync(
-                s => s.Problems.Any(p => p is { Node: "n2", Problem: TableDifferences.Problem, Fix: "" }),
-                "n2 waits for the statement"
-            );
-        }
-        finally
-        {
-            seen.Set();
-        }
-        await reading;
         await ring.HealthyAsync();
         await ring.EqualAsync();
     }
@@ -176,36 +159,23 @@ public abstract class AdministratorStories(TestRing ring)
         await ring.BeginAsync();
         await ring.PostAsync(ring.Balancer, "before the lock");
         await ring.EverywhereAsync();
-        using var seen = new ManualResetEventSlim();
-        var locked = ring.Administrator("n2")
-            .RunAsync(connection =>
-            {
-                connection.Execute("LOCK TABLES post WRITE");
-                seen.Wait(TimeSpan.FromMinutes(5));
-                return connection.Execute("UNLOCK TABLES");
-            });
         await using var posts = new SteadyPosts(ring, postsPerSecond: 2, "n1");
-        try
-        {
-            await ring.UntilAsync(
-                s =>
-                    s.Problems.Any(p =>
-                        p is { Node: "n2", Problem: HeartbeatReport.LagProblem } && p.Fix.Contains("KILL ", StringComparison.Ordinal)
-                    )
-                    && s.Nodes.Any(n => n is { Name: "n2", InLoadBalancer: false })
-                    && s.Nodes.Any(n => n is { Name: "n3", Source: "n1", InLoadBalancer: true, LagSeconds: < 5 }),
-                "n2 is out of service, and n3 replicates from n1",
-                from: "n1"
-            );
-            await ring.PostAsync(ring.BoardOf("n1"), "during the lock");
-            await ring.EverywhereAsync("n1", "n3");
-        }
-        finally
-        {
-            seen.Set();
-        }
-        // On a slow machine the session has reached its deadline. The tables are unlocked all the same.
-        await Task.WhenAny(locked);
+        await ring.Administrator("n2")
+            .WhileLockedAsync("LOCK TABLES post WRITE", async () =>
+            {
+                await ring.UntilAsync(
+                    s =>
+                        s.Problems.Any(p =>
+                            p is { Node: "n2", Problem: HeartbeatReport.LagProblem } && p.Fix.Contains("KILL ", StringComparison.Ordinal)
+                        )
+                        && s.Nodes.Any(n => n is { Name: "n2", InLoadBalancer: false })
+                        && s.Nodes.Any(n => n is { Name: "n3", Source: "n1", InLoadBalancer: true, LagSeconds: < 5 }),
+                    "n2 is out of service, and n3 replicates from n1",
+                    from: "n1"
+                );
+                await ring.PostAsync(ring.BoardOf("n1"), "during the lock");
+                await ring.EverywhereAsync("n1", "n3");
+            });
         await posts.StopAsync();
         await ring.HealthyAsync();
         await ring.EverywhereAsync();

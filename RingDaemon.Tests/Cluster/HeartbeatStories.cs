@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Net;
 using Connect.Node.Ring;
 using Connect.RingDaemon.LoadBalancing;
-using Dapper;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Cluster;
@@ -16,8 +15,11 @@ public sealed class MySqlHeartbeatStories(MySqlRing ring) : HeartbeatStories(rin
 /// <summary>A database server that answers, but takes no posts.</summary>
 public abstract class HeartbeatStories(TestRing ring)
 {
-    /// <summary>In this time, waiting posts could take all connections that readers need.</summary>
-    private const string Backup = "FLUSH TABLES WITH READ LOCK; DO SLEEP(13)";
+    /// <summary>Long enough for waiting posts to take all database connections, if the board allowed that.</summary>
+    private static readonly TimeSpan ShortestLock = TimeSpan.FromSeconds(15);
+
+    /// <summary>On a busy machine, some pages miss their deadline.</summary>
+    private static readonly TimeSpan LongestWithoutPage = TimeSpan.FromSeconds(10);
 
     private const int PagesInARow = 10;
 
@@ -30,44 +32,10 @@ public abstract class HeartbeatStories(TestRing ring)
         await ring.PostAsync(ring.Balancer, "before the backup");
         await ring.EverywhereAsync();
         await using var posts = new SteadyPosts(ring, postsPerSecond: 5);
-        var began = Stopwatch.GetTimestamp();
-        var (copied, checkedAll) = (
-            new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously),
-            new TaskCompletionSource()
-        );
-        var backup = ring.Administrator("n2")
-            .RunAsync(connection =>
-            {
-                connection.Execute(Backup);
-                copied.SetResult();
-                checkedAll.Task.Wait();
-                return connection.Execute("UNLOCK TABLES");
-            });
-        try
-        {
-            await SessionIsNamedAsync();
-            await TrafficAsync(false);
-            TestContext.Current.TestOutputHelper?.WriteLine($"out after {Stopwatch.GetElapsedTime(began).TotalSeconds:0.0} s");
-            await ring.UntilAsync(
-                s =>
-                    s.Problems.Any(p =>
-                        p is { Node: "n2", Problem: RingProblem.CannotWrite }
-                        && p.Reason.Contains("Lock wait timeout", StringComparison.Ordinal)
-                    ),
-                "n1 reports the lock on n2",
-                from: "n1"
+        await ring.Administrator("n2")
+            .WhileLockedAsync("FLUSH TABLES WITH READ LOCK", () =>
+                Task.WhenAll(LockIsReportedAsync(), PeopleCanReadAsync(ring.Balancer), PeopleCanReadAsync(ring.BoardOf("n2")))
             );
-            await Task.WhenAny(copied.Task, backup);
-            // People can still read, on this node too. On a busy machine, some pages miss their deadline.
-            foreach (var board in new[] { ring.Balancer, ring.BoardOf("n2") })
-                await Eventually.IsTrueAsync(() => CanReadAsync(board), TimeSpan.Zero, () => Task.FromResult($"{board} shows no pages"));
-            Assert.False(backup.IsCompleted, $"The lock has ended too early. {backup.Exception}");
-        }
-        finally
-        {
-            checkedAll.SetResult();
-        }
-        await backup;
         var ended = Stopwatch.GetTimestamp();
         await TrafficAsync(true);
         TestContext.Current.TestOutputHelper?.WriteLine($"back after {Stopwatch.GetElapsedTime(ended).TotalSeconds:0.0} s");
@@ -77,15 +45,44 @@ public abstract class HeartbeatStories(TestRing ring)
         await ring.EqualAsync();
     }
 
-    private async Task<bool> CanReadAsync(string board)
+    private async Task LockIsReportedAsync()
     {
-        for (var n = 0; n < PagesInARow; n++)
-        {
-            using var page = await ring.GetAsync(board + "/");
-            if (page.StatusCode != HttpStatusCode.OK)
-                return false;
-        }
-        return true;
+        var began = Stopwatch.GetTimestamp();
+        await SessionIsNamedAsync();
+        await TrafficAsync(false);
+        TestContext.Current.TestOutputHelper?.WriteLine($"out after {Stopwatch.GetElapsedTime(began).TotalSeconds:0.0} s");
+        await ring.UntilAsync(
+            s =>
+                s.Problems.Any(p =>
+                    p is { Node: "n2", Problem: RingProblem.CannotWrite }
+                    && p.Reason.Contains("Lock wait timeout", StringComparison.Ordinal)
+                ),
+            "n1 reports the lock on n2",
+            from: "n1"
+        );
+    }
+
+    /// <summary>Reads pages for <see cref="ShortestLock"/>, and on until the last <see cref="PagesInARow"/> were all shown.</summary>
+    private async Task PeopleCanReadAsync(string board)
+    {
+        var (reading, sincePage, inARow) = (Stopwatch.StartNew(), Stopwatch.StartNew(), 0);
+        Assert.True(
+            await Eventually.TrueAsync(
+                async _ =>
+                {
+                    using var page = await ring.GetAsync(board + "/");
+                    inARow = page.StatusCode == HttpStatusCode.OK ? inARow + 1 : 0;
+                    if (inARow > 0)
+                        sincePage.Restart();
+                    Assert.True(sincePage.Elapsed < LongestWithoutPage, $"{board} has shown no page for {sincePage.Elapsed}");
+                    return reading.Elapsed > ShortestLock && inARow >= PagesInARow;
+                },
+                TimeSpan.Zero,
+                TimeSpan.FromMilliseconds(200),
+                TestContext.Current.CancellationToken
+            ),
+            $"{board} shows only some pages"
+        );
     }
 
     /// <summary>Waits until n2 reports the command that ends the lock.</summary>
