@@ -126,7 +126,9 @@ public static class FaultKinds
             "open-transaction",
             "a forgotten transaction holds locks",
             "a forgotten transaction holds locks on all posts",
-            "START TRANSACTION; SELECT COUNT(*) FROM post FOR UPDATE"
+            // It must not wait for a row. The applier that holds the row may wait for its turn to commit, behind one that waits for
+            // this session. MySQL does not detect that deadlock, and the fault would last much longer than planned.
+            "START TRANSACTION; SELECT COUNT(*) FROM post FOR UPDATE SKIP LOCKED"
         ),
         new("read-only", "an administrator makes a server read-only", d => new ManualSql(
             d.Node(),
