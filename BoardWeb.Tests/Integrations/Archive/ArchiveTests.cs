@@ -172,6 +172,25 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
     }
 
     [Fact]
+    public async Task Pages_list_an_imported_channel_as_soon_as_it_has_a_topic()
+    {
+        await using var other = await BoardAsync(Node.Settings.Engine.MariaDB);
+        using var admin = other.Node.Client(other.Token);
+        var (channel, topic) = (Old(1), Old(2));
+        string[] lines =
+        [
+            Made("channel", channel, """ "slug":"ferries","title":"Ferries" """),
+            Made("topic", topic, $""" "channel":"{channel}","title":"Timetable" """),
+            Post(Old(3), topic, "Every hour"),
+        ];
+        Assert.DoesNotContain("/c/ferries", await admin.GetStringAsync("/"), StringComparison.Ordinal);
+
+        Assert.Equal(lines.Length, (await SendAsync(admin, string.Join('\n', lines))).GetProperty("written").GetInt32());
+
+        Assert.Contains("/c/ferries", await admin.GetStringAsync("/"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_demonstration_is_not_added_to_a_board_that_is_in_use()
     {
         await mariaDb.TopicAsync();

@@ -378,6 +378,7 @@ public sealed class TopicDirectory(
 
     private async Task AddAsync(TopicTable table, Arrivals arrived, CancellationToken cancel)
     {
+        var channels = table.ChannelCount;
         var decided = arrived.Decided.ToLookup(d => table.Contains(d.Subject));
         otherDecisions.Add(decided[false].Where(d => !TopicEntryReader.Properties.Contains(d.Property)).Select(d => d.Subject));
         var changed = arrived.Changed.Concat(decided[true].Select(d => d.Subject)).ToHashSet();
@@ -386,6 +387,9 @@ public sealed class TopicDirectory(
             table.Touch(topic);
         await ReadAsync(table, arrived.Reviewed, replaceLatest: true, cancel);
         await ReadAsync(table, changed.Except(arrived.Reviewed), replaceLatest: false, cancel);
+        // An imported channel has an old id, so only its first topic shows that it has arrived.
+        if (table.ChannelCount > channels)
+            otherDecisions.Add(changed.Select(table.ChannelOf).Distinct());
         // Afterwards, so that nobody who sees the new number gets an old state.
         if (arrived.Decided.Count > 0)
             table.AddDecision();

@@ -70,6 +70,16 @@ public sealed class TopicTable
         }
     }
 
+    /// <summary>The number of channels that have or had a topic. It never decreases.</summary>
+    public int ChannelCount
+    {
+        get
+        {
+            lock (_gate)
+                return _channels.Count;
+        }
+    }
+
     /// <summary>A number that changes with each decision of moderators and administrators, also about channels, people and the
     /// board.</summary>
     public long Decisions => Interlocked.Read(ref _decisions);
