@@ -212,14 +212,14 @@ public abstract class ConvergenceStories(TestRing ring)
         Assert.All(would.Nodes, n => Assert.Null(n.Saved));
         Assert.Equal("one", await BodyAsync("n1", key));
 
-        var logs = await Task.WhenAll(ring.Names.Select(node => ring.Administrator(node).RunAsync(c => StartNewLog(c)[^1])));
+        var logs = await Task.WhenAll(ring.Names.Select(node => ring.Administrator(node).RunAsync(StartNewLog)));
         var done = await TrustAsync("n2", dryRun: false, key);
         Assert.True(done.Done, JsonSerializer.Serialize(done));
         Assert.DoesNotContain(done.Nodes, n => n.Node == "n2");
         foreach (var node in ring.Names)
             Assert.Equal("two", await BodyAsync(node, key));
         foreach (var (node, log) in ring.Names.Zip(logs))
-            Assert.Equal(0, await ring.Administrator(node).RunAsync(c => LoggedPosts(c, log)));
+            Assert.Equal(0, await ring.Administrator(node).RunAsync(c => LoggedPosts(c, from: log, before: StartNewLog(c))));
         await ring.EqualAsync();
 
         var saved = done.Nodes.Single(n => n.Node == "n1").Saved!;
@@ -239,20 +239,23 @@ public abstract class ConvergenceStories(TestRing ring)
         Assert.Empty(again.Nodes);
     }
 
-    /// <returns>The names of all binary logs. The last is the new one.</returns>
-    private static string[] StartNewLog(DbConnection connection)
+    /// <returns>The name of the new binary log.</returns>
+    private static string StartNewLog(DbConnection connection)
     {
         connection.Execute("FLUSH LOCAL BINARY LOGS");
-        return [.. Rows(connection, "SHOW BINARY LOGS").Select(log => (string)log["Log_name"]!)];
+        return Logs(connection)[^1];
     }
 
-    /// <summary>How many changes of the table post are in the binary logs, starting with <paramref name="firstLog"/>.</summary>
+    private static string[] Logs(DbConnection connection) =>
+        [.. Rows(connection, "SHOW BINARY LOGS").Select(log => (string)log["Log_name"]!)];
+
+    /// <summary>How many changes of the table post are in a range of binary logs.</summary>
     /// <remarks>MariaDB fails at an incomplete event. The open log can end with one, and so can a log of an earlier story with a full
     /// disk.</remarks>
-    private static int LoggedPosts(DbConnection connection, string firstLog)
+    private static int LoggedPosts(DbConnection connection, string from, string before)
     {
-        var logs = StartNewLog(connection);
-        return logs[Array.IndexOf(logs, firstLog)..^1]
+        var logs = Logs(connection);
+        return logs[Array.IndexOf(logs, from)..Array.IndexOf(logs, before)]
             .SelectMany(log => Rows(connection, $"SHOW BINLOG EVENTS IN '{log}'"))
             .Count(e => ((string)e["Info"]!).Contains("(connect.post)", StringComparison.Ordinal));
     }

@@ -62,7 +62,7 @@ public abstract class HeartbeatStories(TestRing ring)
         );
     }
 
-    /// <summary>Reads pages for <see cref="ShortestLock"/>, and on until the last <see cref="PagesInARow"/> were all shown.</summary>
+    /// <summary>Reads pages for <see cref="ShortestLock"/>, and then until the last <see cref="PagesInARow"/> were all shown.</summary>
     private async Task PeopleCanReadAsync(string board)
     {
         var (reading, sincePage, inARow) = (Stopwatch.StartNew(), Stopwatch.StartNew(), 0);
@@ -71,10 +71,10 @@ public abstract class HeartbeatStories(TestRing ring)
                 async _ =>
                 {
                     using var page = await ring.GetAsync(board + "/");
+                    Assert.True(sincePage.Elapsed < LongestWithoutPage, $"{board} has shown no page for {sincePage.Elapsed}");
                     inARow = page.StatusCode == HttpStatusCode.OK ? inARow + 1 : 0;
                     if (inARow > 0)
                         sincePage.Restart();
-                    Assert.True(sincePage.Elapsed < LongestWithoutPage, $"{board} has shown no page for {sincePage.Elapsed}");
                     return reading.Elapsed > ShortestLock && inARow >= PagesInARow;
                 },
                 TimeSpan.Zero,
