@@ -18,8 +18,9 @@ internal static class RepairText
             .ToArray();
         foreach (var (node, table, rows) in copied)
             output.WriteLine($"{node} {(report.DryRun ? "would copy" : "copied")} {Rows(rows)} of {table}.");
+        var unfinished = report.Nodes.Where(n => n.Unheard.Count > 0).ToArray();
         if (copied.Length == 0)
-            output.WriteLine("No node lacks a row that another one has.");
+            output.WriteLine(unfinished.Length == 0 ? "No node lacks a row that another one has." : "No row can be copied now.");
         else if (report.DryRun)
             output.WriteLine(WithoutDryRun);
         // Both sides name a conflict, each with the other one in brackets.
@@ -29,7 +30,9 @@ internal static class RepairText
                 output,
                 $"{Rows(conflicts.Length)} with different contents would not be changed: {string.Join(", ", conflicts.Take(Named))}"
             );
-        Silent(output, report.Unheard.Concat(report.Nodes.SelectMany(n => n.Unheard)));
+        Silent(output, report.Unheard);
+        foreach (var node in unfinished)
+            WrappedText.Write(output, $"{node.Node} got no answer from {string.Join(", ", node.Unheard)}, or is behind. Try again later.");
     }
 
     public static void Write(TextWriter output, TrustReport report)

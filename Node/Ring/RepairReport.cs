@@ -7,7 +7,7 @@ public sealed record RepairReport(bool DryRun, IReadOnlyList<NodeRepair> Nodes, 
 /// <summary>What one node copied from the others.</summary>
 /// <param name="Added">The number of rows of each table; for a dry run, those that would be copied.</param>
 /// <param name="Conflicts">Keys of rows that have another content on another node. They are not changed.</param>
-/// <param name="Unheard">Members that did not answer.</param>
+/// <param name="Unheard">Members that did not answer, or whose transactions did not reach this node in time.</param>
 public sealed record NodeRepair(
     string Node,
     IReadOnlyDictionary<string, int> Added,

@@ -89,6 +89,16 @@ public sealed class TextTests
     }
 
     [Fact]
+    public void A_repair_that_could_not_compare_two_nodes_does_not_say_that_no_row_is_missing()
+    {
+        var report = new RepairReport(false, [new("n3", new Dictionary<string, int>(), [], ["n2"])], []);
+        Assert.Equal(
+            "No row can be copied now.\nn3 got no answer from n2, or is behind. Try again later.\n",
+            Written(output => RepairText.Write(output, report))
+        );
+    }
+
+    [Fact]
     public void If_a_node_did_not_answer_after_a_repair_no_number_of_rows_is_printed() =>
         Assert.Equal(
             "not equal: n3 did not answer\n",

@@ -203,13 +203,51 @@ public abstract class ReplicaStories(TestServers servers, Engine engine)
             server.Dispose();
     }
 
+    /// <summary>A server does not log a replicated row that it already has, so its own replica would never get a copied row.</summary>
+    [Fact]
+    public async Task A_repair_copies_no_row_that_replication_still_has_to_pass_on()
+    {
+        var chain = await servers.StartManyAsync(engine, 3);
+        var (first, middle, last) = (chain[0], chain[1], chain[2]);
+        await ReplicateAsync(last, from: middle);
+        using var donor = new ReplicaOf(first);
+        using var behind = new ReplicaOf(middle);
+        await first.WriteAsync(1, new Uuid7(TimeProvider.System));
+
+        var isComplete = await RepairAsync();
+        await ReplicateAsync(middle, from: first);
+
+        var written = await first.Replication.PositionAsync(Cancel);
+        await Eventually.IsTrueAsync(async () => (await last.Replication.PositionAsync(Cancel)).Contains(written), Soon);
+        Assert.Equal(1, await last.AdminAsync<long>("SELECT COUNT(*) FROM connect.post"));
+        Assert.False(isComplete);
+        Assert.True(await RepairAsync());
+        foreach (var server in chain)
+            server.Dispose();
+
+        Task<bool> RepairAsync() =>
+            new MissingRowCopy(behind.Replica, behind.Rows).FromAsync(
+                donor.Replica,
+                async (table, keys) => await donor.Rows.ReadAsync(table, keys, Cancel),
+                dryRun: false,
+                new Dictionary<string, int>(),
+                [],
+                Cancel
+            );
+    }
+
     /// <summary>A source and its replica.</summary>
     private async Task<TestServer[]> PairAsync()
     {
         var pair = await servers.StartManyAsync(engine, 2);
-        await pair[1].Replication.PointAtAsync(pair[0], pair[0].Accounts.Replication, tls: false, TimeSpan.FromSeconds(1), cancel: Cancel);
-        await Eventually.IsTrueAsync(async () => (await pair[1].Replication.StatusAsync(Cancel)).Running, Soon);
+        await ReplicateAsync(pair[1], from: pair[0]);
         return pair;
+    }
+
+    private static async Task ReplicateAsync(TestServer replica, TestServer from)
+    {
+        await replica.Replication.PointAtAsync(from, from.Accounts.Replication, tls: false, TimeSpan.FromSeconds(1), cancel: Cancel);
+        await Eventually.IsTrueAsync(async () => (await replica.Replication.StatusAsync(Cancel)).Running, Soon);
     }
 
     private static Task RunWithoutLogAsync(TestServer server, string sql) =>

@@ -73,8 +73,9 @@ public sealed class ConsoleActions(NodeSettings settings, MemberReports reports,
             return refusal is null ? Unfinished : new(null, refusal);
         var steps = report
             .Nodes.SelectMany(n => n.Added.Where(a => a.Value > 0).Select(a => $"copy {Rows(a.Value)} of {a.Key} to {n.Node}"))
+            .Concat(report.Nodes.SelectMany(n => n.Unheard.Select(o => $"skip {o} on {n.Node}, which gets no answer or is behind")))
             .DefaultIfEmpty("no node lacks a row that another one has")
-            .Concat(Skipped(report.Unheard.Union(report.Nodes.SelectMany(n => n.Unheard))));
+            .Concat(Skipped(report.Unheard));
         if (dryRun)
             return new(new(false, Unchanged, [.. steps]), null);
         // The daemon also learns from the comparison that the ring is healthy again.

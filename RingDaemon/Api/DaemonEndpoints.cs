@@ -87,8 +87,8 @@ public static class DaemonEndpoints
         v1.MapPost("/ack", AckAsync);
         v1.MapConvergence();
         v1.MapPost("/repair", RepairAsync);
-        v1.MapPost("/repair/self", (Repair repair, DryRunRequest request, CancellationToken cancel) =>
-            repair.SelfAsync(request.DryRun, cancel)
+        v1.MapPost("/repair/self", (Repair repair, SelfRepairRequest request, CancellationToken cancel) =>
+            repair.SelfAsync(request.DryRun, cancel, request.AfterReset ? Repair.AfterReset : null)
         );
         v1.MapPost("/repair/take", TakeAsync);
         v1.MapPost("/rows/keys", (TableRows rows, KeysRequest request, CancellationToken cancel) =>
@@ -303,4 +303,6 @@ public static class DaemonEndpoints
     internal sealed record LockOutRequest(string Name, string[]? Without, bool DryRun);
 
     internal sealed record DryRunRequest(bool DryRun);
+
+    internal sealed record SelfRepairRequest(bool DryRun, bool AfterReset = false);
 }

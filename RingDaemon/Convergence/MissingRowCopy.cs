@@ -2,8 +2,9 @@ using Connect.Node.Database;
 
 namespace Connect.RingDaemon.Convergence;
 
-/// <summary>Copies rows that one member has and this node lacks. It reads only ranges whose digests differ. When replication delivers these
-/// rows later, they are skipped.</summary>
+/// <summary>Copies rows that one member has and this node lacks. It reads only ranges whose digests differ.</summary>
+/// <remarks>It must not copy a row that replication will still deliver. The server would skip that row without logging it, so the next node
+/// in the ring would never get it.</remarks>
 public sealed class MissingRowCopy(OwnReplica self, TableRows own)
 {
     /// <summary>The maximum number of ranges per table. With <see cref="DigestTree.MaxRows"/> rows each, this covers any table.</summary>
@@ -21,7 +22,8 @@ public sealed class MissingRowCopy(OwnReplica self, TableRows own)
     /// <param name="conflicts">Keys with different contents on both members are added to this.</param>
     /// <param name="cancel">Ends the copy. Copied rows are kept.</param>
     /// <param name="isReplicating">False if no more rows arrive at this node, so that waiting for them is useless.</param>
-    /// <returns>False if the donor or this node's own server stopped answering.</returns>
+    /// <returns>False if the donor or this node's own server stopped answering. Also false if rows are missing, and this node has not
+    /// executed the donor's transactions within <see cref="RowReader.MaxWait"/>.</returns>
     public async Task<bool> FromAsync(
         IReplica donor,
         Func<string, string[], Task<List<Row>?>> fetch,
@@ -34,7 +36,7 @@ public sealed class MissingRowCopy(OwnReplica self, TableRows own)
     {
         if (await donor.PositionAsync(cancel) is not { } position)
             return false;
-        // First wait until this node has executed what the donor has, so that rows on their way are not copied.
+        // First wait until this node has executed what the donor has, so that few ranges differ.
         var awaited = isReplicating ? position : GtidSet.Empty(position.Engine);
         if (await self.LookAsync(BoardSchema.Tables[0], [], awaited, cancel) is null)
             return false;
@@ -47,6 +49,7 @@ public sealed class MissingRowCopy(OwnReplica self, TableRows own)
         foreach (var table in theirs.Tables.OrderByDescending(t => t.Table == Decisions))
         {
             var count = 0;
+            added.TryAdd(table.Table, 0);
             if (mine.Tables.Any(m => m.Table == table.Table && (m.Rows, m.Digest) != (table.Rows, table.Digest)))
             {
                 var walk = await TreeWalk.DifferingAsync(
@@ -58,24 +61,29 @@ public sealed class MissingRowCopy(OwnReplica self, TableRows own)
                     return false;
                 foreach (var range in walk.Value.Ranges)
                 {
-                    if (await RangeAsync(donor, fetch, table.Table, range, dryRun, conflicts, cancel) is not { } rows)
+                    var missing = await MissingAsync(donor, table.Table, range, conflicts, cancel);
+                    if (missing is { Length: > 0 } && isReplicating)
+                        missing = await StillMissingAsync(donor, table.Table, missing, cancel);
+                    if (missing is null)
+                        return false;
+                    var copied = dryRun ? missing.Length : await own.FetchAsync(table.Table, missing, fetch, logged: false, cancel);
+                    if (copied is not { } rows)
                         return false;
                     count += rows;
+                    added[table.Table] += rows;
                 }
             }
             if (count > 0 && table.Table == Decisions && await self.LookAsync(table.Table, [], awaited, cancel) is null)
                 return false;
-            added[table.Table] = (added.TryGetValue(table.Table, out var before) ? before : 0) + count;
         }
         return true;
     }
 
-    private async Task<int?> RangeAsync(
+    /// <returns>The keys in a range that only the donor has; null if it or this node's server does not answer.</returns>
+    private async Task<string[]?> MissingAsync(
         IReplica donor,
-        Func<string, string[], Task<List<Row>?>> fetch,
         string table,
         KeyPrefix range,
-        bool dryRun,
         List<string> conflicts,
         CancellationToken cancel
     )
@@ -86,9 +94,14 @@ public sealed class MissingRowCopy(OwnReplica self, TableRows own)
         foreach (var row in theirs.Where(t => here.TryGetValue(t.Key, out var digest) && digest != t.Digest))
             if (conflicts.Count < MaxConflicts)
                 conflicts.Add($"{table} {row.Key} ({donor.Name})");
-        var missing = theirs.Where(t => !here.ContainsKey(t.Key)).Select(t => t.Key).ToArray();
-        return dryRun ? missing.Length : await own.FetchAsync(table, missing, fetch, logged: false, cancel);
+        return [.. theirs.Where(t => !here.ContainsKey(t.Key)).Select(t => t.Key)];
     }
+
+    /// <returns>The keys that are missing after this node has executed all that the donor has now; null if that takes too long.</returns>
+    private async Task<string[]?> StillMissingAsync(IReplica donor, string table, string[] keys, CancellationToken cancel) =>
+        await donor.PositionAsync(cancel) is { } position && await self.LookAsync(table, keys, position, cancel) is { Reached: true } seen
+            ? [.. keys.Except(seen.Rows.Select(row => row.Key))]
+            : null;
 
     /// <summary>Keys and digests of all rows in a range, read page by page; null if the member does not answer.</summary>
     public static async Task<List<TableRows.KeyDigest>?> AllOf(IReplica replica, string table, KeyPrefix range, CancellationToken cancel)

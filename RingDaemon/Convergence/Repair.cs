@@ -26,15 +26,20 @@ public sealed class Repair(
     /// <summary>The maximum number of conflicts listed.</summary>
     private const int MaxConflicts = 100;
 
+    /// <summary>The reason in the audit log for the repair that follows the resync of a server whose log was reset.</summary>
+    public const string AfterReset = "the binary log of a member was reset, so replication can have skipped rows";
+
     /// <summary>Asks every member, including this one, to repair itself.</summary>
-    public async Task<RepairReport> AllAsync(bool dryRun, CancellationToken cancel)
+    /// <param name="afterReset">True if the reason is <see cref="AfterReset"/>, false if an operator requested it.</param>
+    public async Task<RepairReport> AllAsync(bool dryRun, CancellationToken cancel, bool afterReset = false)
     {
+        var request = new { dryRun, afterReset };
         var alive = Alive();
         var asked = await Task.WhenAll(
             alive.Select(async m =>
                 m.Name == settings.Name
-                    ? await SelfAsync(dryRun, cancel)
-                    : await members.PostAsync<NodeRepair>(m.Facts.DaemonUrl, "/v1/repair/self", new { dryRun }, MemberTimeout, cancel)
+                    ? await SelfAsync(dryRun, cancel, afterReset ? AfterReset : null)
+                    : await members.PostAsync<NodeRepair>(m.Facts.DaemonUrl, "/v1/repair/self", request, MemberTimeout, cancel)
             )
         );
         var answers = asked.OfType<NodeRepair>().ToArray();
@@ -70,7 +75,7 @@ public sealed class Repair(
             audit.Add(
                 "repair",
                 because ?? Requester.Reason,
-                string.Join(", ", added.Where(a => a.Value > 0).Select(a => $"{a.Value} rows of {a.Key}"))
+                string.Join(", ", added.Where(a => a.Value > 0).Select(a => $"{a.Value} {(a.Value == 1 ? "row" : "rows")} of {a.Key}"))
             );
         return new(settings.Name, added, conflicts, [.. unheard]);
     }

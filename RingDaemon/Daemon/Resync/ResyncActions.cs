@@ -47,7 +47,7 @@ public sealed class ResyncActions(
             ?? throw new ResyncException($"{donor.Name} did not send all of its rows")
         ).Rows;
 
-    public Task RepairAllAsync(CancellationToken cancel) => repair.AllAsync(dryRun: false, cancel);
+    public Task RepairAllAsync(CancellationToken cancel) => repair.AllAsync(dryRun: false, cancel, afterReset: true);
 
     public uint NewServerId() => renewal.NewServerId();
 
