@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Checks;
 
-[Collection(DatabaseTests.Sessions)]
+[Collection<RenewsSessions>]
 public sealed class ServerSettingsCheckTests
 {
     private static readonly SettingFault Unsafe = new("sync_binlog", "0", "1", "posts could be lost", "SET GLOBAL sync_binlog = 1");

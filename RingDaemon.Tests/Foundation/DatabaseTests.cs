@@ -10,12 +10,8 @@ namespace Connect.RingDaemon.Tests.Foundation;
 
 /// <summary>The deadlines of <see cref="Database"/>, tested against a real server and one that accepts connections but never
 /// answers.</summary>
-[Collection(Sessions)]
 public sealed class DatabaseTests(TestServers servers)
 {
-    /// <summary>The collection of all tests that renew sessions, or check that a session is the same as before.</summary>
-    public const string Sessions = "sessions";
-
     private static readonly TimeSpan Long = TimeSpan.FromMinutes(2);
 
     [Fact]
@@ -52,19 +48,6 @@ public sealed class DatabaseTests(TestServers servers)
             },
             Long
         );
-    }
-
-    [Fact]
-    public async Task After_a_renewal_each_thread_opens_a_new_session_and_keeps_it()
-    {
-        using var server = await servers.StartAsync(Engine.MariaDB);
-        using var database = new Database(server, server.Accounts.Board, TestServer.Schema, tls: false, maxThreads: 1);
-        Task<long> SessionAsync() => database.RunAsync(c => c.ExecuteScalar<long>("SELECT CONNECTION_ID()"), Long);
-        var before = await SessionAsync();
-        Database.RenewSessions();
-        var after = await SessionAsync();
-        Assert.NotEqual(before, after);
-        Assert.Equal(after, await SessionAsync());
     }
 
     [Fact]

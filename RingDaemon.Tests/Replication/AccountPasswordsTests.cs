@@ -1,13 +1,11 @@
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Replication;
-using Connect.RingDaemon.Tests.Foundation;
 using Dapper;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Replication;
 
-[Collection(DatabaseTests.Sessions)]
 public sealed class AccountPasswordsTests(TestServers servers)
 {
     private const string New = "Aa1_new_password";

@@ -461,12 +461,21 @@ public abstract class ServerStories(TestServers servers, Engine engine)
     public async Task A_server_that_refuses_connections_without_TLS_is_reported_if_the_ring_has_none()
     {
         using var server = await servers.StartAsync(engine);
-        Assert.Empty(await server.Replication.CheckSettingsAsync()); // from now on, this session is open
-        await server.AdminAsync("SET GLOBAL require_secure_transport = ON");
-        var fault = Assert.Single(await server.Replication.CheckSettingsAsync());
+        using var administrator = server.LoginAsAdmin();
+        // Only a session from before the change can see it. The daemon closes its session after a slow answer, so all steps are repeated.
+        var faults = await Eventually.AnsweredAsync(async () =>
+        {
+            await ExecuteAsync("SET GLOBAL require_secure_transport = OFF");
+            Assert.Empty(await server.Own.CheckSettingsAsync());
+            await ExecuteAsync("SET GLOBAL require_secure_transport = ON");
+            return await server.Own.CheckSettingsAsync();
+        });
+        var fault = Assert.Single(faults);
         Assert.True(fault.KeepsNodesOut);
-        await server.AdminAsync(fault.Sql!);
+        await ExecuteAsync(fault.Sql!);
         Assert.Empty(await server.Replication.CheckSettingsAsync());
+
+        Task ExecuteAsync(string sql) => administrator.RunAsync(connection => connection.Execute(sql), TimeSpan.FromMinutes(2));
     }
 
     internal static async Task PurgeAllAsync(TestServer server)

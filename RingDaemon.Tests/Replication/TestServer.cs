@@ -63,6 +63,9 @@ public sealed partial class TestServer : IDisposable
     public Database Login(Account account, string? schema = null) =>
         new(Address, account, schema, tls: false, maxThreads: 1, (int)Deadline.TotalSeconds);
 
+    /// <summary>One session of the administrator. <see cref="AdminAsync(string)"/> can open a new one for any call.</summary>
+    public Database LoginAsAdmin() => Login(Admin);
+
     public ServerAddress Address => new("127.0.0.1", Port);
 
     public string DataFolder => $"{_folder}/data";
