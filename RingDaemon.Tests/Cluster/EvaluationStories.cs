@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Connect.Cli;
 using Connect.Cli.Output;
 using Connect.Node.Settings;
@@ -19,8 +20,9 @@ public sealed class EvaluationStories
         var code = await CommandLine.RunAsync(command, output, output);
         Assert.True(code is ExitCodes.Done or ExitCodes.Failed, $"{output}");
         // On a busy machine, requests are late or fail. This does not matter here.
-        const string fault = "(?m)^(Failed|The result is not valid): (?!.*(share of failed requests|the generator was late))";
-        Assert.DoesNotMatch(fault, $"{output}");
+        const string busy = "share of failed requests|the generator was late|were not sent in time";
+        const string fault = $"(?m)^(Failed|The result is not valid): (?!.*({busy}))";
+        Assert.False(Regex.IsMatch($"{output}", fault), $"{output}");
         Assert.Contains(" posts acknowledged, 0 missing.", $"{output}", StringComparison.Ordinal);
         Assert.Equal(8, (await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(place.Folder, "*.html")))).Split("<svg ").Length - 1);
     }
