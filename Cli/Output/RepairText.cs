@@ -17,10 +17,11 @@ internal static class RepairText
             .Nodes.SelectMany(n => n.Added.Where(a => a.Value > 0).Select(a => (n.Node, Table: a.Key, Rows: a.Value)))
             .ToArray();
         foreach (var (node, table, rows) in copied)
-            output.WriteLine($"{node} {(report.DryRun ? "would copy" : "copied")} {Rows(rows)} of {table}.");
+            output.WriteLine($"{node} {(report.DryRun ? "would copy" : "copied")} {RowCount.Text(rows)} of {table}.");
         var unfinished = report.Nodes.Where(n => n.Unheard.Count > 0).ToArray();
+        var isComplete = unfinished.Length == 0 && report.Unheard.Count == 0;
         if (copied.Length == 0)
-            output.WriteLine(unfinished.Length == 0 ? "No node lacks a row that another one has." : "No row can be copied now.");
+            output.WriteLine(isComplete ? "No node lacks a row that another one has." : "No row can be copied now.");
         else if (report.DryRun)
             output.WriteLine(WithoutDryRun);
         // Both sides name a conflict, each with the other one in brackets.
@@ -28,7 +29,8 @@ internal static class RepairText
         if (report.DryRun && conflicts.Length > 0)
             WrappedText.Write(
                 output,
-                $"{Rows(conflicts.Length)} with different contents would not be changed: {string.Join(", ", conflicts.Take(Named))}"
+                $"{RowCount.Text(conflicts.Length)} with different contents would not be changed: "
+                    + string.Join(", ", conflicts.Take(Named))
             );
         Silent(output, report.Unheard);
         foreach (var node in unfinished)
@@ -40,7 +42,7 @@ internal static class RepairText
         foreach (var node in report.Nodes.Where(n => n.Replaced.Count > 0))
         {
             output.WriteLine(
-                $"{node.Node} {(report.DryRun ? "would replace" : "replaced")} {Rows(node.Replaced.Count)} "
+                $"{node.Node} {(report.DryRun ? "would replace" : "replaced")} {RowCount.Text(node.Replaced.Count)} "
                     + $"with the version of {report.Trusted}:"
             );
             foreach (var row in node.Replaced.Take(Named))
@@ -69,7 +71,7 @@ internal static class RepairText
             output.WriteLine($"{terminal.Good("equal")}: all nodes have the same rows.");
             return;
         }
-        var count = $"{Rows(now.Differences.Count)}{(now.MoreDifferences ? " or more" : "")}";
+        var count = $"{RowCount.Text(now.Differences.Count)}{(now.MoreDifferences ? " or more" : "")}";
         string[] reasons = [$"{count} still {(now.Differences.Count == 1 ? "differs" : "differ")}", now.Note];
         WrappedText.Write(
             output,
@@ -111,8 +113,6 @@ internal static class RepairText
             .Select(g => $"{string.Join(", ", g)} {(g.Count() == 1 ? "has" : "have")} {g.Key[..8]}");
         return string.Join("; ", versions.Prepend(missing).Where(part => part.Length > 0));
     }
-
-    public static string Rows(int count) => count == 1 ? "1 row" : $"{count} rows";
 
     private static void Silent(TextWriter output, IEnumerable<string> nodes)
     {

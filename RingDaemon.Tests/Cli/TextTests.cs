@@ -99,6 +99,13 @@ public sealed class TextTests
     }
 
     [Fact]
+    public void A_repair_without_an_answer_from_one_node_does_not_say_that_no_row_is_missing() =>
+        Assert.Equal(
+            "No row can be copied now.\nNo answer from n2.\n",
+            Written(output => RepairText.Write(output, new RepairReport(false, [], ["n2"])))
+        );
+
+    [Fact]
     public void If_a_node_did_not_answer_after_a_repair_no_number_of_rows_is_printed() =>
         Assert.Equal(
             "not equal: n3 did not answer\n",

@@ -72,10 +72,10 @@ public sealed class ConsoleActions(NodeSettings settings, MemberReports reports,
         if (report is null)
             return refusal is null ? Unfinished : new(null, refusal);
         var steps = report
-            .Nodes.SelectMany(n => n.Added.Where(a => a.Value > 0).Select(a => $"copy {Rows(a.Value)} of {a.Key} to {n.Node}"))
-            .Concat(report.Nodes.SelectMany(n => n.Unheard.Select(o => $"skip {o} on {n.Node}, which gets no answer or is behind")))
-            .DefaultIfEmpty("no node lacks a row that another one has")
-            .Concat(Skipped(report.Unheard));
+            .Nodes.SelectMany(n => n.Added.Where(a => a.Value > 0).Select(a => $"copy {RowCount.Text(a.Value)} of {a.Key} to {n.Node}"))
+            .Concat(report.Nodes.SelectMany(n => n.Unheard.Select(donor => Interrupted(donor, n.Node))))
+            .Concat(Skipped(report.Unheard))
+            .DefaultIfEmpty("no node lacks a row that another one has");
         if (dryRun)
             return new(new(false, Unchanged, [.. steps]), null);
         // The daemon also learns from the comparison that the ring is healthy again.
@@ -88,11 +88,12 @@ public sealed class ConsoleActions(NodeSettings settings, MemberReports reports,
         if (await members.GetAsync<ChecksumReport>(settings.Daemon.Url, "/v1/checksum", deadline, cancel) is not { } report)
             return Unfinished;
         var nodes = string.Join(", ", report.Tables.SelectMany(t => t.Rows.Keys).Distinct().Order(StringComparer.Ordinal));
+        var count = $"{(report.MoreDifferences ? "more than " : "")}{RowCount.Text(report.Differences.Count)}";
         var message = report switch
         {
             { Equal: true } => $"The same rows are on {nodes}.",
             { Differences.Count: 0 } => "The nodes could not be compared completely.",
-            _ => $"Not all nodes have the same rows: {(report.MoreDifferences ? "more than " : "")}{Rows(report.Differences.Count)}.",
+            _ => $"Not all nodes have the same rows: {count}.",
         };
         var rows = report
             .Differences.Take(NamedRows)
@@ -100,7 +101,8 @@ public sealed class ConsoleActions(NodeSettings settings, MemberReports reports,
         return new(new(report.Equal, $"{message} {report.Note}".TrimEnd(), [.. done, .. rows, .. Skipped(report.Unheard)]), null);
     }
 
-    private static IEnumerable<string> Skipped(IEnumerable<string> nodes) => nodes.Select(n => $"skip {n}, which does not answer");
+    private static string Interrupted(string donor, string node) =>
+        $"stop copying from {donor} to {node}, because {donor} does not answer or {node} is behind";
 
-    private static string Rows(int count) => count == 1 ? "1 row" : $"{count} rows";
+    private static IEnumerable<string> Skipped(IEnumerable<string> nodes) => nodes.Select(n => $"skip {n}, which does not answer");
 }

@@ -88,7 +88,7 @@ public static class DaemonEndpoints
         v1.MapConvergence();
         v1.MapPost("/repair", RepairAsync);
         v1.MapPost("/repair/self", (Repair repair, SelfRepairRequest request, CancellationToken cancel) =>
-            repair.SelfAsync(request.DryRun, cancel, request.AfterReset ? Repair.AfterReset : null)
+            repair.SelfAsync(request.DryRun, cancel, Repair.Reason(request.AfterReset))
         );
         v1.MapPost("/repair/take", TakeAsync);
         v1.MapPost("/rows/keys", (TableRows rows, KeysRequest request, CancellationToken cancel) =>

@@ -26,11 +26,13 @@ public sealed class Repair(
     /// <summary>The maximum number of conflicts listed.</summary>
     private const int MaxConflicts = 100;
 
-    /// <summary>The reason in the audit log for the repair that follows the resync of a server whose log was reset.</summary>
-    public const string AfterReset = "the binary log of a member was reset, so replication can have skipped rows";
+    /// <summary>The reason for the audit log; null if an operator requested the repair.</summary>
+    /// <param name="afterReset">True for the repair that follows the resync of a server whose binary log was reset.</param>
+    public static string? Reason(bool afterReset) =>
+        afterReset ? "the binary log of a member was reset, so replication may have skipped rows" : null;
 
     /// <summary>Asks every member, including this one, to repair itself.</summary>
-    /// <param name="afterReset">True if the reason is <see cref="AfterReset"/>, false if an operator requested it.</param>
+    /// <param name="afterReset">As for <see cref="Reason"/>.</param>
     public async Task<RepairReport> AllAsync(bool dryRun, CancellationToken cancel, bool afterReset = false)
     {
         var request = new { dryRun, afterReset };
@@ -38,7 +40,7 @@ public sealed class Repair(
         var asked = await Task.WhenAll(
             alive.Select(async m =>
                 m.Name == settings.Name
-                    ? await SelfAsync(dryRun, cancel, afterReset ? AfterReset : null)
+                    ? await SelfAsync(dryRun, cancel, Reason(afterReset))
                     : await members.PostAsync<NodeRepair>(m.Facts.DaemonUrl, "/v1/repair/self", request, MemberTimeout, cancel)
             )
         );
@@ -75,7 +77,7 @@ public sealed class Repair(
             audit.Add(
                 "repair",
                 because ?? Requester.Reason,
-                string.Join(", ", added.Where(a => a.Value > 0).Select(a => $"{a.Value} {(a.Value == 1 ? "row" : "rows")} of {a.Key}"))
+                string.Join(", ", added.Where(a => a.Value > 0).Select(a => $"{RowCount.Text(a.Value)} of {a.Key}"))
             );
         return new(settings.Name, added, conflicts, [.. unheard]);
     }
