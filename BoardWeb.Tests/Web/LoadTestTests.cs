@@ -2,6 +2,8 @@ using System.Text.Json;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli;
 using Connect.Cli.Output;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Web;
@@ -57,6 +59,20 @@ public sealed class LoadTestTests(MariaDbStage stage) : IDisposable
     [InlineData("--inject", "0")]
     public async Task A_load_test_without_requests_is_refused(string option, string value) =>
         Assert.Contains("no request would be measured", (await RunAsync("read", option, value)).Output, StringComparison.Ordinal);
+
+    [Theory, Trait("Run", "all")]
+    [InlineData(200, "shows no topics")]
+    [InlineData(503, "answers with status 503")]
+    public async Task A_load_test_says_why_it_finds_no_topics_to_read(int status, string reason)
+    {
+        var (board, url) = LocalApp.Make();
+        await using var _ = board;
+        board.MapGet("/", () => Results.StatusCode(status));
+        await board.StartAsync(TestContext.Current.CancellationToken);
+        var output = new StringWriter();
+        Assert.Equal(ExitCodes.Failed, await CommandLine.RunAsync(["load", "read", "--target", url, "--out", _folder], output, output));
+        Assert.Contains(reason, $"{output}", StringComparison.Ordinal);
+    }
 
     private string Report(string type) => Assert.Single(Directory.GetFiles(_folder, "*." + type));
 

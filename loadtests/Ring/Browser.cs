@@ -40,13 +40,16 @@ public sealed partial class Browser : IDisposable
     /// <summary>The value of the header <c>Cookie</c> in the next request.</summary>
     public string CookieHeader => Cookies.GetCookieHeader(Http.BaseAddress!);
 
-    /// <summary>The text of a page.</summary>
-    public async Task<string> TextAsync(string path, CancellationToken cancel)
+    /// <summary>The text of a page, or of the error page that the board sends instead.</summary>
+    public async Task<string> TextAsync(string path, CancellationToken cancel) => (await PageAsync(path, cancel)).Text;
+
+    /// <summary>The status and the text of a page.</summary>
+    public async Task<(HttpStatusCode Status, string Text)> PageAsync(string path, CancellationToken cancel)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, path);
         request.Headers.AcceptEncoding.ParseAdd("identity");
         using var answer = await Http.SendAsync(request, cancel);
-        return await answer.Content.ReadAsStringAsync(cancel);
+        return (answer.StatusCode, await answer.Content.ReadAsStringAsync(cancel));
     }
 
     /// <summary>Creates an account and signs in to it.</summary>

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.RegularExpressions;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
@@ -38,10 +39,8 @@ internal sealed partial class PageReaders : IDisposable
                 if (signedIn)
                     await SignUpAsync(browser, target.Ring, i, cancel);
             }
-            readers._topics = await TopicsAsync(readers._browsers[0], cancel);
-            return readers._topics.Length > 0
-                ? readers
-                : throw new MeasurementException($"The front page of {target.Url} shows no topics. Create one first.");
+            readers._topics = await TopicsAsync(readers._browsers[0], target.Url, cancel);
+            return readers;
         }
         catch
         {
@@ -63,15 +62,21 @@ internal sealed partial class PageReaders : IDisposable
     public void Dispose() => _browsers.ForEach(b => b.Dispose());
 
     /// <summary>The topics on the front page. On a new board, they may not have reached every node yet.</summary>
-    private static async Task<string[]> TopicsAsync(Browser browser, CancellationToken cancel)
+    private static async Task<string[]> TopicsAsync(Browser browser, string url, CancellationToken cancel)
     {
         var deadline = Clock.After(Clock.Now, TopicsTimeout);
         while (true)
         {
-            var page = await browser.TextAsync("/", cancel);
+            var (status, page) = await browser.PageAsync("/", cancel);
             string[] topics = [.. TopicLink().Matches(page).Select(m => m.Groups[1].Value).Distinct()];
-            if (topics.Length > 0 || Clock.Now > deadline)
+            if (topics.Length > 0)
                 return topics;
+            if (Clock.Now > deadline)
+                throw new MeasurementException(
+                    status == HttpStatusCode.OK
+                        ? $"The front page of {url} shows no topics. Create one first."
+                        : $"The front page of {url} answers with status {(int)status}. Try again when it opens in a browser."
+                );
             await Task.Delay(TopicsPause, cancel);
         }
     }
