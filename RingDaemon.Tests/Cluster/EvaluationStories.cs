@@ -6,9 +6,9 @@ using Xunit;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-/// <summary>A short run of <c>./connect load report-2012</c>, which starts rings of its own. It is in this collection so that the other
-/// stories do not run at the same time.</summary>
-[Collection<MariaDbRing>, Trait("Run", "all")]
+/// <summary>A short run of <c>./connect load report-2012</c>, which starts rings of its own. Its 1,050 clients overload the
+/// machine.</summary>
+[Trait("Run", "all"), Trait("Needs", "idle machine")]
 public sealed class EvaluationStories
 {
     [Fact]
