@@ -156,6 +156,31 @@ public sealed class DigestedTableTests
     }
 
     [Fact]
+    public async Task An_open_transaction_in_another_table_does_not_delay_a_whole_read()
+    {
+        Fill(100);
+        await _kept.RefreshAsync(null, whole: false, Cancel);
+        var withoutTransaction = _table.CounterReads;
+        _table.OtherTransactions = 1;
+        await _kept.RefreshAsync(null, whole: true, Cancel);
+        Assert.Equal(withoutTransaction, _table.CounterReads - withoutTransaction);
+        Assert.True(_kept.HasMark);
+    }
+
+    [Fact]
+    public async Task A_whole_read_gets_no_mark_while_the_table_has_uncommitted_rows()
+    {
+        Fill(100);
+        await _kept.RefreshAsync(null, whole: false, Cancel);
+        _table.Begin(1);
+        await _kept.RefreshAsync(null, whole: true, Cancel, mayWait: false);
+        Assert.False(_kept.HasMark);
+        _table.Commit();
+        await _kept.RefreshAsync(null, whole: false, Cancel);
+        Assert.Equal(_table.Truth, _kept.Tree.Total);
+    }
+
+    [Fact]
     public async Task Rows_that_were_rolled_back_cause_one_read_of_the_whole_table()
     {
         Fill(5000);

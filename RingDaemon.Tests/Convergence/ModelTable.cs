@@ -5,7 +5,8 @@ using Connect.RingDaemon.Replication;
 namespace Connect.RingDaemon.Tests.Convergence;
 
 /// <summary>A table in memory. It counts modifications as InnoDB does and shows only committed rows.</summary>
-public sealed class ModelTable(string name) : IRangeReader
+/// <param name="names">All of these tables have its rows and counters.</param>
+public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReader
 {
     private static readonly DateTime Started = new(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc);
 
@@ -25,6 +26,11 @@ public sealed class ModelTable(string name) : IRangeReader
     public Action? BeforeCount { get; set; }
 
     public bool ShowsCounters { get; set; } = true;
+
+    /// <summary>Open transactions that have changed only other tables.</summary>
+    public int OtherTransactions { get; set; }
+
+    public int CounterReads { get; private set; }
 
     public long RowsDigested { get; private set; }
 
@@ -81,6 +87,7 @@ public sealed class ModelTable(string name) : IRangeReader
 
     public Task<ModificationCounters?> CountersAsync(CancellationToken cancel)
     {
+        CounterReads++;
         var now = Clock();
         return Task.FromResult(
             ShowsCounters
@@ -88,8 +95,8 @@ public sealed class ModelTable(string name) : IRangeReader
                     now,
                     now - Started,
                     _flushes,
-                    _inFlight.Count,
-                    [new(name, 7, true, _modified, null, _statistics)]
+                    _inFlight.Count + OtherTransactions,
+                    [.. names.Select(name => new TableCounters(name, 7, true, _modified, null, _statistics))]
                 )
                 : null
         );

@@ -34,6 +34,9 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     /// <summary>The digests include every change committed before this time. Null before the first reading.</summary>
     public DateTimeOffset? SettledAt { get; private set; }
 
+    /// <summary>False if the table had no quiet moment when it was last read whole. The counters then prove nothing.</summary>
+    public bool HasMark => _mark is not null;
+
     /// <summary>The number of times the whole table was read since the start.</summary>
     public long WholeReads { get; private set; }
 
@@ -49,11 +52,13 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     /// <param name="counters">Counters that were just read, which show whether the table was changed; null to read them here.</param>
     /// <param name="whole">Reads all rows, whatever the counters say.</param>
     /// <param name="cancel">Ends the refresh. The digests stay usable, and <see cref="SettledAt"/> tells their age.</param>
-    public async Task RefreshAsync(ModificationCounters? counters, bool whole, CancellationToken cancel)
+    /// <param name="mayWait">False to read the whole table at once, without waiting up to 2.3 s for a quiet moment.</param>
+    public async Task RefreshAsync(ModificationCounters? counters, bool whole, CancellationToken cancel, bool mayWait = true)
     {
+        var attempts = mayWait ? MaxAttempts : 1;
         var read = whole || SettledAt is null;
         if (read)
-            await ReadWholeAsync(TimeSpan.Zero, cancel);
+            await ReadWholeAsync(TimeSpan.Zero, attempts, cancel);
         var before = read || counters is null ? null : MarkOf(counters);
         for (var look = 1; look <= MaxAttempts; look++)
         {
@@ -62,7 +67,7 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
             if (outcome == Outcome.Settled || (outcome == Outcome.Unexplained && read))
                 return;
             if (outcome == Outcome.Unexplained)
-                await ReadWholeAsync(TimeSpan.Zero, cancel);
+                await ReadWholeAsync(TimeSpan.Zero, attempts, cancel);
             else
                 await Task.Delay(Pause, time, cancel);
             read |= outcome == Outcome.Unexplained;
@@ -171,15 +176,15 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     public async Task ReadFirstAsync(TimeSpan pause, CancellationToken cancel)
     {
         if (SettledAt is null)
-            await ReadWholeAsync(pause, cancel);
+            await ReadWholeAsync(pause, MaxAttempts, cancel);
     }
 
     /// <summary>Reads all rows. The digests then include everything committed before the start, and the mark shows later
     /// modifications.</summary>
-    private async Task ReadWholeAsync(TimeSpan pause, CancellationToken cancel)
+    private async Task ReadWholeAsync(TimeSpan pause, int attempts, CancellationToken cancel)
     {
         var (began, readsBefore) = (time.GetUtcNow(), WholeReads);
-        var mark = await CleanMarkAsync(cancel);
+        var mark = await CleanMarkAsync(attempts, cancel);
         var tree = new DigestTree();
         UInt128 from = 0;
         while (await reader.SliceAsync(name, from, cancel) is { } slice)
@@ -199,18 +204,19 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
         WholeReads++;
     }
 
-    /// <summary>A mark without open transactions; null if there was no such moment, or there are no counters.</summary>
-    private async Task<TableMark?> CleanMarkAsync(CancellationToken cancel)
+    /// <summary>A mark without uncommitted rows; null if there was no such moment, or there are no counters.</summary>
+    private async Task<TableMark?> CleanMarkAsync(int attempts, CancellationToken cancel)
     {
         var from = KeyOf(time.GetUtcNow() - Recent);
         var old = await reader.CountBeforeAsync(name, from, cancel);
-        for (var look = 0; look < MaxAttempts; look++)
+        for (var look = 0; look < attempts; look++)
         {
             if (look > 0)
                 await Task.Delay(ModificationCounters.InFlightIsFreshAfter, time, cancel);
             if (await MarkAsync(cancel) is not { } before)
                 return null;
-            if (before.InFlight > 0)
+            // If the counter is still that of the last mark, the open transactions have changed other tables.
+            if (before.InFlight > 0 && _mark?.SameAs(before) != true)
                 continue;
             var rows = old + (await reader.CountAsync(name, from, 1, cancel)).Sum(c => c.Rows);
             if (await MarkAsync(cancel) is { } after && before.SameAs(after))

@@ -52,8 +52,13 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
                 var (asked, position) = (time.GetUtcNow(), await server.PositionAsync(cancel));
                 var counters = whole ? null : await reader.CountersAsync(cancel);
                 var tables = await ExistingAsync(cancel);
+                // What keeps one table from getting a mark often affects all. Waiting again for each of them would take minutes.
+                var mayWait = true;
                 foreach (var table in tables)
-                    await table.RefreshAsync(counters, whole, cancel);
+                {
+                    await table.RefreshAsync(counters, whole, cancel, mayWait);
+                    mayWait &= table.HasMark;
+                }
                 return new NodeDigests(settings.Name, position.ToString(), asked, [.. tables.Select(Of)]);
             },
             cancel

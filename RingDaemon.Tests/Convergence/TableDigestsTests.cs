@@ -1,0 +1,24 @@
+using Connect.Node.Database;
+using Connect.Node.Settings;
+using Connect.RingDaemon.Convergence;
+using Connect.RingDaemon.Tests.Daemon;
+
+namespace Connect.RingDaemon.Tests.Convergence;
+
+public sealed class TableDigestsTests
+{
+    [Fact]
+    public async Task A_reading_of_all_tables_waits_only_once_for_a_transaction_that_stays_open()
+    {
+        var tables = new ModelTable(BoardSchema.Tables) { OtherTransactions = 1 };
+        var server = new FakeServer();
+        server.Identity = server.Identity with { SchemaStep = BoardSchema.Steps.Count };
+        using var digests = new TableDigests(tables, server, new NodeSettings { Name = "n1" }, TimeProvider.System);
+
+        var read = await digests.ReadAsync(whole: true, TestContext.Current.CancellationToken);
+
+        Assert.Equal(BoardSchema.Tables.Count, read.Tables.Count);
+        // Waiting reads the counters 20 times. Without it, each table reads them twice.
+        Assert.InRange(tables.CounterReads, 20, 20 + (2 * read.Tables.Count));
+    }
+}
