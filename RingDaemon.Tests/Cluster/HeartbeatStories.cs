@@ -31,6 +31,8 @@ public abstract class HeartbeatStories(TestRing ring)
         // n3 gets the topic through n2.
         await ring.PostAsync(ring.Balancer, "before the backup");
         await ring.EverywhereAsync();
+        // A board compiles much code for its first page. On a busy machine, this alone can take longer than the limit.
+        await Task.WhenAll(ring.Names.Select(node => PageIsShownAsync(ring.BoardOf(node))));
         await using var posts = new SteadyPosts(ring, postsPerSecond: 5);
         await ring.Administrator("n2")
             .WhileLockedAsync("FLUSH TABLES WITH READ LOCK", () =>
@@ -62,6 +64,16 @@ public abstract class HeartbeatStories(TestRing ring)
         );
     }
 
+    private Task PageIsShownAsync(string board) =>
+        Eventually.IsTrueAsync(
+            async () =>
+            {
+                using var page = await ring.GetAsync(board + "/");
+                return page.StatusCode == HttpStatusCode.OK;
+            },
+            TimeSpan.Zero
+        );
+
     /// <summary>Reads pages for <see cref="ShortestLock"/>, and then until the last <see cref="PagesInARow"/> were all shown.</summary>
     private async Task PeopleCanReadAsync(string board)
     {
@@ -70,8 +82,12 @@ public abstract class HeartbeatStories(TestRing ring)
             await Eventually.TrueAsync(
                 async _ =>
                 {
+                    var request = Stopwatch.StartNew();
                     using var page = await ring.GetAsync(board + "/");
-                    Assert.True(sincePage.Elapsed < LongestWithoutPage, $"{board} has shown no page for {sincePage.Elapsed}");
+                    Assert.True(
+                        sincePage.Elapsed < LongestWithoutPage,
+                        $"{board} has shown no page for {sincePage.Elapsed}. The last answer was {page.StatusCode} after {request.Elapsed}."
+                    );
                     inARow = page.StatusCode == HttpStatusCode.OK ? inARow + 1 : 0;
                     if (inARow > 0)
                         sincePage.Restart();
