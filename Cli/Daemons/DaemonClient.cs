@@ -29,7 +29,7 @@ public sealed class DaemonClient(string url, string? token, string? caFile = nul
     public static readonly TimeSpan ActionDeadline = TimeSpan.FromSeconds(70);
 
     private static readonly HttpClient Plain = Connect(ClusterTls.Trust(null), ToConnect),
-        Public = Connect(new(), ToConnect);
+        Public = Connect(new(), ToConnectWithTls);
 
     /// <summary>HTTP clients by certificate authority.</summary>
     private static readonly ConcurrentDictionary<string, HttpClient> Trusting = new(StringComparer.Ordinal);
@@ -95,7 +95,7 @@ public sealed class DaemonClient(string url, string? token, string? caFile = nul
         }
         catch (OperationCanceledException e) when (e.InnerException is TimeoutException && !limit.IsCancellationRequested)
         {
-            var waited = IsBoard || caFile is null ? ToConnect : ToConnectWithTls;
+            var waited = IsBoard || caFile is not null ? ToConnectWithTls : ToConnect;
             throw new DaemonUnreachableException($"{Url} cannot be reached: no connection within {waited.TotalSeconds:0} s.", e);
         }
         catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)

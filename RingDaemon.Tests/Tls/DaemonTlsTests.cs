@@ -101,7 +101,8 @@ public sealed class DaemonTlsTests(TestServers servers) : IDisposable
         // The daemon is reached, and refuses the token.
         await Eventually.IsTrueAsync(
             async () => (await AnswerAsync(_certificates.Good.Ca)).Contains("does not accept this token", StringComparison.Ordinal),
-            Soon
+            Soon,
+            () => AnswerAsync(_certificates.Good.Ca)
         );
 
         async Task<string> AnswerAsync(string authorities) =>
