@@ -229,6 +229,33 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         Assert.Empty(_faults);
     }
 
+    /// <summary>If the browser draws a part of a page, buttons move when the rest arrives.</summary>
+    [Fact]
+    public async Task The_first_frame_shows_the_whole_page_also_over_a_slow_connection()
+    {
+        // Random words do not compress, so the page arrives long after its style sheet.
+        var topic = await ring.TopicAsync(body: string.Join(' ', Enumerable.Range(0, 400).Select(_ => Guid.NewGuid())));
+        var page = await OpenAsync(ring.A);
+        await page.GotoAsync("/signin"); // puts the style sheet into the browser's cache
+        var network = await page.Context.NewCDPSessionAsync(page);
+        await network.SendAsync("Network.enable");
+        await network.SendAsync(
+            "Network.emulateNetworkConditions",
+            new()
+            {
+                ["offline"] = false,
+                ["latency"] = 0,
+                ["downloadThroughput"] = 10_000,
+                ["uploadThroughput"] = -1,
+            }
+        );
+        await page.AddInitScriptAsync(
+            "self.whole = new Promise(done => requestAnimationFrame(() => done(document.querySelector('footer.bottom') !== null)))"
+        );
+        await page.GotoAsync($"/t/{topic}", new() { WaitUntil = WaitUntilState.DOMContentLoaded });
+        Assert.True(await page.EvaluateAsync<bool>("self.whole"), "The browser drew the page before its end had arrived.");
+    }
+
     private async Task MeasureAsync(string reader, IPage page, Guid topic)
     {
         var network = await page.Context.NewCDPSessionAsync(page);
@@ -244,9 +271,8 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
             lock (kinds)
                 bytes[e!.Value.GetProperty("requestId").GetString()!] = e.Value.GetProperty("encodedDataLength").GetDouble();
         };
-        // On a busy machine, the browser can show the page header before its last link has arrived. Then the other links move (0.0005).
         await page.AddInitScriptAsync(
-            "self.shifts = []; new PerformanceObserver(list => self.shifts.push(...list.getEntries().filter(e => e.value > 0.001)"
+            "self.shifts = []; new PerformanceObserver(list => self.shifts.push(...list.getEntries()"
                 + ".map(e => `${e.value} ${e.sources.map(s => s.node?.outerHTML?.slice(0, 200))}`)))"
                 + ".observe({ type: 'layout-shift', buffered: true })"
         );
