@@ -28,16 +28,15 @@ public sealed class DaemonClient(string url, string? token, string? caFile = nul
     /// <summary>The deadline of an operator action. 70 s, longer than the daemon waits for its completion.</summary>
     public static readonly TimeSpan ActionDeadline = TimeSpan.FromSeconds(70);
 
-    private static readonly HttpClient Plain = Connect(ClusterTls.Trust(null), ToConnect),
-        Public = Connect(new(), ToConnectWithTls);
+    /// <summary>Callers with the same settings share an HTTP client and its connections.</summary>
+    private static readonly ConcurrentDictionary<(bool IsBoard, string? CaFile, TimeSpan ToConnect), HttpClient> Clients = new();
 
-    /// <summary>HTTP clients by certificate authority.</summary>
-    private static readonly ConcurrentDictionary<string, HttpClient> Trusting = new(StringComparer.Ordinal);
+    private TimeSpan TimeToConnect => Url.StartsWith("https:", StringComparison.OrdinalIgnoreCase) ? ToConnectWithTls : ToConnect;
 
     private HttpClient Http =>
-        IsBoard ? Public
-        : caFile is null ? Plain
-        : Trusting.GetOrAdd(caFile, file => Connect(ClusterTls.Trust(file), ToConnectWithTls));
+        Clients.GetOrAdd((IsBoard, caFile, TimeToConnect), key =>
+            Connect(key.IsBoard ? new() : ClusterTls.Trust(key.CaFile), key.ToConnect)
+        );
 
     /// <summary>True for the API of a board. Its certificate is for users, so the authorities of this system are trusted.</summary>
     public bool IsBoard { get; init; }
@@ -95,8 +94,7 @@ public sealed class DaemonClient(string url, string? token, string? caFile = nul
         }
         catch (OperationCanceledException e) when (e.InnerException is TimeoutException && !limit.IsCancellationRequested)
         {
-            var waited = IsBoard || caFile is not null ? ToConnectWithTls : ToConnect;
-            throw new DaemonUnreachableException($"{Url} cannot be reached: no connection within {waited.TotalSeconds:0} s.", e);
+            throw new DaemonUnreachableException($"{Url} cannot be reached: no connection within {TimeToConnect.TotalSeconds:0} s.", e);
         }
         catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
         {
