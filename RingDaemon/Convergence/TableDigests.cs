@@ -56,8 +56,10 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
                 var mayWait = true;
                 foreach (var table in tables)
                 {
+                    var readsBefore = table.WholeReads;
                     await table.RefreshAsync(counters, whole, cancel, mayWait);
-                    mayWait &= table.HasMark;
+                    if (table.WholeReads > readsBefore && !table.HasMark)
+                        mayWait = false;
                 }
                 return new NodeDigests(settings.Name, position.ToString(), asked, [.. tables.Select(Of)]);
             },
