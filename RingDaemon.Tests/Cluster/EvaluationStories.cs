@@ -20,7 +20,7 @@ public sealed class EvaluationStories
         var code = await CommandLine.RunAsync(command, output, output);
         Assert.True(code is ExitCodes.Done or ExitCodes.Failed, $"{output}");
         // On a busy machine, requests are late or fail. This does not matter here.
-        const string busy = "share of failed requests|the generator was late|were not sent in time";
+        const string busy = "share of failed requests|the generator was late";
         const string fault = $"(?m)^(Failed|The result is not valid): (?!.*({busy}))";
         Assert.False(Regex.IsMatch($"{output}", fault), $"{output}");
         Assert.Contains(" posts acknowledged, 0 missing.", $"{output}", StringComparison.Ordinal);
