@@ -234,6 +234,8 @@ public static class DaemonHost
         )
         {
             MaxResponseContentBufferSize = LargestAnswer,
+            // Every call has its own deadline. The default of 100 s would shorten those of comparisons, repairs and resyncs.
+            Timeout = Timeout.InfiniteTimeSpan,
         });
         services.AddSingleton<MemberClient>();
         services.AddPresence();

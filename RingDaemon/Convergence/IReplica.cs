@@ -75,7 +75,8 @@ public sealed class OwnReplica(NodeSettings settings, TableDigests digests, Tabl
 /// <summary>Another member's rows, read through its daemon.</summary>
 public sealed class RemoteReplica(Member member, Engine engine, MemberClient members) : IReplica
 {
-    /// <summary>Enough for the first reading of a table with tens of millions of rows.</summary>
+    /// <summary>Enough for the first reading of a table with tens of millions of rows. Every request for digests may have to wait for such
+    /// a reading, because <see cref="TableDigests"/> answers one at a time.</summary>
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromMinutes(5);
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(20);
@@ -88,7 +89,7 @@ public sealed class RemoteReplica(Member member, Engine engine, MemberClient mem
         PostAsync<NodeDigests>("/v1/digest", new { whole }, ReadTimeout, cancel);
 
     public Task<IReadOnlyList<PrefixChildren>?> ChildrenAsync(string table, IReadOnlyList<KeyPrefix> prefixes, CancellationToken cancel) =>
-        PostAsync<IReadOnlyList<PrefixChildren>>("/v1/digest/children", new { table, prefixes = Texts(prefixes) }, AnswerTimeout, cancel);
+        PostAsync<IReadOnlyList<PrefixChildren>>("/v1/digest/children", new { table, prefixes = Texts(prefixes) }, ReadTimeout, cancel);
 
     public Task RereadAsync(string table, IReadOnlyList<KeyPrefix> prefixes, CancellationToken cancel) =>
         PostAsync<object>("/v1/digest/reread", new { table, prefixes = Texts(prefixes) }, ReadTimeout, cancel);
