@@ -72,15 +72,7 @@ public abstract class DisasterStories(TestRing ring)
                 )
             );
             await ring.Administrator("n2").ExecuteAsync(ring.Engine == Engine.MariaDB ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS");
-            Assert.True(
-                await Eventually.TrueAsync(
-                    _ => Task.FromResult(ring.Local.Description.Node("n2").ServerId != retired),
-                    TimeSpan.FromSeconds(60),
-                    TimeSpan.FromMilliseconds(100),
-                    Cancel
-                ),
-                $"n2 was not repaired. {Evidence.Keep(ring.Local.Folder)}"
-            );
+            await ring.UntilAsync(_ => ring.Local.Description.Node("n2").ServerId != retired, "n2 has a new identity", from: "n1");
             await onN2.StopAsync();
             await everywhere.StopAsync();
         }

@@ -7,6 +7,9 @@ namespace Connect.RingDaemon.Tests.Cluster;
 /// Through a single node it is sent once.</summary>
 internal sealed class SteadyPosts : IAsyncDisposable
 {
+    /// <summary>While so many posts wait for an answer, no more are sent. Otherwise a slow machine would get more and more load.</summary>
+    private const int MaxUnderWay = 10;
+
     private readonly TestRing _ring;
     private readonly string? _node;
     private readonly CancellationTokenSource _stop = new();
@@ -43,6 +46,8 @@ internal sealed class SteadyPosts : IAsyncDisposable
             if (due > TimeSpan.Zero)
                 await Task.Delay(due, TestContext.Current.CancellationToken);
             underWay.RemoveAll(t => t.IsCompletedSuccessfully);
+            if (underWay.Count >= MaxUnderWay)
+                continue;
             var body = $"ledger {Guid.NewGuid()}";
             underWay.Add(_node is null ? _ring.PostAsync(_ring.Balancer, body) : _ring.TryPostAsync(_ring.BoardOf(_node), body));
         }
