@@ -230,12 +230,13 @@ public abstract class RingStories(TestRing ring)
         var id = await ring.Administrator("n2").ScalarAsync<string>("SELECT HEX(id) FROM ring");
         await SetRingAsync("FF" + id![2..]);
         using var error = new StringWriter();
-        Assert.Equal(ExitCodes.Failed, await CommandLine.RunAsync(["start", "n2", "--data", ring.Folder], TextWriter.Null, error));
-        Assert.Contains("holds the data of another ring", error.ToString(), StringComparison.Ordinal);
+        var exitCode = await CommandLine.RunAsync(["start", "n2", "--data", ring.Folder], TextWriter.Null, error);
 
-        await SetRingAsync(id);
+        await SetRingAsync(id); // before the assertions, because other stories use this ring
         await ring.Local.StartAsync("n2", SilentProgress.Instance, TimeSpan.FromSeconds(60), Cancel);
         await ring.RingOfAsync("n1", "n2", "n3");
+        Assert.Equal(ExitCodes.Failed, exitCode);
+        Assert.Contains("holds the data of another ring", error.ToString(), StringComparison.Ordinal);
 
         async Task SetRingAsync(string to)
         {

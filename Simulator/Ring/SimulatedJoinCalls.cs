@@ -1,5 +1,6 @@
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Membership;
+using Connect.Simulator.Network;
 
 namespace Connect.Simulator.Ring;
 
@@ -8,19 +9,19 @@ internal sealed class SimulatedJoinCalls(SimulatedDaemon daemon, NetworkCalls ca
 {
     private static readonly TimeSpan Answer = TimeSpan.FromSeconds(3);
 
-    public async Task<(JoinReply? Reply, string? Fault)> AskAsync(string member, JoinRequest request, CancellationToken cancel)
+    public async Task<JoinCallResult> AskAsync(string member, JoinRequest request, CancellationToken cancel)
     {
+        var other = ring.Daemons.First(d => d.Settings.Daemon.Url == member);
         try
         {
-            var other = ring.Daemons.First(d => d.Settings.Daemon.Url == member);
             var reply = await calls.AskAsync(other, Answer, d => d.AnswerAsync(request));
             if (reply.Refusal is not null && request.HoldsRing is null)
                 daemon.RenewAfterRefusal();
-            return (reply, null);
+            return new(reply);
         }
         catch (ResyncException)
         {
-            return (null, null);
+            return new(TimedOut: other.Power != Power.Down);
         }
     }
 }

@@ -6,12 +6,17 @@ using Connect.RingDaemon.Membership;
 
 namespace Connect.RingDaemon.Daemon;
 
+/// <summary>What came of asking one member. With the default values, its daemon does not run or cannot answer yet.</summary>
+/// <param name="Reply">Its answer.</param>
+/// <param name="Fault">Why an operator must change something first.</param>
+/// <param name="TimedOut">It did not answer in time, so it may be running.</param>
+public sealed record JoinCallResult(JoinReply? Reply = null, string? Fault = null, bool TimedOut = false);
+
 /// <summary>How a node asks a member whether it may join.</summary>
 public interface IJoinCalls
 {
     /// <param name="member">The address of the member's daemon.</param>
-    /// <returns>The answer, or why an operator must change something first. Both are null if the member did not answer.</returns>
-    Task<(JoinReply? Reply, string? Fault)> AskAsync(string member, JoinRequest request, CancellationToken cancel);
+    Task<JoinCallResult> AskAsync(string member, JoinRequest request, CancellationToken cancel);
 }
 
 /// <summary>Requests to join and their answers, encrypted with the cluster's key.</summary>
@@ -48,7 +53,7 @@ public sealed class JoinCalls(NodeSettings settings, IClusterKeys keys, HttpClie
         return _answers.Seal(JsonSerializer.SerializeToUtf8Bytes(reply, Json));
     }
 
-    public async Task<(JoinReply? Reply, string? Fault)> AskAsync(string member, JoinRequest request, CancellationToken cancel)
+    public async Task<JoinCallResult> AskAsync(string member, JoinRequest request, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(Answer);
@@ -57,24 +62,24 @@ public sealed class JoinCalls(NodeSettings settings, IClusterKeys keys, HttpClie
             using var content = new ByteArrayContent(_questions.Seal(JsonSerializer.SerializeToUtf8Bytes(request, Json)));
             using var response = await http.PostAsync(new Uri(new Uri(member), "/v1/join"), content, deadline.Token);
             if ((int)response.StatusCode == StatusCodes.Status403Forbidden)
-                return (
-                    null,
-                    $"{member} cannot decrypt the request: the key file {settings.KeyFile} or the cluster name '{settings.Cluster}' of "
-                        + "this node is wrong. Copy both from a member."
+                return new(
+                    Fault: $"{member} cannot decrypt the request: the key file {settings.KeyFile} or the cluster name "
+                        + $"'{settings.Cluster}' of this node is wrong. Copy both from a member."
                 );
             if (!response.IsSuccessStatusCode)
-                return (null, null);
+                return new();
             var body = await response.Content.ReadAsByteArrayAsync(deadline.Token);
             return _answers.TryOpen(body, out var opened)
-                ? (JsonSerializer.Deserialize<JoinReply>(opened, Json), null)
-                : (null, $"the answer of {member} is not encrypted with this cluster's key");
+                ? new(JsonSerializer.Deserialize<JoinReply>(opened, Json))
+                : new(Fault: $"the answer of {member} is not encrypted with this cluster's key");
         }
-        catch (Exception e)
-            when (e is HttpRequestException or IOException or JsonException
-                || (e is OperationCanceledException && !cancel.IsCancellationRequested)
-            )
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return (null, null);
+            return new(TimedOut: true);
+        }
+        catch (Exception e) when (e is HttpRequestException or IOException or JsonException)
+        {
+            return new();
         }
     }
 

@@ -166,8 +166,7 @@ public sealed partial class RingJoin(
     {
         if (state.Server.Current?.Identity.IsSameAs(own.Identity!) == true)
             return null;
-        var answers = await Task.WhenAll(Members.Select(member => members.AskAsync(member, RequestOf(owner), stop)));
-        var ring = answers.Select(a => a.Reply?.RingId).FirstOrDefault(id => id is not null);
+        var ring = await members.RingIdAsync(Members, RequestOf(owner), time, stop);
         return ring is null || ring == owner.RingId.ToString()
             ? null
             : $"its database server holds the data of another ring, {owner.Ring} ({owner.RingId}); this ring is {ring}. "
@@ -211,7 +210,7 @@ public sealed partial class RingJoin(
             string? notNow = null;
             foreach (var member in Members)
             {
-                var (reply, fault) = await members.AskAsync(member, RequestOf(owner), stop);
+                var (reply, fault, _) = await members.AskAsync(member, RequestOf(owner), stop);
                 if (reply is { Refusal: null, NotNow: null })
                 {
                     // The donor's server may refuse addresses that its daemon does not know.
