@@ -11,11 +11,13 @@ public sealed class FaultContext(string folder, TextWriter progress)
 {
     public static readonly IReadOnlyList<string> Parts = ["mysql", "daemon", "web"];
 
-    /// <summary>Additional environment variables for the ring's programs. Faults follow each other quickly, and by default a member that
-    /// fails ten times in ten minutes is left out for five minutes.</summary>
+    /// <summary>Additional environment variables for the ring's programs.</summary>
     public static readonly IReadOnlyDictionary<string, string> Environment = new Dictionary<string, string>
     {
+        // Faults follow each other quickly, and by default a member that fails ten times in ten minutes is left out for five minutes.
         ["CONNECT__Daemon__LongestHoldDownSeconds"] = "5",
+        // All clients have one address. After a long outage their retries would exceed its limit, and then keep it exceeded.
+        ["CONNECT_MAX_REQUESTS_PER_ADDRESS"] = "100000",
     };
 
     private static readonly Dictionary<string, string> NoMore = [];

@@ -7,6 +7,9 @@ namespace Connect.LoadTests.Nemesis;
 /// <summary>Posts while things break: half of the posts go through the load balancer, the others directly to the nodes in turn.</summary>
 public sealed class NemesisLoad : IDisposable
 {
+    /// <summary>Hundreds of posts wait during a long outage. With short pauses, their retries would overload the starting ring.</summary>
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(4);
+
     private readonly HttpClient[] _targets;
 
     public NemesisLoad(RingUnderTest ring)
@@ -38,7 +41,7 @@ public sealed class NemesisLoad : IDisposable
     /// <summary>Posts at a steady rate until it is stopped, then waits for open requests.</summary>
     public Task<LoadResult> RunAsync(Guid topic, Ledger ledger, double rate, CancellationToken stop)
     {
-        PostingClient[] clients = [.. _targets.Select(http => new PostingClient(http, topic, ledger))];
+        PostingClient[] clients = [.. _targets.Select(http => new PostingClient(http, topic, ledger) { LongestPause = LongestPause })];
         return LoadRunner.RunAsync(
             Scenario
                 .Create("posts while things break", request => clients[request.Number % clients.Length].PostAsync(LedgerJudge.NewToken()))

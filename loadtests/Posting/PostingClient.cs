@@ -20,7 +20,9 @@ public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The pause between the requests of a post doubles up to this limit. The default of 500 ms suits short outages.</summary>
+    public TimeSpan LongestPause { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>A client without proxy, cookies or redirects. Without the load balancer's cookie, each request may go to any
     /// node.</summary>
