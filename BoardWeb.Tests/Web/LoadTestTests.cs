@@ -74,6 +74,22 @@ public sealed class LoadTestTests(MariaDbStage stage) : IDisposable
         Assert.Contains(reason, $"{output}", StringComparison.Ordinal);
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task A_load_test_repeats_a_sign_up_that_gets_503()
+    {
+        var (board, url) = LocalApp.Make();
+        await using var _ = board;
+        var signUps = 0;
+        board.MapPost("/signup", () => Results.StatusCode(++signUps == 1 ? 503 : 200));
+        board.MapGet("/drafts", () => signUps > 1 ? "/signout" : "/signin");
+        board.MapGet("/{**page}", () => "href=\"/t/1\"");
+        await board.StartAsync(TestContext.Current.CancellationToken);
+        var output = new StringWriter();
+        string[] command = ["load", "members", "--target", url, "--during", "1", "--warm-up", "0", "--out", _folder];
+        await CommandLine.RunAsync(command, output, output);
+        Assert.True(signUps == 11, $"{signUps} sign-ups for 10 members. {output}");
+    }
+
     private string Report(string type) => Assert.Single(Directory.GetFiles(_folder, "*." + type));
 
     private async Task<(int Code, string Output)> RunAsync(params string[] arguments)

@@ -40,6 +40,9 @@ public sealed partial class Browser : IDisposable
     /// <summary>The value of the header <c>Cookie</c> in the next request.</summary>
     public string CookieHeader => Cookies.GetCookieHeader(Http.BaseAddress!);
 
+    /// <summary>True if the board answered with 429 or 503 during the last sign-up or sign-in. Another attempt can succeed.</summary>
+    public bool WasBusy { get; private set; }
+
     /// <summary>The text of a page, or of the error page that the board sends instead.</summary>
     public async Task<string> TextAsync(string path, CancellationToken cancel) => (await PageAsync(path, cancel)).Text;
 
@@ -59,7 +62,7 @@ public sealed partial class Browser : IDisposable
     /// <param name="address">The client's address, if the board shall not see the real one. A board accepts it only from its own
     /// machine.</param>
     /// <returns>The password.</returns>
-    /// <exception cref="MeasurementException">The board refused.</exception>
+    /// <exception cref="MeasurementException">The board refused. See also <see cref="WasBusy"/>.</exception>
     public async Task<string> SignUpAsync(string name, CancellationToken cancel, string? board = null, string? address = null)
     {
         var password = Guid.NewGuid().ToString("N");
@@ -88,12 +91,13 @@ public sealed partial class Browser : IDisposable
 
     private async Task SendFormAsync(string form, string name, string password, string? address, CancellationToken cancel)
     {
+        var before = await PageAsync(form, cancel);
         using var request = new HttpRequestMessage(HttpMethod.Post, form)
         {
             Content = new FormUrlEncodedContent(
                 new Dictionary<string, string>
                 {
-                    [FormTokenField] = await FormTokenAsync(form, cancel),
+                    [FormTokenField] = Token().Match(before.Text).Groups[1].Value,
                     ["Name"] = name,
                     ["Password"] = password,
                 }
@@ -102,7 +106,10 @@ public sealed partial class Browser : IDisposable
         if (address is not null)
             request.Headers.Add("X-Forwarded-For", address);
         using var answer = await Http.SendAsync(request, cancel);
-        if (!(await TextAsync("/drafts", cancel)).Contains("/signout", StringComparison.Ordinal))
+        var after = await PageAsync("/drafts", cancel);
+        HttpStatusCode[] statuses = [before.Status, answer.StatusCode, after.Status];
+        WasBusy = statuses.Any(status => status is HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable);
+        if (!after.Text.Contains("/signout", StringComparison.Ordinal))
             throw new MeasurementException(
                 $"{name} could not sign in: {(int)answer.StatusCode} at {answer.RequestMessage!.RequestUri!.AbsolutePath}."
             );

@@ -18,6 +18,11 @@ internal sealed partial class PageReaders : IDisposable
         TopicsTimeout = TimeSpan.FromSeconds(10),
         TopicsPause = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>Longer than a minute, because failed attempts count for the limit on sign-ups.</summary>
+    private static readonly TimeSpan SignUpTimeout = TimeSpan.FromSeconds(90);
+
+    private static readonly TimeSpan SignUpPause = TimeSpan.FromSeconds(2);
+
     private readonly List<Browser> _browsers = [];
     private string[] _topics = [];
     private long _read = -1;
@@ -82,6 +87,24 @@ internal sealed partial class PageReaders : IDisposable
     }
 
     private static async Task SignUpAsync(Browser browser, RingUnderTest? ring, int number, CancellationToken cancel)
+    {
+        var deadline = Clock.After(Clock.Now, SignUpTimeout);
+        while (true)
+        {
+            try
+            {
+                await SignUpOnceAsync(browser, ring, number, cancel);
+                return;
+            }
+            catch (MeasurementException) when (browser.WasBusy && Clock.Now < deadline)
+            {
+                await Task.Delay(SignUpPause, cancel);
+            }
+        }
+    }
+
+    /// <summary>Uses a new name, because a failed attempt may have created its account.</summary>
+    private static async Task SignUpOnceAsync(Browser browser, RingUnderTest? ring, int number, CancellationToken cancel)
     {
         var name = $"load-{Guid.NewGuid().ToString("N")[..12]}";
         if (ring is null)
