@@ -93,6 +93,10 @@ public sealed record NodeReport
     /// <summary>Rises when a setting was repaired that open sessions of the database server keep. The board then opens new ones.</summary>
     public int SessionRenewals { get; init; }
 
+    /// <summary>Changes when rows of its server have changed outside the order of the binary log, as by a repair. The board then drops
+    /// what it remembers. It survives restarts. Compare it only for equality; it is empty until the first such change.</summary>
+    public string RowsVersion { get; init; } = "";
+
     /// <summary>What its board last found out with its heartbeats; null if the board has sent none.</summary>
     public HeartbeatReport? Heartbeats { get; init; }
 
