@@ -97,6 +97,12 @@ public sealed record NodeReport
     /// what it remembers. It survives restarts. Compare it only for equality; it is empty until the first such change.</summary>
     public string RowsVersion { get; init; } = "";
 
+    /// <summary>Its database server holds the data of another ring. The board must not answer from it.</summary>
+    public bool HoldsOtherRing { get; init; }
+
+    /// <summary>It lacks rows that another node has, and has not been able to copy them yet.</summary>
+    public bool LacksRows { get; init; }
+
     /// <summary>What its board last found out with its heartbeats; null if the board has sent none.</summary>
     public HeartbeatReport? Heartbeats { get; init; }
 
