@@ -26,6 +26,12 @@ public readonly record struct Viewer(Guid? Account, bool IsMember, bool IsModera
 {
     public static readonly Viewer Guest;
 
+    /// <summary>The private conversations of the account are closed to this reader.</summary>
+    public bool WithoutConversations { get; init; }
+
+    /// <summary>The account whose private conversations the reader can open; null if there is none.</summary>
+    public Guid? Participant => WithoutConversations ? null : Account;
+
     public static Viewer Of(ClaimsPrincipal user) => new(Identity.AccountOf(user), Identity.IsMember(user), Identity.MayModerate(user));
 }
 
