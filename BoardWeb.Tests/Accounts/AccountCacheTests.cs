@@ -58,7 +58,6 @@ public sealed class AccountCacheTests(MariaDbStage mariaDb, MySqlStage mysql)
                     }
                     return true;
                 },
-                AccountCache.MaxAge + TimeSpan.FromSeconds(10),
                 $"the accounts match the rows of step {step} with seed {seed}"
             );
         }
@@ -98,11 +97,7 @@ public sealed class AccountCacheTests(MariaDbStage mariaDb, MySqlStage mysql)
         var id = (await node.Service<AccountReader>().NamedAsync("administrator", CancellationToken.None))[0].Id;
         var known = await cache.FindAsync(id, CancellationToken.None);
         server.Signal("STOP");
-        await Wait.UntilAsync(
-            () => Task.FromResult(decisions.HasNews(id, decisions.Count)),
-            TimeSpan.FromSeconds(10),
-            "the board cannot look for new decisions"
-        );
+        await Wait.UntilAsync(() => Task.FromResult(decisions.HasNews(id, decisions.Count)), "the board cannot look for new decisions");
         var later = await cache.FindAsync(id, CancellationToken.None);
         server.Signal("CONT");
         Assert.Equal(Roles.Administrator, known!.Role);

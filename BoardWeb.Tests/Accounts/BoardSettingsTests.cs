@@ -44,11 +44,7 @@ public sealed class BoardSettingsTests : IAsyncLifetime
 
         using var guest = new PlainBrowser(_stage.B.Url);
         IHtmlDocument page = null!;
-        await Wait.UntilAsync(
-            async () => (page = await guest.GoAsync("/")).Title == "Ferry House",
-            TimeSpan.FromSeconds(10),
-            "the other node has the new name"
-        );
+        await Wait.UntilAsync(async () => (page = await guest.GoAsync("/")).Title == "Ferry House", "the other node has the new name");
         Assert.Equal("Come in <b>!</b>", page.QuerySelector(".welcome")!.TextContent);
         Assert.Equal("accent-4", page.DocumentElement.ClassName);
         Assert.Null((await guest.GoAsync("/signup")).QuerySelector("#password"));
@@ -61,7 +57,6 @@ public sealed class BoardSettingsTests : IAsyncLifetime
         await admin.SendAsync("#revoke");
         await Wait.UntilAsync(
             async () => (await guest.GoAsync(revoked.PathAndQuery)).QuerySelector("#password") is null,
-            TimeSpan.FromSeconds(10),
             "the other node refuses the revoked invitation"
         );
 
@@ -87,7 +82,6 @@ public sealed class BoardSettingsTests : IAsyncLifetime
         );
         await Wait.UntilAsync(
             async () => (await NewChannelAsync(member)).StatusCode == HttpStatusCode.Created,
-            TimeSpan.FromSeconds(10),
             "members can create channels"
         );
 
@@ -129,7 +123,6 @@ public sealed class BoardSettingsTests : IAsyncLifetime
                 await fresh.SendAsync("main form", ("Title", "Hello"), ("Body", "Am I in?"));
                 return fresh.Status == HttpStatusCode.OK;
             },
-            TimeSpan.FromSeconds(30),
             "the new member can post"
         );
     }
@@ -161,7 +154,6 @@ public sealed class BoardSettingsTests : IAsyncLifetime
             async () =>
                 (await moderator.GoAsync(path)).QuerySelector("#queue .count") is { } count
                 && (count.HasAttribute("hidden"), count.FirstChild!.TextContent) == (waiting == 0, $"{waiting}"),
-            TimeSpan.FromSeconds(10),
             $"{path} has the number {waiting}"
         );
 

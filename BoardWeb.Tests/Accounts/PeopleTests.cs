@@ -27,7 +27,6 @@ public sealed class PeopleTests(MariaDbStage mariaDb, MySqlStage mysql)
         IHtmlDocument page = null!;
         await Wait.UntilAsync(
             async () => (page = await guest.GoAsync($"/u/{Uri.EscapeDataString(name)}")).QuerySelector(".hits .title") is not null,
-            TimeSpan.FromSeconds(10),
             "the post is in the search index"
         );
         Assert.Equal(name, page.QuerySelector("h1")!.TextContent);
@@ -71,7 +70,6 @@ public sealed class PeopleTests(MariaDbStage mariaDb, MySqlStage mysql)
     private static Task ShownAsync(PlainBrowser browser, string profile, bool shown) =>
         Wait.UntilAsync(
             async () => (await browser.GoAsync(profile)).QuerySelector(".person img.avatar") is not null == shown,
-            TimeSpan.FromSeconds(10),
             shown ? "the picture is shown" : "the picture is removed"
         );
 }

@@ -30,7 +30,7 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
 
         await SignOutAsync(owner);
         Assert.False(await IsSignedInAsync(here));
-        await Wait.UntilAsync(async () => !await IsSignedInAsync(there), AccountCache.MaxAge, "the other node knows");
+        await Wait.UntilAsync(async () => !await IsSignedInAsync(there), "the other node knows");
         Assert.True(await IsSignedInAsync(laptop), "the other session of the account ended too");
 
         async Task<PlainBrowser> CopyAsync(BoardNode node)
@@ -58,14 +58,13 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
                 await lost.SignInAsync(name, PlainBrowser.Password);
                 return (await owner.GoAsync("/account/sessions")).QuerySelectorAll("#sessions form").Length == 1;
             },
-            TimeSpan.FromSeconds(30),
             "the other session is listed"
         );
 
         var page = await owner.SendAsync("#sessions form");
 
         Assert.Empty(page.QuerySelectorAll("#sessions form"));
-        await Wait.UntilAsync(async () => !await IsSignedInAsync(lost), 2 * AccountCache.MaxAge, "the other node knows");
+        await Wait.UntilAsync(async () => !await IsSignedInAsync(lost), "the other node knows");
         Assert.True(await IsSignedInAsync(owner));
     }
 
@@ -163,7 +162,6 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
                 var page = await browser.SendAsync(PlainBrowser.SignOut);
                 return !page.Body!.TextContent.Contains("signed out in this browser", StringComparison.Ordinal);
             },
-            TimeSpan.FromSeconds(30),
             "the end of the session is saved"
         );
     }

@@ -351,7 +351,6 @@ public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(name, page.QuerySelector(".me")!.TextContent); // this browser stays signed in
         await Wait.UntilAsync(
             async () => (await other.GoAsync("/")).QuerySelector(".me") is null,
-            AccountCache.MaxAge + TimeSpan.FromSeconds(5),
             "sessions of this sign-in method have ended"
         );
         page = await other.GoAsync("/signin/with/example");

@@ -143,7 +143,6 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(HttpStatusCode.Unauthorized, (await here.GetAsync("/api/v1/channels")).StatusCode);
         await Wait.UntilAsync(
             async () => (await there.GetAsync("/api/v1/channels")).StatusCode == HttpStatusCode.Unauthorized,
-            ApiTokens.CacheDuration + TimeSpan.FromSeconds(3),
             "the other node knows"
         );
         Assert.Single((await owner.GetFromJsonAsync<JsonElement>("/api/v1/tokens")).GetProperty("items").EnumerateArray());

@@ -114,7 +114,6 @@ public sealed class TwoFactorTests(MariaDbStage mariaDb, MySqlStage mysql)
         await Wait.UntilAsync(
             async () =>
                 (secret = (await browser.GoAsync("/account/two-factor")).QuerySelector("#on .secret")?.TextContent ?? "").Length > 0,
-            TimeSpan.FromSeconds(30),
             "the page offers a secret"
         );
         await browser.SendAsync("#on", ("Code", "wrong"), ("Password", PlainBrowser.Password));

@@ -71,13 +71,11 @@ public sealed class HeartbeatTests(MariaDbStage ring)
             await administrator.RunAsync(c => c.Execute(fault.Begin), Soon);
             await Wait.UntilAsync(
                 async () => (await AnswerAsync(http, "ready")).Contains(fault.Reason, StringComparison.Ordinal),
-                Soon,
                 $"after '{fault.Begin}' the board is not ready because of '{fault.Reason}'"
             );
             // A busy machine can add another reason for a moment, for example that the daemon is silent.
             await Wait.UntilAsync(
                 async () => (await AnswerAsync(http, "readable")).Length == 0 == fault.Readable,
-                Soon,
                 $"after '{fault.Begin}' pages can {(fault.Readable ? "" : "not ")}be read"
             );
             await Wait.UntilAsync(
@@ -92,12 +90,10 @@ public sealed class HeartbeatTests(MariaDbStage ring)
                             .GetString()!
                             .Contains(fault.Reason, StringComparison.Ordinal);
                 },
-                Soon,
                 $"after '{fault.Begin}' posts are refused because of '{fault.Reason}'"
             );
             await Wait.UntilAsync(
                 () => Task.FromResult(node.Daemon.Heartbeats?.CannotWrite?.Reason.Contains(fault.Reason, StringComparison.Ordinal) == true),
-                Soon,
                 "the daemon knows the reason"
             );
             await administrator.RunAsync(c => c.Execute(fault.End), Soon);
@@ -135,7 +131,6 @@ public sealed class HeartbeatTests(MariaDbStage ring)
         Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
         await Wait.UntilAsync(
             async () => (await AnswerAsync(http, "ready")).Contains("no posts today", StringComparison.Ordinal),
-            Soon,
             "the board is not ready because of the trigger"
         );
         await administrator.RunAsync(c => c.Execute("DROP TRIGGER refuse"), Soon);
@@ -150,7 +145,7 @@ public sealed class HeartbeatTests(MariaDbStage ring)
         var token = await BoardNode.CreateRingAsync(server);
         await using var node = await BoardNode.StartAsync(server, "n1", schemaStep: 1);
         await node.ReadyAsync();
-        await Wait.UntilAsync(() => Task.FromResult(node.Daemon.Heartbeats is { CannotWrite: null }), Soon, "a heartbeat was told");
+        await Wait.UntilAsync(() => Task.FromResult(node.Daemon.Heartbeats is { CannotWrite: null }), "a heartbeat was told");
         Assert.Empty(node.Daemon.Heartbeats!.Heard!);
         using var administrator = Administrator(server);
         Assert.Equal(0, await administrator.RunAsync(c => c.ExecuteScalar<long>("SELECT COUNT(*) FROM heartbeat"), Soon));
@@ -172,7 +167,6 @@ public sealed class HeartbeatTests(MariaDbStage ring)
         node.Daemon.SchemaStep = BoardSchema.Steps.Count;
         await Wait.UntilAsync(
             () => Task.FromResult(node.Daemon.Heartbeats!.Heard is [{ Name: "n1", Node: 7, Counter: > 1 }]),
-            Soon,
             "the row is updated"
         );
         Assert.Equal(HttpStatusCode.Created, (await http.PostAsJsonAsync("/api/v1/channels", hidden)).StatusCode);
@@ -200,7 +194,6 @@ public sealed class HeartbeatTests(MariaDbStage ring)
                 await PostAsync();
                 return !(await SessionsAsync()).Any(old.Contains);
             },
-            Soon,
             "all old sessions have ended"
         );
 

@@ -233,7 +233,6 @@ public sealed class RideTests(MariaDbStage ring, MySqlStage mysql)
         JsonArray items = [];
         await Wait.UntilAsync(
             async () => (items = (await JsonAsync(who.GetAsync("/api/v1/notifications")))["items"]!.AsArray()).Count > 0,
-            TimeSpan.FromSeconds(60),
             "a notification"
         );
         return Assert.Single(items)!;

@@ -61,7 +61,6 @@ public sealed class HostileRowTests
     {
         await Wait.UntilAsync(
             () => Task.FromResult(board.Daemon.Skipped?.Count >= hostile.WithImpossibleIds),
-            TimeSpan.FromSeconds(30),
             "the daemon hears of all skipped rows"
         );
         Assert.All(board.Daemon.Skipped!.Rows!, row => Assert.Contains(row.Table, BoardSchema.Tables));

@@ -63,7 +63,6 @@ public sealed class WritingTests(MariaDbStage ring, MySqlStage mysql)
                 var executed = GtidSet.Parse(engine, await stage.SqlAsync(c => c.ExecuteScalar<string>(query)));
                 return executed.Only(Assert.Single(asked.Origins)).Equals(asked);
             },
-            TimeSpan.FromSeconds(20),
             "the daemon was asked about the latest position of the server"
         );
 
@@ -123,13 +122,9 @@ public sealed class WritingTests(MariaDbStage ring, MySqlStage mysql)
         var copied = new TaskCompletionSource<(bool, int)>(TaskCreationOptions.RunContinuationsAsynchronously);
         node.Daemon.Ack = () => copied.Task;
         var first = http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "first" });
-        await Wait.UntilAsync(() => Task.FromResult(!node.Daemon.Asked.IsEmpty), TimeSpan.FromSeconds(5), "the first batch waits");
+        await Wait.UntilAsync(() => Task.FromResult(!node.Daemon.Asked.IsEmpty), "the first batch waits");
         var second = http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "second" });
-        await Wait.UntilAsync(
-            () => Task.FromResult(node.Daemon.Asked.Count == 2),
-            TimeSpan.FromSeconds(1),
-            "the second batch is committed"
-        );
+        await Wait.UntilAsync(() => Task.FromResult(node.Daemon.Asked.Count == 2), "the second batch is committed");
         Assert.False(first.IsCompleted);
         copied.SetResult((true, 1));
         Assert.Equal(HttpStatusCode.Created, (await first).StatusCode);

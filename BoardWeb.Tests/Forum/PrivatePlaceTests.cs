@@ -134,7 +134,6 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         Assert.DoesNotContain("class=\"count\"", (await place.Outsider.GetAsync("/")).Text, StringComparison.Ordinal);
         await Wait.UntilAsync(
             async () => (await place.Insider.GetAsync("/")).Text.Contains("class=\"count\"", StringComparison.Ordinal),
-            TimeSpan.FromSeconds(20),
             "the page has the number, which it leaves out if the database is slow"
         );
     }
@@ -188,7 +187,6 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
                 await moderators.GoAsync(path);
                 return moderators.Status == HttpStatusCode.OK;
             },
-            TimeSpan.FromSeconds(10),
             "moderators can read it"
         );
         Assert.Contains("For Cid", (await moderators.GoAsync("/moderation")).Body!.TextContent, StringComparison.Ordinal);
@@ -241,7 +239,6 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         await place.ChangeTopicAsync(new { channel = "general" });
         await Wait.UntilAsync(
             async () => (await member.GetAsync(place.File)).Status == HttpStatusCode.OK,
-            TimeSpan.FromSeconds(10),
             "the file is public on the other node"
         );
         // A member can write a topic in a public channel that guests cannot read.
@@ -266,7 +263,6 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         await place.ChangeTopicAsync(new { audience = "moderators" });
         await Wait.UntilAsync(
             async () => (await member.GetAsync($"/t/{place.Topic}")).Status == HttpStatusCode.NotFound,
-            TimeSpan.FromSeconds(10),
             "the topic is private on the other node"
         );
     }
@@ -600,7 +596,6 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
                 await Wait.UntilAsync(
                     async () =>
                         (await reader.GetStringAsync($"/api/v1/search?q={Word}{In}")).Contains($"{Reply}", StringComparison.Ordinal),
-                    TimeSpan.FromSeconds(20),
                     "the search finds it"
                 );
             }

@@ -58,7 +58,6 @@ public sealed class ReactionTests(MariaDbStage mariaDb, MySqlStage mysql)
         await Wait.UntilAsync(
             async () =>
                 (await author.GetFromJsonAsync<JsonElement>($"/api/v1/topics/{topic}/attention")).GetProperty("readUpTo").GetGuid() == post,
-            TimeSpan.FromSeconds(20),
             "the author has read the post"
         );
         await ReactAsync("Author", "like"); // nobody is told of their own reactions

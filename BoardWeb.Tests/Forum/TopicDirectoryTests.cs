@@ -170,11 +170,7 @@ public sealed class TopicDirectoryTests(MariaDbStage mariaDb, MySqlStage mysql)
         await WaitForNewestAsync(to, null);
 
         Task WaitForNewestAsync(string of, DateTimeOffset? newest) =>
-            Wait.UntilAsync(
-                async () => await NewestAsync(of) == newest,
-                TimeSpan.FromSeconds(10),
-                $"the channel list says {newest} of {of}"
-            );
+            Wait.UntilAsync(async () => await NewestAsync(of) == newest, $"the channel list says {newest} of {of}");
 
         async Task<Guid> IdAsync(string address, object body) =>
             (await (await admin.PostAsJsonAsync(address, body)).EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>())

@@ -39,11 +39,7 @@ public sealed class ModerationTests(MariaDbStage mariaDb, MySqlStage mysql)
         );
         Assert.Equal(Roles.Moderator, Text(await moderator.GetFromJsonAsync<JsonElement>($"/api/v1/accounts/{member}"), "role"));
         // This node may use the old role from its cache until AccountCache.MaxAge has passed.
-        await Wait.UntilAsync(
-            async () => (await before.GetAsync("/api/v1/decisions")).IsSuccessStatusCode,
-            AccountCache.MaxAge + TimeSpan.FromSeconds(5),
-            "its other node knows"
-        );
+        await Wait.UntilAsync(async () => (await before.GetAsync("/api/v1/decisions")).IsSuccessStatusCode, "its other node knows");
 
         // Nobody can change their own role, and moderators cannot change any role. So one administrator always remains.
         Assert.Equal(HttpStatusCode.Forbidden, await RoleAsync(moderator, member, Roles.Administrator));
@@ -257,11 +253,7 @@ public sealed class ModerationTests(MariaDbStage mariaDb, MySqlStage mysql)
         );
         Assert.Equal(HttpStatusCode.OK, (await program.GetAsync($"/api/v1/topics/{topic}/posts")).StatusCode);
         // The node may use the session from its cache until AccountCache.MaxAge has passed.
-        await Wait.UntilAsync(
-            async () => (await browser.GoAsync($"/t/{topic}")).QuerySelector(".closed") is not null,
-            AccountCache.MaxAge + TimeSpan.FromSeconds(5),
-            "the page says it"
-        );
+        await Wait.UntilAsync(async () => (await browser.GoAsync($"/t/{topic}")).QuerySelector(".closed") is not null, "the page says it");
         Assert.Contains(
             "calm down first",
             (await browser.GoAsync($"/t/{topic}")).QuerySelector(".closed")!.TextContent,
@@ -467,11 +459,7 @@ public sealed class ModerationTests(MariaDbStage mariaDb, MySqlStage mysql)
             var done = await here.SendAsync("#everywhere");
             Assert.Null(done.QuerySelector(".me"));
         }
-        await Wait.UntilAsync(
-            async () => (await stolen.GoAsync("/")).QuerySelector(".me") is null,
-            AccountCache.MaxAge + TimeSpan.FromSeconds(5),
-            "the other session has ended"
-        );
+        await Wait.UntilAsync(async () => (await stolen.GoAsync("/")).QuerySelector(".me") is null, "the other session has ended");
         var again = await stolen.SignInAsync(name, PlainBrowser.Password);
         Assert.Equal(byPassword ? null : name, again.QuerySelector(".me")?.TextContent);
         if (byPassword)
@@ -512,11 +500,7 @@ public sealed class ModerationTests(MariaDbStage mariaDb, MySqlStage mysql)
             name,
             (await forgetful.SendAsync("main form", ("Name", name), ("Password", Another))).QuerySelector(".me")!.TextContent
         );
-        await Wait.UntilAsync(
-            async () => (await reader.GoAsync("/")).QuerySelector(".me") is null,
-            AccountCache.MaxAge + TimeSpan.FromSeconds(5),
-            "the session of before has ended"
-        );
+        await Wait.UntilAsync(async () => (await reader.GoAsync("/")).QuerySelector(".me") is null, "the session of before has ended");
         await reader.GoAsync("/reset");
         Assert.Contains(
             "not valid",

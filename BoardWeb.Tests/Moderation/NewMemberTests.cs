@@ -92,26 +92,14 @@ public sealed class NewMemberTests(MariaDbStage mariaDb)
         await board.ReadyAsync();
         var topic = await mariaDb.TopicAsync();
         using var ann = board.Client(await mariaDb.MemberAsync($"Ann {PageTests.Unique()}"));
-        await Wait.UntilAsync(
-            () => Task.FromResult(board.Service<SearchIndexer>().IsComplete),
-            TimeSpan.FromSeconds(60),
-            "the index is read"
-        );
+        await Wait.UntilAsync(() => Task.FromResult(board.Service<SearchIndexer>().IsComplete), "the index is read");
         var why = await RefusedAsync(HttpStatusCode.UnprocessableEntity, Post(ann, topic, Links));
         Assert.Contains("no links; this one contains 2", why, StringComparison.Ordinal);
         Assert.Contains("until 2 of your posts are published (0 so far)", why, StringComparison.Ordinal);
         for (var i = 0; i < 2; i++)
             Assert.Equal(HttpStatusCode.Created, (await Post(ann, topic, $"A good post {i}")).StatusCode);
-        await Wait.UntilAsync(
-            async () => (await FileAsync(ann)).StatusCode == HttpStatusCode.Created,
-            TimeSpan.FromSeconds(60),
-            "they are no longer new"
-        );
-        await Wait.UntilAsync(
-            async () => (await Post(ann, topic, Links)).StatusCode == HttpStatusCode.Created,
-            TimeSpan.FromSeconds(60),
-            "with links too"
-        );
+        await Wait.UntilAsync(async () => (await FileAsync(ann)).StatusCode == HttpStatusCode.Created, "they are no longer new");
+        await Wait.UntilAsync(async () => (await Post(ann, topic, Links)).StatusCode == HttpStatusCode.Created, "with links too");
     }
 
     [Theory]

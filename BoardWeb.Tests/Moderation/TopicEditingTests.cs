@@ -12,8 +12,6 @@ public sealed class TopicEditingTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private const string Attack = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>";
 
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(30);
-
     [Theory]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task A_topic_that_its_author_renames_has_the_new_title_everywhere(string engine)
@@ -53,7 +51,6 @@ public sealed class TopicEditingTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Contains(title, await admin.GetStringAsync("/api/v1/decisions?limit=200"), StringComparison.Ordinal);
         await Wait.UntilAsync(
             async () => (await guest.GetStringAsync($"/search?q={title}")).Contains($"/t/{topic}", StringComparison.Ordinal),
-            Soon,
             "the search finds the new title"
         );
     }

@@ -46,7 +46,6 @@ public sealed class WordListTests(MariaDbStage mariaDb, MySqlStage mysql)
 
         await Wait.UntilAsync(
             async () => (await PostAsync(ann, topic, $"{word}!")).StatusCode == HttpStatusCode.UnprocessableEntity,
-            WordList.CacheDuration + TimeSpan.FromSeconds(10),
             "the other node knows the list"
         );
         var refused = await PostAsync(ann, topic, $"so **{word.ToLowerInvariant()}**, they said");
@@ -85,7 +84,6 @@ public sealed class WordListTests(MariaDbStage mariaDb, MySqlStage mysql)
         using var other = stage.B.Client(await TokenAsync(admin, "Bob"));
         await Wait.UntilAsync(
             async () => (await PostAsync(other, topic, word)).StatusCode == HttpStatusCode.Created,
-            WordList.CacheDuration + TimeSpan.FromSeconds(20),
             "the other node knows that it is off"
         );
     }
@@ -144,7 +142,6 @@ public sealed class WordListTests(MariaDbStage mariaDb, MySqlStage mysql)
         (await admin.PutAsJsonAsync($"/api/v1/accounts/{person}/role", new { role = Roles.Moderator })).EnsureSuccessStatusCode();
         await Wait.UntilAsync(
             async () => (await reader.GoAsync("/moderation/words")).QuerySelector("#add") is not null,
-            AccountCache.MaxAge + TimeSpan.FromSeconds(5),
             "a moderator sees the list"
         );
 

@@ -59,11 +59,7 @@ public sealed partial class BrowserTests
         await ShowAsync(bob, "whiteboard", fullPage: false);
 
         await bob.GetByLabel("History").FillAsync("200");
-        await Wait.UntilAsync(
-            async () => (await StateAsync(bob)).Count(b => b == '\n') == 2,
-            TimeSpan.FromSeconds(30),
-            "the first two shapes"
-        );
+        await Wait.UntilAsync(async () => (await StateAsync(bob)).Count(b => b == '\n') == 2, "the first two shapes");
         Assert.Empty(await BarriersAsync(ann, Wcag));
         Assert.DoesNotContain(_faults, fault => !fault.Contains("ERR_FAILED", StringComparison.Ordinal));
     }
@@ -153,7 +149,6 @@ public sealed partial class BrowserTests
         foreach (var page in pages)
             await Wait.UntilAsync(
                 async () => Convert.ToHexStringLower(SHA256.HashData(await StateAsync(page))) == hash,
-                TimeSpan.FromSeconds(60),
                 $"the page shows the result of {edits} edits"
             );
         if (shapes is not null)

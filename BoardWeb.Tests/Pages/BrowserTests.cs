@@ -132,7 +132,6 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
                 return shown.Contains("<img src=x onerror=alert(1)>", StringComparison.Ordinal)
                     && shown.Contains("and 3 more", StringComparison.Ordinal);
             },
-            TimeSpan.FromSeconds(20),
             "the page shows it"
         );
         Assert.StartsWith("0 ", shown, StringComparison.Ordinal);
@@ -520,7 +519,6 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
                 await page.GotoAsync("/c/general");
                 return await page.Locator($"#t-{topic}:not(.has-unread)").CountAsync() == 1;
             },
-            TimeSpan.FromSeconds(10),
             "the topic has no unread posts"
         );
 
@@ -991,7 +989,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
 
     /// <summary>Opens a page until it is shown. On a busy machine, the board can answer with an error page that reloads itself.</summary>
     private static Task VisitAsync(IPage page, string address) =>
-        Wait.UntilAsync(async () => (await page.GotoAsync(address))?.Status != 503, TimeSpan.FromSeconds(90), $"{address} is shown");
+        Wait.UntilAsync(async () => (await page.GotoAsync(address))?.Status != 503, $"{address} is shown");
 
     /// <summary>Waits until a page whose path starts with <paramref name="path"/> has loaded. Asks the page itself, because Playwright
     /// sometimes misses the load event.</summary>
@@ -1011,7 +1009,6 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
                     return false; // the page is still loading
                 }
             },
-            TimeSpan.FromMilliseconds(PageTimeout),
             $"the page {path}"
         );
 

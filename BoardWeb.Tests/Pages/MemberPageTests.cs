@@ -81,7 +81,6 @@ public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
                 shared = await ben.GoAsync(address);
                 return templates.Used > before && WithoutTokens(shared) == WithoutTokens(await plain.GoAsync(address));
             },
-            TimeSpan.FromSeconds(20),
             "Ben gets his own page from Ann's"
         );
         Assert.Equal(benId, ring.A.Service<DraftOwners>().Find(shared.QuerySelector("[name=Owner]")!.GetAttribute("value")));

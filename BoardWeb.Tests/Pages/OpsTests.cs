@@ -208,7 +208,6 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
                 await _node.Daemon.Recorder.RecordAsync(CancellationToken.None);
                 return _node.Daemon.History.NewestOf("n2") > 0;
             },
-            TimeSpan.FromSeconds(10),
             "n3 has the samples of n2"
         );
         _n2.Broken = true;
@@ -243,7 +242,6 @@ public sealed class OpsTests : IClassFixture<OpsTests.TwoNodes>
         // The page has no charts if the daemon misses its deadline.
         await Wait.UntilAsync(
             async () => (page = await browser.GoAsync("/ops")).QuerySelector("[data-points]") is not null,
-            TimeSpan.Zero,
             "the page has charts"
         );
         Assert.Equal(7 * nodes, page.QuerySelectorAll("[data-points]").Length);

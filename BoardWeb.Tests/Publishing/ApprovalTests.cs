@@ -24,8 +24,6 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
 {
     private const string Script = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>";
 
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(30);
-
     private static readonly string[] Events = ["post.created", "topic.created", "post.changed"];
 
     /// <summary>The two boards share a database server, so rows reach the other node at once.</summary>
@@ -89,10 +87,9 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
             Assert.Contains(open, (await back.NextPostAsync()).Data, StringComparison.Ordinal);
         }
         foreach (var http in new[] { bob, admin })
-            await Wait.UntilAsync(async () => (await SearchAsync(http, open)).Count == 1, Soon, "the search knows what is not kept back");
+            await Wait.UntilAsync(async () => (await SearchAsync(http, open)).Count == 1, "the search knows what is not kept back");
         await Wait.UntilAsync(
             () => Task.FromResult(receiver.Deliveries.Any(t => t.Body.Contains(open, StringComparison.Ordinal))),
-            Soon,
             "the receiver was told of it"
         );
         Assert.Equal(["post.created"], receiver.Deliveries.Select(t => t.Type));
@@ -167,7 +164,7 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
             StringComparison.Ordinal
         );
         foreach (var http in new[] { bob, admin })
-            await Wait.UntilAsync(async () => (await SearchAsync(http, word)).SequenceEqual([post]), Soon, "the search finds it");
+            await Wait.UntilAsync(async () => (await SearchAsync(http, word)).SequenceEqual([post]), "the search finds it");
         Assert.Contains(word, await guest.GetStringAsync($"/t/{topic}/feed"), StringComparison.Ordinal);
         Assert.Contains(
             $"/u/{bobsAccount}",
@@ -182,7 +179,6 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
             Assert.Equal(HttpStatusCode.OK, (await guest.GetAsync(address)).StatusCode);
         await Wait.UntilAsync(
             async () => (await guest.GetStringAsync("/c/general")).Contains(topic2.ToString(), StringComparison.Ordinal),
-            Soon,
             "the channel shows it to guests, who share a page for a moment"
         );
         Assert.Contains(
@@ -192,7 +188,6 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
         );
         await Wait.UntilAsync(
             async () => (await SearchAsync(bob, $"{word} opened")).SequenceEqual([post2]),
-            Soon,
             "the search finds it by its title"
         );
         await receiver.WaitAsync(5);
@@ -469,7 +464,6 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
         ).EnsureSuccessStatusCode();
         await Wait.UntilAsync(
             async () => (await moderator.GoAsync("/moderation/words")).QuerySelector("#add") is not null,
-            AccountCache.MaxAge + TimeSpan.FromSeconds(5),
             "a moderator sees the list"
         );
         var list = await moderator.SendAsync("#add", ("Word", word), ("Effect", "wait"), ("act", "list"));
@@ -571,11 +565,7 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
     {
         await using var board = await BoardNode.StartAsync(mariaDb.Server, "n7", s => s.Posts.NewMembers = new() { Wait = 2 });
         await board.ReadyAsync();
-        await Wait.UntilAsync(
-            () => Task.FromResult(board.Service<SearchIndexer>().IsComplete),
-            TimeSpan.FromSeconds(60),
-            "the index is read"
-        );
+        await Wait.UntilAsync(() => Task.FromResult(board.Service<SearchIndexer>().IsComplete), "the index is read");
         var (topic, name) = (await mariaDb.TopicAsync(), $"Ann {PageTests.Unique()}");
         using var admin = board.Client(mariaDb.Token);
         using var ann = board.Client(await mariaDb.MemberAsync(name));
@@ -621,7 +611,6 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
         Assert.Equal(1, await DecidedAsync(admin, second, "approve"));
         await Wait.UntilAsync(
             async () => await board.Service<SearchIndexer>().Index!.CountOfAsync(account, 9, CancellationToken.None) == 2,
-            Soon,
             "the index knows what was approved, and nothing else"
         );
         Assert.Equal(

@@ -38,7 +38,6 @@ public sealed class ErasureTests(MariaDbStage mariaDb, MySqlStage mysql)
         (await ann.PostAsJsonAsync($"/api/v1/posts/{post}/reports", new { reason = secret })).EnsureSuccessStatusCode();
         await Wait.UntilAsync(
             async () => (await ann.GetStringAsync($"/api/v1/search?q={edited}")).Contains(post.ToString(), StringComparison.Ordinal),
-            TimeSpan.FromSeconds(20),
             "the search knows it"
         );
         Assert.Equal(HttpStatusCode.OK, (await guest.GetAsync(Address(own))).StatusCode);
@@ -165,7 +164,6 @@ public sealed class ErasureTests(MariaDbStage mariaDb, MySqlStage mysql)
             }
             await Wait.UntilAsync(
                 async () => !(await ann.GetStringAsync($"/api/v1/search?q={edited}")).Contains(post.ToString(), StringComparison.Ordinal),
-                TimeSpan.FromSeconds(20),
                 "the search has forgotten it"
             );
         }
@@ -206,7 +204,6 @@ public sealed class ErasureTests(MariaDbStage mariaDb, MySqlStage mysql)
         ).EnsureSuccessStatusCode();
         await Wait.UntilAsync(
             async () => (await reader.GoAsync($"/p/{post}")).QuerySelector("#delete") is not null,
-            AccountCache.MaxAge + TimeSpan.FromSeconds(5),
             "a moderator may delete it"
         );
         Assert.Null((await reader.GoAsync($"/p/{post}")).QuerySelector($"a[href='/p/{post}/erase']"));
@@ -218,7 +215,6 @@ public sealed class ErasureTests(MariaDbStage mariaDb, MySqlStage mysql)
         ).EnsureSuccessStatusCode();
         await Wait.UntilAsync(
             async () => (await reader.GoAsync($"/p/{post}")).QuerySelector($"a[href='/p/{post}/erase']") is not null,
-            AccountCache.MaxAge + TimeSpan.FromSeconds(5),
             "an administrator may erase it"
         );
         var page = await reader.GoAsync($"/p/{post}/erase");

@@ -15,8 +15,6 @@ namespace Connect.BoardWeb.Tests.Publishing;
 /// <summary>Both boards use a real Redis server.</summary>
 public sealed class FileCacheTests(MariaDbStage ring) : IAsyncLifetime
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
-
     private LocalRedis _redis = null!;
     private CacheServer _server = null!;
 
@@ -119,7 +117,6 @@ public sealed class FileCacheTests(MariaDbStage ring) : IAsyncLifetime
                 await request();
                 return trace.Statements.Count == 0;
             },
-            Deadline,
             "a request without a query"
         );
 
@@ -134,7 +131,6 @@ public sealed class FileCacheTests(MariaDbStage ring) : IAsyncLifetime
         (ring.A.Daemon.Cache, ring.B.Daemon.Cache) = (layout, layout);
         await Wait.UntilAsync(
             () => Task.FromResult(new[] { ring.A, ring.B }.All(node => node.Service<FileCache>().IsOn == layout.Nodes.Count > 0)),
-            Deadline,
             "the boards have the layout"
         );
     }

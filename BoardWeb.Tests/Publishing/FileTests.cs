@@ -502,7 +502,6 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         using var sent = mariaDb.B.Client(token); // another node, which has not counted the earlier uploads
         await Wait.UntilAsync(
             async () => (await SendAsync(mariaDb.Admin(mariaDb.A), "any.txt", Large(1 << 20))).Status == HttpStatusCode.Created,
-            TimeSpan.FromSeconds(10),
             "places are given back"
         );
         // Incomplete uploads are not kept.

@@ -16,8 +16,6 @@ namespace Connect.BoardWeb.Tests.Publishing;
 /// <summary>Moderators move posts to new and existing topics.</summary>
 public sealed class PostMovingTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(30);
-
     [Theory]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Posts_of_a_split_topic_keep_everything_and_can_be_moved_back(string engine)
@@ -51,7 +49,6 @@ public sealed class PostMovingTests(MariaDbStage mariaDb, MySqlStage mysql)
         // The reaction can arrive first.
         await Wait.UntilAsync(
             async () => (await stream.NextPostAsync()).Data.Contains("moved to another topic", StringComparison.Ordinal),
-            TimeSpan.FromSeconds(10),
             "open pages show that the posts were moved"
         );
 
@@ -63,7 +60,6 @@ public sealed class PostMovingTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Contains(split.ToString(), await ann.GetStringAsync("/api/v1/channels/general/topics?limit=200"), StringComparison.Ordinal);
         await Wait.UntilAsync(
             async () => (await SearchAsync(ann, $"{word} about")).SequenceEqual([split]),
-            Soon,
             "the search finds the post only in the new topic"
         );
         Assert.Contains((await ann.GetFromJsonAsync<JsonElement>("/api/v1/notifications")).GetProperty("items").EnumerateArray(), n =>

@@ -55,7 +55,6 @@ public sealed class LiveTests(MariaDbStage ring, MySqlStage mysql)
         (await admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { hidden = true })).EnsureSuccessStatusCode();
         await Wait.UntilAsync(
             () => Task.FromResult(!ring.B.Service<TopicDirectory>().Known!.IsSeenBy(Viewer.Guest, topic)),
-            TimeSpan.FromSeconds(10),
             "the other board knows"
         );
         (await admin.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "among ourselves" })).EnsureSuccessStatusCode();
@@ -98,7 +97,6 @@ public sealed class LiveTests(MariaDbStage ring, MySqlStage mysql)
             (await admin.PutAsJsonAsync($"/api/v1/accounts/{account}/role", new { role })).EnsureSuccessStatusCode();
             await Wait.UntilAsync(
                 async () => (await ring.B.Service<AccountCache>().FindAsync(account, CancellationToken.None))?.Role == role,
-                AccountCache.MaxAge,
                 "the other board knows the role"
             );
         }
@@ -193,11 +191,7 @@ public sealed class LiveTests(MariaDbStage ring, MySqlStage mysql)
             await stream.NextAsync("ping");
             Assert.Equal(1, node.Service<BoardMetrics>().Subscribers.Value);
         }
-        await Wait.UntilAsync(
-            () => Task.FromResult(node.Service<BoardMetrics>().Subscribers.Value == 0),
-            TimeSpan.FromSeconds(5),
-            "the reader has gone"
-        );
+        await Wait.UntilAsync(() => Task.FromResult(node.Service<BoardMetrics>().Subscribers.Value == 0), "the reader has gone");
         using var http = ring.Admin(ring.A);
         (await http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "unheard" })).EnsureSuccessStatusCode();
         Assert.Equal(0, node.Service<BoardMetrics>().Arrivals.Value);

@@ -22,9 +22,6 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private const string Attack = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>";
 
-    /// <summary>A node may show a cached number for <see cref="NotificationCount.CacheDuration"/>. The rest is for slow machines.</summary>
-    private static readonly TimeSpan Soon = NotificationCount.CacheDuration + TimeSpan.FromSeconds(10);
-
     [Theory]
     [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
     public async Task A_topic_read_on_one_node_is_read_on_every_node(string engine)
@@ -50,7 +47,6 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
         reader.MoveTo(stage.B.Url);
         await Wait.UntilAsync(
             async () => (await reader.GoAsync($"/c/{channel}")).QuerySelector(".list .unread") is null,
-            TimeSpan.FromSeconds(10),
             "it is read on the other node"
         );
         await UnreadAsync(reader, channel, false);
@@ -233,11 +229,7 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
         await reader.SignUpAsync($"Patient {PageTests.Unique()}");
         var topic = await stage.TopicAsync();
         node.Daemon.Writable = false;
-        await Wait.UntilAsync(
-            () => Task.FromResult(node.Service<IWriteGate>().Closed is not null),
-            TimeSpan.FromSeconds(15),
-            "the node takes no writes"
-        );
+        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteGate>().Closed is not null), "the node takes no writes");
         reader.MoveTo(node.Url);
         var page = await reader.GoAsync($"/t/{topic}");
         Assert.Equal(HttpStatusCode.OK, reader.Status);
@@ -245,7 +237,7 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
         await reader.GoAsync("/notifications");
         Assert.Equal(HttpStatusCode.OK, reader.Status);
         var dropped = node.Service<BoardMetrics>().ReadMarksDropped;
-        await Wait.UntilAsync(() => Task.FromResult(dropped.Value > 0), TimeSpan.FromSeconds(10), "the note is dropped");
+        await Wait.UntilAsync(() => Task.FromResult(dropped.Value > 0), "the note is dropped");
         Assert.Equal(
             0,
             await stage.SqlAsync(c =>
@@ -267,18 +259,13 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.True(dropped.Value - before > 10 * ReadMarks.MaxWaiting, $"only {dropped.Value - before} were dropped");
 
         node.Daemon.Writable = true;
-        await Wait.UntilAsync(
-            () => Task.FromResult(node.Service<IWriteGate>().Closed is null),
-            TimeSpan.FromSeconds(15),
-            "the node takes writes"
-        );
+        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteGate>().Closed is null), "the node takes writes");
         await Wait.UntilAsync(
             async () =>
             {
                 await reader.GoAsync($"/t/{topic}");
                 return (await reader.GoAsync("/c/general")).QuerySelector($".list .unread[href*='{topic}']") is null;
             },
-            TimeSpan.FromSeconds(15),
             "the next page leaves another"
         );
     }
@@ -370,7 +357,6 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
             reader.MoveTo(node.Url);
             await Wait.UntilAsync(
                 async () => (await reader.GoAsync("/c/general")).QuerySelector(".notifications .count")?.TextContent == "2 new",
-                Soon,
                 "two are new"
             );
         }
@@ -386,12 +372,10 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
         reader.MoveTo(stage.A.Url);
         await Wait.UntilAsync(
             async () => (await reader.GoAsync("/c/general")).QuerySelector(".notifications .count") is null,
-            Soon,
             "they have been seen, on the other node"
         );
         await Wait.UntilAsync(
             async () => (await reader.GoAsync("/notifications")).QuerySelector(".notified .unread") is null,
-            Soon,
             "they are no longer new"
         );
         Assert.Equal(2, (await reader.GoAsync("/notifications")).QuerySelectorAll(".notified .title").Length);
@@ -593,7 +577,6 @@ public sealed class NotificationTests(MariaDbStage mariaDb, MySqlStage mysql)
         await Wait.UntilAsync(
             async () =>
                 (await reader.GoAsync("/channels")).QuerySelector($".list li:has(a[href='/c/{channel}']) .unread") is not null == expected,
-            TimeSpan.FromSeconds(10),
             $"the front page says {expected}"
         );
 

@@ -36,7 +36,6 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
             await Wait.UntilAsync(
                 async () =>
                     (await reader.GoAsync($"/t/{topic}")).QuerySelector("#here")!.TextContent.Contains(bob.Name, StringComparison.Ordinal),
-                TimeSpan.FromSeconds(20),
                 "the page has his name"
             );
         }
@@ -62,7 +61,6 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
                 return now.GetProperty("people").EnumerateArray().Select(p => p.GetProperty("name").GetString()).SequenceEqual([ann.Name])
                     && (now.GetProperty("more").GetInt32(), now.GetProperty("guests").GetInt32()) == (0, 1);
             },
-            TimeSpan.FromSeconds(20),
             "the API returns the same"
         );
         Assert.Equal(HttpStatusCode.NotFound, (await admin.GetAsync($"/api/v1/topics/{Guid.NewGuid()}/here")).StatusCode);
@@ -126,7 +124,6 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
                         last = updates;
                     return Task.FromResult(applies);
                 },
-                TimeSpan.FromSeconds(20),
                 "the setting applies"
             );
             await UntilAsync(anns, line => line.Contains(bob.Name, StringComparison.Ordinal) == shown);
@@ -162,11 +159,7 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
             using (var guest = await Listener.OpenAsync(mariaDb.A, $"/t/{topic}/live"))
             {
                 await UntilAsync(guest, line => line.Contains("1 guest", StringComparison.Ordinal));
-                await Wait.UntilAsync(
-                    () => Task.FromResult(mariaDb.A.Daemon.Relay.Calls > before.A),
-                    TimeSpan.FromSeconds(5),
-                    "the other node was told"
-                );
+                await Wait.UntilAsync(() => Task.FromResult(mariaDb.A.Daemon.Relay.Calls > before.A), "the other node was told");
             }
             var (after, end) = await QuietAsync();
             Assert.Equal(position, end);
@@ -178,7 +171,6 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
             // Other tests need what the later steps added.
             await Wait.UntilAsync(
                 () => Task.FromResult(new[] { mariaDb.A, mariaDb.B }.All(n => n.Service<IWriteGate>().HidesPrivatePlaces)),
-                TimeSpan.FromSeconds(20),
                 "both boards know the schema again"
             );
         }
@@ -202,8 +194,8 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
                     (last, same) = (now, now == last ? same + 1 : 0);
                     return same == 175; // at least 3.5 s, and longer if the machine is busy
                 },
-                TimeSpan.FromMinutes(5),
-                "it is quiet"
+                "it is quiet",
+                deadline: TimeSpan.FromMinutes(5)
             );
             return last;
         }
@@ -276,7 +268,6 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
                 told = answer!.Topics!.SingleOrDefault();
                 return told is not null;
             },
-            TimeSpan.FromSeconds(20),
             "the daemon returns it"
         );
         Assert.Equal((12, 1_000_000), (told!.People.Count, told.Guests));

@@ -16,8 +16,6 @@ namespace Connect.BoardWeb.Tests.Reading;
 /// <summary>Search on the whole board and within a topic.</summary>
 public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
-    private static readonly TimeSpan Soon = TimeSpan.FromSeconds(20);
-
     [Theory]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Search_on_every_node_reflects_new_edited_deleted_and_hidden_posts(string engine)
@@ -38,7 +36,7 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         )
             Assert.Equal(reply, await OnlyAsync(ann, found));
         // The other node has its own index.
-        await Wait.UntilAsync(async () => (await SearchAsync(admin, word)).Count == 2, Soon, "the other node finds both");
+        await Wait.UntilAsync(async () => (await SearchAsync(admin, word)).Count == 2, "the other node finds both");
         foreach (var not in new[] { $"\"{word} cafe\"", $"{word} -tokyo {title}", $"都東 {word}", $"{word} absent{word}" })
             Assert.Empty(await SearchAsync(admin, not));
         Assert.Equal(reply, Assert.Single(await SearchAsync(admin, word, topic)).GetProperty("post").GetProperty("id").GetGuid());
@@ -103,7 +101,7 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         (await ann.DeleteAsync($"/api/v1/posts/{posts[1]}")).EnsureSuccessStatusCode();
         (await admin.PatchAsJsonAsync($"/api/v1/topics/{hidden}", new { hidden = true })).EnsureSuccessStatusCode();
         var search = mariaDb.A.Service<BoardSearch>();
-        await Wait.UntilAsync(async () => (await PageAsync(null, 9, Identity.Guest)).Hits.Count == 3, Soon, "the posts are indexed");
+        await Wait.UntilAsync(async () => (await PageAsync(null, 9, Identity.Guest)).Hits.Count == 3, "the posts are indexed");
 
         var first = await PageAsync(null, 2, Identity.Guest);
         var second = await PageAsync(first.Next, 2, Identity.Guest);
@@ -127,7 +125,7 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         (await admin.PostAsJsonAsync("/api/v1/channels", new { slug, title = "A new channel" })).EnsureSuccessStatusCode();
         var topic = await mariaDb.TopicAsync("Tides", $"{word} first");
         var reply = await PostAsync(ann, topic, $"{word} second");
-        await Wait.UntilAsync(async () => (await SearchAsync(admin, word)).Count == 2, Soon, "both posts are indexed");
+        await Wait.UntilAsync(async () => (await SearchAsync(admin, word)).Count == 2, "both posts are indexed");
 
         Assert.Equal(reply, await OnlyAsync(admin, $"{word} from:\"{name}\""));
         Assert.Equal(reply, await OnlyAsync(admin, $"from:\"{name}\" in:general after:2026"));
@@ -141,11 +139,7 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
 
         (await admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { channel = slug })).EnsureSuccessStatusCode();
         Assert.Empty(await SearchAsync(admin, $"{word} in:general")); // at once
-        await Wait.UntilAsync(
-            async () => (await SearchAsync(admin, $"{word} in:{slug}")).Count == 2,
-            Soon,
-            "the index has the new channel"
-        );
+        await Wait.UntilAsync(async () => (await SearchAsync(admin, $"{word} in:{slug}")).Count == 2, "the index has the new channel");
 
         using var reader = new PlainBrowser(mariaDb.A.Url);
         var page = await reader.GoAsync($"/search?q={word}&channel={slug}&author={Uri.EscapeDataString(name)}&since=2026-01-01");
@@ -252,7 +246,6 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
                     "search index of this server cannot be used",
                     StringComparison.Ordinal
                 ),
-            Soon,
             "it says that the index cannot be used"
         );
     }
@@ -325,17 +318,16 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         var (topic, word, latest, at) = (await mariaDb.TopicAsync(), Word(), Word(), DateTimeOffset.UtcNow.AddDays(-1));
         using var admin = mariaDb.Admin(mariaDb.A);
         using var guest = mariaDb.A.Client();
-        await Wait.UntilAsync(() => Task.FromResult(indexer.IsComplete), Soon, "the index is read");
+        await Wait.UntilAsync(() => Task.FromResult(indexer.IsComplete), "the index is read");
         var posts = 0;
         using (var stop = new CancellationTokenSource())
         {
             var arriving = ArriveAsync(stop.Token);
             try
             {
-                await Wait.UntilAsync(() => Task.FromResult(!indexer.IsComplete), Soon, "the index waits");
+                await Wait.UntilAsync(() => Task.FromResult(!indexer.IsComplete), "the index waits");
                 await Wait.UntilAsync(
                     async () => (await guest.GetStringAsync($"/search?q={word}")).Contains("class=\"notice\"", StringComparison.Ordinal),
-                    Soon,
                     "the page says so"
                 );
                 // An attempt does not count if the posts arrived too slowly on a busy machine, so that indexing went on.
@@ -351,7 +343,6 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
                         }
                         return posts > before + 1 && (await SearchAsync(admin, latest)).Count == 0;
                     },
-                    Soon,
                     "posts arrive and are not in the index"
                 );
             }
@@ -362,8 +353,7 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
             }
         }
         await Wait.UntilAsync(
-            async () => indexer.IsComplete && (await SearchAsync(admin, word)).Count == Math.Min(posts, 50), // one page of results
-            Soon,
+            async () => indexer.IsComplete && (await SearchAsync(admin, word)).Count == Math.Min(posts, 50),
             "nothing more arrives, and the index is complete"
         );
 
@@ -414,14 +404,13 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
 
     private static async Task<Guid> OnlyAsync(HttpClient http, string q)
     {
-        await Wait.UntilAsync(async () => (await SearchAsync(http, q)).Count > 0, Soon, $"'{q}' is found");
+        await Wait.UntilAsync(async () => (await SearchAsync(http, q)).Count > 0, $"'{q}' is found");
         return Assert.Single(await SearchAsync(http, q)).GetProperty("post").GetProperty("id").GetGuid();
     }
 
     private static Task CreateAsync(HttpClient http, string q, string body) =>
         Wait.UntilAsync(
             async () => await SearchAsync(http, q) is [var hit] && hit.GetProperty("post").GetProperty("body").GetString() == body,
-            Soon,
             $"'{q}' is found, and nothing else"
         );
 }

@@ -77,7 +77,6 @@ public sealed class TopicListTests(MariaDbStage mariaDb, MySqlStage mysql)
             async () =>
                 (await reader.GoAsync("/")).QuerySelector(".tabs a[href='/unread'] .number") is { } number
                 && int.Parse(number.TextContent) >= 4,
-            TimeSpan.FromSeconds(10),
             "four unread topics"
         );
         var visited = new List<string>();
@@ -101,7 +100,6 @@ public sealed class TopicListTests(MariaDbStage mariaDb, MySqlStage mysql)
                 await reader.GoAsync("/unread?handler=next&stay=1");
                 return reader.Status == HttpStatusCode.NoContent && pages.All(p => p.QuerySelector("#next-unread") is null);
             },
-            TimeSpan.FromSeconds(10),
             "nothing is offered when everything has been read"
         );
     }
@@ -222,7 +220,6 @@ public sealed class TopicListTests(MariaDbStage mariaDb, MySqlStage mysql)
                 async () =>
                     (await mariaDb.B.Service<TopicActivityReader>().OfAsync([topic], CancellationToken.None))[topic].Participants[0].Name
                     == expected,
-                TimeSpan.FromSeconds(10),
                 $"the author is called {expected}"
             );
     }

@@ -66,11 +66,7 @@ public sealed class BoardNode : IAsyncDisposable
     public static async Task<string> CreateRingAsync(Server server, string name = "n1")
     {
         var (settings, file) = (SettingsFor(server, name, server.Folder), Path.Combine(server.Folder, "token"));
-        await Wait.UntilAsync(
-            async () => (await RingCreator.CreateAsync(settings, file)).Length > 0,
-            TimeSpan.FromSeconds(90),
-            "the ring is created"
-        );
+        await Wait.UntilAsync(async () => (await RingCreator.CreateAsync(settings, file)).Length > 0, "the ring is created");
         return (await File.ReadAllTextAsync(file)).Trim();
     }
 
@@ -136,7 +132,6 @@ public sealed class BoardNode : IAsyncDisposable
                 using var http = Client();
                 return (await http.GetAsync("/health/ready")).IsSuccessStatusCode;
             },
-            TimeSpan.FromSeconds(15),
             $"{Settings.Name} is ready"
         );
 

@@ -218,7 +218,7 @@ public sealed partial class BoardTour(BoardNode node, string token, WebhookRecei
             while (!(await stream.NextAsync("post")).Data.Contains($"{post}", StringComparison.Ordinal)) { }
         });
         foreach (var (place, isThere) in places)
-            await TryAsync($"a new post is {place}", () => Wait.UntilAsync(isThere, Soon, place));
+            await TryAsync($"a new post is {place}", () => Wait.UntilAsync(isThere, place));
     }
 
     private async Task SignUpAsync()

@@ -143,7 +143,6 @@ public sealed class Server : IAsyncDisposable
                 await database.RunAsync(c => Dapper.SqlMapper.ExecuteScalar<int?>(c, "SELECT COUNT(*) FROM post"), TimeSpan.FromSeconds(1));
                 return true;
             },
-            TimeSpan.FromSeconds(30),
             "the server answers"
         );
     }
@@ -160,14 +159,14 @@ public sealed class Server : IAsyncDisposable
 /// <summary>Waits until a condition is true, with a deadline.</summary>
 public static class Wait
 {
-    /// <summary>A deadline only ends a test that hangs. Shorter ones are raised to this, because machines can be slow.</summary>
-    private static readonly TimeSpan LeastDeadline = TimeSpan.FromSeconds(90);
+    /// <summary>Only ends a test that hangs.</summary>
+    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
 
-    public static async Task UntilAsync(Func<Task<bool>> condition, TimeSpan atMost, string what)
+    public static async Task UntilAsync(Func<Task<bool>> condition, string what, TimeSpan? deadline = null)
     {
         var began = Stopwatch.GetTimestamp();
         Exception? last = null;
-        while (Stopwatch.GetElapsedTime(began) < (atMost > LeastDeadline ? atMost : LeastDeadline))
+        while (Stopwatch.GetElapsedTime(began) < (deadline ?? Deadline))
         {
             try
             {

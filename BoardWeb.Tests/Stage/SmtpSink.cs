@@ -72,7 +72,6 @@ public sealed class SmtpSink : IMessageStore, IMailboxFilter, IUserAuthenticator
                 Task.FromResult(
                     (found = To(address).Find(m => m.Subject?.Contains(subject, StringComparison.Ordinal) == true)) is not null
                 ),
-            TimeSpan.FromSeconds(60),
             $"a mail to {address}"
         );
         return found!;

@@ -103,7 +103,6 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
     public Task ClocksAgreeAsync() =>
         Wait.UntilAsync(
             () => Task.FromResult(new[] { A, B }.All(board => Uuid7.TimeOf(board.Service<Uuid7>().Next()) <= DateTimeOffset.UtcNow)),
-            Uuid7.MaxDrift,
             "the ids of both boards have the real time"
         );
 

@@ -76,11 +76,7 @@ public sealed class WebhookReceiver : IAsyncDisposable
 
     /// <summary>Waits until it has this number of deliveries.</summary>
     public Task WaitAsync(int count) =>
-        Wait.UntilAsync(
-            () => Task.FromResult(Deliveries.Count >= count),
-            TimeSpan.FromSeconds(60),
-            $"{count} deliveries (there are {Deliveries.Count})"
-        );
+        Wait.UntilAsync(() => Task.FromResult(Deliveries.Count >= count), $"{count} deliveries (there are {Deliveries.Count})");
 
     public async ValueTask DisposeAsync()
     {

@@ -48,7 +48,6 @@ public sealed class FailureTests(MariaDbStage ring)
         );
         await Wait.UntilAsync(
             async () => (await http.GetAsync("/health/ready")).StatusCode == HttpStatusCode.ServiceUnavailable,
-            TimeSpan.FromSeconds(5),
             "not ready"
         );
         var answer = await page;
@@ -68,7 +67,6 @@ public sealed class FailureTests(MariaDbStage ring)
         await Wait.UntilAsync(
             async () =>
                 (await http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "back" })).StatusCode == HttpStatusCode.Created,
-            TimeSpan.FromSeconds(15),
             "posts are taken again"
         );
         Assert.Equal(HttpStatusCode.OK, (await retrying.GetAsync("/c/general")).StatusCode);
@@ -90,11 +88,7 @@ public sealed class FailureTests(MariaDbStage ring)
         Assert.True(node.Service<IWriteGate>().HidesPrivatePlaces);
         // A restarted daemon has not heard of the others yet.
         (node.Daemon.Broken, node.Daemon.Writable, node.Daemon.SchemaStep) = (false, false, 1);
-        await Wait.UntilAsync(
-            () => Task.FromResult(node.Service<IWriteGate>().SchemaStep == 1),
-            TimeSpan.FromSeconds(20),
-            "the board knows what its daemon says"
-        );
+        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteGate>().SchemaStep == 1), "the board knows what its daemon says");
         Assert.True(node.Service<IWriteGate>().HidesPrivatePlaces);
 
         Task NotReadyAsync(string reason) =>
@@ -105,7 +99,6 @@ public sealed class FailureTests(MariaDbStage ring)
                     return answer.StatusCode == HttpStatusCode.ServiceUnavailable
                         && (await answer.Content.ReadAsStringAsync()).Contains(reason, StringComparison.Ordinal);
                 },
-                TimeSpan.FromSeconds(15),
                 $"not ready: {reason}"
             );
     }
@@ -124,15 +117,10 @@ public sealed class FailureTests(MariaDbStage ring)
         node.Daemon.Writable = false;
         await Wait.UntilAsync(
             async () => (await http.GetAsync("/api/v1/channels")).StatusCode == HttpStatusCode.ServiceUnavailable,
-            TimeSpan.FromSeconds(10),
             "503 while it takes no writes"
         );
         node.Daemon.Writable = true;
-        await Wait.UntilAsync(
-            async () => (await http.GetAsync("/api/v1/channels")).StatusCode == HttpStatusCode.Unauthorized,
-            TimeSpan.FromSeconds(10),
-            "401 again"
-        );
+        await Wait.UntilAsync(async () => (await http.GetAsync("/api/v1/channels")).StatusCode == HttpStatusCode.Unauthorized, "401 again");
     }
 
     [Fact]
@@ -168,7 +156,6 @@ public sealed class FailureTests(MariaDbStage ring)
         var created = RingCreator.CreateAsync(BoardNode.SettingsFor(server, "n1", server.Folder), Path.Combine(server.Folder, "token"));
         await Wait.UntilAsync(
             async () => created.IsCompleted || await SqlAsync(c => c.ExecuteScalar<int>(Waiting)) > 0,
-            TimeSpan.FromSeconds(20),
             "the ring waits to be saved for longer than a post would"
         );
         await SqlAsync(c => c.Execute("UNLOCK TABLES"));

@@ -52,7 +52,6 @@ public sealed class GuestPageCacheTests(MariaDbStage ring)
                 (await admin.PostAsJsonAsync($"/api/v1/topics/{other}/posts", new { body = "elsewhere" })).EnsureSuccessStatusCode();
                 return (await ReadAsync(guest, $"/t/{topic}")).Answer.Headers.Age is not null;
             },
-            TimeSpan.FromSeconds(20),
             "a page stays in the cache while people post in another topic"
         );
         for (var i = 0; i < 5; i++)
@@ -140,7 +139,6 @@ public sealed class GuestPageCacheTests(MariaDbStage ring)
                 inARow = trace.Statements.Count == 0 ? inARow + 1 : 0;
                 return inARow == 3;
             },
-            TimeSpan.FromSeconds(20),
             "three pages in a row need no statement"
         );
     }

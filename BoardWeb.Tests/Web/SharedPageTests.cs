@@ -70,7 +70,7 @@ public sealed class SharedPageTests
         await site.HasAsync(requests: 2, renderings: 1);
         await leaves.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
-        await Wait.UntilAsync(() => Task.FromResult(site.Disconnects == 1), TimeSpan.FromSeconds(5), "the server notices it");
+        await Wait.UntilAsync(() => Task.FromResult(site.Disconnects == 1), "the server notices it");
         site.Finish();
         Assert.Equal((HttpStatusCode.OK, "old"), await second);
         Assert.Equal(1, site.Renderings);
@@ -117,7 +117,6 @@ public sealed class SharedPageTests
                 site.Time.Advance(TimeSpan.FromSeconds(1));
                 return Task.FromResult(answers.TrueForAll(a => a.IsCompleted));
             },
-            TimeSpan.FromSeconds(5),
             "all requests have ended"
         );
         Assert.All(await Task.WhenAll(answers), a => Assert.Equal(HttpStatusCode.ServiceUnavailable, a.Status));
@@ -197,7 +196,6 @@ public sealed class SharedPageTests
         public Task HasAsync(int requests, int renderings) =>
             Wait.UntilAsync(
                 () => Task.FromResult(Volatile.Read(ref _requests) == requests && Renderings == renderings),
-                TimeSpan.FromSeconds(5),
                 $"{requests} requests have arrived"
             );
 

@@ -82,9 +82,8 @@ public sealed class EndpointSecurityTests : IAsyncLifetime
     /// <summary>Otherwise status would say that the server is down, also if only the daemon's account was deleted.</summary>
     [Fact]
     public async Task A_daemon_that_waits_for_its_database_server_says_why() =>
-        await Eventually.IsTrueAsync(
-            async () => (await _daemon.ReadAsync<NodeReport>("/v1/node")).Why.EndsWith("refuses connections", StringComparison.Ordinal),
-            TimeSpan.FromSeconds(20)
+        await Eventually.IsTrueAsync(async () =>
+            (await _daemon.ReadAsync<NodeReport>("/v1/node")).Why.EndsWith("refuses connections", StringComparison.Ordinal)
         );
 
     private Task<HttpStatusCode> CallAsync(string method, string path, AuthenticationHeaderValue? authorization, string? body) =>

@@ -68,18 +68,14 @@ public sealed class MemberAddressCheckTests(TestServers servers)
         await source.WriteAsync(3);
         await AllowAsync(Elsewhere);
         await RingStories.PointAsync(replica, source);
-        await Eventually.IsTrueAsync(async () => (await source.Log()).Contains("connect_replication", StringComparison.Ordinal), Deadline);
+        await Eventually.IsTrueAsync(async () => (await source.Log()).Contains("connect_replication", StringComparison.Ordinal));
         Assert.NotEqual(await source.DigestAsync(), await replica.DigestAsync());
 
         var member = Member("n2", Here);
         var view = new NoMembership { Current = new(1, [member with { Facts = member.Facts with { MysqlPort = source.Port } }]) };
         var logins = new LoginCheck(replica.Settings, replica.Accounts, view, RingCommands.InFolder("r"), (_, _, _) => Task.CompletedTask);
-        await Eventually.IsTrueAsync(
-            async () =>
-                (await logins.RunAsync(Cancel)).Problems.Any(p =>
-                    p.Fix.StartsWith("on n2: set database:membersOnly", StringComparison.Ordinal)
-                ),
-            Deadline
+        await Eventually.IsTrueAsync(async () =>
+            (await logins.RunAsync(Cancel)).Problems.Any(p => p.Fix.StartsWith("on n2: set database:membersOnly", StringComparison.Ordinal))
         );
 
         await AllowAsync(Here);

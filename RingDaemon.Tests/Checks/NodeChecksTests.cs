@@ -60,8 +60,7 @@ public sealed class NodeChecksTests
             return check.Runs > 2;
         });
 
-    private static async Task UntilAsync(Func<bool> condition) =>
-        Assert.True(await Eventually.TrueAsync(condition, TimeSpan.Zero, TestContext.Current.CancellationToken));
+    private static async Task UntilAsync(Func<bool> condition) => await Eventually.IsTrueAsync(condition);
 
     /// <summary>Gives one answer after the other, and then the last one again. It never ends if an answer is null.</summary>
     private sealed class FakeCheck(params Func<CheckResult?>[] answers) : INodeCheck

@@ -54,21 +54,18 @@ public sealed class SilentDiskCheckTests
             );
             Assert.Empty((await check.RunAsync(Cancel)).Problems);
             server.Asked = _ => throw new DatabaseUnavailableException("it did not answer");
-            await Eventually.IsTrueAsync(
-                async () =>
-                {
-                    await own.LookAsync(Cancel);
-                    return own.FaultBesidesTables is not null;
-                },
-                Soon
-            );
+            await Eventually.IsTrueAsync(async () =>
+            {
+                await own.LookAsync(Cancel);
+                return own.FaultBesidesTables is not null;
+            });
             for (var run = 0; run < 8; run++)
                 Assert.Empty((await check.RunAsync(Cancel)).Problems); // it waits, but not for the disk
 
             await RunAsync("fsfreeze", "--freeze", data);
             await writer.StandardInput.WriteLineAsync("begin");
             RingProblem? found = null;
-            await Eventually.IsTrueAsync(async () => (found = (await check.RunAsync(Cancel)).Problems.SingleOrDefault()) is not null, Soon);
+            await Eventually.IsTrueAsync(async () => (found = (await check.RunAsync(Cancel)).Problems.SingleOrDefault()) is not null);
             Assert.Equal(("n2", RingProblem.SilentDisk), (found!.Node, found.Problem));
 
             await RunAsync("fsfreeze", "--unfreeze", data);

@@ -238,32 +238,24 @@ public abstract class AdministratorStories(TestRing ring)
 
     /// <summary>Rows that were damaged before the difference was found are replaced soon after the node has returned.</summary>
     private async Task EqualAtLastAsync() =>
-        Assert.True(
-            await Eventually.TrueAsync(
-                async _ => (await ring.AskDaemonAsync<ChecksumReport>(HttpMethod.Get, "n1", "/v1/checksum")).Equal,
-                TimeSpan.FromSeconds(60),
-                TimeSpan.FromMilliseconds(200),
-                Cancel
-            ),
-            $"rows differ. {Evidence.Keep(ring.Local.Folder)}"
+        await Eventually.RowsAsync(
+            async () => (await ring.AskDaemonAsync<ChecksumReport>(HttpMethod.Get, "n1", "/v1/checksum")).Equal,
+            () => $"rows differ. {Evidence.Keep(ring.Local.Folder)}",
+            pause: TimeSpan.FromMilliseconds(200)
         );
 
     /// <summary>While a server ignores changes of accounts, for a few seconds, new ones do not arrive.</summary>
     private async Task AccountArrivesAsync()
     {
         var number = 0;
-        Assert.True(
-            await Eventually.TrueAsync(
-                async _ =>
-                {
-                    await ring.Administrator("n1").ExecuteAsync($"CREATE USER later{number++}");
-                    return await ring.Administrator("n2").ScalarAsync<long>("SELECT COUNT(*) FROM mysql.user WHERE User LIKE 'later%'") > 0;
-                },
-                TimeSpan.FromSeconds(60),
-                TimeSpan.FromMilliseconds(500),
-                Cancel
-            ),
-            "changes of accounts are not replicated any more"
+        await Eventually.IsTrueAsync(
+            async () =>
+            {
+                await ring.Administrator("n1").ExecuteAsync($"CREATE USER later{number++}");
+                return await ring.Administrator("n2").ScalarAsync<long>("SELECT COUNT(*) FROM mysql.user WHERE User LIKE 'later%'") > 0;
+            },
+            () => "changes of accounts are not replicated any more",
+            pause: TimeSpan.FromMilliseconds(500)
         );
     }
 }

@@ -67,14 +67,7 @@ public sealed class BrokenLinkStories(NamespacedRing ring) : IClassFixture<Names
             var blocked = await ring.UntilAsync(s => s.Warnings.Count(IsAboutUdp) == ring.Names.Count, "every node warns");
             Assert.Contains(blocked.Warnings, w => IsAboutUdp(w) && w.Fix.Contains("UDP port", StringComparison.Ordinal));
             var exchanged = await ExchangesAsync();
-            Assert.True(
-                await Eventually.TrueAsync(
-                    async _ => await ExchangesAsync() > exchanged + 50,
-                    TimeSpan.Zero,
-                    TimeSpan.FromMilliseconds(500),
-                    Cancel
-                )
-            );
+            await Eventually.IsTrueAsync(async () => await ExchangesAsync() > exchanged + 50, pause: TimeSpan.FromMilliseconds(500));
             // A busy machine can cause a suspicion. RingStoryTests shows with a simulated clock that the missing UDP causes none.
             await ring.UntilAsync(
                 s => s.Healthy && s.Warnings.Any(IsAboutUdp) && IsClosedOverAll(["n1", "n2", "n3", "n4"])(s),
@@ -217,8 +210,7 @@ public sealed class BrokenLinkStories(NamespacedRing ring) : IClassFixture<Names
                     text = await answer.Content.ReadAsStringAsync(Cancel);
                     return answer.IsSuccessStatusCode && until?.Invoke(JsonNode.Parse(text)!) != false;
                 },
-                TimeSpan.FromMinutes(2),
-                () => Task.FromResult(text)
+                () => text
             );
             return JsonNode.Parse(text)!;
         }
@@ -246,18 +238,15 @@ public sealed class BrokenLinkStories(NamespacedRing ring) : IClassFixture<Names
     {
         var hashes = new HashSet<string>();
         foreach (var node in ring.Names)
-            await Eventually.IsTrueAsync(
-                async () =>
-                {
-                    using var answer = await ring.GetAsync($"{ring.BoardOf(node)}/t/{topic}/drawing/state");
-                    var state = answer.IsSuccessStatusCode ? JsonNode.Parse(await answer.Content.ReadAsStringAsync(Cancel)) : null;
-                    if ((int?)state?["edits"] != edits)
-                        return false;
-                    hashes.Add((string)state!["hash"]!);
-                    return true;
-                },
-                TimeSpan.FromMinutes(2)
-            );
+            await Eventually.IsTrueAsync(async () =>
+            {
+                using var answer = await ring.GetAsync($"{ring.BoardOf(node)}/t/{topic}/drawing/state");
+                var state = answer.IsSuccessStatusCode ? JsonNode.Parse(await answer.Content.ReadAsStringAsync(Cancel)) : null;
+                if ((int?)state?["edits"] != edits)
+                    return false;
+                hashes.Add((string)state!["hash"]!);
+                return true;
+            });
         return Assert.Single(hashes);
     }
 

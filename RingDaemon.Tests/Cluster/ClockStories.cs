@@ -49,12 +49,9 @@ public abstract class ClockStories(TestRing ring)
     }
 
     private Task UntilAloneAsync() =>
-        Eventually.IsTrueAsync(
-            async () =>
-                (await ring.AskDaemonAsync<NodeReport>(HttpMethod.Get, "n3", "/v1/node")).Members.Count(m =>
-                    m.State == NodeState.Unreachable
-                ) == 2,
-            TimeSpan.Zero
+        Eventually.IsTrueAsync(async () =>
+            (await ring.AskDaemonAsync<NodeReport>(HttpMethod.Get, "n3", "/v1/node")).Members.Count(m => m.State == NodeState.Unreachable)
+            == 2
         );
 
     private async Task SetClockAsync(int seconds)

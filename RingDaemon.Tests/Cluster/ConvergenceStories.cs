@@ -99,8 +99,8 @@ public abstract class ConvergenceStories(TestRing ring)
         {
             using var database = Server(node);
             (long, long) found = default;
-            await Eventually.TrueAsync(
-                async _ =>
+            await Eventually.RowsAsync(
+                async () =>
                     (
                         found = await database.RunAsync(
                             c =>
@@ -111,9 +111,8 @@ public abstract class ConvergenceStories(TestRing ring)
                             Cancel
                         )
                     ) == (times * 1200, times * 240),
-                TimeSpan.FromSeconds(30),
-                TimeSpan.FromMilliseconds(200),
-                Cancel
+                () => $"{found} were found",
+                pause: TimeSpan.FromMilliseconds(200)
             );
             Assert.Equal((times * 1200L, times * 240L), found);
         }
@@ -138,14 +137,10 @@ public abstract class ConvergenceStories(TestRing ring)
         )!;
         var key = Guid.Parse((string)made["postId"]!).ToString("N");
         foreach (var node in ring.Names)
-            Assert.True(
-                await Eventually.TrueAsync(
-                    async _ => await BodyAsync(node, key) == "a secret",
-                    TimeSpan.FromSeconds(20),
-                    TimeSpan.FromMilliseconds(200),
-                    Cancel
-                ),
-                node
+            await Eventually.RowsAsync(
+                async () => await BodyAsync(node, key) == "a secret",
+                () => node,
+                pause: TimeSpan.FromMilliseconds(200)
             );
         await ring.KillAsync("n2");
         await ring.RingOfAsync("n1", "n3");
@@ -159,14 +154,10 @@ public abstract class ConvergenceStories(TestRing ring)
         await IsErasedAsync("n2");
         await ring.EqualAsync();
         // The entry follows after the other tables.
-        Assert.True(
-            await Eventually.TrueAsync(
-                async _ => await HasErasedAsync("n2"),
-                TimeSpan.FromSeconds(20),
-                TimeSpan.FromMilliseconds(200),
-                Cancel
-            ),
-            "n2 has erased nothing"
+        await Eventually.RowsAsync(
+            async () => await HasErasedAsync("n2"),
+            () => "n2 has erased nothing",
+            pause: TimeSpan.FromMilliseconds(200)
         );
 
         async Task<bool> HasErasedAsync(string node) =>
@@ -175,14 +166,10 @@ public abstract class ConvergenceStories(TestRing ring)
                 .Any(e => (string?)e!["action"] == "erase");
 
         async Task IsErasedAsync(string node) =>
-            Assert.True(
-                await Eventually.TrueAsync(
-                    async _ => await BodyAsync(node, key) == "",
-                    TimeSpan.FromSeconds(20),
-                    TimeSpan.FromMilliseconds(200),
-                    Cancel
-                ),
-                $"{node} still has it"
+            await Eventually.RowsAsync(
+                async () => await BodyAsync(node, key) == "",
+                () => $"{node} still has it",
+                pause: TimeSpan.FromMilliseconds(200)
             );
     }
 
@@ -276,7 +263,7 @@ public abstract class ConvergenceStories(TestRing ring)
     private async Task RepairsMissingRowAsync()
     {
         var already = ring.AcknowledgedPosts;
-        Assert.True(await Eventually.TrueAsync(() => ring.AcknowledgedPosts > already + 20, TimeSpan.FromSeconds(20), Cancel));
+        await Eventually.IsTrueAsync(() => ring.AcknowledgedPosts > already + 20);
         await ring.EqualAsync();
 
         var key = Guid.CreateVersion7(DateTimeOffset.UtcNow.AddDays(-40)).ToString("N");

@@ -63,14 +63,7 @@ public abstract class DisasterStories(TestRing ring)
         await using (var everywhere = new SteadyPosts(ring, postsPerSecond: 10))
         await using (var onN2 = new SteadyPosts(ring, postsPerSecond: 20, "n2"))
         {
-            Assert.True(
-                await Eventually.TrueAsync(
-                    _ => Task.FromResult(ring.AcknowledgedPosts > posted + 30),
-                    TimeSpan.FromSeconds(30),
-                    TimeSpan.FromMilliseconds(20),
-                    Cancel
-                )
-            );
+            await Eventually.IsTrueAsync(() => Task.FromResult(ring.AcknowledgedPosts > posted + 30));
             await ring.Administrator("n2").ExecuteAsync(ring.Engine == Engine.MariaDB ? "RESET MASTER" : "RESET BINARY LOGS AND GTIDS");
             await ring.UntilAsync(_ => ring.Local.Description.Node("n2").ServerId != retired, "n2 has a new identity", from: "n1");
             await onN2.StopAsync();
@@ -104,16 +97,12 @@ public abstract class DisasterStories(TestRing ring)
         await ring.BeginAsync();
         // If an earlier story repaired n1, n1 measures n3's absence from its old position until its next check, which comes every ten
         // seconds.
-        Assert.True(
-            await Eventually.TrueAsync(
-                async _ =>
-                    !(await AuditAsync("n1")).Any(e =>
-                        e.Action == "repair this server" && e.At > DateTimeOffset.UtcNow - TimeSpan.FromSeconds(15)
-                    ),
-                TimeSpan.FromSeconds(30),
-                TimeSpan.FromMilliseconds(500),
-                Cancel
-            )
+        await Eventually.IsTrueAsync(
+            async () =>
+                !(await AuditAsync("n1")).Any(e =>
+                    e.Action == "repair this server" && e.At > DateTimeOffset.UtcNow - TimeSpan.FromSeconds(15)
+                ),
+            pause: TimeSpan.FromMilliseconds(500)
         );
         await ring.KillAsync("n3");
         await ring.RingOfAsync("n1", "n2");
@@ -123,19 +112,13 @@ public abstract class DisasterStories(TestRing ring)
         var logged = await LoggedAsync("n2");
         await PurgeAsync("n2");
         // n2 announces its purged logs to the others; n3 learns it when it returns.
-        Assert.True(
-            await Eventually.TrueAsync(
-                async _ =>
-                    (await ring.AskDaemonAsync<MembersReport>(HttpMethod.Get, "n1", "/v1/members"))
-                        .Members.Single(m => m.Name == "n2")
-                        .Floor
-                        is { } floor
-                    && GtidSet.Parse(ring.Engine, floor).Contains(logged),
-                TimeSpan.FromSeconds(20),
-                TimeSpan.FromMilliseconds(100),
-                Cancel
-            ),
-            "n1 does not know what n2 has purged"
+        await Eventually.IsTrueAsync(
+            async () =>
+                (await ring.AskDaemonAsync<MembersReport>(HttpMethod.Get, "n1", "/v1/members")).Members.Single(m => m.Name == "n2").Floor
+                    is { } floor
+                && GtidSet.Parse(ring.Engine, floor).Contains(logged),
+            () => "n1 does not know what n2 has purged",
+            pause: TimeSpan.FromMilliseconds(100)
         );
         var away = (
             await ring.UntilAsync(
@@ -191,19 +174,15 @@ public abstract class DisasterStories(TestRing ring)
         await ring.Local.StartAsync(node, SilentProgress.Instance, patience: null, Cancel);
         var note = Path.Combine(ring.Local.Folder.Node(node).State, ResyncFile.File);
         var begun = false;
-        Assert.True(
-            await Eventually.TrueAsync(
-                _ =>
-                {
-                    var now = Step();
-                    begun |= now is not null;
-                    return Task.FromResult(now >= step || (begun && now is null));
-                },
-                TimeSpan.FromSeconds(30),
-                TimeSpan.FromMilliseconds(1),
-                Cancel
-            ),
-            $"{node} did not come to {step}"
+        await Eventually.IsTrueAsync(
+            () =>
+            {
+                var now = Step();
+                begun |= now is not null;
+                return Task.FromResult(now >= step || (begun && now is null));
+            },
+            () => $"{node} did not come to {step}",
+            pause: TimeSpan.FromMilliseconds(1)
         );
         await ring.KillAsync(node, Target.Daemon);
         // Setting a position takes a few milliseconds, so the daemon may finish this step before the signal arrives.
@@ -353,27 +332,23 @@ public abstract class DisasterStories(TestRing ring)
             [.. c.Query("SHOW BINARY LOGS").Cast<IDictionary<string, object>>().Select(log => (string)log["Log_name"])];
         var newest = (await server.RunAsync(Logs, Deadline, Cancel))[^1];
         await server.RunAsync(c => c.Execute("SET GLOBAL binlog_expire_logs_seconds = 1"), Deadline, Cancel);
-        Assert.True(
-            await Eventually.TrueAsync(
-                async cancel =>
-                {
-                    return await server.RunAsync(
-                        c =>
-                        {
-                            c.Execute("FLUSH BINARY LOGS");
-                            if (ring.Engine == Engine.MariaDB)
-                                c.Execute("PURGE BINARY LOGS TO @last", new { last = Logs(c)[^1] });
-                            return string.CompareOrdinal(Logs(c)[0], newest) > 0;
-                        },
-                        Deadline,
-                        cancel
-                    );
-                },
-                TimeSpan.FromSeconds(30),
-                TimeSpan.FromSeconds(1.5),
-                Cancel
-            ),
-            $"{node} kept its logs"
+        await Eventually.IsTrueAsync(
+            async () =>
+            {
+                return await server.RunAsync(
+                    c =>
+                    {
+                        c.Execute("FLUSH BINARY LOGS");
+                        if (ring.Engine == Engine.MariaDB)
+                            c.Execute("PURGE BINARY LOGS TO @last", new { last = Logs(c)[^1] });
+                        return string.CompareOrdinal(Logs(c)[0], newest) > 0;
+                    },
+                    Deadline,
+                    Cancel
+                );
+            },
+            () => $"{node} kept its logs",
+            pause: TimeSpan.FromSeconds(1.5)
         );
         await server.RunAsync(c => c.Execute("SET GLOBAL binlog_expire_logs_seconds = 604800"), Deadline, Cancel);
     }

@@ -65,63 +65,51 @@ public abstract class HeartbeatStories(TestRing ring)
     }
 
     private Task PageIsShownAsync(string board) =>
-        Eventually.IsTrueAsync(
-            async () =>
-            {
-                using var page = await ring.GetAsync(board + "/");
-                return page.StatusCode == HttpStatusCode.OK;
-            },
-            TimeSpan.Zero
-        );
+        Eventually.IsTrueAsync(async () =>
+        {
+            using var page = await ring.GetAsync(board + "/");
+            return page.StatusCode == HttpStatusCode.OK;
+        });
 
     /// <summary>Reads pages for <see cref="ShortestLock"/>, and then until the last <see cref="PagesInARow"/> were all shown.</summary>
     private async Task PeopleCanReadAsync(string board)
     {
         var (reading, sincePage, inARow) = (Stopwatch.StartNew(), Stopwatch.StartNew(), 0);
-        Assert.True(
-            await Eventually.TrueAsync(
-                async _ =>
-                {
-                    var request = Stopwatch.StartNew();
-                    using var page = await ring.GetAsync(board + "/");
-                    Assert.True(
-                        sincePage.Elapsed < LongestWithoutPage,
-                        $"{board} has shown no page for {sincePage.Elapsed}. The last answer was {page.StatusCode} after {request.Elapsed}."
-                    );
-                    inARow = page.StatusCode == HttpStatusCode.OK ? inARow + 1 : 0;
-                    if (inARow > 0)
-                        sincePage.Restart();
-                    return reading.Elapsed > ShortestLock && inARow >= PagesInARow;
-                },
-                TimeSpan.Zero,
-                TimeSpan.FromMilliseconds(200),
-                TestContext.Current.CancellationToken
-            ),
-            $"{board} shows only some pages"
+        await Eventually.IsTrueAsync(
+            async () =>
+            {
+                var request = Stopwatch.StartNew();
+                using var page = await ring.GetAsync(board + "/");
+                Assert.True(
+                    sincePage.Elapsed < LongestWithoutPage,
+                    $"{board} has shown no page for {sincePage.Elapsed}. The last answer was {page.StatusCode} after {request.Elapsed}."
+                );
+                inARow = page.StatusCode == HttpStatusCode.OK ? inARow + 1 : 0;
+                if (inARow > 0)
+                    sincePage.Restart();
+                return reading.Elapsed > ShortestLock && inARow >= PagesInARow;
+            },
+            () => $"{board} shows only some pages",
+            pause: TimeSpan.FromMilliseconds(200)
         );
     }
 
     /// <summary>Waits until n2 reports the command that ends the lock.</summary>
     private Task SessionIsNamedAsync() =>
-        Eventually.IsTrueAsync(
-            async () =>
-                (await ring.AskDaemonAsync<NodeReport>(HttpMethod.Get, "n2", "/v1/node?position=false")).Problems.Any(p =>
-                    p.Problem == RingProblem.CannotWrite && p.Fix.Contains("'KILL ", StringComparison.Ordinal)
-                ),
-            TimeSpan.Zero
+        Eventually.IsTrueAsync(async () =>
+            (await ring.AskDaemonAsync<NodeReport>(HttpMethod.Get, "n2", "/v1/node?position=false")).Problems.Any(p =>
+                p.Problem == RingProblem.CannotWrite && p.Fix.Contains("'KILL ", StringComparison.Ordinal)
+            )
         );
 
     /// <summary>Waits until n2 gets traffic, or gets none. Asks HAProxy itself: a status takes a second while a node is behind.</summary>
     private async Task TrafficAsync(bool wanted)
     {
         var balancer = new HaproxyRuntime(ring.Local.Folder.HaproxySocket, "boards", TimeSpan.FromMinutes(1));
-        Assert.True(
-            await Eventually.TrueAsync(
-                async c => (await balancer.StatesAsync(c)).Any(b => b.Node == "n2" && b.TakesTraffic == wanted),
-                TimeSpan.FromSeconds(60),
-                TimeSpan.FromMilliseconds(50),
-                TestContext.Current.CancellationToken
-            )
+        await Eventually.IsTrueAsync(
+            async () =>
+                (await balancer.StatesAsync(TestContext.Current.CancellationToken)).Any(b => b.Node == "n2" && b.TakesTraffic == wanted),
+            pause: TimeSpan.FromMilliseconds(50)
         );
     }
 }

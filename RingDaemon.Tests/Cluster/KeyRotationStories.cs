@@ -123,13 +123,9 @@ public abstract class KeyRotationStories(TestRing ring)
         );
         await ring.Local.StartAsync("n3", SilentProgress.Instance, patience: null, Cancel);
         using var http = new HttpClient();
-        Assert.True(
-            await Eventually.TrueAsync(
-                async _ => (await StatusAsync(http, ring.DaemonOf("n3"), ClusterKeys.Load(KeyFileOf("n3")).ApiToken)) == HttpStatusCode.OK,
-                TimeSpan.FromSeconds(30),
-                LookEvery,
-                Cancel
-            )
+        await Eventually.IsTrueAsync(
+            async () => (await StatusAsync(http, ring.DaemonOf("n3"), ClusterKeys.Load(KeyFileOf("n3")).ApiToken)) == HttpStatusCode.OK,
+            pause: LookEvery
         );
         Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(http, ring.DaemonOf("n1"), ClusterKeys.Load(KeyFileOf("n3")).ApiToken));
         ClusterKeys.Load(KeyFileOf("n1")).Save(KeyFileOf("n3"));
@@ -173,16 +169,12 @@ public abstract class KeyRotationStories(TestRing ring)
         {
             var refused = await WrongKeysAsync("n1");
             await ring.Local.StartAsync(thief, SilentProgress.Instance, patience: null, Cancel);
-            Assert.True(
-                await Eventually.TrueAsync(
-                    async _ =>
-                        await StatusAsync(http, description.DaemonUrl(description.Node(thief)), keys.ApiToken) == HttpStatusCode.OK
-                        && await WrongKeysAsync("n1") > refused,
-                    TimeSpan.FromSeconds(60),
-                    LookEvery,
-                    Cancel
-                ),
-                $"{thief} does not try to return"
+            await Eventually.IsTrueAsync(
+                async () =>
+                    await StatusAsync(http, description.DaemonUrl(description.Node(thief)), keys.ApiToken) == HttpStatusCode.OK
+                    && await WrongKeysAsync("n1") > refused,
+                () => $"{thief} does not try to return",
+                pause: LookEvery
             );
             await ring.PostAsync(ring.BoardOf("n1"), "after the lock-out");
             await ring.EverywhereAsync("n1", "n2", "n3");
@@ -195,14 +187,10 @@ public abstract class KeyRotationStories(TestRing ring)
                 Assert.Equal(HttpStatusCode.Unauthorized, await StatusAsync(http, ring.DaemonOf(node), keys.ApiToken));
                 foreach (var account in passwords.Shared)
                     Assert.False(await PasswordStories.CanLogInAsync(ring, node, account), $"{account} can log in to {node}");
-                Assert.True(
-                    await Eventually.TrueAsync(
-                        async _ => !await ann.IsSignedInAsync(ring.BoardOf(node)),
-                        TimeSpan.FromSeconds(60),
-                        LookEvery,
-                        Cancel
-                    ),
-                    $"{node} accepts cookies that {thief} could have made"
+                await Eventually.IsTrueAsync(
+                    async () => !await ann.IsSignedInAsync(ring.BoardOf(node)),
+                    () => $"{node} accepts cookies that {thief} could have made",
+                    pause: LookEvery
                 );
             }
         }
@@ -303,26 +291,20 @@ public abstract class KeyRotationStories(TestRing ring)
                 {
                     var keys = new ClusterKeys(has.Select(k => k == 'a' ? a : b));
                     keys.Save(KeyFileOf($"n{i + 1}"));
-                    Assert.True(
-                        await Eventually.TrueAsync(
-                            async _ =>
+                    await Eventually.IsTrueAsync(
+                        async () =>
+                        {
+                            using var request = new HttpRequestMessage(HttpMethod.Get, ring.DaemonOf($"n{i + 1}") + "/v1/keys")
                             {
-                                using var request = new HttpRequestMessage(HttpMethod.Get, ring.DaemonOf($"n{i + 1}") + "/v1/keys")
-                                {
-                                    Headers = { Authorization = new("Bearer", keys.ApiToken) },
-                                };
-                                using var response = await http.SendAsync(request, Cancel);
-                                var report = response.IsSuccessStatusCode
-                                    ? await response.Content.ReadFromJsonAsync<JsonNode>(Cancel)
-                                    : null;
-                                var board = report?["board"]?.AsArray().Select(k => (string?)k);
-                                return board is not null && board.SequenceEqual(keys.Keys.Select(k => k.Id));
-                            },
-                            TimeSpan.FromSeconds(15),
-                            LookEvery,
-                            Cancel
-                        ),
-                        $"n{i + 1} does not take {has}"
+                                Headers = { Authorization = new("Bearer", keys.ApiToken) },
+                            };
+                            using var response = await http.SendAsync(request, Cancel);
+                            var report = response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<JsonNode>(Cancel) : null;
+                            var board = report?["board"]?.AsArray().Select(k => (string?)k);
+                            return board is not null && board.SequenceEqual(keys.Keys.Select(k => k.Id));
+                        },
+                        () => $"n{i + 1} does not take {has}",
+                        pause: LookEvery
                     );
                 }
             )
@@ -339,9 +321,7 @@ public abstract class KeyRotationStories(TestRing ring)
             var before = await WrongKeysAsync(node);
             var daemon = new Uri(ring.DaemonOf(node));
             await socket.SendAsync(old.Seal([0xFF]), daemon.Host, daemon.Port, Cancel);
-            Assert.True(
-                await Eventually.TrueAsync(async _ => await WrongKeysAsync(node) > before, TimeSpan.FromSeconds(5), LookEvery, Cancel)
-            );
+            await Eventually.IsTrueAsync(async () => await WrongKeysAsync(node) > before, pause: LookEvery);
         }
     }
 
@@ -453,10 +433,7 @@ public abstract class KeyRotationStories(TestRing ring)
         public async Task AtLeastAsync(int more)
         {
             var goal = Volatile.Read(ref _accepted) + more;
-            Assert.True(
-                await Eventually.TrueAsync(() => Volatile.Read(ref _accepted) >= goal, TimeSpan.FromSeconds(30), Cancel),
-                string.Join("; ", _failures)
-            );
+            await Eventually.IsTrueAsync(() => Volatile.Read(ref _accepted) >= goal, () => string.Join("; ", _failures));
         }
 
         public async ValueTask DisposeAsync()

@@ -19,8 +19,7 @@ namespace Connect.RingDaemon.Tests.Cluster;
 [Collection("rings with wires")]
 public sealed class MinorityStories : IAsyncDisposable
 {
-    private static readonly TimeSpan RingDeadline = TimeSpan.FromSeconds(60),
-        LookEvery = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(50);
 
     private readonly HttpClient _http = new(
         new SocketsHttpHandler
@@ -92,14 +91,10 @@ public sealed class MinorityStories : IAsyncDisposable
         // Now the load balancer is cut off together with n3. The board stays readable and says why it saves nothing.
         foreach (var other in new[] { "n1", "n2" })
             await wires.CutBothAsync(other, Wires.Machine, Cancel);
-        Assert.True(
-            await Eventually.TrueAsync(
-                async _ => await StatusOfAsync(Local.Description.BoardUrl + "/") == HttpStatusCode.OK,
-                RingDeadline,
-                LookEvery,
-                Cancel
-            ),
-            "nobody can be read through the load balancer"
+        await Eventually.IsTrueAsync(
+            async () => await StatusOfAsync(Local.Description.BoardUrl + "/") == HttpStatusCode.OK,
+            () => "nobody can be read through the load balancer",
+            pause: LookEvery
         );
         using (var post = await PostAsync(Local.Description.BoardUrl, "by the load balancer of the smaller side"))
         {
@@ -128,8 +123,8 @@ public sealed class MinorityStories : IAsyncDisposable
     private async Task<string> RefusesPostsAsync(string node)
     {
         var why = "";
-        var refused = await Eventually.TrueAsync(
-            async _ =>
+        await Eventually.IsTrueAsync(
+            async () =>
             {
                 using var answer = await PostAsync(BoardOf(node), $"{Guid.NewGuid()}");
                 if (answer.StatusCode != HttpStatusCode.ServiceUnavailable)
@@ -138,11 +133,9 @@ public sealed class MinorityStories : IAsyncDisposable
                 why = (string?)(await answer.Content.ReadFromJsonAsync<JsonNode>(Cancel))!["detail"] ?? "";
                 return why.Contains("cannot reach most", StringComparison.Ordinal);
             },
-            RingDeadline,
-            LookEvery,
-            Cancel
+            () => $"{node} never refused a post: {why}",
+            pause: LookEvery
         );
-        Assert.True(refused, $"{node} never refused a post: {why}");
         return why;
     }
 
@@ -155,47 +148,40 @@ public sealed class MinorityStories : IAsyncDisposable
                     && (await page.Content.ReadAsStringAsync(Cancel)).Contains("is read-only", StringComparison.Ordinal)
                     && await StatusOfAsync(BoardOf(node) + "/health/ready") == HttpStatusCode.OK;
             },
-            RingDeadline,
-            () => Task.FromResult($"{node} is not ready, or shows no page that says that it is read-only.")
+            () => $"{node} is not ready, or shows no page that says that it is read-only."
         );
 
     private async Task TakesPostsAsync(string board, string body, HttpStatusCode wanted)
     {
         var last = "";
-        var taken = await Eventually.TrueAsync(
-            async _ =>
+        await Eventually.IsTrueAsync(
+            async () =>
             {
                 using var answer = await PostAsync(board, body);
                 last = $"{(int)answer.StatusCode}: {await answer.Content.ReadAsStringAsync(Cancel)}";
                 return answer.StatusCode == wanted;
             },
-            TimeSpan.FromSeconds(20),
-            LookEvery,
-            Cancel
+            () => $"{board} did not answer {wanted} to '{body}': {last}",
+            pause: LookEvery
         );
-        Assert.True(taken, $"{board} did not answer {wanted} to '{body}': {last}");
     }
 
     private async Task<string> TopicAsync()
     {
         JsonNode? made = null;
-        Assert.True(
-            await Eventually.TrueAsync(
-                async _ =>
-                {
-                    using var answer = await SendAsync(
-                        Local.Description.BoardUrl,
-                        "/api/v1/channels/general/topics",
-                        new { title = "Partitions", body = "the first post" }
-                    );
-                    made = answer.IsSuccessStatusCode ? await answer.Content.ReadFromJsonAsync<JsonNode>(Cancel) : null;
-                    return made is not null;
-                },
-                RingDeadline,
-                LookEvery,
-                Cancel
-            ),
-            "no topic could be made"
+        await Eventually.IsTrueAsync(
+            async () =>
+            {
+                using var answer = await SendAsync(
+                    Local.Description.BoardUrl,
+                    "/api/v1/channels/general/topics",
+                    new { title = "Partitions", body = "the first post" }
+                );
+                made = answer.IsSuccessStatusCode ? await answer.Content.ReadFromJsonAsync<JsonNode>(Cancel) : null;
+                return made is not null;
+            },
+            () => "no topic could be made",
+            pause: LookEvery
         );
         return (string)made!["id"]!;
     }
@@ -244,8 +230,8 @@ public sealed class MinorityStories : IAsyncDisposable
     private async Task UntilAsync(string from, Func<RingReport, bool> condition)
     {
         RingReport? last = null;
-        var reached = await Eventually.TrueAsync(
-            async _ =>
+        await Eventually.IsTrueAsync(
+            async () =>
             {
                 try
                 {
@@ -257,10 +243,8 @@ public sealed class MinorityStories : IAsyncDisposable
                     return false;
                 }
             },
-            RingDeadline,
-            LookEvery,
-            Cancel
+            () => $"not reached: {JsonSerializer.Serialize(last)}",
+            pause: LookEvery
         );
-        Assert.True(reached, $"not reached: {JsonSerializer.Serialize(last)}");
     }
 }

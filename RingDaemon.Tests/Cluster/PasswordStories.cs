@@ -54,30 +54,22 @@ public abstract class PasswordStories(TestRing ring)
     }
 
     private async Task RepairedAsync(string node, params string[] accounts) =>
-        Assert.True(
-            await Eventually.TrueAsync(
-                async _ =>
-                {
-                    var audit = (await ring.AskDaemonAsync<AuditReport>(HttpMethod.Get, node, "/v1/audit?limit=100")).Items;
-                    return accounts.All(account => audit.Any(e => e.Action == $"repair the database account {account}"));
-                },
-                TimeSpan.FromSeconds(60),
-                TimeSpan.FromMilliseconds(200),
-                Cancel
-            ),
-            $"{node} has not repaired its accounts"
+        await Eventually.IsTrueAsync(
+            async () =>
+            {
+                var audit = (await ring.AskDaemonAsync<AuditReport>(HttpMethod.Get, node, "/v1/audit?limit=100")).Items;
+                return accounts.All(account => audit.Any(e => e.Action == $"repair the database account {account}"));
+            },
+            () => $"{node} has not repaired its accounts",
+            pause: TimeSpan.FromMilliseconds(200)
         );
 
     /// <summary>MySQL can accept an old password until the daemon has emptied its cache.</summary>
     private async Task RefusedAsync(string node, Account old) =>
-        Assert.True(
-            await Eventually.TrueAsync(
-                async _ => !await CanLogInAsync(ring, node, old),
-                TimeSpan.FromSeconds(60),
-                TimeSpan.FromMilliseconds(200),
-                Cancel
-            ),
-            $"{old} can log in to {node} with an old password"
+        await Eventually.IsTrueAsync(
+            async () => !await CanLogInAsync(ring, node, old),
+            () => $"{old} can log in to {node} with an old password",
+            pause: TimeSpan.FromMilliseconds(200)
         );
 
     private async Task RotateAsync()

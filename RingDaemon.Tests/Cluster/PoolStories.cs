@@ -120,8 +120,8 @@ public sealed class PoolStories(MariaDbRing ring, Chromium chromium) : IClassFix
                     Assert.Equal(Response.Ok(), await gallery.ReadAsync(pictures));
                 return condition(report = await ring.AskDaemonAsync<PoolReport>(HttpMethod.Get, "n3", "/v1/pools"));
             },
-            TimeSpan.FromMinutes(4),
-            () => Task.FromResult($"{JsonSerializer.Serialize(report! with { History = [] })} {Evidence.Keep(ring.Local.Folder)}")
+            () => $"{JsonSerializer.Serialize(report! with { History = [] })} {Evidence.Keep(ring.Local.Folder)}",
+            deadline: TimeSpan.FromMinutes(4)
         );
         return report!;
     }

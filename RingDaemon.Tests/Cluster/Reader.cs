@@ -99,8 +99,8 @@ public sealed class Reader(IBrowserContext context, IPage page) : IAsyncDisposab
     public static async Task OkAsync(Func<Task<IResponse?>> load)
     {
         var fault = "";
-        var came = await Eventually.TrueAsync(
-            async _ =>
+        await Eventually.IsTrueAsync(
+            async () =>
             {
                 try
                 {
@@ -114,11 +114,9 @@ public sealed class Reader(IBrowserContext context, IPage page) : IAsyncDisposab
                     return false;
                 }
             },
-            TimeSpan.FromMinutes(1),
-            LookEvery,
-            CancellationToken.None
+            () => $"There is no page: {fault}",
+            pause: LookEvery
         );
-        Assert.True(came, $"There is no page: {fault}");
     }
 
     public ValueTask DisposeAsync() => context.DisposeAsync();

@@ -69,7 +69,7 @@ public abstract class RingStories(TestRing ring)
         await ring.BeginAsync();
         var already = ring.AcknowledgedPosts;
         await using var load = new SteadyPosts(ring, postsPerSecond: 20);
-        await Eventually.TrueAsync(() => ring.AcknowledgedPosts > already + 10, TimeSpan.FromSeconds(20), Cancel);
+        await Eventually.IsTrueAsync(() => ring.AcknowledgedPosts > already + 10, () => "Posts do not go on.");
 
         await ring.KillAsync("n2", what);
         await ring.UntilAsync(
@@ -86,7 +86,7 @@ public abstract class RingStories(TestRing ring)
                 from: "n3"
             );
         var before = ring.AcknowledgedPosts;
-        await Eventually.TrueAsync(() => ring.AcknowledgedPosts > before + 20, TimeSpan.FromSeconds(20), Cancel);
+        await Eventually.IsTrueAsync(() => ring.AcknowledgedPosts > before + 20, () => "Posts do not go on.");
 
         // A killed MySQL leaves a lock file with its process id, which another process may have now. Write the id of a running daemon into
         // it. MySQL ignores an id that is its own parent's.
@@ -114,7 +114,6 @@ public abstract class RingStories(TestRing ring)
                 s.Nodes.Single(n => n.Name == "n1") is { Source: "n2", Replication: ReplicationState.Running }
                 && !s.Nodes.Single(n => n.Name == "n3").InLoadBalancer,
             "n1 replicates from n2",
-            TimeSpan.FromSeconds(15),
             from: "n1"
         );
         await ring.StartAsync("n3");
@@ -380,7 +379,7 @@ public abstract class RingStories(TestRing ring)
             Directory.Delete(aside, recursive: true);
             await Shell.TryAsync("cp", "-a", data, aside);
             File.Delete(Path.Combine(aside, "filler"));
-            await Eventually.TrueAsync(_ => Shell.TryAsync("umount", data), TimeSpan.FromSeconds(10), LookEvery, Cancel);
+            await Eventually.IsTrueAsync(() => Shell.TryAsync("umount", data), pause: LookEvery);
             Directory.Delete(data);
             Directory.Move(aside, data);
             await ring.StartAsync("n3");
@@ -405,19 +404,15 @@ public abstract class RingStories(TestRing ring)
             await socket.SendAsync(stranger.Seal(new byte[50]), Cancel);
             await socket.SendAsync(replayed, Cancel);
         }
-        Assert.True(
-            await Eventually.TrueAsync(
-                async _ =>
-                {
-                    var now = await CountsAsync();
-                    return now["garbage"] >= before["garbage"] + 10
-                        && now["wrong_key"] >= before["wrong_key"] + 10
-                        && now["replayed"] >= before["replayed"] + 9;
-                },
-                TimeSpan.FromSeconds(5),
-                LookEvery,
-                Cancel
-            )
+        await Eventually.IsTrueAsync(
+            async () =>
+            {
+                var now = await CountsAsync();
+                return now["garbage"] >= before["garbage"] + 10
+                    && now["wrong_key"] >= before["wrong_key"] + 10
+                    && now["replayed"] >= before["replayed"] + 9;
+            },
+            pause: LookEvery
         );
         await ring.HealthyAsync();
 

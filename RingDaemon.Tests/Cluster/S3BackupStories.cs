@@ -83,7 +83,7 @@ public sealed class S3BackupStories : IDisposable
         await using var ring = new OwnRing(Engine.MariaDB, nodes: 1);
         await ring.UpAsync();
         using var s3 = new AmazonS3Client(User, _secret, new AmazonS3Config { ServiceURL = url, ForcePathStyle = true });
-        await Eventually.IsTrueAsync(() => TryCreateBucketAsync(s3), Deadline);
+        await Eventually.IsTrueAsync(() => TryCreateBucketAsync(s3), deadline: Deadline);
         var refused = await RunAsync(url, "wrong", "backup", Place, "--data", ring.Folder);
         Assert.Equal(ExitCodes.Failed, refused.ExitCode);
         Assert.Contains("Check the address, the credentials", refused.Output, StringComparison.Ordinal);

@@ -32,12 +32,10 @@ public abstract class SecondSourceStories(Engine engine)
         await ring.EqualAsync();
 
         await ring.Administrator("n3").ExecuteAsync(FilterSecond);
-        await Eventually.IsTrueAsync(
-            async () =>
-                await ring.AskDaemonAsync<ExplainReport>(HttpMethod.Get, "n3", "/v1/explain") is var report
-                && report.Recent.Any(entry => entry.Evidence.Contains("Replicate_Wild_Ignore_Table", StringComparison.Ordinal))
-                && report.Doing.EndsWith("its second source is n1", StringComparison.Ordinal),
-            TimeSpan.FromMinutes(1)
+        await Eventually.IsTrueAsync(async () =>
+            await ring.AskDaemonAsync<ExplainReport>(HttpMethod.Get, "n3", "/v1/explain") is var report
+            && report.Recent.Any(entry => entry.Evidence.Contains("Replicate_Wild_Ignore_Table", StringComparison.Ordinal))
+            && report.Doing.EndsWith("its second source is n1", StringComparison.Ordinal)
         );
         await SourcesAsync(ring, 2, "n3");
     }
@@ -52,16 +50,14 @@ public abstract class SecondSourceStories(Engine engine)
     {
         var (sql, word) = engine == Engine.MariaDB ? ("SHOW ALL SLAVES STATUS", "Slave") : ("SHOW REPLICA STATUS", "Replica");
         foreach (var node in nodes)
-            await Eventually.IsTrueAsync(
-                () =>
-                    ring.Administrator(node)
-                        .RunAsync(connection =>
-                            connection.Query(sql).Cast<IDictionary<string, object>>().ToList() is var rows
-                            && rows.Count == count
-                            && rows.TrueForAll(row => $"{row[word + "_IO_Running"]}{row[word + "_SQL_Running"]}" == "YesYes")
-                            && rows.TrueForAll(row => $"{row["Replicate_Wild_Ignore_Table"]}" == "")
-                        ),
-                TimeSpan.FromMinutes(1)
+            await Eventually.IsTrueAsync(() =>
+                ring.Administrator(node)
+                    .RunAsync(connection =>
+                        connection.Query(sql).Cast<IDictionary<string, object>>().ToList() is var rows
+                        && rows.Count == count
+                        && rows.TrueForAll(row => $"{row[word + "_IO_Running"]}{row[word + "_SQL_Running"]}" == "YesYes")
+                        && rows.TrueForAll(row => $"{row["Replicate_Wild_Ignore_Table"]}" == "")
+                    )
             );
     }
 

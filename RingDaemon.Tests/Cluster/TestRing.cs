@@ -136,14 +136,12 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
     public async Task<RingReport> UntilAsync(Func<RingReport, bool> condition, string what, TimeSpan? deadline = null, string? from = null)
     {
         RingReport? last = null;
-        var reached = await Eventually.TrueAsync(
-            async _ => (last = await StatusAsync(from)) is { } status && condition(status),
-            deadline ?? RingDeadline,
-            LookEvery,
-            Cancel
+        await Eventually.IsTrueAsync(
+            async () => (last = await StatusAsync(from)) is { } status && condition(status),
+            () => $"{what}: not reached. {Evidence.Keep(Local.Folder)}. Last: {JsonSerializer.Serialize(last)}",
+            pause: LookEvery,
+            deadline: deadline
         );
-        if (!reached)
-            Assert.Fail($"{what}: not reached. {Evidence.Keep(Local.Folder)}. Last: {JsonSerializer.Serialize(last)}");
         return last!;
     }
 
@@ -167,11 +165,11 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
         _acknowledged.Clear();
         if (_local is { } before)
         {
-            if (
-                Names.Count == 3
-                && await Eventually.TrueAsync(async _ => IsHealthy(await StatusAsync()), TimeSpan.FromSeconds(45), LookEvery, Cancel)
-            )
+            if (Names.Count == 3)
+            {
+                await HealthyAsync();
                 return;
+            }
             Evidence.Keep(before.Folder);
             await before.DownAsync(wipe: true);
             _local = null;
@@ -200,15 +198,14 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
     public async Task<ChecksumReport> CompareAsync(string node)
     {
         ChecksumReport? report = null;
-        await Eventually.TrueAsync(
-            async _ =>
+        await Eventually.IsTrueAsync(
+            async () =>
             {
                 report = await AskDaemonAsync<ChecksumReport>(HttpMethod.Get, node, "/v1/checksum");
                 return report is { Equal: true } or { Differences.Count: > 0, Unheard.Count: 0 };
             },
-            RingDeadline,
-            LookEvery,
-            Cancel
+            () => $"The comparison has no result: {JsonSerializer.Serialize(report)}",
+            pause: LookEvery
         );
         return report!;
     }
@@ -266,8 +263,8 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
     {
         var key = Guid.NewGuid().ToString();
         JsonNode? answer = null;
-        var taken = await Eventually.TrueAsync(
-            async _ =>
+        await Eventually.IsTrueAsync(
+            async () =>
             {
                 try
                 {
@@ -290,11 +287,9 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
                 }
                 return answer is not null;
             },
-            RingDeadline,
-            TimeSpan.FromMilliseconds(100),
-            Cancel
+            () => $"{path} with {content} was never taken",
+            pause: TimeSpan.FromMilliseconds(100)
         );
-        Assert.True(taken, $"{path} with {content} was never taken");
         return answer!;
     }
 
@@ -330,13 +325,11 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
         foreach (var node in nodes.Length > 0 ? nodes : [.. Names])
         {
             Dictionary<string, string> shown = [];
-            await Eventually.TrueAsync(
-                async _ => !wanted.Except((shown = await PostsOnAsync(node)).Values).Any(),
-                TimeSpan.FromSeconds(20),
-                LookEvery,
-                Cancel
+            await Eventually.RowsAsync(
+                async () => !wanted.Except((shown = await PostsOnAsync(node)).Values).Any(),
+                () => $"{node} lacks {string.Join(", ", wanted.Except(shown.Values))}",
+                pause: LookEvery
             );
-            Assert.Empty(wanted.Except(shown.Values).Select(body => $"{node} lacks '{body}'"));
             Assert.Empty(
                 shown.Values.GroupBy(body => body).Where(g => g.Count() > 1).Select(g => $"{node} shows '{g.Key}' {g.Count()} times")
             );

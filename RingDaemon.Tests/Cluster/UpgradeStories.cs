@@ -37,7 +37,7 @@ public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : 
         var release = await FolderAsync("0.2.1");
         await using var users = await Users.StartAsync(ring, PostsPerSecond);
         await KillUpgradeAtAsync("Waiting for n2 to start", release);
-        await Eventually.IsTrueAsync(async () => (await ReportAsync("n1")).HeldBy is null, Deadline);
+        await Eventually.IsTrueAsync(async () => (await ReportAsync("n1")).HeldBy is null, deadline: Deadline);
 
         // Running programs keep the old file. So n1 still works, and the release fails on n2.
         var board = Programs.OfNode(ring.Local.Folder, "n1")!.Board;
@@ -162,7 +162,7 @@ public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : 
             Assert.NotEmpty(_saved);
             await ring.HealthyAsync();
             foreach (var node in ring.Names)
-                await Eventually.IsTrueAsync(async () => !_saved.Except((await ring.PostsOnAsync(node)).Values).Any(), TimeSpan.Zero);
+                await Eventually.IsTrueAsync(async () => !_saved.Except((await ring.PostsOnAsync(node)).Values).Any());
             await ring.EqualAsync();
         }
 

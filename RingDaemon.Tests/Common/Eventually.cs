@@ -3,42 +3,58 @@ using Connect.Node.Database;
 
 namespace Connect.RingDaemon.Tests;
 
-/// <summary>Waits for a condition instead of a fixed time.</summary>
+/// <summary>Waits for a condition instead of a fixed time. A wait that runs out fails the test.</summary>
 internal static class Eventually
 {
-    /// <summary>A deadline only ends a test that hangs, so shorter ones are raised to this.</summary>
-    private static readonly TimeSpan LeastDeadline = TimeSpan.FromSeconds(90);
+    /// <summary>Only ends a test that hangs. A test names a deadline of its own if it needs a longer one.</summary>
+    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
-    /// <returns>False if the deadline passed first.</returns>
-    public static Task<bool> TrueAsync(Func<bool> condition, TimeSpan deadline, CancellationToken cancel) =>
-        TrueAsync(_ => Task.FromResult(condition()), deadline, Pause, cancel);
-
-    /// <inheritdoc cref="TrueAsync(Func{bool}, TimeSpan, CancellationToken)"/>
-    public static async Task<bool> TrueAsync(
-        Func<CancellationToken, Task<bool>> condition,
-        TimeSpan deadline,
-        TimeSpan pause,
-        CancellationToken cancel
+    /// <summary>Throws a <see cref="TimeoutException"/> with the text of <paramref name="describe"/> if the deadline passes. After that
+    /// exception, <c>scripts/test</c> gives a story a second try.</summary>
+    public static async Task IsTrueAsync(
+        Func<Task<bool>> condition,
+        Func<Task<string>> describe,
+        TimeSpan? pause = null,
+        TimeSpan? deadline = null
     )
     {
-        var started = Stopwatch.GetTimestamp();
-        while (!await condition(cancel))
-        {
-            if (Stopwatch.GetElapsedTime(started) > (deadline > LeastDeadline ? deadline : LeastDeadline))
-                return false;
-            await Task.Delay(pause, cancel);
-        }
-        return true;
+        if (!await BecomesTrueAsync(condition, pause, deadline))
+            throw new TimeoutException($"It did not become true. {await describe()}");
     }
 
-    /// <summary>Fails with the text of <paramref name="describe"/> if the deadline passes.</summary>
-    public static async Task IsTrueAsync(Func<Task<bool>> condition, TimeSpan deadline, Func<Task<string>>? describe = null)
+    public static Task IsTrueAsync(
+        Func<Task<bool>> condition,
+        Func<string>? describe = null,
+        TimeSpan? pause = null,
+        TimeSpan? deadline = null
+    ) => IsTrueAsync(condition, () => Task.FromResult(describe?.Invoke() ?? ""), pause, deadline);
+
+    public static Task IsTrueAsync(
+        Func<bool> condition,
+        Func<string>? describe = null,
+        TimeSpan? pause = null,
+        TimeSpan? deadline = null
+    ) => IsTrueAsync(() => Task.FromResult(condition()), describe, pause, deadline);
+
+    /// <summary>Waits for rows to arrive, to agree or to vanish. If they do not, an assertion fails, and there is no second try.</summary>
+    public static async Task RowsAsync(Func<Task<bool>> condition, Func<string> describe, TimeSpan? pause = null)
     {
-        if (await TrueAsync(_ => condition(), deadline, Pause, CancellationToken.None))
-            return;
-        throw new TimeoutException($"It did not become true. {(describe is null ? "" : await describe())}");
+        if (!await BecomesTrueAsync(condition, pause, Deadline))
+            Assert.Fail(describe());
+    }
+
+    private static async Task<bool> BecomesTrueAsync(Func<Task<bool>> condition, TimeSpan? pause, TimeSpan? deadline)
+    {
+        var started = Stopwatch.GetTimestamp();
+        while (!await condition())
+        {
+            if (Stopwatch.GetElapsedTime(started) > (deadline ?? Deadline))
+                return false;
+            await Task.Delay(pause ?? Pause, TestContext.Current.CancellationToken);
+        }
+        return true;
     }
 
     /// <summary>Repeats a call to a server for as long as the server is too slow for the product's deadlines, which are short.</summary>
@@ -51,7 +67,7 @@ internal static class Eventually
             {
                 return await call();
             }
-            catch (DatabaseUnavailableException) when (Stopwatch.GetElapsedTime(started) < LeastDeadline)
+            catch (DatabaseUnavailableException) when (Stopwatch.GetElapsedTime(started) < Deadline)
             {
                 await Task.Delay(Pause);
             }

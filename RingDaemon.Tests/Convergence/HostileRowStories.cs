@@ -74,9 +74,8 @@ public abstract class HostileRowStories(TestServers servers, Engine engine)
             TimeSpan.FromMinutes(2),
             Cancel
         );
-        await Eventually.IsTrueAsync(
-            async () => (await pair[1].Replication.PositionAsync(Cancel)).Contains(await pair[0].Replication.PositionAsync(Cancel)),
-            Wait
+        await Eventually.IsTrueAsync(async () =>
+            (await pair[1].Replication.PositionAsync(Cancel)).Contains(await pair[0].Replication.PositionAsync(Cancel))
         );
 
         await EqualAsync();
@@ -112,9 +111,8 @@ public abstract class HostileRowStories(TestServers servers, Engine engine)
         Assert.Equal(2, warnings.Current.Count);
         var fix = warnings.Current[0].Fix;
         await pair[0].AdminAsync(fix.Split('\'')[1]);
-        await Eventually.IsTrueAsync(
-            async () => await pair[1].AdminAsync<long>($"SELECT COUNT(*) FROM connect.post WHERE id = 0x{Guid.AllBitsSet:N}") == 0,
-            Wait
+        await Eventually.IsTrueAsync(async () =>
+            await pair[1].AdminAsync<long>($"SELECT COUNT(*) FROM connect.post WHERE id = 0x{Guid.AllBitsSet:N}") == 0
         );
         foreach (var server in pair)
             server.Dispose();

@@ -38,8 +38,7 @@ internal sealed class ReplicaOf : IDisposable
                 report = await checksum.CompareAsync(whole: false, TestContext.Current.CancellationToken);
                 return report.Equal || report.Differences.Count > 0;
             },
-            TimeSpan.FromMinutes(2),
-            () => Task.FromResult($"{report?.Note}")
+            () => $"{report?.Note}"
         );
         return report!;
     }

@@ -53,7 +53,7 @@ public abstract class ReplicaStories(TestServers servers, Engine engine)
             Soon,
             Cancel
         );
-        await Eventually.IsTrueAsync(async () => await b.AdminAsync<long>("SELECT COUNT(*) FROM connect.post") == ids.Length, Soon);
+        await Eventually.IsTrueAsync(async () => await b.AdminAsync<long>("SELECT COUNT(*) FROM connect.post") == ids.Length);
         await EqualAsync("3000 rows on both");
 
         // Make one change at a time by hand, outside the binary log, and undo it.
@@ -188,9 +188,8 @@ public abstract class ReplicaStories(TestServers servers, Engine engine)
         // Delete a post on the replica by hand while others arrive.
         var gone = (await source.WriteAsync(1, ids))[0];
         var key = Convert.ToHexString(Uuid7.ToBytes(gone)).ToLowerInvariant();
-        await Eventually.IsTrueAsync(
-            async () => await replica.AdminAsync<long>($"SELECT COUNT(*) FROM connect.post WHERE id = UNHEX('{key}')") == 1,
-            Soon
+        await Eventually.IsTrueAsync(async () =>
+            await replica.AdminAsync<long>($"SELECT COUNT(*) FROM connect.post WHERE id = UNHEX('{key}')") == 1
         );
         await RunWithoutLogAsync(replica, $"DELETE FROM connect.post WHERE id = UNHEX('{key}')");
         var found = await ReplicaOf.CompareAsync(left, right);
@@ -218,7 +217,7 @@ public abstract class ReplicaStories(TestServers servers, Engine engine)
         await ReplicateAsync(middle, from: first);
 
         var written = await first.Replication.PositionAsync(Cancel);
-        await Eventually.IsTrueAsync(async () => (await last.Replication.PositionAsync(Cancel)).Contains(written), Soon);
+        await Eventually.IsTrueAsync(async () => (await last.Replication.PositionAsync(Cancel)).Contains(written));
         Assert.Equal(1, await last.AdminAsync<long>("SELECT COUNT(*) FROM connect.post"));
         Assert.False(isComplete);
         Assert.True(await RepairAsync());
@@ -247,7 +246,7 @@ public abstract class ReplicaStories(TestServers servers, Engine engine)
     private static async Task ReplicateAsync(TestServer replica, TestServer from)
     {
         await replica.Replication.PointAtAsync(from, from.Accounts.Replication, tls: false, TimeSpan.FromSeconds(1), cancel: Cancel);
-        await Eventually.IsTrueAsync(async () => (await replica.Replication.StatusAsync(Cancel)).Running, Soon);
+        await Eventually.IsTrueAsync(async () => (await replica.Replication.StatusAsync(Cancel)).Running);
     }
 
     private static Task RunWithoutLogAsync(TestServer server, string sql) =>

@@ -145,7 +145,7 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
         // An old transaction is applied again. Replicas then overwrite the current row with its row.
         await RunWithoutLogAsync(pair[0], $"DELETE FROM connect.post WHERE id = UNHEX('{key}')");
         await left.Rows.AddAsync("post", rows, logged: true, Cancel);
-        await Eventually.IsTrueAsync(async () => await BodyAsync(pair[1], post) == Secret, Wait);
+        await Eventually.IsTrueAsync(async () => await BodyAsync(pair[1], post) == Secret);
         foreach (var one in new[] { left, right })
             Assert.Single(await one.TextErasure.RunAsync(Cancel));
         // A decision to erase a post that has not arrived yet is applied when it arrives.
@@ -154,7 +154,7 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
         await ArrivedAsync(pair[1], 2);
         Assert.Empty(await right.TextErasure.RunAsync(Cancel));
         await WritePostAsync(pair[0], Secret, id: later);
-        await Eventually.IsTrueAsync(async () => await BodyAsync(pair[1], later) == Secret, Wait);
+        await Eventually.IsTrueAsync(async () => await BodyAsync(pair[1], later) == Secret);
         Assert.Single(await right.TextErasure.RunAsync(Cancel));
         await AssertSecretIsGoneAsync(pair[1]);
         foreach (var server in pair)
@@ -281,7 +281,7 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
         );
 
     private static async Task ArrivedAsync(TestServer server, int decisions) =>
-        await Eventually.IsTrueAsync(async () => await server.AdminAsync<long>("SELECT COUNT(*) FROM connect.decision") == decisions, Wait);
+        await Eventually.IsTrueAsync(async () => await server.AdminAsync<long>("SELECT COUNT(*) FROM connect.decision") == decisions);
 
     private static async Task<string?> BodyAsync(TestServer server, byte[] post) =>
         await server.AdminAsync<string>($"SELECT body FROM connect.post WHERE id = UNHEX('{Convert.ToHexString(post)}')");
@@ -319,7 +319,7 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
     {
         var pair = await servers.StartManyAsync(engine, 2);
         await pair[1].Replication.PointAtAsync(pair[0], pair[0].Accounts.Replication, tls: false, TimeSpan.FromSeconds(1), cancel: Cancel);
-        await Eventually.IsTrueAsync(async () => (await pair[1].Replication.StatusAsync(Cancel)).Running, Wait);
+        await Eventually.IsTrueAsync(async () => (await pair[1].Replication.StatusAsync(Cancel)).Running);
         return pair;
     }
 }

@@ -34,20 +34,17 @@ public sealed class DatabaseTests(TestServers servers)
         id = await database.RunAsync(c => c.ExecuteScalar<long>("SELECT CONNECTION_ID()"), Long);
 
         await server.AdminAsync($"KILL {id}");
-        await Eventually.IsTrueAsync(
-            async () =>
+        await Eventually.IsTrueAsync(async () =>
+        {
+            try
             {
-                try
-                {
-                    return await database.RunAsync(c => c.ExecuteScalar<long>("SELECT CONNECTION_ID()"), Long) != id;
-                }
-                catch (DatabaseUnavailableException)
-                {
-                    return false; // the call that was running when the connection was killed
-                }
-            },
-            Long
-        );
+                return await database.RunAsync(c => c.ExecuteScalar<long>("SELECT CONNECTION_ID()"), Long) != id;
+            }
+            catch (DatabaseUnavailableException)
+            {
+                return false; // the call that was running when the connection was killed
+            }
+        });
     }
 
     [Fact]
@@ -78,20 +75,17 @@ public sealed class DatabaseTests(TestServers servers)
         {
             server.Thaw();
         }
-        await Eventually.IsTrueAsync(
-            async () =>
+        await Eventually.IsTrueAsync(async () =>
+        {
+            try
             {
-                try
-                {
-                    return await database.RunAsync(c => c.ExecuteScalar<int>("SELECT 1"), Long) == 1;
-                }
-                catch (DatabaseUnavailableException)
-                {
-                    return false;
-                }
-            },
-            Long
-        );
+                return await database.RunAsync(c => c.ExecuteScalar<int>("SELECT 1"), Long) == 1;
+            }
+            catch (DatabaseUnavailableException)
+            {
+                return false;
+            }
+        });
         Assert.InRange(database.Abandoned, 1, 4);
     }
 
@@ -119,12 +113,10 @@ public sealed class DatabaseTests(TestServers servers)
         Assert.True(locked.Wait(Long));
         for (var i = 0; i < 2; i++)
             await Assert.ThrowsAnyAsync<Exception>(() => reader.RunAsync(c => c.ExecuteScalar<long>("SELECT COUNT(id) FROM post"), Long));
-        await Eventually.IsTrueAsync(
-            async () =>
-                await server.AdminAsync<long>(
-                    $"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{server.Accounts.Peer.User}' AND INFO IS NOT NULL"
-                ) == 0,
-            Long
+        await Eventually.IsTrueAsync(async () =>
+            await server.AdminAsync<long>(
+                $"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = '{server.Accounts.Peer.User}' AND INFO IS NOT NULL"
+            ) == 0
         );
         Assert.False(holding.IsCompleted);
         seen.Set();

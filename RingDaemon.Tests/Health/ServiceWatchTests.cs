@@ -45,7 +45,7 @@ public sealed class ServiceWatchTests : IAsyncDisposable
         Assert.Equal(Finding.Up, await NextAsync());
         var before = server.Accepted;
         server.Greets = false;
-        await Eventually.IsTrueAsync(() => Task.FromResult(server.Accepted > before), TimeSpan.Zero); // a check is waiting for an answer
+        await Eventually.IsTrueAsync(() => Task.FromResult(server.Accepted > before)); // a check is waiting for an answer
         server.Greets = true;
         server.Dispose();
         Assert.Equal(Finding.Refused, await NextAsync()); // there was no finding in between
@@ -84,7 +84,7 @@ public sealed class ServiceWatchTests : IAsyncDisposable
         Watch(server.Port);
         Assert.Equal(Finding.Up, await NextAsync());
         var (began, already) = (Stopwatch.GetTimestamp(), server.Accepted);
-        await Eventually.IsTrueAsync(() => Task.FromResult(server.Accepted >= already + 6), TimeSpan.Zero);
+        await Eventually.IsTrueAsync(() => Task.FromResult(server.Accepted >= already + 6));
         Assert.True(Stopwatch.GetElapsedTime(began) > 3 * new WatchOptions().DownInterval, "six looks followed each other without a pause");
     }
 
@@ -94,11 +94,7 @@ public sealed class ServiceWatchTests : IAsyncDisposable
         using var server = new FakeServer(greets: false) { Answer = "HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nlive"u8.ToArray() };
         Watch(server.Port, new HttpGreeting("127.0.0.1", "/health/live"));
         Assert.Equal(Finding.Up, await NextAsync());
-        await Eventually.IsTrueAsync(
-            () => Task.FromResult(server.Answered >= 3),
-            TimeSpan.FromSeconds(5),
-            () => Task.FromResult($"asked {server.Answered} times")
-        );
+        await Eventually.IsTrueAsync(() => Task.FromResult(server.Answered >= 3), () => $"asked {server.Answered} times");
         Assert.Equal(1, server.Accepted);
         server.Answer = "HTTP/1.1 503 Service Unavailable\r\n\r\n"u8.ToArray();
         Assert.Equal(Finding.Refused, await NextAsync());

@@ -506,6 +506,5 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
         Assert.False(limit.IsCancellationRequested, "the stream is still open");
     }
 
-    private static async Task Until(Func<Task<bool>> condition) =>
-        Assert.True(await Eventually.TrueAsync(_ => condition(), Deadline, Pause, Cancel), "the condition did not come true");
+    private static async Task Until(Func<Task<bool>> condition) => await Eventually.IsTrueAsync(condition, pause: Pause);
 }

@@ -65,8 +65,7 @@ public sealed class LoadBalancerUpdaterTests : IDisposable
     private Member MemberOf(string name, Liveness liveness) =>
         new(SimulatedNode.FactsOf(name) with { WebUrl = $"http://127.0.0.1:{_board.Port}" }, 1, liveness);
 
-    private static async Task UntilAsync(Func<bool> condition) =>
-        Assert.True(await Eventually.TrueAsync(condition, TimeSpan.Zero, TestContext.Current.CancellationToken));
+    private static async Task UntilAsync(Func<bool> condition) => await Eventually.IsTrueAsync(condition);
 
     private sealed class MemoryBalancer : ILoadBalancer
     {

@@ -45,13 +45,7 @@ public sealed class ProcessTests : IDisposable
     public async Task A_started_process_has_its_own_session_and_log_and_is_found_by_its_mark()
     {
         var process = Start("echo hello; exec sleep 60");
-        Assert.True(
-            await Eventually.TrueAsync(
-                () => LogTail.Lines(_temporary.At("log/x.log"), 1) is ["hello"],
-                Deadline,
-                TestContext.Current.CancellationToken
-            )
-        );
+        await Eventually.IsTrueAsync(() => LogTail.Lines(_temporary.At("log/x.log"), 1) is ["hello"]);
         Assert.Equal(process.Identity, Assert.Single(ProcessTable.Marked(_temporary.Path)));
         var stat = await File.ReadAllTextAsync($"/proc/{process.Identity.Pid}/stat", TestContext.Current.CancellationToken);
         Assert.Equal(process.Identity.Pid.ToString(), stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[3]); // session id
@@ -65,7 +59,7 @@ public sealed class ProcessTests : IDisposable
     {
         var process = Start("exec sleep 60");
         process.Identity.Send(Signal.Stop);
-        Assert.True(await Eventually.TrueAsync(() => process.Identity.IsStopped, Deadline, TestContext.Current.CancellationToken));
+        await Eventually.IsTrueAsync(() => process.Identity.IsStopped);
         await process.StopAsync(Deadline);
         Assert.False(process.IsAlive);
     }
@@ -74,13 +68,7 @@ public sealed class ProcessTests : IDisposable
     public async Task A_process_that_ignores_SIGTERM_is_killed()
     {
         var process = Start("trap '' TERM; echo deaf; while :; do sleep 60; done");
-        Assert.True(
-            await Eventually.TrueAsync(
-                () => LogTail.Lines(_temporary.At("log/x.log"), 1).Count == 1,
-                Deadline,
-                TestContext.Current.CancellationToken
-            )
-        );
+        await Eventually.IsTrueAsync(() => LogTail.Lines(_temporary.At("log/x.log"), 1).Count == 1);
         await process.StopAsync(TimeSpan.FromMilliseconds(100));
         Assert.False(process.IsAlive);
     }
@@ -93,7 +81,7 @@ public sealed class ProcessTests : IDisposable
         {
             Assert.False(File.Exists(made));
         }
-        Assert.True(await Eventually.TrueAsync(() => File.Exists(made), Deadline, TestContext.Current.CancellationToken));
+        await Eventually.IsTrueAsync(() => File.Exists(made));
     }
 
     [Fact]
@@ -113,16 +101,10 @@ public sealed class ProcessTests : IDisposable
         var script = $"sleep 60 | sh -c 'read -r word || touch {made}'";
         using var shell = Process.Start(new ProcessStartInfo("/bin/sh", (string[])["-c", script]))!;
         ProcessIdentity? sleep = null;
-        Assert.True(
-            await Eventually.TrueAsync(
-                () => (sleep = ChildNamed(shell.Id, "sleep")) is not null,
-                Deadline,
-                TestContext.Current.CancellationToken
-            )
-        );
+        await Eventually.IsTrueAsync(() => (sleep = ChildNamed(shell.Id, "sleep")) is not null);
         Assert.False(File.Exists(made));
         sleep!.Send(Signal.Kill);
-        Assert.True(await Eventually.TrueAsync(() => File.Exists(made), Deadline, TestContext.Current.CancellationToken));
+        await Eventually.IsTrueAsync(() => File.Exists(made));
         await shell.WaitForExitAsync(TestContext.Current.CancellationToken);
     }
 

@@ -28,7 +28,7 @@ internal sealed class Container(string name, string address, string[] bootArgume
                     Assert.Fail($"{name} did not boot: {(await _running).Output}");
                 return (_init = FindInit()) != 0 && (await TryAsync("test -S /run/systemd/private")).ExitCode == 0;
             },
-            Deadline
+            deadline: Deadline
         );
         await RunAsync($"ip address add {address}/24 dev host0 && ip link set host0 up");
     }

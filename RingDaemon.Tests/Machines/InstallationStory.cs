@@ -425,13 +425,12 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
     private static async Task<RingReport> StatusAsync(Container machine, Func<RingReport, bool> isWanted)
     {
         var last = "";
-        var found = await Eventually.TrueAsync(
-            async _ => (last = (await machine.TryAsync("connect status --json 2>/dev/null")).Output).StartsWith('{') && isWanted(Read()),
-            Deadline,
-            Pause,
-            default
+        await Eventually.IsTrueAsync(
+            async () => (last = (await machine.TryAsync("connect status --json 2>/dev/null")).Output).StartsWith('{') && isWanted(Read()),
+            () => $"The status on {machine.Address} is not as expected:\n{last}",
+            pause: Pause,
+            deadline: Deadline
         );
-        Assert.True(found, $"The status on {machine.Address} is not as expected:\n{last}");
         return Read();
 
         RingReport Read() => JsonNode.Parse(last)!.Read<RingReport>();
@@ -487,7 +486,7 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
     }
 
     private static async Task UntilAsync(Func<Task<bool>> condition) =>
-        Assert.True(await Eventually.TrueAsync(_ => condition(), Deadline, RequestPause, default), "It did not become true.");
+        await Eventually.IsTrueAsync(condition, pause: RequestPause, deadline: Deadline);
 
     [GeneratedRegex(@"connect join \S+ --code \S+")]
     private static partial Regex JoinCommand();

@@ -50,9 +50,11 @@ internal sealed partial class TestPrometheus : IAsyncDisposable
 
     /// <summary>Waits until the query returns this number of series.</summary>
     public async Task UntilAsync(string query, int series) =>
-        Assert.True(
-            await Eventually.TrueAsync(async _ => await CountAsync(query) == series, Deadline, LookEvery, CancellationToken.None),
-            $"{query} does not return {series} series."
+        await Eventually.IsTrueAsync(
+            async () => await CountAsync(query) == series,
+            () => $"{query} does not return {series} series.",
+            pause: LookEvery,
+            deadline: Deadline
         );
 
     /// <summary>Waits until an alert with this name and summary fires.</summary>
@@ -61,14 +63,13 @@ internal sealed partial class TestPrometheus : IAsyncDisposable
     {
         JsonNode? alerts = null,
             found = null;
-        await Eventually.TrueAsync(
-            async _ => (found = (alerts = (await AskAsync("alerts"))?["alerts"])?.AsArray().SingleOrDefault(IsWanted)) is not null,
-            Deadline,
-            LookEvery,
-            CancellationToken.None
+        await Eventually.IsTrueAsync(
+            async () => (found = (alerts = (await AskAsync("alerts"))?["alerts"])?.AsArray().SingleOrDefault(IsWanted)) is not null,
+            () => $"{name} does not fire: {alerts}",
+            pause: LookEvery,
+            deadline: Deadline
         );
-        Assert.True(found is not null, $"{name} does not fire: {alerts}");
-        return (string)found["annotations"]!["runbook_url"]!;
+        return (string)found!["annotations"]!["runbook_url"]!;
 
         bool IsWanted(JsonNode? alert) =>
             ((string?)alert!["state"], (string?)alert["labels"]!["alertname"], (string?)alert["annotations"]!["summary"])

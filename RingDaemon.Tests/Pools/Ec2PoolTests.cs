@@ -119,14 +119,11 @@ public sealed class Ec2PoolTests : IDisposable
         Task StepsAsync(int size, Func<PoolState, bool> until)
         {
             var settings = PoolSettings.Default with { Board = PoolPolicy.ForBoards with { Mode = PoolMode.Manual, Size = size } };
-            return Eventually.IsTrueAsync(
-                async () =>
-                {
-                    time.Advance(TimeSpan.FromSeconds(2));
-                    return until(await pool.StepAsync(settings, Cancel));
-                },
-                TimeSpan.FromMinutes(1)
-            );
+            return Eventually.IsTrueAsync(async () =>
+            {
+                time.Advance(TimeSpan.FromSeconds(2));
+                return until(await pool.StepAsync(settings, Cancel));
+            });
         }
     }
 

@@ -38,8 +38,7 @@ internal sealed class TestCache : IDisposable
         var state = PoolState.Empty;
         await Eventually.IsTrueAsync(
             async () => (until ?? (s => s.IsSettled))(state = await Pool.StepAsync(Settings, TestContext.Current.CancellationToken)),
-            TimeSpan.FromMinutes(1),
-            () => Task.FromResult($"{state} {string.Join(' ', state.Workers)}")
+            () => $"{state} {string.Join(' ', state.Workers)}"
         );
         return state;
     }
@@ -49,10 +48,7 @@ internal sealed class TestCache : IDisposable
     {
         _board.Use([.. Pool.Layout.Nodes.OfType<CacheAddress>()]);
         IConnectionMultiplexer? found = null;
-        await Eventually.IsTrueAsync(
-            () => Task.FromResult((found = _board.Find(Pool.Layout.NodeOf(key))) is not null),
-            TimeSpan.FromMinutes(1)
-        );
+        await Eventually.IsTrueAsync(() => Task.FromResult((found = _board.Find(Pool.Layout.NodeOf(key))) is not null));
         return found!.GetDatabase();
     }
 

@@ -67,16 +67,14 @@ public sealed class AccountPasswordsTests(TestServers servers)
             Soon,
             cancel
         );
-        await Eventually.IsTrueAsync(
-            () => watcher.RunAsync(c => c.Query("SHOW FULL PROCESSLIST").Any(s => s.Id == fresh && s.Command == "Query"), Soon, cancel),
-            Soon
+        await Eventually.IsTrueAsync(() =>
+            watcher.RunAsync(c => c.Query("SHOW FULL PROCESSLIST").Any(s => s.Id == fresh && s.Command == "Query"), Soon, cancel)
         );
         await Eventually.AnsweredAsync(() => passwords.EndSessionsAsync(change, server.Accounts.Shared, cancel));
         await board.RunAsync(c => c.ExecuteScalar<int>("SELECT RELEASE_LOCK('busy')"), Soon, cancel);
         await running;
-        await Eventually.IsTrueAsync(
-            async () => await server.AdminAsync<long>($"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE ID = {old}") == 0,
-            TimeSpan.FromSeconds(90)
+        await Eventually.IsTrueAsync(async () =>
+            await server.AdminAsync<long>($"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE ID = {old}") == 0
         );
         Assert.Equal((own, fresh), (await SessionAsync(board), await SessionAsync(after)));
     }

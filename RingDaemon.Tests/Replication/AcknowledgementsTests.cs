@@ -127,14 +127,11 @@ public sealed class AcknowledgementsTests : IAsyncDisposable
         var missing = new TaskCompletionSource<(string, RowKey)>();
         _acknowledgements.RowMissing += (peer, row) => missing.TrySetResult((peer, row));
         AckResult? both = null;
-        await Eventually.IsTrueAsync(
-            async () =>
-            {
-                both = await _acknowledgements.WaitAsync(At(1), [post], Level.All, TimeSpan.FromSeconds(1));
-                return both.Copies > 0;
-            },
-            Long
-        );
+        await Eventually.IsTrueAsync(async () =>
+        {
+            both = await _acknowledgements.WaitAsync(At(1), [post], Level.All, TimeSpan.FromSeconds(1));
+            return both.Copies > 0;
+        });
         Assert.Equal((false, 1, 2), Short3(both!));
         Assert.Equal(["c"], both!.Holders);
         Assert.Equal(("b", post), await missing.Task.WaitAsync(Long, TestContext.Current.CancellationToken));
@@ -148,7 +145,7 @@ public sealed class AcknowledgementsTests : IAsyncDisposable
         Alive("b");
         RowKey[] rows = [.. Enumerable.Range(1, 100).Select(_ => new RowKey("post", Guid.NewGuid()))];
         var first = _acknowledgements.WaitAsync(At(1), [rows[0]], Level.One, Long);
-        await Eventually.IsTrueAsync(() => Task.FromResult(_peers["b"].Asked == 1), Long);
+        await Eventually.IsTrueAsync(() => Task.FromResult(_peers["b"].Asked == 1));
         var waiting = rows.Select((row, i) => _acknowledgements.WaitAsync(At(i + 1), [row], Level.One, Long)).ToList();
         _peers["b"].Reach(100);
         Assert.All(await Task.WhenAll([first, .. waiting]), r => Assert.True(r.Satisfied));

@@ -33,17 +33,14 @@ public sealed class BinaryLogFilesTests(TestServers servers)
         var after = await server.Replication.LogEndAsync();
         Assert.False(after.IsBefore(before), $"this looks like a reset: {before}, then {after}");
         // MariaDB keeps a log until its last transaction is in the tables for certain.
-        await Eventually.IsTrueAsync(
-            async () =>
-            {
-                (missing, next) = await LookAsync();
-                if (missing.Count == 0)
-                    return true;
-                await daemon.RunAsync(connection => BinaryLogFiles.ForgetBefore(connection, next!), Soon);
-                return false;
-            },
-            Soon
-        );
+        await Eventually.IsTrueAsync(async () =>
+        {
+            (missing, next) = await LookAsync();
+            if (missing.Count == 0)
+                return true;
+            await daemon.RunAsync(connection => BinaryLogFiles.ForgetBefore(connection, next!), Soon);
+            return false;
+        });
 
         await server.WriteAsync(4);
         var position = await server.Replication.PositionAsync();

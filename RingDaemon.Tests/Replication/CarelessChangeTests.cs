@@ -49,20 +49,17 @@ public sealed class CarelessChangeTests(TestServers servers)
         async Task<string> FoundAsync() => string.Join(", ", (await check.RunAsync(Cancel)).Problems.Select(p => p.Problem));
 
         // The check reports nothing new if a busy server answers too late, so it may not have seen the row before it was deleted.
-        await Eventually.IsTrueAsync(
-            async () =>
-            {
-                await server.AdminAsync("DELETE FROM connect.post");
-                await InsertAsync(oldest);
-                await FoundAsync();
-                await server.AdminAsync("TRUNCATE connect.post");
-                await InsertAsync(newer);
-                return await FoundAsync() == "rows of post were deleted";
-            },
-            Soon
-        );
+        await Eventually.IsTrueAsync(async () =>
+        {
+            await server.AdminAsync("DELETE FROM connect.post");
+            await InsertAsync(oldest);
+            await FoundAsync();
+            await server.AdminAsync("TRUNCATE connect.post");
+            await InsertAsync(newer);
+            return await FoundAsync() == "rows of post were deleted";
+        });
         await InsertAsync(oldest);
-        await Eventually.IsTrueAsync(async () => await FoundAsync() == "", Soon);
+        await Eventually.IsTrueAsync(async () => await FoundAsync() == "");
     }
 
     private static async Task CreateAnonymousAccountAsync(TestServer server, Database daemon)

@@ -23,7 +23,7 @@ public sealed class ForeignChangeTests(TestServers servers)
         await source.WriteAsync(1); // the applier treats a change directly after CREATE TABLE differently
         await source.AdminAsync("DELETE FROM app.log");
         await source.WriteAsync(1);
-        await Eventually.IsTrueAsync(async () => await ForeignSchemaAsync(replica) == "app", Soon);
+        await Eventually.IsTrueAsync(async () => await ForeignSchemaAsync(replica) == "app");
 
         await replica.Replication.FilterAsync(ReplicationFilter.BoardAndAccounts);
         await RingStories.RunningAsync(replica);

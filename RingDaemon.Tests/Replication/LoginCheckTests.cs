@@ -53,8 +53,8 @@ public sealed class LoginCheckTests(TestServers servers)
 
         await Eventually.IsTrueAsync(
             async () => (await check.RunAsync(Cancel)).Problems.Count == 0 && (await RightsAsync(server)).SequenceEqual(before),
-            Soon,
-            async () => string.Join('\n', await RightsAsync(server))
+            async () => string.Join('\n', await RightsAsync(server)),
+            deadline: Soon
         );
         Assert.Equal(position, await server.Replication.PositionAsync(Cancel)); // nothing is in the binary log
 
@@ -65,8 +65,8 @@ public sealed class LoginCheckTests(TestServers servers)
             var repaired = new HashSet<string>();
             await Eventually.IsTrueAsync(
                 async () => (await Check(server, RepairAsync).RunAsync(Cancel)).Problems.Count == 0 && repaired.Count == 2,
-                Soon,
-                () => Task.FromResult($"{limit}: only {string.Join(", ", repaired)} was repaired")
+                () => $"{limit}: only {string.Join(", ", repaired)} was repaired",
+                deadline: Soon
             );
 
             async Task RepairAsync(string user, string why, CancellationToken cancel)
@@ -111,8 +111,8 @@ public sealed class LoginCheckTests(TestServers servers)
                 problems = (await check.RunAsync(Cancel)).Problems;
                 return problems.Count == count;
             },
-            Soon,
-            () => Task.FromResult(string.Join('\n', problems))
+            () => string.Join('\n', problems),
+            deadline: Soon
         );
         return problems;
     }

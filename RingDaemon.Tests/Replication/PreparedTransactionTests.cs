@@ -23,9 +23,8 @@ public sealed class PreparedTransactionTests(TestServers servers)
         using (var program = server.Login(server.Accounts.Board))
             session = await program.RunAsync(connection => connection.ExecuteScalar<long>($"{prepare}; SELECT CONNECTION_ID()"), Soon);
         // On MariaDB, other sessions can end the transaction only after its own session has ended.
-        await Eventually.IsTrueAsync(
-            async () => await server.AdminAsync<int>($"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE ID = {session}") == 0,
-            Soon
+        await Eventually.IsTrueAsync(async () =>
+            await server.AdminAsync<int>($"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE ID = {session}") == 0
         );
 
         var seen = await server.Own.ObstaclesAsync() with { ReadOnly = false, Sessions = [] };

@@ -85,7 +85,7 @@ public abstract class RingStories(TestServers servers, Engine engine)
             await PointAsync(replica, healthy);
             await EqualAsync(replica, healthy);
             await PointAsync(replica, frozen);
-            await Eventually.IsTrueAsync(async () => (await replica.Replication.StatusAsync()).Connecting, Soon);
+            await Eventually.IsTrueAsync(async () => (await replica.Replication.StatusAsync()).Connecting);
             await PointAsync(replica, healthy);
             await healthy.WriteAsync(1);
             await EqualAsync(replica, healthy);
@@ -162,9 +162,8 @@ public abstract class RingStories(TestServers servers, Engine engine)
         await PointAsync(replica, healthy);
         await RunningAsync(replica);
         await healthy.WriteAsync(1);
-        await Eventually.IsTrueAsync(
-            async () => (await replica.Replication.PositionAsync()).Contains(await healthy.Replication.PositionAsync()),
-            Soon
+        await Eventually.IsTrueAsync(async () =>
+            (await replica.Replication.PositionAsync()).Contains(await healthy.Replication.PositionAsync())
         );
         foreach (var server in trio)
             server.Dispose();
@@ -302,7 +301,6 @@ public abstract class RingStories(TestServers servers, Engine engine)
         {
             await Eventually.IsTrueAsync(
                 async () => (await node.Replication.StatusAsync()).Running,
-                Soon,
                 async () => $"{node.Port}: {await node.Replication.StatusAsync()}\n{await node.Log()}"
             );
         }
@@ -313,7 +311,6 @@ public abstract class RingStories(TestServers servers, Engine engine)
             async () =>
                 (await Task.WhenAll(nodes.Select(n => n.DigestAsync()))).Distinct().Count() == 1
                 && (await Task.WhenAll(nodes.Select(n => n.Replication.PositionAsync()))).Distinct().Count() == 1,
-            Soon,
             async () =>
                 string.Join(
                     '\n',

@@ -141,7 +141,6 @@ public abstract class SeedingStories(TestServers servers, ITestOutputHelper outp
         await RingStories.PointAsync(third, newcomer);
         await Eventually.IsTrueAsync(
             async () => (await third.Replication.StatusAsync()).LastErrorNumber is 1236 or 13114,
-            Soon,
             async () => $"{await third.Replication.StatusAsync()}"
         );
         await third.Replication.StopAsync();

@@ -22,14 +22,11 @@ public sealed class MariaDbServerTests(TestServers servers) : ServerStories(serv
         await RingStories.EqualAsync(pair);
         await replica.AdminAsync("STOP SLAVE; SET GLOBAL gtid_slave_pos = ''");
         // The source keeps a log that a replica still reads.
-        await Eventually.IsTrueAsync(
-            async () =>
-            {
-                await PurgeAllAsync(source);
-                return !(await source.Replication.LogsAsync()).Purged.IsEmpty;
-            },
-            TimeSpan.FromMinutes(2)
-        );
+        await Eventually.IsTrueAsync(async () =>
+        {
+            await PurgeAllAsync(source);
+            return !(await source.Replication.LogsAsync()).Purged.IsEmpty;
+        });
         await source.WriteAsync(1);
         await RingStories.PointAsync(replica, source);
         await RingStories.RunningAsync(replica);
@@ -79,7 +76,7 @@ public abstract class ServerStories(TestServers servers, Engine engine)
         }
         // The second time, the server has certainly executed the statement.
         foreach (var (replica, source) in new[] { (second, first), (first, second), (second, first) })
-            await Eventually.IsTrueAsync(() => ReplicatesAsync(replica, source), Soon, async () => await replica.Log());
+            await Eventually.IsTrueAsync(() => ReplicatesAsync(replica, source), async () => await replica.Log());
         await RingStories.EqualAsync(pair);
     }
 
@@ -138,7 +135,6 @@ public abstract class ServerStories(TestServers servers, Engine engine)
         await RingStories.PointAsync(newcomer, server);
         await Eventually.IsTrueAsync(
             async () => (await newcomer.Replication.StatusAsync()).LastErrorNumber is 1236 or 13114,
-            Soon,
             async () => $"{await newcomer.Replication.StatusAsync()}"
         ); // the server agrees
         server.Dispose();

@@ -98,7 +98,7 @@ public sealed partial class TestServer : IDisposable
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
         await File.WriteAllTextAsync($"{_folder}/test.pid", _process.Id.ToString(CultureInfo.InvariantCulture));
-        await Eventually.IsTrueAsync(IsUpAsync, TimeSpan.FromSeconds(30), Log);
+        await Eventually.IsTrueAsync(IsUpAsync, Log);
     }
 
     /// <summary>Ends the server with SIGKILL.</summary>

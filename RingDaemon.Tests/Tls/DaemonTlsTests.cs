@@ -74,11 +74,10 @@ public sealed class DaemonTlsTests(TestServers servers) : IDisposable
                         is { Ring: { Closed: true, Order.Count: 2 } } ring
                     && ring.Nodes.All(n => n is { Replication: ReplicationState.Running, Daemon.Up: true });
             },
-            Soon,
-            () => Task.FromResult(output.ToString() + error)
+            () => output.ToString() + error
         );
-        await Eventually.IsTrueAsync(() => WrittenAsync(a), Soon);
-        await Eventually.IsTrueAsync(async () => await b.DigestAsync() == await a.DigestAsync(), Soon);
+        await Eventually.IsTrueAsync(() => WrittenAsync(a));
+        await Eventually.IsTrueAsync(async () => await b.DigestAsync() == await a.DigestAsync());
 
         // With another authority's certificate the CLI trusts no daemon.
         var code = await CommandLine.RunAsync([.. status[..^2], "--ca", _certificates.OfAnotherAuthority.Ca], output, error);
@@ -101,7 +100,6 @@ public sealed class DaemonTlsTests(TestServers servers) : IDisposable
         // The daemon is reached, and refuses the token.
         await Eventually.IsTrueAsync(
             async () => (await AnswerAsync(_certificates.Good.Ca)).Contains("does not accept this token", StringComparison.Ordinal),
-            Soon,
             () => AnswerAsync(_certificates.Good.Ca)
         );
 
@@ -160,11 +158,11 @@ public sealed class DaemonTlsTests(TestServers servers) : IDisposable
         );
         watch.Start();
         // A wrong certificate does not prove that the expected daemon is down.
-        await Eventually.IsTrueAsync(() => Task.FromResult(watch.Finding == (believed ? Finding.Up : Finding.Silent)), Soon);
+        await Eventually.IsTrueAsync(() => Task.FromResult(watch.Finding == (believed ? Finding.Up : Finding.Silent)));
         await daemon.StopAsync(Cancel);
         if (believed)
             // The closed connection is noticed through TLS too.
-            await Eventually.IsTrueAsync(() => Task.FromResult(watch.Finding == Finding.Refused), Soon);
+            await Eventually.IsTrueAsync(() => Task.FromResult(watch.Finding == Finding.Refused));
 
         using var exchange = new HttpExchangeClient(TimeProvider.System, trust);
         Assert.Null((await exchange.ExchangeAsync(url, [1, 2, 3], Cancel)).Body);

@@ -31,7 +31,7 @@ public sealed class ServerTlsTests(TestServers servers) : IDisposable
 
         await replica.Replication.PointAtAsync(source, source.Accounts.Replication, tls, TimeSpan.Zero);
         await source.WriteAsync(5);
-        await Eventually.IsTrueAsync(async () => await replica.DigestAsync() == await source.DigestAsync(), Soon, replica.Log);
+        await Eventually.IsTrueAsync(async () => await replica.DigestAsync() == await source.DigestAsync(), replica.Log);
         var status = await replica.AdminRowAsync(engine == Engine.MariaDB ? "SHOW SLAVE STATUS" : "SHOW REPLICA STATUS");
         Assert.Equal("Yes", status[engine == Engine.MariaDB ? "Master_SSL_Allowed" : "Source_SSL_Allowed"]);
         Assert.Equal("Yes", status[engine == Engine.MariaDB ? "Master_SSL_Verify_Server_Cert" : "Source_SSL_Verify_Server_Cert"]);
@@ -45,7 +45,6 @@ public sealed class ServerTlsTests(TestServers servers) : IDisposable
                 async () =>
                     (await replica.Replication.StatusAsync()).LastError is { } error
                     && error.Contains("SSL", StringComparison.OrdinalIgnoreCase),
-                Soon,
                 replica.Log
             );
             Assert.False((await replica.Replication.StatusAsync()).Receiving);
@@ -55,7 +54,7 @@ public sealed class ServerTlsTests(TestServers servers) : IDisposable
 
         // The replica can return to the trusted source.
         await replica.Replication.PointAtAsync(source, source.Accounts.Replication, tls, TimeSpan.Zero);
-        await Eventually.IsTrueAsync(async () => (await replica.Replication.StatusAsync()).Running, Soon, replica.Log);
+        await Eventually.IsTrueAsync(async () => (await replica.Replication.StatusAsync()).Running, replica.Log);
     }
 
     [Theory]

@@ -116,11 +116,7 @@ public sealed class DrawingTests(MariaDbStage ring, MySqlStage mysql)
         async Task<HttpStatusCode[]> SendAsync(int count) =>
             [.. (await Task.WhenAll(Enumerable.Range(0, count).Select(_ => board.EditAsync(board.Member)))).Select(a => a.StatusCode)];
         Assert.DoesNotContain(HttpStatusCode.TooManyRequests, await SendAsync(2 * RateLimits.PostBurst));
-        await Wait.UntilAsync(
-            async () => (await SendAsync(RateLimits.FrequentBurst)).Contains(HttpStatusCode.TooManyRequests),
-            Deadline,
-            "429"
-        );
+        await Wait.UntilAsync(async () => (await SendAsync(RateLimits.FrequentBurst)).Contains(HttpStatusCode.TooManyRequests), "429");
     }
 
     [Fact]
@@ -179,7 +175,6 @@ public sealed class DrawingTests(MariaDbStage ring, MySqlStage mysql)
                 Task.FromResult(
                     ring.A.Service<SkippedRows>().Report.Rows!.Any(row => row.Reason.Contains("valid edit", StringComparison.Ordinal))
                 ),
-            Deadline,
             "the rows are named"
         );
         await ring.SqlAsync(c => c.Execute($"DELETE FROM drawing_edit WHERE node = {OtherOrigin}"));

@@ -75,11 +75,7 @@ internal sealed record TestDrawing(StageOn Stage, Guid Topic, HttpClient Admin, 
         foreach (var node in new[] { Stage.A, Stage.B })
         {
             using var http = Stage.Admin(node);
-            await Wait.UntilAsync(
-                async () => (int)(await GetAsync(http, "/state"))["edits"]! == edits,
-                TimeSpan.FromSeconds(60),
-                $"{edits} edits"
-            );
+            await Wait.UntilAsync(async () => (int)(await GetAsync(http, "/state"))["edits"]! == edits, $"{edits} edits");
             hashes.Add((string)(await GetAsync(http, "/state"))["hash"]!);
         }
         return Assert.Single(hashes);

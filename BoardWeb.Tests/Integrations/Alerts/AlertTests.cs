@@ -16,8 +16,6 @@ public sealed class AlertTests
 {
     private const string Address = "admin@board.example";
 
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(90);
-
     [Theory]
     [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
     public async Task Administrators_and_webhooks_get_each_alert_once_also_without_a_database_server(string engine)
@@ -37,7 +35,6 @@ public sealed class AlertTests
         var hook = await AddWebhookAsync(admin, receiver.Url + "/alerts", WebhookEvent.RingHealth);
         await Wait.UntilAsync(
             () => Task.FromResult(stage.B.Service<AlertReceivers>() is { Administrators: [_], Webhooks: [_] }),
-            Deadline,
             "n2 knows the receivers"
         );
 
@@ -48,7 +45,7 @@ public sealed class AlertTests
         var attempts = sink.Attempts;
         sink.Refuses = new(SmtpReplyCode.ServiceUnavailable, "later");
         stage.A.Daemon.Ring = stage.B.Daemon.Ring = Report(Dead("n1"));
-        await Wait.UntilAsync(() => Task.FromResult(sink.Attempts > attempts), Deadline, "the first attempt");
+        await Wait.UntilAsync(() => Task.FromResult(sink.Attempts > attempts), "the first attempt");
         sink.Refuses = null;
         var mail = await sink.WaitAsync(Address, "[test] Problem: n1: does not answer");
         Assert.Equal(
@@ -66,7 +63,6 @@ public sealed class AlertTests
         await receiver.WaitAsync(2);
         await Wait.UntilAsync(
             async () => (await admin.GetStringAsync($"/api/v1/hooks/{hook.GetProperty("id")}/deliveries")).Contains("\"delivered\""),
-            Deadline,
             "the delivery is listed"
         );
 

@@ -828,7 +828,7 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
             {
                 // Reading is ahead of writing, so only some of the items are written by now.
                 if (++items == after)
-                    SpinWait.SpinUntil(() => report.Written > 0, TimeSpan.FromSeconds(90));
+                    Assert.True(SpinWait.SpinUntil(() => report.Written > 0, TimeSpan.FromSeconds(90)));
                 if (items == after)
                     stop.Cancel();
                 yield return item;

@@ -169,11 +169,11 @@ public sealed partial class DigestTests
         await sink.DisposeAsync();
         await stage.TopicAsync("Called", $"@\"{name}\"");
         await DailyAsync(ann);
-        await Wait.UntilAsync(async () => (await OutcomesAsync(stage)).Count >= 2, TimeSpan.FromSeconds(30), "an attempt failed");
+        await Wait.UntilAsync(async () => (await OutcomesAsync(stage)).Count >= 2, "an attempt failed");
         Assert.Equal(["begun", "failed"], (await OutcomesAsync(stage)).Take(2));
         await using var back = SmtpSink.Start(sink.Port);
         await back.WaitAsync("ann@reader.example", "mentioned you");
-        await Wait.UntilAsync(async () => (await OutcomesAsync(stage))[^1] == "sent", TimeSpan.FromSeconds(10), "it is noted");
+        await Wait.UntilAsync(async () => (await OutcomesAsync(stage))[^1] == "sent", "it is noted");
         Assert.Single(back.Mails);
         Assert.Contains(log.Lines, l => l.Contains("NotSent", StringComparison.Ordinal));
         Assert.All(log.Lines, l => Assert.DoesNotMatch($"reader\\.example|{Regex.Escape(SmtpSink.Password)}|{Regex.Escape(token)}", l));
@@ -192,7 +192,7 @@ public sealed partial class DigestTests
         sink.Unknown.Add("ann@reader.example");
         await stage.TopicAsync("Called", $"@\"{ann}\"");
         await DailyAsync(annsClient);
-        await Wait.UntilAsync(async () => (await OutcomesAsync(stage)).Count >= 2, TimeSpan.FromSeconds(30), "it was refused");
+        await Wait.UntilAsync(async () => (await OutcomesAsync(stage)).Count >= 2, "it was refused");
         await ConfirmAsync(bobsClient, sink, "bob@reader.example");
         sink.BreaksOff = true;
         await stage.TopicAsync("Called", $"@\"{bob}\"");
@@ -207,7 +207,7 @@ public sealed partial class DigestTests
         await stage.TopicAsync("Called", $"@\"{name}\"");
         await SubscribeAsync(eve, sink, "eve@reader.example");
         await sink.WaitAsync("eve@reader.example", "mentioned you");
-        await Wait.UntilAsync(async () => (await OutcomesAsync(stage)).Contains("sent"), TimeSpan.FromSeconds(10), "it is noted");
+        await Wait.UntilAsync(async () => (await OutcomesAsync(stage)).Contains("sent"), "it is noted");
         Assert.Equal(before + 2, sink.Attempts); // only the two mails to Eve
         Assert.Equal(["begun", "refused", "begun", "begun", "sent"], (await OutcomesAsync(stage)).Take(5));
     }
@@ -218,28 +218,16 @@ public sealed partial class DigestTests
         await using var sink = SmtpSink.Start();
         await using var stage = await SendingStage.StartAsync("MariaDB", With(sink));
         using var ann = await stage.MemberAsync($"Ann {PageTests.Unique()}", stage.B);
-        await Wait.UntilAsync(
-            () => Task.FromResult(stage.A.Service<SenderSelection>().IsThisNode),
-            TimeSpan.FromSeconds(10),
-            "it is the first one's turn"
-        );
+        await Wait.UntilAsync(() => Task.FromResult(stage.A.Service<SenderSelection>().IsThisNode), "it is the first one's turn");
         Assert.False(stage.B.Service<SenderSelection>().IsThisNode);
         stage.A.Daemon.Writable = false;
-        await Wait.UntilAsync(
-            () => Task.FromResult(!stage.A.Service<SenderSelection>().IsThisNode),
-            TimeSpan.FromSeconds(10),
-            "the first one is out"
-        );
+        await Wait.UntilAsync(() => Task.FromResult(!stage.A.Service<SenderSelection>().IsThisNode), "the first one is out");
         Assert.False(stage.B.Service<SenderSelection>().IsThisNode);
         stage.B.Daemon.Members = [("n1", NodeState.Suspect), ("n2", NodeState.Alive)];
         await ConfirmAsync(ann, sink, "ann@reader.example");
         Assert.False(stage.B.Service<SenderSelection>().IsThisNode);
         stage.B.Daemon.Members = [("n1", NodeState.Unreachable), ("n2", NodeState.Alive)];
-        await Wait.UntilAsync(
-            () => Task.FromResult(stage.B.Service<SenderSelection>().IsThisNode),
-            TimeSpan.FromSeconds(10),
-            "it is the other's turn"
-        );
+        await Wait.UntilAsync(() => Task.FromResult(stage.B.Service<SenderSelection>().IsThisNode), "it is the other's turn");
         using var admin = stage.Admin(stage.B);
         var name = await stage.SqlAsync(c => c.QueryFirst<string>("SELECT name FROM account WHERE name LIKE 'Ann %'"));
         (
@@ -249,11 +237,7 @@ public sealed partial class DigestTests
         await sink.WaitAsync("ann@reader.example", "mentioned you");
         // The first node is back, and now both send mail. It must not repeat what the other one has sent.
         stage.A.Daemon.Writable = true;
-        await Wait.UntilAsync(
-            () => Task.FromResult(stage.A.Service<SenderSelection>().IsThisNode),
-            TimeSpan.FromSeconds(10),
-            "the first one is back"
-        );
+        await Wait.UntilAsync(() => Task.FromResult(stage.A.Service<SenderSelection>().IsThisNode), "the first one is back");
         var bobsName = $"Bob {PageTests.Unique()}";
         using var bob = await stage.MemberAsync(bobsName);
         await stage.TopicAsync("Called", $"@\"{bobsName}\"");
@@ -420,7 +404,6 @@ public sealed partial class DigestTests
             async () =>
                 await stage.SqlAsync(c => c.ExecuteScalar<int>("SELECT COUNT(*) FROM decision WHERE property = 'reset'"))
                 == MailRules.MaxResets,
-            TimeSpan.FromSeconds(10),
             "all that were allowed"
         );
         Assert.InRange(sink.To("ann@reader.example").Count, 2, 1 + MailRules.MaxResets);

@@ -78,30 +78,18 @@ public sealed class WebhookTests
         var deleted = told.Last(t => t.Type == "post.changed").Data.GetProperty("post");
         Assert.Equal((true, JsonValueKind.Null), (deleted.GetProperty("deleted").GetBoolean(), deleted.GetProperty("body").ValueKind));
 
-        await Wait.UntilAsync(
-            async () => (await DeliveriesAsync(admin, hook)).Count == 6,
-            TimeSpan.FromSeconds(10),
-            "all of it is written down"
-        );
+        await Wait.UntilAsync(async () => (await DeliveriesAsync(admin, hook)).Count == 6, "all of it is written down");
         Assert.All(await DeliveriesAsync(other, hook), d =>
             Assert.Equal(("delivered", 204), (d.GetProperty("outcome").GetString(), d.GetProperty("status").GetInt32()))
         );
         await stage.TopicAsync("One more");
         await receiver.WaitAsync(8);
         Assert.Equal(8, receiver.Deliveries.Count); // no event was sent twice
-        await Wait.UntilAsync(
-            async () => (await DeliveriesAsync(admin, hook)).Count == 8,
-            TimeSpan.FromSeconds(10),
-            "that is written down too"
-        );
+        await Wait.UntilAsync(async () => (await DeliveriesAsync(admin, hook)).Count == 8, "that is written down too");
 
         // Another node continues where the first one stopped.
         stage.A.Daemon.Writable = false;
-        await Wait.UntilAsync(
-            () => Task.FromResult(!stage.A.Service<SenderSelection>().IsThisNode),
-            TimeSpan.FromSeconds(10),
-            "the first one is out"
-        );
+        await Wait.UntilAsync(() => Task.FromResult(!stage.A.Service<SenderSelection>().IsThisNode), "the first one is out");
         (await other.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "while nobody sends" })).EnsureSuccessStatusCode();
         stage.B.Daemon.Members = [("n1", NodeState.Unreachable), ("n2", NodeState.Alive)];
         await receiver.WaitAsync(9);
@@ -137,7 +125,6 @@ public sealed class WebhookTests
         await stage.TopicAsync("Good");
         await Wait.UntilAsync(
             async () => (await DeliveriesAsync(admin, hook)).Count(d => d.GetProperty("outcome").GetString() == "delivered") == 2,
-            TimeSpan.FromSeconds(60),
             "the bad one was accepted too"
         );
         var deliveries = await DeliveriesAsync(admin, hook);
@@ -172,7 +159,7 @@ public sealed class WebhookTests
         receiver.Answer = (context, _) =>
             Task.Delay(TimeSpan.FromSeconds(20), context.RequestAborted).ContinueWith(_ => { }, TaskScheduler.Default);
         await stage.TopicAsync("Lost");
-        await Wait.UntilAsync(async () => await StateAsync(admin, hook) == "failing", TimeSpan.FromSeconds(60), "it is switched off");
+        await Wait.UntilAsync(async () => await StateAsync(admin, hook) == "failing", "it is switched off");
         var failed = await DeliveriesAsync(admin, hook);
         Assert.Equal(3, failed.Count);
         Assert.All(failed, d =>
@@ -268,7 +255,7 @@ public sealed class WebhookTests
             Assert.Contains("not allowed", test.GetProperty("note").GetString(), StringComparison.Ordinal);
             Assert.False(inside.Pending());
             await strict.TopicAsync("Told to nobody");
-            await Wait.UntilAsync(async () => (await DeliveriesAsync(admin, hook)).Count > 1, TimeSpan.FromSeconds(30), "it was tried");
+            await Wait.UntilAsync(async () => (await DeliveriesAsync(admin, hook)).Count > 1, "it was tried");
             Assert.False(inside.Pending());
             Assert.Equal(
                 HttpStatusCode.UnprocessableEntity,
@@ -328,7 +315,6 @@ public sealed class WebhookTests
         await stage.TopicAsync("Not taken");
         await Wait.UntilAsync(
             () => Task.FromResult(log.Lines.Any(l => l.Contains("did not accept", StringComparison.Ordinal))),
-            TimeSpan.FromSeconds(30),
             "the log says so"
         );
         Assert.True(Test().IsSignedBy(first) && Test().IsSignedBy(second));

@@ -62,7 +62,7 @@ public sealed class ElasticLoadBalancerTests
         ring.Elb.Denied = "DeregisterTargets";
         ring["n3"].See(ring.Members("n2"));
         await ring["n3"].StartUpdaterAsync();
-        await Eventually.IsTrueAsync(() => Task.FromResult(ring.Registered == "n1 n2 n3"), TimeSpan.Zero);
+        await Eventually.IsTrueAsync(() => Task.FromResult(ring.Registered == "n1 n2 n3"));
         var found = await new ElbCheck("n3", ring["n3"].Balancer).RunAsync(CancellationToken.None);
         Assert.Empty(found.Problems);
         Assert.Equal("allow elasticloadbalancing:DeregisterTargets in the IAM policy of the node", Assert.Single(found.Warnings).Fix);

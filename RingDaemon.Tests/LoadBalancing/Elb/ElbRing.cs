@@ -64,8 +64,7 @@ internal sealed class ElbRing : IDisposable
                 Time.Advance(TimeSpan.FromSeconds(1));
                 return Task.FromResult(condition());
             },
-            TimeSpan.Zero,
-            () => Task.FromResult($"Registered: {Registered}. Last call: {Elb.Calls.LastOrDefault()}")
+            () => $"Registered: {Registered}. Last call: {Elb.Calls.LastOrDefault()}"
         );
 
     public void Dispose()

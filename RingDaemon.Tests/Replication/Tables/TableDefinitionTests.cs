@@ -123,11 +123,11 @@ public sealed class TableDefinitionTests(TestServers servers)
             },
             2 * Soon
         );
-        await Eventually.IsTrueAsync(() => Task.FromResult(reads.IsSet), Soon);
+        await Eventually.IsTrueAsync(() => Task.FromResult(reads.IsSet));
         var before = await server.Board.RunAsync(TableReader.Changes, Soon);
         // It waits until the transaction ends.
         var altering = server.AdminAsync("ALTER TABLE connect.post ADD COLUMN lang CHAR(2) NULL FIRST");
-        await Eventually.IsTrueAsync(async () => await server.Board.RunAsync(TableReader.Changes, Soon) != before, Soon);
+        await Eventually.IsTrueAsync(async () => await server.Board.RunAsync(TableReader.Changes, Soon) != before);
         var during = await server.Board.RunAsync(TableReader.Changes, Soon);
         seen.Set();
         await altering;
