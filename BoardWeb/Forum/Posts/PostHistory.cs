@@ -43,10 +43,11 @@ public sealed class PostHistory(PostReader posts, TimeProvider time)
 
     private string Compare((Guid Id, string Text) before, (Guid Id, string Text) after)
     {
-        if (_compared.Find((before.Id, after.Id)) is { } known)
+        var version = HashCode.Combine(before.Text, after.Text); // a repair can replace a text
+        if (_compared.Find((before.Id, after.Id), version) is { } known)
             return known.Value;
         var html = TextDiff.ToHtml(before.Text, after.Text);
-        _compared.Put((before.Id, after.Id), html, size: EntryBytes + (sizeof(char) * html.Length));
+        _compared.Put((before.Id, after.Id), html, version, size: EntryBytes + (sizeof(char) * html.Length));
         return html;
     }
 }
