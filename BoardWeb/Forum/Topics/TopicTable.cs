@@ -240,7 +240,7 @@ public sealed class TopicTable
     public List<TopicPlace> ConversationsOf(Viewer viewer, Guid? before, int limit)
     {
         var readers = new List<Guid>();
-        if (viewer.Account is { } account)
+        if (viewer.Participant is { } account)
             readers.Add(account);
         if (viewer.IsModerator)
             readers.Add(Conversations.Moderators);
@@ -312,7 +312,7 @@ public sealed class TopicTable
     /// <summary>The rule for private places. It must be the only one.</summary>
     private bool IsOpenTo(Viewer viewer, TopicEntry topic) =>
         topic.People is { } people
-            ? (viewer.Account is { } account && people.Contains(account))
+            ? (viewer.Participant is { } account && people.Contains(account))
                 || (viewer.IsModerator && people.Contains(Conversations.Moderators))
             : topic.Audience.Includes(viewer) && _audiences.GetValueOrDefault(topic.Channel).Includes(viewer);
 
