@@ -30,7 +30,7 @@ internal static class Options
         new("--results")
         {
             Description = "Folder for NAME.json and NAME.md.",
-            DefaultValueFactory = _ => Path.Combine(Results.Provenance.Repository, "docs/results"),
+            DefaultValueFactory = _ => Path.Combine(Results.Provenance.Repository, "artifacts/results"),
         };
 
     /// <summary>A whole number in a range.</summary>
