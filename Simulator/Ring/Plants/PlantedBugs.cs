@@ -3,7 +3,7 @@ using Connect.RingDaemon.Membership;
 
 namespace Connect.Simulator.Ring;
 
-/// <summary>All bugs that can be planted. docs/simulator.md has a table. A test checks that each one is found.</summary>
+/// <summary>All bugs that can be planted. A test checks that each one is found.</summary>
 internal static class PlantedBugs
 {
     public static IReadOnlyList<PlantedBug> All { get; } =
