@@ -1,0 +1,85 @@
+using System.Text.RegularExpressions;
+using Connect.Cli.Local;
+
+namespace Connect.RingDaemon.Tests.Manual;
+
+/// <summary>The manual names only files, headings and tests that exist, and the code names only pages that exist.</summary>
+public sealed partial class LinkTests
+{
+    private static readonly string Root = Programs.Repository;
+
+    private static readonly string Docs = Path.Combine(Root, "docs");
+
+    [Fact]
+    public void Each_link_leads_to_a_file_and_a_heading()
+    {
+        var pages = Files("*.md", "docs", "BoardWeb", "loadtests").Concat(Directory.GetFiles(Root, "*.md"));
+        AssertExist([.. pages.SelectMany(page => Links(page).Select(target => (page, target)))]);
+    }
+
+    [Fact]
+    public void Each_page_that_the_code_names_exists()
+    {
+        var files = Files("*", "BoardWeb", "Cli", "Node", "RingDaemon", "Simulator", "config", "loadtests", "scripts");
+        AssertExist([
+            .. from file in files
+            from Match page in CitedPage().Matches(File.ReadAllText(file))
+            select (file, Path.Combine(Root, page.Value)),
+        ]);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("adr")]
+    public void The_index_lists_every_page(string folder)
+    {
+        var index = Path.Combine(Docs, folder, "README.md");
+        Assert.Empty(Directory.GetFiles(Path.Combine(Docs, folder), "*.md").Except([index, .. Links(index)]));
+    }
+
+    [Fact]
+    public void Each_test_that_a_guarantee_names_exists()
+    {
+        var named = TestName().Matches(File.ReadAllText(Path.Combine(Docs, "guarantees.md"))).Select(m => m.Groups[1].Value).ToList();
+        var code = Files("*.cs", "BoardWeb.Tests", "RingDaemon.Tests").Select(File.ReadAllText).ToList();
+        Assert.NotEmpty(named);
+        Assert.All(named, name => Assert.True(code.Any(text => text.Contains($" {name}(", StringComparison.Ordinal)), name));
+    }
+
+    private static IEnumerable<string> Files(string pattern, params string[] folders) =>
+        folders.SelectMany(folder => Directory.EnumerateFiles(Path.Combine(Root, folder), pattern, SearchOption.AllDirectories));
+
+    /// <summary>The absolute paths to which a page links, with their anchors.</summary>
+    private static IEnumerable<string> Links(string page) =>
+        RelativeLink()
+            .Matches(File.ReadAllText(page))
+            .Select(link => link.Groups[1].Value)
+            .Select(target => target.StartsWith('#') ? page + target : Path.GetFullPath(target, Path.GetDirectoryName(page)!));
+
+    private static void AssertExist(List<(string From, string Target)> links)
+    {
+        Assert.NotEmpty(links);
+        var broken = links.Where(link => !Exists(link.Target)).Select(link => $"{link.From}: {link.Target} does not exist").ToList();
+        Assert.True(broken.Count == 0, string.Join('\n', broken));
+    }
+
+    private static bool Exists(string target) =>
+        target.Split(".md#") is [var page, var anchor] ? Anchors(page + ".md").Contains(anchor) : Path.Exists(target);
+
+    private static IEnumerable<string> Anchors(string page) =>
+        from line in File.Exists(page) ? File.ReadLines(page) : []
+        where line.StartsWith('#')
+        select Punctuation().Replace(line, "").Trim().ToLowerInvariant().Replace(' ', '-');
+
+    [GeneratedRegex(@"\]\((?!/|\w+:)([^)\s]+)\)")]
+    private static partial Regex RelativeLink();
+
+    [GeneratedRegex(@"(?<![\w/])(docs|loadtests)/[\w/-]+\.md(#[\w-]+)?")]
+    private static partial Regex CitedPage();
+
+    [GeneratedRegex(@"`([A-Z][a-z]*(_[A-Za-z0-9]+){3,})`")]
+    private static partial Regex TestName();
+
+    [GeneratedRegex(@"[^\w -]")]
+    private static partial Regex Punctuation();
+}
