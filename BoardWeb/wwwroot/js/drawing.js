@@ -208,7 +208,7 @@ export function post(path, body) {
     method: 'POST',
     headers: { 'Content-Type': 'application/json', RequestVerificationToken: part('[name=__RequestVerificationToken]').value },
     body: body instanceof Blob ? body : JSON.stringify(body),
-    signal: AbortSignal.timeout(body instanceof Blob ? 120000 : 10000),
+    signal: AbortSignal.timeout(body instanceof Blob ? 1800000 : 10000),
   });
 }
 

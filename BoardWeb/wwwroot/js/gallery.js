@@ -1,7 +1,7 @@
 // Sends the form of a gallery with a progress bar. After an error, the chosen file stays in the form.
 
 // Milliseconds. The server gives up earlier on a connection that is too slow.
-const deadline = 600000;
+const deadline = 1800000;
 
 const form = document.getElementById('upload');
 
