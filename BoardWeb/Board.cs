@@ -107,6 +107,7 @@ public static class Board
         SignInProviders.Add(services, settings);
         services.AddSingleton<ChannelReader>().AddSingleton<TopicReader>().AddSingleton<ReadAccess>();
         services.AddSingleton<TopicDirectory>().AddHostedService(p => p.GetRequiredService<TopicDirectory>());
+        services.AddSingleton<TopicRenewal>().AddHostedService(p => p.GetRequiredService<TopicRenewal>());
         services
             .AddSingleton<TopicActivityReader>()
             .AddSingleton<TopicRows>()
@@ -207,6 +208,7 @@ public static class Board
         app.UseForwardedHeaders();
         app.UseHsts();
         app.UseBoardHeaders(settings.Name);
+        app.UseOwnRingOnly();
         app.UseLanguages();
         app.UseErrorResponses();
         StaticFiles.UseCompressed(app);

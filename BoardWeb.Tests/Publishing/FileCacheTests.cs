@@ -1,12 +1,14 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Json;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Security;
 using Connect.RingDaemon.Pools.Cache;
+using Dapper;
 using Xunit;
 using static Connect.BoardWeb.Tests.Applications.TestChannel;
 
@@ -90,6 +92,28 @@ public sealed class FileCacheTests(MariaDbStage ring) : IAsyncLifetime
             201
         );
         Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(hidden)).StatusCode);
+    }
+
+    [Fact]
+    public async Task A_content_that_a_repair_has_replaced_is_cached_again()
+    {
+        await using var board = await BoardNode.StartAsync(ring.Server, "n5");
+        await board.ReadyAsync();
+        board.Daemon.Cache = ring.A.Daemon.Cache;
+        using var guest = board.Client();
+        var address = await UploadAsync();
+        var damaged = await guest.GetByteArrayAsync(address);
+        await CachedAsync(() => guest.GetByteArrayAsync(address));
+        var right = Array.ConvertAll(damaged, b => (byte)~b);
+        Assert.NotEqual(
+            0,
+            await ring.SqlAsync(c => c.Execute("UPDATE file_part SET bytes = @right WHERE bytes = @damaged", new { right, damaged }))
+        );
+        var rows = board.Service<BoardDatabase>().Rows;
+        board.Daemon.RowsVersion = "repaired";
+        await Wait.UntilAsync(() => Task.FromResult(rows.HasEnded), "the board has the report");
+        await CachedAsync(async () => Assert.Equal(right, await guest.GetByteArrayAsync(address)));
+        await ring.SqlAsync(c => c.Execute("UPDATE file_part SET bytes = @damaged WHERE bytes = @right", new { right, damaged }));
     }
 
     [Theory]

@@ -56,6 +56,12 @@ public sealed class FakeDaemon : IAsyncDisposable
     /// <summary>The board must open new sessions when this rises.</summary>
     public int SessionRenewals { get; set; }
 
+    /// <summary>The board must drop what it remembers when this changes.</summary>
+    public string RowsVersion { get; set; } = "";
+
+    /// <summary>The database server has the data of another board.</summary>
+    public bool HoldsOtherRing { get; set; }
+
     /// <summary>The last heartbeat report of its board; null if there was none.</summary>
     public HeartbeatReport? Heartbeats { get; private set; }
 
@@ -128,6 +134,8 @@ public sealed class FakeDaemon : IAsyncDisposable
                 ServerId = serverId,
                 SchemaStep = daemon.SchemaStep,
                 SessionRenewals = daemon.SessionRenewals,
+                RowsVersion = daemon.RowsVersion,
+                HoldsOtherRing = daemon.HoldsOtherRing,
                 Members = [.. daemon.Members.Select(m => new MemberState(m.Name, m.State, m.Name == "n1" ? serverId : 8))],
             });
         app.MapGet("/v1/status", () => daemon.Ring);

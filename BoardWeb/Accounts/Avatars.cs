@@ -23,7 +23,7 @@ public sealed class Avatars(BoardDatabase database, TimeProvider time, ILogger<A
 
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(2);
 
-    /// <summary>How often all pictures are read again, because imported and repaired rows have old ids. Ten minutes.</summary>
+    /// <summary>How often all pictures are read again, because imported rows have old ids. Ten minutes.</summary>
     private static readonly TimeSpan ReloadInterval = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<Guid, (Guid Decision, string File)> _chosen = new();
@@ -51,22 +51,24 @@ public sealed class Avatars(BoardDatabase database, TimeProvider time, ILogger<A
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var read = 0L;
+        var readAt = database.Rows;
         try
         {
             while (true)
             {
+                var rows = database.Rows;
                 try
                 {
-                    var all = _seen == Watermarks.None || time.GetElapsedTime(read) > ReloadInterval;
+                    var all = _seen == Watermarks.None || rows != readAt || time.GetElapsedTime(read) > ReloadInterval;
                     await database.ReadAsync(c => Read(c, all), stoppingToken);
                     if (all)
-                        read = time.GetTimestamp();
+                        (read, readAt) = (time.GetTimestamp(), rows);
                 }
                 catch (Exception e) when (e is DatabaseUnavailableException or DbException)
                 {
                     log.LogDebug("Avatars cannot be read: {Reason}", e.Message);
                 }
-                await time.NextTickAsync(Pace, stoppingToken);
+                await rows.WaitAsync(time.UntilTick(Pace), stoppingToken);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -83,7 +85,8 @@ public sealed class Avatars(BoardDatabase database, TimeProvider time, ILogger<A
                 connection,
                 $"d.property = '{DecisionProperty.Avatar}' AND {Folding.IsLatest("decision", "d", "subject_id", "property")} "
                     + $"ORDER BY d.id DESC LIMIT {MaxKnown}",
-                null
+                null,
+                replaced: _chosen.ToArray().ToDictionary()
             );
         else
             foreach (var (origin, newest) in now.Origins.Where(o => _seen[o.Key].CompareTo(o.Value) < 0))
@@ -101,14 +104,20 @@ public sealed class Avatars(BoardDatabase database, TimeProvider time, ILogger<A
         return all;
     }
 
-    private void Add(DbConnection connection, string where, object? parameters)
+    /// <param name="replaced">What was known before the query, if that finds all choices. Their rows may be gone.</param>
+    private void Add(DbConnection connection, string where, object? parameters, Dictionary<Guid, (Guid, string)>? replaced = null)
     {
-        foreach (
-            var (id, account, file) in connection.Query<(byte[] Id, byte[] Account, string File)>(
+        var found = connection
+            .Query<(byte[] Id, byte[] Account, string File)>(
                 $"SELECT d.id, d.subject_id, d.value FROM decision d WHERE {where}",
                 parameters
             )
-        )
-            Set(Ids.Of(account), Ids.Of(id), file);
+            .Select(row => (Account: Ids.Of(row.Account), Choice: (Ids.Of(row.Id), row.File)))
+            .ToHashSet();
+        foreach (var old in replaced ?? [])
+            if (!found.Contains((old.Key, old.Value)) && _chosen.TryRemove(old))
+                Interlocked.Increment(ref _changes);
+        foreach (var (account, (decision, file)) in found)
+            Set(account, decision, file);
     }
 }

@@ -20,6 +20,7 @@ public sealed class BoardDatabase : IDisposable
 
     private readonly Database _reads;
     private readonly ConcurrentDictionary<(string Table, string Index), bool> _found = new();
+    private RowsVersion _rows = new();
 
     /// <param name="writeTimeout">As <see cref="WriteTimeout"/>, in whole seconds; 2 s if null.</param>
     public BoardDatabase(NodeSettings settings, TimeSpan? writeTimeout = null)
@@ -60,6 +61,13 @@ public sealed class BoardDatabase : IDisposable
 
     /// <summary>The number of calls whose caller gave up waiting.</summary>
     public long Abandoned => _reads.Abandoned + Writer.Abandoned + Watch.Abandoned + Heartbeat.Abandoned + TemporaryRows.Abandoned;
+
+    /// <summary>The current version of the rows. Read it before the rows.</summary>
+    public RowsVersion Rows => Volatile.Read(ref _rows);
+
+    /// <summary>Ends the current version of the rows. Only one thread may call it.</summary>
+    /// <param name="name">As <see cref="RowsVersion.Name"/>.</param>
+    public void RowsChanged(string name) => Interlocked.Exchange(ref _rows, _rows.Next(name)).End();
 
     /// <summary>Runs a query for a page, within <see cref="PageDeadline"/>.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>

@@ -70,6 +70,14 @@ public sealed class Watermarks
     /// <summary>Adds an id. A watermark never decreases.</summary>
     public Watermarks With(long origin, Guid id) => id.CompareTo(this[origin]) > 0 ? new(_origins.SetItem(origin, id)) : this;
 
+    /// <summary>The lower watermark of each origin. Rows that a server has lost can arrive again.</summary>
+    public Watermarks AtMost(Watermarks other) =>
+        Of(
+            other
+                .Origins.Select(o => KeyValuePair.Create(o.Key, this[o.Key] < o.Value ? this[o.Key] : o.Value))
+                .Where(o => o.Value != default)
+        );
+
     /// <summary>Parses <c>1.ID,2.ID</c>; null if the text is invalid.</summary>
     public static Watermarks? Parse(string? text)
     {

@@ -13,7 +13,8 @@ namespace Connect.BoardWeb.Api.Health;
 /// Gets the state of this node from its daemon twice a second. The node is not ready if the daemon reports this, or has not answered for
 /// two seconds.
 /// </summary>
-public sealed class DaemonProbe(IRingDaemonClient daemon, NodeNames names, SenderSelection sender) : BackgroundService
+public sealed class DaemonProbe(IRingDaemonClient daemon, NodeNames names, SenderSelection sender, BoardDatabase database)
+    : BackgroundService
 {
     // Check more often while the node is out of service, so that it returns quickly.
     private static readonly TimeSpan Every = TimeSpan.FromMilliseconds(500),
@@ -30,6 +31,9 @@ public sealed class DaemonProbe(IRingDaemonClient daemon, NodeNames names, Sende
     private volatile int _schemaStep = 1;
     private volatile int _writableSchemaStep = 1;
     private int? _sessionRenewals;
+    private bool _changedOutOfService;
+    private volatile bool _holdsOtherRing;
+    private long _returnedWith;
 
     /// <summary>The problem, or null.</summary>
     public string? Fault => _fault ?? (IsFresh ? null : $"The daemon of this node has not answered for 2 s. {_lastError}".TrimEnd());
@@ -51,6 +55,12 @@ public sealed class DaemonProbe(IRingDaemonClient daemon, NodeNames names, Sende
     /// restarted daemon does not know the step, and new writes are refused then.</summary>
     public int LastSchemaStep => _writableSchemaStep;
 
+    /// <summary>The <see cref="RowsVersion.Number"/> with which the node returned to service after its rows had changed.</summary>
+    public long ReturnedWith => Interlocked.Read(ref _returnedWith);
+
+    /// <summary>The daemon's last answer was that the database server has the data of another board.</summary>
+    public bool HoldsOtherRing => _holdsOtherRing;
+
     private bool IsFresh => Stopwatch.GetElapsedTime(Interlocked.Read(ref _answered)) <= MaxAge;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -69,11 +79,27 @@ public sealed class DaemonProbe(IRingDaemonClient daemon, NodeNames names, Sende
         }
     }
 
+    private void NoteRows(NodeReport report)
+    {
+        var known = database.Rows.Name;
+        _changedOutOfService |= known is not null && known != report.RowsVersion && (SaysOutOfService || !report.Serving);
+        _changedOutOfService |= _holdsOtherRing = report.HoldsOtherRing;
+        // After a copy, the log can deliver rows that are older than the copied ones. The node has them when it serves.
+        var returns = _changedOutOfService && report.Serving;
+        if (known != report.RowsVersion || returns)
+            database.RowsChanged(report.RowsVersion);
+        if (!returns)
+            return;
+        _changedOutOfService = false;
+        Interlocked.Exchange(ref _returnedWith, database.Rows.Number);
+    }
+
     private async Task CheckAsync(CancellationToken cancel)
     {
         try
         {
             var report = await daemon.NodeAsync(cancel);
+            NoteRows(report);
             names.Update(report);
             sender.Update(report);
             _schemaStep = report.SchemaStep;

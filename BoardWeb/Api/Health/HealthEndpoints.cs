@@ -17,9 +17,12 @@ public sealed class Readiness(
     Heartbeats heartbeats,
     KeyRingReader keys,
     TopicDirectory topics,
+    TopicRenewal renewal,
     IHostApplicationLifetime lifetime
 )
 {
+    internal const string OtherRing = "The database server of this node has the data of another board. Run connect status.";
+
     /// <summary>Why this node should get no traffic; empty if it should.</summary>
     public IReadOnlyList<string> Reasons()
     {
@@ -45,6 +48,11 @@ public sealed class Readiness(
             reasons.Add("The key for cookies and forms is missing. Has the ring been created?");
         if (!topics.IsRead)
             reasons.Add("The topics are not loaded yet.");
+        // Only a node that returns to service waits for this, because all nodes can be repaired at the same time.
+        else if (renewal.Completed < daemon.ReturnedWith)
+            reasons.Add("The topics are being read again, because rows were copied to this node.");
+        if (daemon.HoldsOtherRing)
+            reasons.Add(OtherRing);
         return reasons;
     }
 }
@@ -60,6 +68,18 @@ public static class HealthEndpoints
         services.AddSingleton<Readiness>().AddHostedService<LiveStreamCloser>();
         services.AddSingleton<SkippedRows>().AddHostedService<InvalidIdCheck>();
         ServiceRestarter.Add(services);
+    }
+
+    /// <summary>Refuses requests while the accounts in the database belong to another board. Must run before authentication.</summary>
+    public static void UseOwnRingOnly(this WebApplication app)
+    {
+        var daemon = app.Services.GetRequiredService<DaemonProbe>();
+        app.Use(
+            (context, next) =>
+                daemon.HoldsOtherRing && !context.Request.Path.StartsWithSegments("/health") && context.Request.Path != "/metrics"
+                    ? ErrorResponses.WriteAsync(context, StatusCodes.Status503ServiceUnavailable, Readiness.OtherRing)
+                    : next(context)
+        );
     }
 
     public static void MapHealth(this WebApplication app, string node)

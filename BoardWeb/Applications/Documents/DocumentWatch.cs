@@ -7,7 +7,7 @@ using Dapper;
 
 namespace Connect.BoardWeb.Applications.Documents;
 
-/// <summary>Notices which documents change on this node's server. Imported and repaired rows have old ids, and are not noticed.</summary>
+/// <summary>Notices which documents change on this node's server. Imported rows have old ids, and are not noticed.</summary>
 public sealed class DocumentWatch(BoardDatabase database, FileCache cache, TimeProvider time, ILogger<DocumentWatch> log)
     : BackgroundService
 {
@@ -34,7 +34,7 @@ public sealed class DocumentWatch(BoardDatabase database, FileCache cache, TimeP
     /// <summary>A number that changes with a document; null if it is not known whether it has changed.</summary>
     public long? VersionOf(string collection, string key) =>
         cache.IsOn && time.GetElapsedTime(Volatile.Read(ref _checkedAt)) < Lease
-            ? Volatile.Read(ref _cleared) + Volatile.Read(ref _changes[SlotOf(collection, key)])
+            ? database.Rows.Number + Volatile.Read(ref _cleared) + Volatile.Read(ref _changes[SlotOf(collection, key)])
             : null;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -69,7 +69,7 @@ public sealed class DocumentWatch(BoardDatabase database, FileCache cache, TimeP
             c => database.HasTable(c, BoardSchema.Document) ? Watermarks.Newest(c, BoardSchema.Document) : Watermarks.None,
             cancel
         );
-        _seen ??= newest;
+        _seen = _seen?.AtMost(newest) ?? newest;
         foreach (var (origin, last) in newest.Origins)
         {
             while (_seen[origin] is var after && after.CompareTo(last) < 0)

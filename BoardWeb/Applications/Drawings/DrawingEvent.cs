@@ -18,12 +18,18 @@ public sealed class DrawingEvent
     /// <summary>Its place among the events of its drawing.</summary>
     public long Number { get; private set; }
 
+    /// <summary>The stream ends after it.</summary>
+    public bool IsLast { get; private init; }
+
     public Task<DrawingEvent> Next => _next.Task;
 
     public static DrawingEvent Ping() => new("ping", "still here");
 
     /// <summary>The reader cannot see the topic any more.</summary>
     public static DrawingEvent Hidden() => new("reload", "hidden");
+
+    /// <summary>A repair has replaced or removed edits that the page has.</summary>
+    public static DrawingEvent Replaced() => new("reload", "replaced") { IsLast = true };
 
     public static DrawingEvent Of(string name, object data) => new(name, JsonSerializer.Serialize(data, JsonSerializerOptions.Web));
 

@@ -38,8 +38,8 @@ public sealed class DrawingPictures(FileReader files, TimeProvider time)
 
     private const int MaxCachedBytes = 64 << 20;
 
-    private readonly BoundedCache<(Guid Topic, string Kind), DrawingFile> _known = new(MaxCachedBytes, time);
-    private readonly SharedWork<(Guid Topic, string Kind), DrawingFile> _making = new();
+    private readonly BoundedCache<(long Drawing, string Kind), DrawingFile> _known = new(MaxCachedBytes, time);
+    private readonly SharedWork<(long Drawing, string Kind), DrawingFile> _making = new();
 
     /// <inheritdoc cref="PixelCanvas.Colors"/>
     public async Task<DrawingFile> ColorsAsync(OpenDrawing canvas, DateTimeOffset? at, CancellationToken cancel)
@@ -118,7 +118,7 @@ public sealed class DrawingPictures(FileReader files, TimeProvider time)
 
     private async Task<DrawingFile> SharedAsync(OpenDrawing drawing, string kind, Func<Task<DrawingFile>> make, CancellationToken cancel)
     {
-        var key = (drawing.Topic, kind);
+        var key = (drawing.Number, kind);
         if (_known.Find(key) is var (known, age) && age < (known.Position.Count == drawing.Read(d => d.Count) ? MaxUnchangedAge : MaxAge))
             return known;
         return await _making.RunAsync(

@@ -32,7 +32,7 @@ public sealed class DrawingWatch(BoardDatabase database, Uuid7 ids, SkippedRows 
     /// <summary>How long a request waits while a drawing is read. Reading continues afterwards. 10 s.</summary>
     private static readonly TimeSpan LoadDeadline = TimeSpan.FromSeconds(10);
 
-    /// <summary>Polls miss the old ids that a repair or an import adds, so rows are also counted: every 5 s, and 1 s less often for
+    /// <summary>Polls miss the old ids that an import adds, so rows are also counted: every 5 s, and 1 s less often for
     /// every 20,000 rows.</summary>
     private static readonly TimeSpan CountEvery = TimeSpan.FromSeconds(5),
         CountLaterPerRow = TimeSpan.FromSeconds(1) / 20_000;
@@ -56,7 +56,7 @@ public sealed class DrawingWatch(BoardDatabase database, Uuid7 ids, SkippedRows 
         if (!_open.TryGetValue(topic, out var entry))
         {
             MakeRoom();
-            entry = _open.GetOrAdd(topic, _ => new(new(topic, format, time), LoadAsync));
+            entry = _open.GetOrAdd(topic, _ => new(new(topic, format, time), LoadAsync) { Rows = database.Rows });
         }
         entry.Drawing.Touch();
         try
@@ -66,6 +66,16 @@ public sealed class DrawingWatch(BoardDatabase database, Uuid7 ids, SkippedRows 
         catch (TimeoutException)
         {
             throw new NodeBusyException(T["Drawing.Loading"]);
+        }
+        // With open pages, the check runs anyway, and people who draw should not wait for it.
+        if (entry.Rows.HasEnded && entry.Drawing.Pages == 0)
+        {
+            await entry
+                .Check(CompareAsync)
+                .WaitAsync(BoardDatabase.PageDeadline, cancel)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (_open.GetValueOrDefault(topic) != entry)
+                return await OpenAsync(topic, format, cancel);
         }
         if (time.GetElapsedTime(Volatile.Read(ref _polledAt)) > MaxAge)
             await PolledAsync(cancel);
@@ -127,7 +137,7 @@ public sealed class DrawingWatch(BoardDatabase database, Uuid7 ids, SkippedRows 
         try
         {
             var newest = await database.ReadAsync(c => Watermarks.Newest(c, BoardSchema.DrawingEdit), cancel);
-            _marks ??= newest;
+            _marks = _marks?.AtMost(newest) ?? newest;
             foreach (var (origin, last) in newest.Origins)
                 while (_marks[origin] is var after && after < last)
                     _marks = _marks.With(
@@ -163,11 +173,38 @@ public sealed class DrawingWatch(BoardDatabase database, Uuid7 ids, SkippedRows 
         if (!entry.Loaded.IsCompletedSuccessfully)
             return;
         drawing.SendChanges();
-        if (
-            entry.Counting.IsCompleted
-            && time.GetElapsedTime(entry.CountedAt) > CountEvery + (CountLaterPerRow * drawing.Read(d => d.Count))
-        )
-            (entry.CountedAt, entry.Counting) = (time.GetTimestamp(), CountAsync(drawing));
+        if (entry.Rows.HasEnded)
+        {
+            if (drawing.Pages > 0)
+                _ = entry.Check(CompareAsync);
+        }
+        else if (time.GetElapsedTime(entry.CountedAt) > CountEvery + (CountLaterPerRow * drawing.Read(d => d.Count)))
+        {
+            entry.CountedAt = time.GetTimestamp();
+            _ = entry.Check(counted => CountAsync(counted.Drawing));
+        }
+    }
+
+    /// <summary>Reads all edits again and adds the missing ones. Edits cannot be taken out, so the drawing is closed if one of them was
+    /// replaced or is gone.</summary>
+    private async Task CompareAsync(Entry entry)
+    {
+        var (rows, drawing) = (database.Rows, entry.Drawing);
+        var (unmatched, marks) = drawing.Content;
+        try
+        {
+            await ReadAllAsync(drawing, known => unmatched -= known.Id <= marks[known.Origin] ? known.GetHashCode() : 0);
+            if (unmatched != 0)
+            {
+                Close(drawing);
+                drawing.Send(DrawingEvent.Replaced());
+            }
+            entry.Rows = rows;
+        }
+        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
+        {
+            log.LogDebug("The edits of a drawing cannot be read again: {Reason}", e.Message);
+        }
     }
 
     /// <summary>Polls bring the edits that arrive meanwhile: the first one fixes where they begin, and the last one fills the
@@ -204,12 +241,12 @@ public sealed class DrawingWatch(BoardDatabase database, Uuid7 ids, SkippedRows 
         }
     }
 
-    private async Task ReadAllAsync(OpenDrawing drawing)
+    private async Task ReadAllAsync(OpenDrawing drawing, Action<EditRow>? known = null)
     {
         for (var after = Guid.Empty; ; )
         {
             var rows = await ReadAsync(c => DrawingTable.OfTopic(c, drawing.Topic, after));
-            if (rows.Count == 0 || !drawing.Add(rows))
+            if (rows.Count == 0 || !drawing.Add(rows, known))
                 return;
             ids.Observe(after = rows[^1].Id);
             if (rows.Count < DrawingTable.PageRows)
@@ -245,7 +282,8 @@ public sealed class DrawingWatch(BoardDatabase database, Uuid7 ids, SkippedRows 
 
     private void Close(OpenDrawing drawing)
     {
-        _open.TryRemove(drawing.Topic, out _);
+        if (_open.TryGetValue(drawing.Topic, out var entry) && entry.Drawing == drawing)
+            _open.TryRemove(new(drawing.Topic, entry));
         skipped.Found($"drawing {drawing.Topic}", []);
     }
 
@@ -253,13 +291,23 @@ public sealed class DrawingWatch(BoardDatabase database, Uuid7 ids, SkippedRows 
     private sealed class Entry(OpenDrawing drawing, Func<OpenDrawing, Task> load)
     {
         private readonly Lazy<Task> _loaded = new(() => load(drawing));
+        private readonly Lock _gate = new();
+        private Task _checking = Task.CompletedTask;
 
         public OpenDrawing Drawing => drawing;
 
         public Task Loaded => _loaded.Value;
 
-        public Task Counting { get; set; } = Task.CompletedTask;
+        /// <summary>The version before all edits were last read.</summary>
+        public required RowsVersion Rows { get; set; }
 
         public long CountedAt { get; set; }
+
+        /// <summary>Begins a check unless one is running, and returns the running one.</summary>
+        public Task Check(Func<Entry, Task> check)
+        {
+            lock (_gate)
+                return _checking = _checking.IsCompleted ? check(this) : _checking;
+        }
     }
 }

@@ -9,7 +9,8 @@ namespace Connect.BoardWeb.Applications.Drawings;
 
 /// <summary>
 /// Sends the events of a drawing to an open page. <c>changes</c>: <see cref="DrawingChanges"/>. <c>behind</c>: the page must ask for the
-/// changes, and connect again. <c>cursors</c>: who is pointing where. <c>reload</c>: the reader cannot see the topic any more.
+/// changes, and connect again. <c>cursors</c>: who is pointing where. <c>reload</c>: the reader cannot see the topic any more, or a
+/// repair has replaced edits.
 /// </summary>
 public sealed class LiveDrawings(DrawingWatch watch, LiveStreams streams, Sessions sessions, TopicDirectory directory, TimeProvider time)
 {
@@ -67,6 +68,8 @@ public sealed class LiveDrawings(DrawingWatch watch, LiveStreams streams, Sessio
                     checkedAt = time.GetTimestamp();
                 }
                 await WriteAsync(context, next, end);
+                if (next.IsLast)
+                    return;
             }
         }
         catch (Exception e) when (e is OperationCanceledException or Node.Database.DatabaseUnavailableException)

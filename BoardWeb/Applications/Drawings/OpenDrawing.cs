@@ -30,6 +30,7 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
     private long _sentAt,
         _usedAt = time.GetTimestamp();
     private int _pages;
+    private long _checksum;
 
     public Guid Topic => topic;
 
@@ -47,6 +48,12 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
     /// <summary>The first rows that are not valid.</summary>
     public IReadOnlyCollection<SkippedRow> Skipped => Read(_ => _skipped.ToArray());
 
+    /// <summary>The sum of the hash codes of its rows, and the latest of them.</summary>
+    public (long Checksum, Watermarks Marks) Content => Read(drawing => (_checksum, drawing.Position.Marks));
+
+    /// <summary>Differs each time that a drawing is opened.</summary>
+    public long Number { get; } = Random.Shared.NextInt64();
+
     public void Touch() => Volatile.Write(ref _usedAt, time.GetTimestamp());
 
     /// <param name="read">Must not keep the drawing, because it changes afterwards.</param>
@@ -60,8 +67,9 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
     /// <exception cref="InvalidCastException">It is a whiteboard.</exception>
     public TResult ReadCanvas<TResult>(Func<PixelCanvas, TResult> read) => Read(drawing => read((PixelCanvas)drawing));
 
+    /// <param name="known">Gets the rows whose ids were added before.</param>
     /// <returns>False if it has no room for more.</returns>
-    public bool Add(IEnumerable<EditRow> rows)
+    public bool Add(IEnumerable<EditRow> rows, Action<EditRow>? known = null)
     {
         var parsed = rows.Select(row => (row, DrawingEdit.Parse(row.Body, format))).ToList();
         lock (_gate)
@@ -69,8 +77,16 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
             if (_drawing.Fullness > MaxFullness)
                 return false;
             foreach (var (row, edit) in parsed)
-                if (_drawing.Add(row.Origin, row.Id, row.Author, edit) && edit is null && _skipped.Count < SkippedRows.MaxNamed)
+            {
+                if (!_drawing.Add(row.Origin, row.Id, row.Author, edit))
+                {
+                    known?.Invoke(row);
+                    continue;
+                }
+                _checksum += row.GetHashCode();
+                if (edit is null && _skipped.Count < SkippedRows.MaxNamed)
                     _skipped.Add(SkippedRows.Name(BoardSchema.DrawingEdit, row.Id, "it is not a valid edit of its drawing"));
+            }
             return true;
         }
     }

@@ -136,8 +136,9 @@ public sealed class KeyRingReader(
         {
             while (true)
             {
+                var rows = database.Rows;
                 await ReadAsync(stoppingToken);
-                await Task.Delay(_usable ? RefreshInterval : RetryInterval, stoppingToken);
+                await rows.WaitAsync(_usable ? RefreshInterval : RetryInterval, stoppingToken);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)

@@ -10,7 +10,12 @@ namespace Connect.BoardWeb.Data.Settings;
 /// Keeps the current settings of the board in memory. Changes from other nodes apply after <see cref="Pace"/>. Pages inject <see
 /// cref="BoardSettings"/>, which stay the same during a request, so that no page shows some old and some new ones.
 /// </summary>
-public sealed class BoardSettingsReader(DecisionReader decisions, TimeProvider time, ILogger<BoardSettingsReader> log) : BackgroundService
+public sealed class BoardSettingsReader(
+    BoardDatabase database,
+    DecisionReader decisions,
+    TimeProvider time,
+    ILogger<BoardSettingsReader> log
+) : BackgroundService
 {
     private static readonly TimeSpan Pace = TimeSpan.FromSeconds(2);
 
@@ -46,6 +51,7 @@ public sealed class BoardSettingsReader(DecisionReader decisions, TimeProvider t
         {
             while (true)
             {
+                var rows = database.Rows;
                 try
                 {
                     await ReadAsync(stoppingToken);
@@ -54,7 +60,7 @@ public sealed class BoardSettingsReader(DecisionReader decisions, TimeProvider t
                 {
                     log.LogDebug("The settings of the board cannot be read: {Reason}", e.Message);
                 }
-                await time.NextTickAsync(Pace, stoppingToken);
+                await rows.WaitAsync(time.UntilTick(Pace), stoppingToken);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)

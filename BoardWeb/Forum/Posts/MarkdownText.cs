@@ -62,12 +62,17 @@ public sealed partial class MarkdownText(TimeProvider time)
     /// <param name="people">The mentioned accounts.</param>
     public string ToHtml(Guid id, string body, IReadOnlyDictionary<string, Guid>? people = null)
     {
-        if (_rendered.Find(id) is { } known)
+        var version = HashCode.Combine(body, HashOf(people)); // a repair can replace the text or bring its mentions
+        if (_rendered.Find(id, version) is { } known)
             return known.Value;
         var html = ToHtml(body, people);
-        _rendered.Put(id, html, size: EntryBytes + (sizeof(char) * html.Length));
+        _rendered.Put(id, html, version, size: EntryBytes + (sizeof(char) * html.Length));
         return html;
     }
+
+    /// <summary>A number that changes with the mentioned accounts.</summary>
+    internal static int HashOf(IReadOnlyDictionary<string, Guid>? people) =>
+        people?.Aggregate(0, (hash, person) => hash ^ HashCode.Combine(person.Key, person.Value)) ?? 0;
 
     /// <summary>Removes an erased text from the cache.</summary>
     public void Forget(Guid id) => _rendered.Forget(id);

@@ -51,7 +51,8 @@ public sealed class PostPositionReader(BoardDatabase database) : IDisposable
     /// <returns>Null if the topic has more than <see cref="MaxPosts"/> posts.</returns>
     public async Task<PostPositions?> OfAsync(Guid topic, Guid latest, CancellationToken cancel)
     {
-        var known = _known.Get<(PostPositions? Posts, DateTimeOffset Until)?>(topic);
+        var key = (topic, database.Rows.Number);
+        var known = _known.Get<(PostPositions? Posts, DateTimeOffset Until)?>(key);
         if (known is { Posts: null })
             return null;
         if (known is { Posts: { Count: > 0 } posts, Until: var until })
@@ -60,18 +61,18 @@ public sealed class PostPositionReader(BoardDatabase database) : IDisposable
                 return posts;
             var last = posts[posts.Count];
             if (last.CompareTo(latest) < 0 && await ReadAsync(topic, last, cancel) is { Length: > 0 } later)
-                return Keep(topic, posts.With(later), until);
+                return Keep(key, posts.With(later), until);
         }
-        return Keep(topic, new(await ReadAsync(topic, ValidId.First, cancel)), DateTimeOffset.UtcNow + MaxAge);
+        return Keep(key, new(await ReadAsync(topic, ValidId.First, cancel)), DateTimeOffset.UtcNow + MaxAge);
     }
 
     public void Dispose() => _known.Dispose();
 
-    private PostPositions? Keep(Guid topic, PostPositions posts, DateTimeOffset until)
+    private PostPositions? Keep((Guid Topic, long Rows) key, PostPositions posts, DateTimeOffset until)
     {
         var kept = posts.Count > MaxPosts ? null : posts;
         _known.Set<(PostPositions?, DateTimeOffset)?>(
-            topic,
+            key,
             (kept, until),
             new MemoryCacheEntryOptions { AbsoluteExpiration = until, Size = EntryBytes + (16 * (kept?.Count ?? 0)) }
         );

@@ -35,6 +35,9 @@ public sealed record PostView(
     /// <summary>The text as safe HTML. It is rendered when it is needed, and not on a thread of the database.</summary>
     public string Html => Render();
 
+    /// <summary>Stands for the links to people in <see cref="Html"/> when posts are compared.</summary>
+    internal int MentionsHash { get; init; }
+
     /// <summary>The approximate size in memory.</summary>
     public int Bytes => 600 + (sizeof(char) * (State.Edit?.Body ?? Body).Length);
 
@@ -431,7 +434,10 @@ public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uu
             state,
             reactions.TryGetValue(id, out var given) ? given.IsValid : [],
             approval
-        );
+        )
+        {
+            MentionsHash = MarkdownText.HashOf(mentioned),
+        };
 
         string Render()
         {

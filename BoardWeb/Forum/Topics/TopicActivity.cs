@@ -149,9 +149,10 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
 
     private async Task<Dictionary<Guid, string>> NamesAsync(IReadOnlyCollection<Guid> accounts, CancellationToken cancel)
     {
+        var version = database.Rows.Number;
         var names = new Dictionary<Guid, string?>();
         foreach (var account in accounts)
-            if (_names.Find(account) is { } known && known.Age < (known.Value is null ? MissingCacheDuration : NameCacheDuration))
+            if (_names.Find(account, version) is { } known && known.Age < (known.Value is null ? MissingCacheDuration : NameCacheDuration))
                 names[account] = known.Value;
         List<Guid> missing = [.. accounts.Where(a => !names.ContainsKey(a))];
         if (missing.Count > 0)
@@ -160,7 +161,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
             foreach (var account in missing)
             {
                 names[account] = read.GetValueOrDefault(account);
-                _names.Put(account, names[account]);
+                _names.Put(account, names[account], version);
             }
         }
         return names.ToDictionary(n => n.Key, n => n.Value ?? AccountName.DisplayName(null, n.Key, false));

@@ -39,11 +39,6 @@ public sealed class TopicDirectory(
     /// <summary>The time between two updates, so that a page has little to update. 1 s.</summary>
     public static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// How often all topics are read again. A repair adds rows with old ids, which are not noticed otherwise. Ten minutes.
-    /// </summary>
-    private static readonly TimeSpan ReloadInterval = TimeSpan.FromMinutes(10);
-
     /// <summary>The maximum age of the topics for a check of permissions. An update is tried every second. 3 s.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(3);
 
@@ -52,12 +47,21 @@ public sealed class TopicDirectory(
 
     private readonly TopicEntryReader _entries = new(database);
     private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly TaskCompletionSource<RowsVersion> _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile State? _state;
     private long _begun;
     private long _updatedAt;
+    private long _generation;
 
     /// <summary>All topics have been read.</summary>
     public bool IsRead => _state is not null;
+
+    /// <summary>A number that changes when topics were read again (<see cref="TopicRenewal"/>). For caches that depend on many topics, it
+    /// replaces <see cref="RowsVersion.Number"/>, which changes earlier.</summary>
+    public long Generation => Interlocked.Read(ref _generation);
+
+    /// <summary>Completes when all topics have been read, with the version of the rows before that.</summary>
+    internal Task<RowsVersion> Loaded => _loaded.Task;
 
     /// <summary>The topics as of about a second ago, without waiting; null if they have not been read yet.</summary>
     public TopicTable? Known => _state?.Table;
@@ -167,8 +171,10 @@ public sealed class TopicDirectory(
         List<Guid> missing = [.. topics.Where(t => !table.Contains(t))];
         if (missing.Count == 0)
             return table;
-        // A repair adds rows with old ids, which are not noticed until all topics are read again.
-        return await InTurnAsync(state => ReadAsync(state.Table, missing, replaceLatest: false, CancellationToken.None), cancel);
+        // A repair adds rows with old ids, and the daemon may not have reported it yet.
+        foreach (var some in missing.Chunk(ReadAtOnce))
+            await RereadAsync([.. some], cancel);
+        return table;
     }
 
     /// <summary>Changes the table while nobody else does.</summary>
@@ -194,22 +200,16 @@ public sealed class TopicDirectory(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var read = 0L;
         try
         {
+            // Topics that are read before the daemon's first answer have to be read again.
+            if (database.Rows is { Name: null } unknown)
+                await unknown.WaitAsync(Pace, stoppingToken);
             while (true)
             {
                 try
                 {
-                    if (_state is null || time.GetElapsedTime(read) > ReloadInterval)
-                    {
-                        await ReloadAsync(stoppingToken);
-                        read = time.GetTimestamp();
-                    }
-                    else
-                    {
-                        await CurrentAsync(stoppingToken);
-                    }
+                    await (IsRead ? CurrentAsync(stoppingToken) : LoadAsync(stoppingToken));
                 }
                 catch (Exception e) when (e is DatabaseUnavailableException or DbException)
                 {
@@ -224,23 +224,27 @@ public sealed class TopicDirectory(
         }
     }
 
-    /// <summary>Reads all topics into a new table while the old one is in use, then adds what arrived in the meantime.</summary>
-    private async Task ReloadAsync(CancellationToken cancel)
+    /// <summary>Reads all topics, then adds what arrived in the meantime.</summary>
+    private async Task LoadAsync(CancellationToken cancel)
     {
+        var rows = database.Rows;
         var state = new State(new TopicTable(), (await database.ReadAsync(Newest, cancel)).Topics);
         await Parallel.ForEachAsync(
             AllIdsAsync(cancel),
-            new ParallelOptions { MaxDegreeOfParallelism = IsRead ? 1 : QueriesAtStart, CancellationToken = cancel },
-            async (ids, stop) => await ReadValidAsync(state.Table, ids, stop)
+            new ParallelOptions { MaxDegreeOfParallelism = QueriesAtStart, CancellationToken = cancel },
+            async (ids, stop) =>
+                await ReadValidAsync(ids, async some =>
+                    (await database.ReadAsync(c => _entries.Between(c, some[0], some[^1]), stop)).AddTo(state.Table, replaceLatest: false)
+                )
         );
         await _turn.WaitAsync(cancel);
         try
         {
-            // The new table must not forget for a moment who can see what.
             await CatchUpAsync(state, cancel);
             _state = state;
-            // Decisions about channels and accounts that arrived during the reload were not counted.
+            // Decisions about channels and accounts that arrived meanwhile were not counted.
             otherDecisions.AddAll();
+            _loaded.SetResult(rows);
         }
         finally
         {
@@ -248,7 +252,36 @@ public sealed class TopicDirectory(
         }
     }
 
-    private async IAsyncEnumerable<List<Guid>> AllIdsAsync([EnumeratorCancellation] CancellationToken cancel)
+    /// <summary>Replaces what is known about these topics, and removes those that are gone. Pages wait meanwhile.</summary>
+    internal Task RereadAsync(List<Guid> topics, CancellationToken cancel) =>
+        InTurnAsync(state => ReadValidAsync(topics, some => RereadAsync(state, some)), cancel);
+
+    /// <summary>Makes everything outdated that others have derived from topics or decisions.</summary>
+    internal Task OutdateAsync(CancellationToken cancel) =>
+        InTurnAsync(
+            async state =>
+            {
+                var (newest, audiences) = await database.ReadAsync(c => (Newest(c).Topics, ReadAudiences(c)), CancellationToken.None);
+                state.SetAudiences(audiences);
+                state.Seen = state.Seen.AtMost(newest);
+                otherDecisions.AddAll();
+                Interlocked.Increment(ref _generation);
+                state.Table.TouchAll();
+            },
+            cancel
+        );
+
+    private async Task RereadAsync(State state, List<Guid> topics)
+    {
+        // The audiences are read last and set first, so that a topic in a new private channel is never public.
+        var (found, audiences) = await database.ReadAsync(c => (_entries.Of(c, topics), ReadAudiences(c)));
+        state.SetAudiences(audiences);
+        found.AddTo(state.Table, replaceLatest: true);
+        foreach (var gone in topics.Except(found.Topics.Select(t => t.Id)))
+            state.Table.Remove(gone);
+    }
+
+    internal async IAsyncEnumerable<List<Guid>> AllIdsAsync([EnumeratorCancellation] CancellationToken cancel)
     {
         for (var last = Guid.Empty; ; )
         {
@@ -272,13 +305,11 @@ public sealed class TopicDirectory(
     /// <summary>
     /// Reads these topics. After an unexpected error it reads smaller and smaller parts, so that only the invalid topic is left out.
     /// </summary>
-    /// <param name="topics">Consecutive ids, in ascending order.</param>
-    private async Task ReadValidAsync(TopicTable table, List<Guid> topics, CancellationToken cancel)
+    private async Task ReadValidAsync(List<Guid> topics, Func<List<Guid>, Task> read)
     {
         try
         {
-            var found = await database.ReadAsync(c => _entries.Between(c, topics[0], topics[^1]), cancel);
-            found.AddTo(table, replaceLatest: false);
+            await read(topics);
         }
         catch (Exception e) when (IsUnexpected(e))
         {
@@ -286,7 +317,7 @@ public sealed class TopicDirectory(
                 log.LogError(e, "Topic {Topic} cannot be read and is left out", topics[0]);
             else
                 foreach (var half in topics.Chunk((topics.Count + 1) / 2))
-                    await ReadValidAsync(table, [.. half], cancel);
+                    await ReadValidAsync([.. half], read);
         }
     }
 

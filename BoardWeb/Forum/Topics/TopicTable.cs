@@ -135,6 +135,35 @@ public sealed class TopicTable
         }
     }
 
+    /// <summary>Removes a topic whose row is gone.</summary>
+    public void Remove(Guid topic)
+    {
+        lock (_gate)
+        {
+            if (!_topics.TryGetValue(topic, out var known))
+                return;
+            Replace(known, known with { Latest = null });
+            _topics.Remove(topic);
+            _versions.Remove(topic);
+        }
+    }
+
+    /// <summary>The ids of all topics.</summary>
+    public HashSet<Guid> AllIds()
+    {
+        lock (_gate)
+            return [.. _topics.Keys];
+    }
+
+    /// <summary>Changes the versions of all topics, and <see cref="Decisions"/>.</summary>
+    public void TouchAll()
+    {
+        lock (_gate)
+            foreach (var topic in _topics.Keys)
+                _versions[topic] = NewState();
+        AddDecision();
+    }
+
     /// <summary>Changes <see cref="Decisions"/>.</summary>
     public void AddDecision() => Interlocked.Exchange(ref _decisions, NextVersion());
 

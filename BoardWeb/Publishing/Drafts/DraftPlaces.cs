@@ -50,10 +50,11 @@ public sealed class DraftPlaces(BoardDatabase database, TopicDirectory directory
     /// <summary>The table without the accounts whose drafts have changed; null while the server lacks the index for this.</summary>
     private async Task<Table?> CurrentAsync(CancellationToken cancel)
     {
+        var version = database.Rows;
         if (await directory.DraftsSeenAsync(cancel) is not { } newest)
             return null;
-        if (_table is not { IsFull: false } table || time.GetElapsedTime(table.Since) > MaxAge)
-            return _table = new(newest, time.GetTimestamp());
+        if (_table is not { IsFull: false, Rows.HasEnded: false } table || time.GetElapsedTime(table.Since) > MaxAge)
+            return _table = new(newest, time.GetTimestamp(), version);
         foreach (var (origin, last) in newest.Origins)
         {
             var after = table.Seen[origin];
@@ -61,7 +62,7 @@ public sealed class DraftPlaces(BoardDatabase database, TopicDirectory directory
                 continue;
             var accounts = await _arriving.RunAsync((origin, after, last), () => ArrivedAsync(origin, after), cancel);
             if (accounts.Count >= MaxArrived)
-                return _table = new(newest, time.GetTimestamp());
+                return _table = new(newest, time.GetTimestamp(), version);
             accounts.ForEach(table.Forget);
             table.Seen = table.Seen.With(origin, last);
         }
@@ -77,7 +78,7 @@ public sealed class DraftPlaces(BoardDatabase database, TopicDirectory directory
         public volatile Dictionary<string, long?>? Places;
     }
 
-    private sealed class Table(Watermarks seen, long since)
+    private sealed class Table(Watermarks seen, long since, RowsVersion rows)
     {
         private readonly ConcurrentDictionary<Guid, Author> _authors = new();
         private int _bytes;
@@ -86,6 +87,8 @@ public sealed class DraftPlaces(BoardDatabase database, TopicDirectory directory
         public Watermarks Seen { get; set; } = seen;
 
         public long Since => since;
+
+        public RowsVersion Rows => rows;
 
         /// <summary>Removed entries still count.</summary>
         public bool IsFull => _bytes > MaxBytes;

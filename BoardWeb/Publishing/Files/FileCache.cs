@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Metrics;
 using Connect.Node.Pools;
 using Connect.Node.Security;
@@ -6,9 +7,9 @@ using StackExchange.Redis;
 
 namespace Connect.BoardWeb.Publishing.Files;
 
-/// <summary>The contents of files on the cache nodes (docs/pools.md#the-cache). A content never changes, so an item is never outdated. No
+/// <summary>The contents of files on the cache nodes (docs/pools.md#the-cache). Only a repair can change a content. No
 /// method fails: a node that is dead or slow causes misses. Thread-safe.</summary>
-public sealed class FileCache(IClusterKeys keys, BoardMetrics metrics, TimeProvider time) : IDisposable
+public sealed class FileCache(BoardDatabase database, IClusterKeys keys, BoardMetrics metrics, TimeProvider time) : IDisposable
 {
     /// <summary>A slower lookup counts as a miss. 250 ms.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromMilliseconds(250);
@@ -21,6 +22,12 @@ public sealed class FileCache(IClusterKeys keys, BoardMetrics metrics, TimeProvi
 
     /// <summary>The maximum number of items that are being stored. Further ones are not cached.</summary>
     private const int MaxStoring = 32;
+
+    /// <summary>The maximum number of keys in <see cref="_dropped"/>, about 200 bytes each.</summary>
+    private const int MaxDropped = 100_000;
+
+    /// <summary>The items that this board has removed since its rows changed. All boards share them, so keys have no version.</summary>
+    private readonly BoundedCache<string, bool> _dropped = new(MaxDropped, time);
 
     private readonly CacheConnections _connections = new(keys, isDaemon: false);
     private readonly ConcurrentDictionary<CacheAddress, long> _failedAt = new();
@@ -47,7 +54,7 @@ public sealed class FileCache(IClusterKeys keys, BoardMetrics metrics, TimeProvi
         var (node, found) = (_layout.NodeOf(key), (byte[]?)null);
         try
         {
-            if (ItemsOf(node) is { } items)
+            if (ItemsOf(node) is { } items && !await DropOutdatedAsync(items, key))
                 found = await items.StringGetAsync(key).WaitAsync(Deadline, time);
         }
         catch (Exception e) when (CacheConnections.IsFailure(e))
@@ -63,6 +70,17 @@ public sealed class FileCache(IClusterKeys keys, BoardMetrics metrics, TimeProvi
     public void Add(string key, byte[] bytes) => _ = AddAsync(key, bytes);
 
     public void Dispose() => _connections.Dispose();
+
+    /// <summary>Removes an item if it can be older than the version of the rows, and says whether it can.</summary>
+    private async ValueTask<bool> DropOutdatedAsync(IDatabase items, string key)
+    {
+        var rows = database.Rows;
+        if (rows.ChangedAt is not { } at || DateTimeOffset.UtcNow - at > Lifetime || _dropped.Find(key, rows.Number) is not null)
+            return false;
+        await items.KeyDeleteAsync(key).WaitAsync(Deadline, time);
+        _dropped.Put(key, true, rows.Number);
+        return true;
+    }
 
     private async Task AddAsync(string key, byte[] bytes)
     {

@@ -48,16 +48,16 @@ public sealed class WeekActivity(BoardDatabase database, TopicReader topics, Top
     /// <summary>One reader counts while the others get the old numbers. Pages do not fail if they cannot be counted.</summary>
     private async Task<Count> CountAsync(CancellationToken cancel)
     {
-        var known = _count;
-        if ((known is not null && time.GetUtcNow() < known.Until) || Interlocked.Exchange(ref _isCounting, 1) == 1)
+        var (known, generation) = (_count, directory.Generation);
+        if ((known?.Generation == generation && time.GetUtcNow() < known.Until) || Interlocked.Exchange(ref _isCounting, 1) == 1)
             return known ?? Count.None;
         try
         {
-            return _count = await ReadAsync(cancel);
+            return _count = await ReadAsync(cancel) with { Generation = generation };
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {
-            return _count = (known ?? Count.None) with { Until = time.GetUtcNow() + RetryAfter };
+            return _count = (known ?? Count.None) with { Until = time.GetUtcNow() + RetryAfter, Generation = generation };
         }
         finally
         {
@@ -112,7 +112,7 @@ public sealed class WeekActivity(BoardDatabase database, TopicReader topics, Top
         );
     }
 
-    private sealed record Count(IReadOnlyList<Guid> Topics, IReadOnlyList<ActivePerson> People, DateTimeOffset Until)
+    private sealed record Count(IReadOnlyList<Guid> Topics, IReadOnlyList<ActivePerson> People, DateTimeOffset Until, long Generation = 0)
     {
         public static readonly Count None = new([], [], DateTimeOffset.MinValue);
     }

@@ -40,6 +40,9 @@ public sealed class ArrivalWatch : BackgroundService
     /// <summary>The maximum number of live streams on this node: 5,000 of its own, and as many of a node that has failed.</summary>
     public const int MaxSubscribers = 10_000;
 
+    /// <summary>After a repair, the open pages of this node load themselves again at this rate.</summary>
+    private const int RefreshesPerSecond = 100;
+
     private readonly BoardDatabase _database;
     private readonly PostReader _posts;
     private readonly TopicDirectory _directory;
@@ -56,6 +59,7 @@ public sealed class ArrivalWatch : BackgroundService
         BoardDatabase database,
         PostReader posts,
         TopicDirectory directory,
+        TopicRenewal renewal,
         WriteBatcher writes,
         BoardMetrics metrics,
         ILogger<ArrivalWatch> log
@@ -63,6 +67,7 @@ public sealed class ArrivalWatch : BackgroundService
     {
         (_database, _posts, _directory, _metrics, _log) = (database, posts, directory, metrics, log);
         writes.Committed += Wake; // posts of this node are sent immediately
+        renewal.Renewed += OutdateAll;
     }
 
     /// <summary>
@@ -205,6 +210,13 @@ public sealed class ArrivalWatch : BackgroundService
     public static Watermarks Read(DbConnection connection) =>
         Watermarks.Newest(connection, "post", "post_revision", "reaction", "decision");
 
+    private void OutdateAll()
+    {
+        lock (_gate)
+            foreach (var subscription in _topics.Values.SelectMany(t => t))
+                subscription.Outdate($"repaired {_subscribers * 1000 / RefreshesPerSecond}");
+    }
+
     private void Wake()
     {
         if (Volatile.Read(ref _subscribers) > 0)
@@ -250,6 +262,7 @@ public sealed class ArrivalWatch : BackgroundService
         private readonly Channel<Arrival> _channel;
         private int _dropped;
         private int _disposed;
+        private string? _outdated;
 
         internal Subscription(ArrivalWatch watch, Guid topic)
         {
@@ -263,6 +276,9 @@ public sealed class ArrivalWatch : BackgroundService
         /// <summary>Raised after <see cref="Arrivals"/> has got an event.</summary>
         public event Action? Pushed;
 
+        /// <summary>Raised when <see cref="TakeOutdated"/> has a result.</summary>
+        public event Action? Outdated;
+
         public Guid TopicId { get; }
 
         /// <summary>The watermarks at the start of the subscription.</summary>
@@ -272,6 +288,16 @@ public sealed class ArrivalWatch : BackgroundService
 
         /// <summary>The number of dropped events since the last call.</summary>
         public int TakeDropped() => Interlocked.Exchange(ref _dropped, 0);
+
+        /// <summary>The data of a <c>reload</c> event if rows were repaired since the last call, else null: <c>repaired</c>, and the
+        /// milliseconds over which pages spread their requests.</summary>
+        public string? TakeOutdated() => Interlocked.Exchange(ref _outdated, null);
+
+        internal void Outdate(string reason)
+        {
+            Volatile.Write(ref _outdated, reason);
+            Outdated?.Invoke();
+        }
 
         /// <summary>Counts an event that could not be sent.</summary>
         internal void Miss() => Interlocked.Increment(ref _dropped);

@@ -118,6 +118,8 @@ public static class LiveEndpoint
             }
             if (subscription.TakeDropped() > 0)
                 yield return new("slow", "reload");
+            if (subscription.TakeOutdated() is { } reason)
+                yield return new(reason, "reload");
             if (pings)
                 yield return new("still here", "ping");
             if (await waiting.OfAsync(reader, end.Token) is { } count && count != shown)

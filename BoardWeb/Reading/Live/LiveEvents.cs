@@ -32,6 +32,7 @@ internal sealed class LiveEvents : IDisposable
     {
         (_subscription, _presence) = (subscription, presence);
         subscription.Pushed += Wake;
+        subscription.Outdated += Ping;
         presence.Pushed += Wake;
         var every = Identity.MayModerate(user) ? ModeratorPingEvery : PingEvery;
         _pings = new(_ => Ping(), null, every, every);

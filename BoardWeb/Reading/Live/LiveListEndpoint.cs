@@ -94,6 +94,8 @@ public static class LiveListEndpoint
             var pings = !await events.WaitAsync();
             if (end.IsCancellationRequested)
                 yield break;
+            if (subscription.TakeOutdated() is { } reason)
+                yield return new(reason, "reload");
             if (pings)
                 yield return new("still here", "ping");
             if (await waiting.OfAsync(await userAsync(), end.Token) is { } count && count != shown)

@@ -15,7 +15,7 @@ public sealed class NotificationCount(NotificationReader notifications, TopicDir
     /// <summary>How long the number is cached. 10 s.</summary>
     public static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long it is cached if it is 0 and nothing has arrived on this node since. One minute, because repaired rows have old
+    /// <summary>How long it is cached if it is 0 and nothing has arrived on this node since. One minute, because imported rows have old
     /// ids, which are not noticed.</summary>
     private static readonly TimeSpan QuietCacheDuration = TimeSpan.FromMinutes(1);
 
@@ -33,16 +33,16 @@ public sealed class NotificationCount(NotificationReader notifications, TopicDir
     {
         if (Identity.AccountOf(user) is not { } account)
             return null;
-        if (_known.Find(account) is { } known && known.Age < CacheDurationOf(known.Value))
+        if (_known.Find(account, directory.Generation) is { } known && known.Age < CacheDurationOf(known.Value))
             return known.Value.Count;
-        var seen = directory.KnownSeen;
+        var (generation, seen) = (directory.Generation, directory.KnownSeen);
         try
         {
-            return Cache(account, await notifications.CountAsync(user, cancel).WaitAsync(QueryTimeout, time, cancel), seen);
+            return Cache(account, generation, await notifications.CountAsync(user, cancel).WaitAsync(QueryTimeout, time, cancel), seen);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or TimeoutException or DbException or OperationCanceledException)
         {
-            return Cache(account, null); // do not delay pages because of this number
+            return Cache(account, generation, null); // do not delay pages because of this number
         }
     }
 
@@ -52,21 +52,21 @@ public sealed class NotificationCount(NotificationReader notifications, TopicDir
     /// <summary>The user has read something. This can only make the number lower.</summary>
     public void Lower(Guid account)
     {
-        if (_known.Find(account) is { Value.Count: > 0 })
+        if (_known.Find(account, directory.Generation) is { Value.Count: > 0 })
             Forget(account);
     }
 
     /// <summary>The user has opened the list, so there are no new notifications.</summary>
-    public void Seen(Guid account) => Cache(account, 0);
+    public void Seen(Guid account) => Cache(account, directory.Generation, 0);
 
     private TimeSpan CacheDurationOf((int? Count, Watermarks? Seen) known) =>
         known.Count is null ? RetryInterval
         : known.Count == 0 && known.Seen is not null && known.Seen == directory.KnownSeen ? QuietCacheDuration
         : CacheDuration;
 
-    private int? Cache(Guid account, int? count, Watermarks? seen = null)
+    private int? Cache(Guid account, long generation, int? count, Watermarks? seen = null)
     {
-        _known.Put(account, (count, seen));
+        _known.Put(account, (count, seen), generation);
         return count;
     }
 }

@@ -84,14 +84,16 @@ public sealed class NotificationLevels(BoardDatabase database, WriteBatcher writ
     }
 
     /// <summary>True if it is known that the account does not start to follow the topic when it posts.</summary>
-    internal bool HasChosen(Guid account, Guid topic) => _chosen.Find((account, topic)) is { } chosen && chosen.Age < CacheDuration;
+    internal bool HasChosen(Guid account, Guid topic) =>
+        _chosen.Find((account, topic), database.Rows.Number) is { } chosen && chosen.Age < CacheDuration;
 
     /// <summary>True if the account starts to follow the topic when it posts.</summary>
     internal bool Joins(DbConnection connection, Guid account, Guid topic)
     {
+        var version = database.Rows.Number;
         if (Level(connection, account, topic) == NotificationLevel.Normal)
             return true;
-        _chosen.Put((account, topic), true);
+        _chosen.Put((account, topic), true, version);
         return false;
     }
 

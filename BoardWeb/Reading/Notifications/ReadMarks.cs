@@ -152,13 +152,13 @@ public sealed class ReadMarks(
         return result;
     }
 
-    private bool IsKnown(Mark mark) => _known.Find(mark.Key) is { } known && known.Value.CompareTo(mark.UpTo) >= 0;
+    private bool IsKnown(Mark mark) => _known.Find(mark.Key, database.Rows.Number) is { } known && known.Value.CompareTo(mark.UpTo) >= 0;
 
     private void Remember(Mark mark)
     {
         // With concurrent calls the lower mark can stay in the cache. That only costs a query.
         if (!IsKnown(mark))
-            _known.Put(mark.Key, mark.UpTo);
+            _known.Put(mark.Key, mark.UpTo, database.Rows.Number);
     }
 
     private readonly record struct Mark(Guid Account, Guid Subject, Guid UpTo)

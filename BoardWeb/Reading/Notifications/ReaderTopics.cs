@@ -31,7 +31,7 @@ public sealed class ReaderTopics(BoardDatabase database, TopicDirectory director
     /// <summary>If more rows have arrived from one origin, it is cheaper to remove all entries.</summary>
     private const int MaxArrived = 2000;
 
-    /// <summary>After this time all entries are removed. A repair adds rows with old ids, which are not noticed. Ten minutes.</summary>
+    /// <summary>After this time all entries are removed. Imported rows have old ids, which are not noticed. Ten minutes.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
 
     private readonly SharedWork<(long Origin, Guid After, Guid Newest), List<Row>> _arriving = new();
@@ -66,10 +66,11 @@ public sealed class ReaderTopics(BoardDatabase database, TopicDirectory director
     /// <summary>The table, with all rows that have arrived. Concurrent calls can add the same rows, which changes nothing.</summary>
     private async Task<Table> CurrentAsync(CancellationToken cancel)
     {
+        var version = database.Rows;
         if (await directory.ReadMarksSeenAsync(cancel) is not { } newest)
-            return new(Watermarks.None, time.GetTimestamp());
-        if (_table is not { IsFull: false } table || time.GetElapsedTime(table.Since) > MaxAge)
-            return _table = new(newest, time.GetTimestamp());
+            return new(Watermarks.None, time.GetTimestamp(), version);
+        if (_table is not { IsFull: false, Rows.HasEnded: false } table || time.GetElapsedTime(table.Since) > MaxAge)
+            return _table = new(newest, time.GetTimestamp(), version);
         foreach (var (origin, last) in newest.Origins)
         {
             var after = table.Seen[origin];
@@ -81,7 +82,7 @@ public sealed class ReaderTopics(BoardDatabase database, TopicDirectory director
                 cancel
             );
             if (rows.Count >= MaxArrived)
-                return _table = new(newest, time.GetTimestamp());
+                return _table = new(newest, time.GetTimestamp(), version);
             Add(table, rows);
             table.Seen = table.Seen.With(origin, last);
         }
@@ -150,7 +151,7 @@ public sealed class ReaderTopics(BoardDatabase database, TopicDirectory director
     /// <summary>A read mark or a level, as in <see cref="ReaderSubject.Add"/>.</summary>
     private readonly record struct Row(Guid Account, Guid Subject, string? Level, Guid Id);
 
-    private sealed class Table(Watermarks seen, long since)
+    private sealed class Table(Watermarks seen, long since, RowsVersion rows)
     {
         private readonly ConcurrentDictionary<(Guid Account, Guid Subject), ReaderSubject> _entries = new();
         private int _count;
@@ -159,6 +160,8 @@ public sealed class ReaderTopics(BoardDatabase database, TopicDirectory director
         public Watermarks Seen { get; set; } = seen;
 
         public long Since => since;
+
+        public RowsVersion Rows => rows;
 
         public bool IsFull => _count > MaxBytes / EntryBytes;
 

@@ -71,7 +71,7 @@ public sealed class Unread(
     /// <summary>How long the latest posts are cached for all readers. 2 s.</summary>
     private static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long they are cached if nothing arrives. One minute, because repaired rows have old ids, which are not
+    /// <summary>How long they are cached if nothing arrives. One minute, because imported rows have old ids, which are not
     /// noticed.</summary>
     private static readonly TimeSpan MaxLatestAge = TimeSpan.FromMinutes(1);
 
@@ -143,11 +143,12 @@ public sealed class Unread(
         if (Identity.AccountOf(user) is not { } account)
             return false;
         var table = await directory.CurrentAsync(cancel);
+        var generation = directory.Generation;
         var newest = table.Recent(Viewer.Of(user), null, 1).Select(t => t.Latest).FirstOrDefault();
-        var read = _allRead.Find(account) is { } known && known.Age < MaxAllReadAge ? known.Value : account;
+        var read = _allRead.Find(account, generation) is { } known && known.Age < MaxAllReadAge ? known.Value : account;
         var found = await TopicsAsync(user, null, OfferedTopics, read, MaxOffered, countsAll: false, cancel);
         if (found.Count == 0 && read == account && newest != Guid.Empty)
-            _allRead.Put(account, Uuid7.LowestAt(Uuid7.TimeOf(newest) - MaxDelay));
+            _allRead.Put(account, Uuid7.LowestAt(Uuid7.TimeOf(newest) - MaxDelay), generation);
         return found.Exists(t => t.Topic.Topic != except);
     }
 
@@ -313,7 +314,9 @@ public sealed class Unread(
     private async Task<Latest> LatestAsync(CancellationToken cancel)
     {
         var seen = await directory.SeenAsync(cancel);
-        return _latest is { } known && time.GetElapsedTime(known.Since) < (ReferenceEquals(known.Seen, seen) ? MaxLatestAge : CacheDuration)
+        return
+            _latest is { Rows.HasEnded: false } known
+            && time.GetElapsedTime(known.Since) < (ReferenceEquals(known.Seen, seen) ? MaxLatestAge : CacheDuration)
             ? known
             : await _reading.RunAsync(seen, () => database.ReadAsync(c => LatestOf(c, seen)), cancel);
     }
@@ -321,6 +324,7 @@ public sealed class Unread(
     /// <param name="seen">What this node had received before the query.</param>
     private Latest LatestOf(DbConnection connection, Watermarks seen)
     {
+        var version = database.Rows;
         var posts = connection
             .Query<(byte[] Id, byte[] Topic, byte[] Author)>(
                 $"""
@@ -357,12 +361,12 @@ public sealed class Unread(
                             );
                         }),
                 ];
-        return _latest = new(topics, seen, time.GetTimestamp());
+        return _latest = new(topics, seen, time.GetTimestamp(), version);
     }
 
     private readonly record struct Candidate(Guid Id, Guid Channel, Guid Latest);
 
     private sealed record LatestTopic(Guid Id, Guid Channel, bool Hidden, List<(Guid Id, Guid Author)> Posts);
 
-    private sealed record Latest(List<LatestTopic> Topics, Watermarks Seen, long Since);
+    private sealed record Latest(List<LatestTopic> Topics, Watermarks Seen, long Since, RowsVersion Rows);
 }

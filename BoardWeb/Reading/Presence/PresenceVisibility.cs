@@ -27,7 +27,7 @@ public sealed class PresenceVisibility(BoardDatabase database, WriteBatcher writ
     private long _changes;
 
     /// <summary>The number of changes on this node. A cached setting is outdated if this number has changed.</summary>
-    public long Changes => Interlocked.Read(ref _changes);
+    public long Changes => Interlocked.Read(ref _changes) + database.Rows.Number;
 
     public async Task<bool> IsShownAsync(Guid account, CancellationToken cancel) => (await HiddenAsync([account], cancel)).Count == 0;
 

@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
 using Connect.BoardWeb.Data;
 using Connect.Node.Database;
 using Microsoft.Data.Sqlite;
@@ -20,7 +22,17 @@ public sealed record IndexedPost(
     string? Body,
     Guid Channel = default,
     bool IsErased = false
-);
+)
+{
+    /// <summary>The origin of a post whose row is gone. It keeps its number in the index, because later numbers depend on it.</summary>
+    internal const long Gone = -1;
+
+    /// <summary>Changes with everything that is indexed. The index itself keeps no texts that could be compared.</summary>
+    internal long Digest() =>
+        BinaryPrimitives.ReadInt64BigEndian(
+            SHA256.HashData(Encoding.UTF8.GetBytes($"{Origin} {Topic} {Author} {Channel} {IsErased} {Body?.Length} {Body}{Title}"))
+        );
+}
 
 /// <summary>
 /// The full-text index of this node: SQLite FTS5 in a file next to the node's settings. It is built from database rows and can be deleted
@@ -48,6 +60,7 @@ public sealed class SearchIndex : IDisposable
     private readonly Dictionary<string, SqliteCommand> _prepared = [];
 
     private SqliteTransaction? _transaction;
+    private bool _isPurging;
 
     /// <summary>Opens or creates the file.</summary>
     /// <param name="ring">The id of the ring. A file of another ring, or an invalid file, is replaced.</param>
@@ -89,6 +102,14 @@ public sealed class SearchIndex : IDisposable
         Execute(_writer, "INSERT INTO about VALUES (@ring, @layout)", ("@ring", ring.ToString()), ("@layout", Layout));
     }
 
+    /// <summary>The <see cref="RowsVersion.Name"/> for which all posts were compared with their rows; null if they have to be.</summary>
+    internal string? ComparedFor
+    {
+        get => Scalar(_writer, "SELECT version FROM compared") as string;
+        set =>
+            Execute(_writer, "REPLACE INTO compared (rowid, version) VALUES (1, @version)", ("@version", (object?)value ?? DBNull.Value));
+    }
+
     /// <summary>The watermarks up to which rows have been indexed.</summary>
     public Watermarks IndexedUpTo()
     {
@@ -118,9 +139,39 @@ public sealed class SearchIndex : IDisposable
     /// <summary>Call it only from the thread that adds posts.</summary>
     public bool Contains(Guid post) => NumberOf(post) is not null;
 
+    /// <summary>True if the post is indexed in this state.</summary>
+    internal bool Matches(IndexedPost post) =>
+        NumberOf(post.Id) is { } number
+        && Prepared("SELECT value FROM digest WHERE number = @number", ("@number", number)).ExecuteScalar() as long? == post.Digest();
+
+    /// <summary>The indexed posts below a number, highest first.</summary>
+    internal List<(long Number, Guid Id)> Before(long number, int limit)
+    {
+        using var command = Command(
+            _writer,
+            "SELECT number, id FROM post WHERE number < @number AND origin <> @gone ORDER BY number DESC LIMIT @limit",
+            ("@number", number),
+            ("@gone", IndexedPost.Gone),
+            ("@limit", limit)
+        );
+        using var rows = command.ExecuteReader();
+        var found = new List<(long, Guid)>();
+        while (rows.Read())
+            found.Add((rows.GetInt64(0), Ids.Of((byte[])rows[1])));
+        return found;
+    }
+
     /// <summary>Adds or updates posts, and the watermark of their origin, in one transaction.</summary>
     /// <param name="seen">Null keeps the watermark.</param>
     public void Add(IReadOnlyCollection<IndexedPost> posts, (long Origin, Guid Id)? seen)
+    {
+        Write(posts, seen);
+        if (posts.Any(p => p.IsErased))
+            Purge();
+    }
+
+    /// <summary>Adds or updates posts. Their earlier words stay in the files until <see cref="Purge"/>.</summary>
+    internal void Write(IReadOnlyCollection<IndexedPost> posts, (long Origin, Guid Id)? seen)
     {
         using var transaction = _writer.BeginTransaction();
         _transaction = transaction;
@@ -146,13 +197,22 @@ public sealed class SearchIndex : IDisposable
                 ("@id", Ids.Bytes(mark.Id))
             );
         transaction.Commit();
-        // SQLite only marks deleted text. Rewrite the index and its log, so that erased text is not left in the files.
-        if (posts.Any(p => p.IsErased))
-        {
-            Execute(_writer, "INSERT INTO word (word) VALUES ('optimize')");
-            _vocabulary.Rebuild();
-            Execute(_writer, "PRAGMA wal_checkpoint(TRUNCATE)");
-        }
+    }
+
+    /// <summary>SQLite only marks deleted text. This rewrites the index and its log, so that none is left in the files.</summary>
+    internal void Purge()
+    {
+        Execute(_writer, "INSERT INTO word (word) VALUES ('optimize')");
+        _vocabulary.Rebuild();
+        _isPurging = true;
+        FinishPurge();
+    }
+
+    /// <summary>Empties the log after a purge. False if a running search still needs it: then call this again later.</summary>
+    internal bool FinishPurge()
+    {
+        _isPurging = _isPurging && Scalar(_writer, "PRAGMA wal_checkpoint(TRUNCATE)") is not 0L;
+        return !_isPurging;
     }
 
     /// <summary>The newest matching posts before a cursor.</summary>
@@ -261,6 +321,8 @@ public sealed class SearchIndex : IDisposable
         if (number is { } known)
         {
             Prepared("DELETE FROM word WHERE rowid = @number", ("@number", known)).ExecuteNonQuery();
+            Prepared("UPDATE post SET origin = @origin WHERE number = @number", ("@origin", post.Origin), ("@number", known))
+                .ExecuteNonQuery();
         }
         else
         {
@@ -275,6 +337,7 @@ public sealed class SearchIndex : IDisposable
                 )
                 .ExecuteNonQuery();
         }
+        Prepared("REPLACE INTO digest VALUES (@number, @value)", ("@number", number.Value), ("@value", post.Digest())).ExecuteNonQuery();
         if (post.Body is null)
             return;
         var (title, body) = (SearchWords.Of(post.Title), SearchWords.Of(post.Body));
@@ -341,6 +404,9 @@ public sealed class SearchIndex : IDisposable
             connection.Open();
             // A crash can lose the last changes, but then the watermarks are lost too, and the posts are indexed again.
             Execute(connection, "PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA secure_delete = ON;");
+            // Files of earlier releases lack these tables, and those releases ignore them.
+            Execute(connection, "CREATE TABLE IF NOT EXISTS digest (number INTEGER PRIMARY KEY, value INTEGER NOT NULL)");
+            Execute(connection, "CREATE TABLE IF NOT EXISTS compared (version TEXT)");
             return connection;
         }
         catch

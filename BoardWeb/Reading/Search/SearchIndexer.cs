@@ -25,7 +25,7 @@ public sealed class SearchIndexer(
     ILogger<SearchIndexer> log
 ) : BackgroundService
 {
-    private const int PostsAtOnce = 500;
+    internal const int PostsAtOnce = 500;
 
     private static readonly TimeSpan UpdateInterval = TimeSpan.FromSeconds(1),
         RetryInterval = TimeSpan.FromSeconds(30);
@@ -34,10 +34,10 @@ public sealed class SearchIndexer(
     private static readonly TimeSpan StartPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The pause between two batches, so that pages are not delayed. 5 ms.</summary>
-    private static readonly TimeSpan BatchPause = TimeSpan.FromMilliseconds(5);
+    internal static readonly TimeSpan BatchPause = TimeSpan.FromMilliseconds(5);
 
     /// <summary>
-    /// How often the posts in the index are counted to find missing ones, because a repair adds rows with old ids. One hour: it reads a
+    /// How often the posts in the index are counted to find missing ones, as after changes by hand. One hour: it reads a
     /// whole database index.
     /// </summary>
     private static readonly TimeSpan CountInterval = TimeSpan.FromHours(1);
@@ -46,6 +46,7 @@ public sealed class SearchIndexer(
     private volatile SearchIndex? _index;
     private volatile string? _fault = "This server has not opened its search index yet. Try again in a few seconds.";
     private volatile bool _complete;
+    private SearchRepair? _repair;
 
     /// <summary>The index; null if it is not available.</summary>
     public SearchIndex? Index => _fault is null ? _index : null;
@@ -81,6 +82,8 @@ public sealed class SearchIndexer(
                     if (!isCatchingUp)
                         await FollowAsync(_index!, _index!.IndexedUpTo(), newest, stoppingToken);
                     (_complete, _fault) = (!isCatchingUp, null);
+                    if (!isCatchingUp && await _repair!.ContinueAsync(stoppingToken))
+                        pace = BatchPause;
                 }
                 catch (Exception e) when (e is DatabaseUnavailableException or DbException and not SqliteException)
                 {
@@ -116,6 +119,7 @@ public sealed class SearchIndexer(
         if (ring is null)
             throw new DatabaseUnavailableException("This database has no ring yet.");
         _index = new(settings.Resolve(settings.Web.SearchFile), Ids.Of(ring));
+        _repair = new(database, _index, time, log);
         _fault = null;
     }
 
@@ -135,13 +139,16 @@ public sealed class SearchIndexer(
     /// <summary>Indexes everything between the two watermarks.</summary>
     private async Task FollowAsync(SearchIndex index, Watermarks seen, Watermarks there, CancellationToken cancel)
     {
+        // Rows that the server has lost can arrive again.
+        foreach (var (origin, _) in seen.Origins.Where(o => o.Value > there[o.Key]))
+            index.Add([], (origin, there[origin]));
         foreach (var (origin, newest) in there.Origins)
         {
             await FollowChangedTopicsAsync(index, origin, seen[origin], newest, cancel);
             for (var at = seen[origin]; at.CompareTo(newest) < 0; )
             {
                 (var posts, at) = await database.ReadAsync(c => Arrived(c, origin, at, newest), cancel);
-                AddToIndex(index, posts, (origin, at));
+                AddValid(index.Add, posts, (origin, at), log);
                 if (at != newest)
                     await Task.Delay(BatchPause, time, cancel);
             }
@@ -149,11 +156,16 @@ public sealed class SearchIndexer(
     }
 
     /// <summary>Adds posts to the index. After an unexpected error they are added one by one, and the failing ones are left out.</summary>
-    private void AddToIndex(SearchIndex index, List<IndexedPost> posts, (long Origin, Guid Id)? seen)
+    internal static void AddValid(
+        Action<List<IndexedPost>, (long, Guid)?> add,
+        List<IndexedPost> posts,
+        (long Origin, Guid Id)? seen,
+        ILogger log
+    )
     {
         try
         {
-            index.Add(posts, seen);
+            add(posts, seen);
         }
         catch (Exception e) when (e is not (SqliteException or IOException or UnauthorizedAccessException))
         {
@@ -161,8 +173,8 @@ public sealed class SearchIndexer(
                 log.LogError(e, "Post {Post} cannot be indexed and is left out", posts.FirstOrDefault()?.Id);
             else
                 foreach (var post in posts)
-                    AddToIndex(index, [post], null);
-            index.Add([], seen);
+                    AddValid(add, [post], null, log);
+            add([], seen);
         }
     }
 
@@ -217,7 +229,7 @@ public sealed class SearchIndexer(
                     cancel
                 );
                 if (posts.Count > 0)
-                    AddToIndex(index, posts, null);
+                    AddValid(index.Add, posts, null, log);
                 if (found.Count < PostsAtOnce)
                     break;
                 last = found[^1].Id;
@@ -293,7 +305,7 @@ public sealed class SearchIndexer(
         $"(SELECT d.value FROM decision d FORCE INDEX (by_subject) WHERE d.subject_id = t.id AND d.property = '{property}' "
         + $"AND {ValidId.Is("d.id")} ORDER BY d.id DESC LIMIT 1)";
 
-    private static List<IndexedPost> Read(DbConnection connection, List<Guid> posts)
+    internal static List<IndexedPost> Read(DbConnection connection, List<Guid> posts)
     {
         if (posts.Count == 0)
             return [];

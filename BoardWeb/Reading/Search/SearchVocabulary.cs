@@ -53,6 +53,7 @@ internal sealed class SearchVocabulary : IDisposable
     public void Rebuild()
     {
         Forget();
+        using var transaction = _writer.BeginTransaction(); // searches go on meanwhile
         using var command = _writer.CreateCommand();
         command.CommandText = $"""
             CREATE VIRTUAL TABLE temp.term USING fts5vocab (main, word, col);
@@ -62,6 +63,7 @@ internal sealed class SearchVocabulary : IDisposable
             DROP TABLE temp.term;
             """;
         command.ExecuteNonQuery();
+        transaction.Commit();
     }
 
     /// <summary>The words that start with some letters, in order.</summary>
