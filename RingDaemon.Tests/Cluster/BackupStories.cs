@@ -89,7 +89,10 @@ public abstract class BackupStories(Engine engine) : IDisposable
         Assert.Equal(text, await program.GetStringAsync(file, Cancel));
         Assert.Contains("founder", await program.GetStringAsync("/api/v1/tokens", Cancel), StringComparison.Ordinal);
         await ring.PostAsync(ring.BoardOf("n1"), "after the restore", confirmed: true);
-        await Eventually.IsTrueAsync(async () => (await ring.PostsOnAsync("n2")).ContainsValue("after the restore"));
+        await Eventually.RowsAsync(
+            async () => (await ring.PostsOnAsync("n2")).ContainsValue("after the restore"),
+            () => "n2 lacks the post"
+        );
         Assert.Contains("before the backup", (await ring.PostsOnAsync("n2")).Values);
         await ring.UntilAsync(status => status.Healthy, "a healthy ring");
     }

@@ -238,15 +238,18 @@ public sealed class BrokenLinkStories(NamespacedRing ring) : IClassFixture<Names
     {
         var hashes = new HashSet<string>();
         foreach (var node in ring.Names)
-            await Eventually.IsTrueAsync(async () =>
-            {
-                using var answer = await ring.GetAsync($"{ring.BoardOf(node)}/t/{topic}/drawing/state");
-                var state = answer.IsSuccessStatusCode ? JsonNode.Parse(await answer.Content.ReadAsStringAsync(Cancel)) : null;
-                if ((int?)state?["edits"] != edits)
-                    return false;
-                hashes.Add((string)state!["hash"]!);
-                return true;
-            });
+            await Eventually.RowsAsync(
+                async () =>
+                {
+                    using var answer = await ring.GetAsync($"{ring.BoardOf(node)}/t/{topic}/drawing/state");
+                    var state = answer.IsSuccessStatusCode ? JsonNode.Parse(await answer.Content.ReadAsStringAsync(Cancel)) : null;
+                    if ((int?)state?["edits"] != edits)
+                        return false;
+                    hashes.Add((string)state!["hash"]!);
+                    return true;
+                },
+                () => $"{node} does not have {edits} edits"
+            );
         return Assert.Single(hashes);
     }
 

@@ -33,7 +33,7 @@ public sealed class ElbStories(RingBehindElb ring) : IDisposable
     [Fact]
     public async Task Targets_follow_a_kill_a_return_and_maintenance_and_the_ring_heals_during_an_outage_of_the_API()
     {
-        await ring.BeginAsync();
+        await ring.HealthyAsync(); // the ring is its own, and ends without a load balancer
         Assert.False(HasLoadedSdk("n1"));
         _elb.IsHealthy = (_, port) => IsReadyAsync(port);
         WriteCredentials("n1-first");

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
@@ -45,10 +46,16 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
     private LocalRing? _local;
     private readonly SemaphoreSlim _oneTopic = new(1);
     private string? _topic;
+    private bool _isBroken;
+
+    /// <summary>When each node first accepted a request at an address in this story.</summary>
+    private readonly ConcurrentDictionary<(string? Node, string Path), long> _found = new();
 
     public LocalRing Local => _local ?? throw new InvalidOperationException("The ring is not up.");
 
     public string Folder => _place.Folder;
+
+    public int Port => _place.Port;
 
     public Engine Engine => engine;
 
@@ -68,6 +75,7 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
         {
             Evidence.Keep(_local.Folder); // a failed story does not always know that its ring is the reason
             await _local.DownAsync(wipe: true);
+            _local = null;
         }
         _http.Dispose();
         _oneTopic.Dispose();
@@ -88,6 +96,9 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
             SilentProgress.Instance
         );
 
+    /// <summary>Takes over the ring that another program has started in <see cref="Folder"/>.</summary>
+    public void Attach() => _local = LocalRing.Open(Folder);
+
     /// <summary>An administrator's SQL client on a node's server.</summary>
     public AdministratorSql Administrator(string node) => new(Local, node);
 
@@ -101,13 +112,16 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
     /// <summary>Starts the node and waits until the whole ring is healthy.</summary>
     public async Task StartAsync(string node)
     {
+        var began = Stopwatch.GetTimestamp();
         try
         {
             await Local.StartAsync(node, SilentProgress.Instance, RingDeadline, Cancel);
         }
         catch (LocalRingException e)
         {
-            Assert.Fail($"{e.Message} {Evidence.Keep(Local.Folder)}");
+            var why = $"{e.Message} {Evidence.Keep(Local.Folder)}";
+            Assert.True(Stopwatch.GetElapsedTime(began) >= RingDeadline, why);
+            throw new TimeoutException(why);
         }
         await HealthyAsync();
     }
@@ -136,13 +150,22 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
     public async Task<RingReport> UntilAsync(Func<RingReport, bool> condition, string what, TimeSpan? deadline = null, string? from = null)
     {
         RingReport? last = null;
-        await Eventually.IsTrueAsync(
-            async () => (last = await StatusAsync(from)) is { } status && condition(status),
-            () => $"{what}: not reached. {Evidence.Keep(Local.Folder)}. Last: {JsonSerializer.Serialize(last)}",
-            pause: LookEvery,
-            deadline: deadline
-        );
+        try
+        {
+            await Eventually.IsTrueAsync(
+                async () => (last = await StatusAsync(from)) is { } status && condition(status),
+                () => $"{what}: not reached. {Evidence.Keep(Local.Folder)}. Last: {JsonSerializer.Serialize(last)}",
+                LookEvery,
+                deadline
+            );
+        }
+        catch (TimeoutException e) when (last is not null && last.Problems.Concat(last.Warnings).Any(IsAboutRows))
+        {
+            Assert.Fail(e.Message); // so that the story gets no second try
+        }
         return last!;
+
+        static bool IsAboutRows(RingProblem found) => ProblemKind.Of(found.Problem)?.Page is "rows-differ" or "rows-deleted";
     }
 
     /// <summary>Waits until these nodes, and no others, form a closed ring behind the load balancer.</summary>
@@ -158,14 +181,16 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
         );
 
     /// <summary>Starts a story with a healthy ring of three nodes and a new topic. If the previous story left anything else, the ring is
-    /// created again.</summary>
+    /// created again. The story fails if it does not leave a healthy ring.</summary>
     public async Task BeginAsync()
     {
         _topic = null;
         _acknowledged.Clear();
+        _found.Clear();
+        RingMustRecoverAttribute.Watch(this);
         if (_local is { } before)
         {
-            if (Names.Count == 3)
+            if (Names.Count == 3 && !_isBroken)
             {
                 await HealthyAsync();
                 return;
@@ -175,7 +200,17 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
             _local = null;
         }
         await UpAsync();
+        _isBroken = false;
         await HealthyAsync();
+    }
+
+    internal async Task EndAsync()
+    {
+        if (_local is null)
+            return; // the story has deleted its own ring
+        _isBroken = true;
+        await UntilAsync(IsHealthy, "a healthy ring after the story");
+        _isBroken = false;
     }
 
     /// <summary>Waits until every node is alive, gets traffic, is part of one closed ring and has the same rows.</summary>
@@ -247,6 +282,7 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
                 new { body },
                 Guid.NewGuid().ToString()
             );
+            Assert.NotEqual(HttpStatusCode.InternalServerError, response.StatusCode);
             if (response.StatusCode is not (HttpStatusCode.Created or HttpStatusCode.Accepted))
                 return false;
             _acknowledged[body] = (string)(await response.Content.ReadFromJsonAsync<JsonNode>(Cancel))!["id"]!;
@@ -268,16 +304,26 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
             {
                 try
                 {
+                    var sent = Stopwatch.GetTimestamp();
                     using var response = await SendAsync(board, path, content, key);
+                    var place = (response.Headers.TryGetValues("X-Connect-Node", out var nodes) ? nodes.First() : null, path);
                     if (response.StatusCode == HttpStatusCode.Accepted && confirmed)
                         return false;
                     if (response.StatusCode is HttpStatusCode.Created or HttpStatusCode.Accepted)
+                    {
                         answer = await response.Content.ReadFromJsonAsync<JsonNode>(Cancel);
+                        _found.TryAdd(place, Stopwatch.GetTimestamp());
+                    }
                     else
                         Assert.True(
-                            // A new topic may not have arrived at every node, if a fault followed at once.
-                            response.StatusCode == HttpStatusCode.NotFound
-                                || (int)response.StatusCode >= 500,
+                            response.StatusCode switch
+                            {
+                                // A failover.
+                                HttpStatusCode.BadGateway or HttpStatusCode.ServiceUnavailable or HttpStatusCode.GatewayTimeout => true,
+                                // A new topic may not have arrived at a node. But a node that had it must not lose it.
+                                HttpStatusCode.NotFound => !_found.TryGetValue(place, out var since) || since > sent,
+                                _ => false,
+                            },
                             $"{(int)response.StatusCode}: {await response.Content.ReadAsStringAsync(Cancel)}"
                         );
                 }
