@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using System.Security.Cryptography;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Mvc.ViewFeatures;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Net.Http.Headers;
@@ -10,7 +11,7 @@ namespace Connect.BoardWeb.Web;
 /// Serves the files in <c>wwwroot</c>. Scripts and styles get the best compression, which is a quarter smaller than the fast one of other
 /// responses. It takes up to 40 ms for a file, so each file is compressed once.
 /// </summary>
-public static class StaticFiles
+public static partial class StaticFiles
 {
     /// <summary>For addresses with a version. Their content never changes.</summary>
     private const string Forever = "public, max-age=31536000, immutable";
@@ -73,9 +74,20 @@ public static class StaticFiles
         var bytes = File.ReadAllBytes(path);
         var compressed = new MemoryStream();
         using (var stream = new BrotliStream(compressed, CompressionLevel.SmallestSize))
-            stream.Write(bytes);
+            stream.Write(Path.GetExtension(path) == ".js" ? WithoutComments(bytes) : bytes);
         return new(WebEncoders.Base64UrlEncode(SHA256.HashData(bytes)), compressed.ToArray());
     }
+
+    /// <summary>Comments are a quarter of a compressed script. The numbers of its lines stay the same.</summary>
+    private static byte[] WithoutComments(byte[] script) =>
+        System.Text.Encoding.UTF8.GetBytes(
+            CommentLines().Replace(System.Text.Encoding.UTF8.GetString(script), comment => new string('\n', comment.ValueSpan.Count('\n')))
+        );
+
+    /// <summary>Comments at the start of a line, except in the first one, where libraries have their credit. So no line within a template
+    /// literal may begin like a comment.</summary>
+    [GeneratedRegex(@"\n *(//.*|/\*\*[\s\S]*?\*/)")]
+    private static partial Regex CommentLines();
 
     /// <param name="Version">The hash of the file, as in the addresses of <c>asp-append-version</c>.</param>
     /// <param name="Content">The compressed file.</param>
