@@ -214,6 +214,7 @@ public static class Board
         StaticFiles.UseCompressed(app);
         app.UseResponseCompression();
         StaticFiles.Use(app);
+        app.UseWebSockets(new() { KeepAliveInterval = TimeSpan.Zero }); // live streams send their own pings
         app.UseRouting();
         app.UseAuthentication();
         app.UseBearerBeforeLimits();

@@ -547,10 +547,11 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await page.Clock.InstallAsync();
         await page.GotoAsync($"/t/{topic}");
         await Assertions.Expect(page.Locator("#posts[data-connected=yes]")).ToBeVisibleAsync();
-        await page.RunAndWaitForRequestAsync(
-            () => page.Clock.RunForAsync("01:00"),
-            request => request.Url.Contains("/live?after=", StringComparison.Ordinal)
-        );
+        await page.RunAndWaitForWebSocketAsync(async () =>
+        {
+            await page.Clock.FastForwardAsync("00:30");
+            await page.Clock.RunForAsync("00:02");
+        });
         using var http = ring.Admin(ring.B);
         await http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "after the silence" });
         await Assertions.Expect(page.Locator("article.post").Last).ToContainTextAsync("after the silence");
@@ -951,7 +952,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         page.Console += (_, message) =>
         {
             // A busy board answers 503, and the page tries again.
-            if (message.Type == "error" && !message.Text.Contains("status of 503", StringComparison.Ordinal))
+            if (message.Type == "error" && !Regex.IsMatch(message.Text, "(status of|response code:) 503"))
                 lock (_faults)
                     _faults.Add(message.Text);
         };

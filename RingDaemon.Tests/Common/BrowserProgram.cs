@@ -8,15 +8,20 @@ public static class BrowserProgram
     /// <summary>It shows the same pages as the whole browser, and needs much less processor time for each new window.</summary>
     private const string HeadlessShell = "/usr/bin/chromium-headless-shell";
 
+    /// <summary>A name for 127.0.0.1 that the browser treats like a remote host: over HTTP, its pages are not a secure context.</summary>
+    public const string PlainHost = "board.test";
+
     // The browser must contact only the board.
     private static readonly string[] Arguments =
     [
         "--no-sandbox",
         "--disable-background-networking",
         "--no-first-run",
+        "--no-proxy-server",
         "--disable-quic",
         "--disable-component-update",
         "--disable-sync",
+        $"--host-resolver-rules=MAP {PlainHost} 127.0.0.1",
     ];
 
     /// <summary>The program; null if there is none.</summary>

@@ -50,8 +50,8 @@ public sealed class LiveDrawings(DrawingWatch watch, LiveStreams streams, Sessio
         {
             turn.Dispose();
             watch.Wake();
-            context.Response.ContentType = "text/event-stream";
-            await context.Response.Body.WriteAsync("retry: 1000\n\n"u8.ToArray(), end.Token);
+            await using var connection = await EventConnection.OpenAsync(context);
+            await connection.WriteAsync("retry: 1000\n\n"u8.ToArray(), end.Token);
             for (
                 var checkedAt = time.GetTimestamp();
                 drawing.Events - last.Number <= MaxEventsBehind;
@@ -62,12 +62,12 @@ public sealed class LiveDrawings(DrawingWatch watch, LiveStreams streams, Sessio
                 {
                     if (!await MaySeeAsync(context.User, drawing.Topic, end.Token))
                     {
-                        await WriteAsync(context, DrawingEvent.Hidden(), end);
+                        await WriteAsync(connection, DrawingEvent.Hidden(), end);
                         return;
                     }
                     checkedAt = time.GetTimestamp();
                 }
-                await WriteAsync(context, next, end);
+                await WriteAsync(connection, next, end);
                 if (next.IsLast)
                     return;
             }
@@ -82,9 +82,9 @@ public sealed class LiveDrawings(DrawingWatch watch, LiveStreams streams, Sessio
         }
     }
 
-    private static async ValueTask WriteAsync(HttpContext context, DrawingEvent next, CancellationTokenSource end)
+    private static async ValueTask WriteAsync(EventConnection connection, DrawingEvent next, CancellationTokenSource end)
     {
-        var writing = context.Response.BodyWriter.WriteAsync(next.Bytes, end.Token);
+        var writing = connection.WriteAsync(next.Bytes, end.Token);
         var waits = !writing.IsCompleted;
         if (waits)
             end.CancelAfter(WriteDeadline);

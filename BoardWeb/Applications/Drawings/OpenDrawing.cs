@@ -12,7 +12,7 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
     /// second.</summary>
     private static readonly TimeSpan PausePerPage = TimeSpan.FromMilliseconds(0.3);
 
-    /// <summary>Less than the idle timeout of proxies and of <c>openStream</c> in board.js. 10 s.</summary>
+    /// <summary>Less than the idle timeout of proxies and of stream.js. 10 s.</summary>
     private static readonly TimeSpan PingEvery = TimeSpan.FromSeconds(10);
 
     /// <summary>Nodes accept edits at the same time, so a full drawing can grow a little. Rows beyond twice its limit are

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net.ServerSentEvents;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace Connect.BoardWeb.Reading.Live;
 
@@ -16,16 +15,13 @@ internal sealed class EventStream(IAsyncEnumerable<SseItem<string>> events) : IR
 
     public async Task ExecuteAsync(HttpContext httpContext)
     {
-        var (response, cancel) = (httpContext.Response, httpContext.RequestAborted);
-        response.ContentType = "text/event-stream";
-        response.Headers.CacheControl = "no-cache,no-store";
-        response.Headers.ContentEncoding = "identity";
-        httpContext.Features.GetRequiredFeature<IHttpResponseBodyFeature>().DisableBuffering();
+        var cancel = httpContext.RequestAborted;
+        await using var connection = await EventConnection.OpenAsync(httpContext);
         await foreach (var item in events.WithCancellation(cancel))
         {
             if (!Latest.TryGetValue(item.EventType, out var formatted) || !formatted.Is(item))
                 Latest[item.EventType] = formatted = await FormatAsync(item);
-            await response.BodyWriter.WriteAsync(formatted.Bytes, cancel);
+            await connection.WriteAsync(formatted.Bytes, cancel);
         }
     }
 

@@ -16,8 +16,8 @@ namespace Connect.BoardWeb.Reading.Live;
 /// <summary>
 /// <c>GET /t/{topic}/live</c>: server-sent events. <c>post</c>: a new or changed post as HTML. <c>here</c>: who has the topic open, as
 /// text. <c>ping</c>: every 15 s. <c>queue</c>: the number of entries that wait for moderators, only for them. <c>reload</c>: events were
-/// missed, or the user cannot see the topic any more. The event id contains the watermarks of all origins, so a browser can reconnect to
-/// any node and gets exactly the missed events.
+/// missed, rows were repaired, or the user cannot see the topic any more. The event id contains the watermarks of all origins, so a browser
+/// can reconnect to any node and gets exactly the missed events.
 /// </summary>
 public static class LiveEndpoint
 {

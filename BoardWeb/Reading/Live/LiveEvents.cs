@@ -8,7 +8,7 @@ namespace Connect.BoardWeb.Reading.Live;
 /// <summary>Waits for the events of one live stream. A post wakes thousands of streams, so all sources share one cheap signal.</summary>
 internal sealed class LiveEvents : IDisposable
 {
-    /// <summary>The time between two pings. 15 s, less than the idle timeout of proxies and of <c>openStream</c> in board.js.
+    /// <summary>The time between two pings. 15 s, less than the idle timeout of proxies and of stream.js.
     /// Events do not delay a ping, because the reader may not be allowed to see them.</summary>
     private static readonly TimeSpan PingEvery = TimeSpan.FromSeconds(15);
 

@@ -40,46 +40,26 @@ export function replace(old, fresh) {
 
 // --- Live updates --------------------------------------------------------------------------------------------------------
 
-// Keeps a stream of server-sent events open. The browser reconnects after a lost connection, but not after an error such as 503. Another
-// node may be available then. Handlers get the event; connected(true or false) tells whether the stream is open.
+// Handlers get the event; connected(true or false) tells whether the stream is open. Returns a function that closes it.
 export function openStream(address, handlers, connected = () => {}) {
-  let source, silence, ended, wait = 500;
-  // The server sends a ping every 15 s. If its machine or the network fails, the browser sees no error.
-  const expectEvent = () => {
-    clearTimeout(silence);
-    silence = setTimeout(() => {
-      if (source.readyState === EventSource.CLOSED) return;
-      source.close();
-      connected(false);
-      listen();
-    }, 20000 + Math.random() * 5000);
-  };
-  const listen = () => {
-    source = new EventSource(address());
-    expectEvent();
-    for (const [name, handle] of Object.entries({ ping() {}, queue: showQueue, ...handlers })) {
-      source.addEventListener(name, event => {
-        wait = 500;
-        expectEvent();
-        handle(event, source);
-      });
-    }
-    source.addEventListener('error', () => {
-      connected(false);
-      if (source.readyState !== EventSource.CLOSED) return;
-      setTimeout(listen, wait + Math.random() * wait);
-      wait = Math.min(wait * 2, 15000);
-    });
-    source.addEventListener('open', () => connected(true));
-  };
-  listen();
-  addEventListener('pagehide', () => source.close());
-  addEventListener('pageshow', event => { if (event.persisted && !ended) listen(); });
-  return () => {
-    ended = true;
-    source.close();
-  };
+  const opened = import(document.querySelector('link[href^="/js/stream.js"]')?.href ?? '/js/stream.js')
+    .then(({ keepOpen }) => keepOpen(address, { ping() {}, queue: showQueue, ...handlers }, connected));
+  return () => opened.then(stream => stream.close());
 }
+
+// Loads the posts or topics of a list again, within so many milliseconds.
+export function refreshList(list, spread, begin = () => {}) {
+  const fail = () => offerReload(document.getElementById('arrived'));
+  import('/js/refresh.js').then(({ refresh }) => refresh({ list, prepare: localTimes, replace, begin, fail }, spread), fail);
+}
+
+// Returns the handler of the event "reload". Only after a repair does the page load by itself: a busy board must not get more work.
+export const onReload = (list, begin) => (event, stream) => {
+  const [reason, spread] = event.data.split(' ');
+  if (reason === 'repaired') return refreshList(list, Number(spread), begin);
+  stream.close();
+  offerReload(document.getElementById('arrived'));
+};
 
 // The number of reports, posts and people that wait for moderators.
 function showQueue(event) {
@@ -162,10 +142,7 @@ function startLiveUpdates(list) {
     ping: note,
     post: event => { note(event); add(event.data); },
     here: showReaders,
-    reload: (event, source) => {
-      source.close();
-      offerReload(arrived);
-    },
+    reload: onReload(list),
   }, open => { list.dataset.connected = open ? 'yes' : ''; });
 }
 
@@ -186,7 +163,7 @@ function showReaders(event) {
 }
 
 // Pages of older posts get no new posts, but their readers are counted too.
-const showReadersOnly = () => openStream(() => here.dataset.live, { here: showReaders });
+const showReadersOnly = () => openStream(() => here.dataset.live, { here: showReaders, reload: onReload(posts) });
 
 // --- People --------------------------------------------------------------------------------------------------------------
 

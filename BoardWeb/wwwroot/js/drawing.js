@@ -251,8 +251,9 @@ export function follow(position, apply, handlers = {}) {
         else catchUp();
       },
       behind: catchUp,
-      reload() {
+      reload(event) {
         close();
+        if (event.data === 'replaced') location.reload();
         showFault(data.reload);
       },
       ...handlers,

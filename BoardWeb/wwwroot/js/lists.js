@@ -1,7 +1,7 @@
 // Live updates of lists of topics.
 
 // The address in the page contains the version. With another address, the browser would run the script a second time.
-const { localTimes, replace, openStream, offerReload } = await import(document.querySelector('script[src^="/js/board.js"]').src);
+const { localTimes, replace, openStream, onReload, refreshList } = await import(document.querySelector('script[src^="/js/board.js"]').src);
 
 // Rows change where they are. They move to the top only when the reader asks for it, so that nobody clicks on the wrong topic.
 function startLiveList(section) {
@@ -40,6 +40,19 @@ function startLiveList(section) {
     arrived.hidden = false;
   }
 
+  function forgetMoving() {
+    moving.clear();
+    arrived.hidden = true;
+  }
+
+  // A stream of a list does not repeat what was missed. After a failover, all lists spread their requests over 5 s.
+  let wasHidden = false;
+  function connected(open) {
+    if (open && 'connected' in section.dataset) refreshList(list, wasHidden ? 0 : 5000, forgetMoving);
+    wasHidden = document.hidden;
+    section.dataset.connected = open ? 'yes' : '';
+  }
+
   openStream(() => section.dataset.live, {
     topic: event => update(event.data),
     unread: followUnread(() => new Set([...list.children, ...moving.values()])),
@@ -49,11 +62,8 @@ function startLiveList(section) {
       here.replaceChildren(...new DOMParser().parseFromString(event.data, 'text/html').body.childNodes);
       here.hidden = !here.querySelector('.people > *');
     },
-    reload: (event, source) => {
-      source.close();
-      offerReload(arrived);
-    },
-  }, open => { section.dataset.connected = open ? 'yes' : ''; });
+    reload: onReload(list, forgetMoving),
+  }, connected);
 }
 
 // --- Unread posts ---------------------------------------------------------------------------------------------------------

@@ -1,0 +1,91 @@
+using System.Net.WebSockets;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Connect.BoardWeb.Reading.Live;
+
+/// <summary>
+/// Carries server-sent events to one page: in the response, or as one message each if the page asks for a WebSocket. A browser has six
+/// HTTP/1.1 connections for all tabs of a site, and WebSockets do not count among them.
+/// </summary>
+internal sealed class EventConnection : IAsyncDisposable
+{
+    /// <summary>How long a page can take to confirm the end of a WebSocket. 1 s.</summary>
+    private static readonly TimeSpan CloseDeadline = TimeSpan.FromSeconds(1);
+
+    private readonly HttpContext _context;
+    private readonly WebSocket? _socket;
+    private readonly Task _receiving;
+
+    private EventConnection(HttpContext context, WebSocket? socket)
+    {
+        (_context, _socket) = (context, socket);
+        _receiving = socket is null ? Task.CompletedTask : EndWithPageAsync(socket);
+    }
+
+    /// <exception cref="BadHttpRequestException">A page of another site asks for a WebSocket.</exception>
+    public static async Task<EventConnection> OpenAsync(HttpContext context)
+    {
+        // Also for a WebSocket: the load balancer counts streams by this header.
+        context.Response.ContentType = "text/event-stream";
+        context.Response.Headers.CacheControl = "no-cache,no-store";
+        if (context.WebSockets.IsWebSocketRequest)
+            return IsFromOwnPage(context.Request)
+                ? new(context, await context.WebSockets.AcceptWebSocketAsync())
+                : throw new BadHttpRequestException("Only pages of this board can open a WebSocket.", StatusCodes.Status403Forbidden);
+        context.Response.Headers.ContentEncoding = "identity";
+        context.Features.GetRequiredFeature<IHttpResponseBodyFeature>().DisableBuffering();
+        return new(context, null);
+    }
+
+    /// <param name="bytes">One whole event.</param>
+    public async ValueTask WriteAsync(byte[] bytes, CancellationToken cancel)
+    {
+        try
+        {
+            if (_socket is null)
+                await _context.Response.BodyWriter.WriteAsync(bytes, cancel);
+            else
+                await _socket.SendAsync(bytes.AsMemory(), WebSocketMessageType.Text, endOfMessage: true, cancel);
+        }
+        catch (WebSocketException)
+        {
+            _context.Abort();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_socket is null)
+            return;
+        await Task.WhenAll(CloseAsync(_socket), _receiving).WaitAsync(CloseDeadline).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _socket.Abort();
+        await _receiving;
+        _socket.Dispose();
+    }
+
+    /// <summary>Browsers let any site read a WebSocket, and send the user's cookies from other ports and subdomains.</summary>
+    private static bool IsFromOwnPage(HttpRequest request) =>
+        request.Headers.Origin.Count == 0
+        || string.Equals(request.Headers.Origin, $"{request.Scheme}://{request.Host}", StringComparison.OrdinalIgnoreCase);
+
+    private static async Task CloseAsync(WebSocket socket)
+    {
+        using var deadline = new CancellationTokenSource(CloseDeadline);
+        await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, deadline.Token);
+    }
+
+    /// <summary>Pages send nothing but the end of the connection, so anything that arrives ends the request.</summary>
+    private async Task EndWithPageAsync(WebSocket socket)
+    {
+        try
+        {
+            await socket.ReceiveAsync(Memory<byte>.Empty, CancellationToken.None);
+            await CloseAsync(socket);
+        }
+        catch (Exception e) when (e is WebSocketException or OperationCanceledException or ObjectDisposedException)
+        {
+            // The connection has ended already.
+        }
+        _context.Abort();
+    }
+}
