@@ -28,6 +28,9 @@ internal static class MachineBalancer
             changes.WriteAsync(path, text, MachineChanges.BalancerUser, Installation.BalancerService);
     }
 
+    /// <summary>The options of the public address with HTTPS. HAProxy offers HTTP/2 by itself only from version 2.8.</summary>
+    internal static string TlsOptions(string pem) => $"ssl crt {pem} ssl-min-ver TLSv1.2 alpn h2,http/1.1";
+
     private static string Text(MachinePlan plan)
     {
         List<string> lines =
@@ -39,7 +42,7 @@ internal static class MachineBalancer
         ];
         if (plan.IsHttps)
             lines.AddRange($"  setenv CONNECT_HTTPS_URL {plan.Board}", $"  setenv CONNECT_HTTP_BIND {AllAddresses(MachinePlan.HttpPort)}");
-        var bind = $"{AllAddresses(plan.PublicUrl.Port)} v6only{(plan.IsHttps ? $" ssl crt {PublicPem} ssl-min-ver TLSv1.2" : "")}";
+        var bind = $"{AllAddresses(plan.PublicUrl.Port)} v6only{(plan.IsHttps ? $" {TlsOptions(PublicPem)}" : "")}";
         // All machines have the authority's key, and it does not change with the cluster's key. So all accept the same cookies.
         var secret = Encoding.UTF8.GetBytes(SecretFile.Read(NodeCertificate.AuthorityKeyFile));
         var cookieKey = Convert.ToHexStringLower(ClusterKeys.Derive(secret, "haproxy-cookie"));

@@ -1,7 +1,10 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using Connect.Cli.Local;
+using Connect.Cli.Machines;
 using Connect.RingDaemon.LoadBalancing;
 using Connect.RingDaemon.Tests.Local;
 using Xunit;
@@ -30,6 +33,7 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
     private readonly HaproxyRuntime _hasty;
     private readonly int _port = FreePorts.Next();
     private ProcessHandle? _haproxy;
+    private string _bindOptions = "";
 
     public HaproxyRuntimeTests()
     {
@@ -285,6 +289,62 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_WebSocket_counts_as_a_live_stream_until_it_is_closed()
+    {
+        await StartAgainAsync(("CONNECT_MAX_STREAMS_PER_ADDRESS", "1"));
+        using (var open = await UpgradeAsync())
+        {
+            using var refused = await UpgradeAsync();
+            Assert.Equal((HttpStatusCode.SwitchingProtocols, HttpStatusCode.TooManyRequests), (open.StatusCode, refused.StatusCode));
+        }
+        await Eventually.IsTrueAsync(async () =>
+        {
+            using var next = await UpgradeAsync();
+            return next.StatusCode == HttpStatusCode.SwitchingProtocols;
+        });
+
+        async Task<HttpResponseMessage> UpgradeAsync()
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Get, $"http://127.0.0.1:{_port}/socket");
+            request.Headers.Add("Connection", "Upgrade");
+            request.Headers.Add("Upgrade", "websocket");
+            request.Headers.Add("Sec-WebSocket-Key", "dGhlIHNhbXBsZSBub25jZQ==");
+            return await _browser.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Cancel);
+        }
+    }
+
+    [Theory]
+    [InlineData("2.0")]
+    [InlineData("1.1")]
+    public async Task With_HTTPS_a_page_loads_beside_many_streams_in_both_versions_of_HTTP(string version)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=board", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+            DateTimeOffset.UtcNow.AddDays(-1),
+            DateTimeOffset.UtcNow.AddDays(1)
+        );
+        await File.WriteAllLinesAsync(
+            _temporary.At("board.pem"),
+            [certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem()],
+            Cancel
+        );
+        _bindOptions = MachineBalancer.TlsOptions(_temporary.At("board.pem"));
+        await StartAgainAsync();
+        using var handler = new SocketsHttpHandler { UseProxy = false }; // with HTTP/2, it opens one connection
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => certificate.Equals(shown);
+        using var browser = new HttpClient(handler)
+        {
+            BaseAddress = new($"https://127.0.0.1:{_port}"),
+            DefaultRequestVersion = new(version),
+        };
+        var answers = new List<HttpResponseMessage>();
+        foreach (var path in Enumerable.Repeat("/stream", 110).Append("/"))
+            answers.Add(await browser.GetAsync(path, HttpCompletionOption.ResponseHeadersRead, Cancel));
+        Assert.All(answers, answer => Assert.Equal((HttpStatusCode.OK, version), (answer.StatusCode, answer.Version.ToString())));
+        answers.ForEach(answer => answer.Dispose());
+    }
+
+    [Fact]
     public async Task The_limit_on_live_streams_leaves_room_for_other_requests()
     {
         await StartAgainAsync(("CONNECT_MAX_STREAMS", "3"));
@@ -418,7 +478,7 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
             _temporary.At("haproxy.cfg"),
             configuration
                 .Replace("%SOCKET%", _temporary.At("admin.sock"), StringComparison.Ordinal)
-                .Replace("%BIND%", $"127.0.0.1:{_port}", StringComparison.Ordinal)
+                .Replace("%BIND%", $"127.0.0.1:{_port} {_bindOptions}", StringComparison.Ordinal)
                 .Replace("%COOKIE_KEY%", "a-test", StringComparison.Ordinal)
                 .Replace("%ERROR_PAGE%", Programs.Configuration("unavailable.html"), StringComparison.Ordinal)
                 // The time-outs for people would take a board out of service while this machine is busy.

@@ -8,6 +8,11 @@ namespace Connect.RingDaemon.Tests.LoadBalancing;
 /// the server simulates a crash: every connection is reset.</summary>
 internal sealed class TinyBoard : IDisposable
 {
+    /// <summary>The answer of <c>/socket</c> to the sample key of RFC 6455.</summary>
+    private const string Upgraded =
+        "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nContent-Type: text/event-stream\r\n"
+        + "Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n\r\n";
+
     private static readonly TimeSpan Heartbeat = TimeSpan.FromMilliseconds(50);
 
     private readonly Socket _listener = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -93,6 +98,12 @@ internal sealed class TinyBoard : IDisposable
                 while (await reader.ReadLineAsync(_gone.Token) is { Length: > 0 }) { }
                 if (request.Contains(" /stream ", StringComparison.Ordinal))
                     await StreamForeverAsync(stream);
+                if (request.Contains(" /socket ", StringComparison.Ordinal))
+                {
+                    await stream.WriteAsync(Encoding.ASCII.GetBytes(Upgraded), _gone.Token);
+                    await reader.ReadToEndAsync(_gone.Token);
+                    return;
+                }
                 if (IsSilent && request.Contains(" /health/", StringComparison.Ordinal))
                     await Task.Delay(Timeout.Infinite, _gone.Token);
                 if (request.Contains(" /held ", StringComparison.Ordinal))
