@@ -55,7 +55,7 @@ public sealed class PeopleTests(MariaDbStage mariaDb, MySqlStage mysql)
         var profile = page.QuerySelector(".me")!.GetAttribute("href")!;
         using (var http = mariaDb.B.Client())
         {
-            var file = SixLabors.ImageSharp.Image.Identify(await http.GetByteArrayAsync(picture.GetAttribute("src")));
+            using var file = NetVips.Image.NewFromBuffer(await http.GetByteArrayAsync(picture.GetAttribute("src")));
             Assert.Equal((Avatars.Side, Avatars.Side), (file.Width, file.Height));
         }
 

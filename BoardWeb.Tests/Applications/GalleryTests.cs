@@ -5,7 +5,6 @@ using System.Text.Json.Nodes;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Dapper;
-using SixLabors.ImageSharp;
 using Xunit;
 using static Connect.BoardWeb.Tests.Applications.TestChannel;
 
@@ -93,7 +92,7 @@ public sealed class GalleryTests(MariaDbStage ring, MySqlStage mysql)
         {
             var content = await gallery.ContentAsync(guest, "cat");
             Assert.DoesNotContain(Camera, Encoding.Latin1.GetString(content), StringComparison.Ordinal);
-            Assert.Equal(32, Image.Identify(content).Width);
+            Assert.Equal(32, NetVips.Image.NewFromBuffer(content).Width);
         }
     }
 

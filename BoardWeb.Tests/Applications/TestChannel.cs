@@ -2,9 +2,7 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
-using SixLabors.ImageSharp;
-using SixLabors.ImageSharp.Metadata.Profiles.Exif;
-using SixLabors.ImageSharp.PixelFormats;
+using NetVips;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Applications;
@@ -51,12 +49,8 @@ internal sealed record TestChannel(StageOn Stage, string Slug, Guid Id, HttpClie
     {
         var pixels = new byte[side * side * 3];
         Random.Shared.NextBytes(pixels);
-        using var picture = Image.LoadPixelData<Rgb24>(pixels, side, side);
-        picture.Metadata.ExifProfile = new();
-        picture.Metadata.ExifProfile.SetValue(ExifTag.Model, Camera);
-        using var file = new MemoryStream();
-        picture.SaveAsPng(file);
-        return file.ToArray();
+        using var picture = Image.NewFromMemoryCopy<byte>(pixels, side, side, 3, Enums.BandFormat.Uchar);
+        return picture.Mutate(p => p.Set(GValue.GStrType, "exif-ifd0-Model", Camera)).PngsaveBuffer();
     }
 
     public Task<HttpResponseMessage> UploadAsync(HttpClient who, string key, byte[] bytes) =>

@@ -3,8 +3,6 @@ using System.Text.RegularExpressions;
 using Connect.BoardWeb.Tests.Applications.Drawings;
 using Connect.BoardWeb.Tests.Stage;
 using Microsoft.Playwright;
-using SixLabors.ImageSharp;
-using SixLabors.ImageSharp.PixelFormats;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Pages;
@@ -42,16 +40,13 @@ public sealed partial class BrowserTests
         await bob.UnrouteAsync("**/edits");
         foreach (var key in (string[])["3", "Enter", "Shift+ArrowDown", "Shift+ArrowRight", "Enter"])
             await ann.Keyboard.PressAsync(key);
-        using var picture = new Image<Rgb24>(60, 40, new(30, 120, 200));
-        using var file = new MemoryStream();
-        await picture.SaveAsPngAsync(file);
         await ann.Locator("#drawing [type=file]")
             .SetInputFilesAsync(
                 new FilePayload
                 {
                     Name = "sea.png",
                     MimeType = "image/png",
-                    Buffer = file.ToArray(),
+                    Buffer = Publishing.FileTests.Png(60, 40),
                 }
             );
         await SameAsync(board, edits: 10, shapes: 7, ann, bob);

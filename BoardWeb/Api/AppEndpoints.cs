@@ -3,8 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum;
-using SixLabors.ImageSharp;
-using SixLabors.ImageSharp.PixelFormats;
+using Connect.Node.Files;
 
 namespace Connect.BoardWeb.Api;
 
@@ -70,8 +69,8 @@ public static class AppEndpoints
     /// <summary>Draws the logo in white on the color. It is in the middle, because phones cut the icon to a circle.</summary>
     private static byte[] Draw(int size, string color)
     {
-        var ground = Rgba32.ParseHex(color).ToScaledVector4();
-        using var image = new Image<Rgba32>(size, size);
+        var ground = Convert.FromHexString(color.AsSpan(1));
+        var pixels = new byte[size * size * 3];
         for (var y = 0; y < size; y++)
         for (var x = 0; x < size; x++)
         {
@@ -80,14 +79,11 @@ public static class AppEndpoints
             var (u, v) = (12 + ((x + 0.5 - (size / 2.0)) * scale), 12 + ((y + 0.5 - (size / 2.0)) * scale));
             var distance = Nodes.Min(n => Math.Sqrt(((u - n.X) * (u - n.X)) + ((v - n.Y) * (v - n.Y))) - 3);
             distance = Math.Min(distance, Math.Abs(Math.Sqrt(((u - 12) * (u - 12)) + ((v - 12) * (v - 12))) - 8.5) - 1);
-            var white = (float)Math.Clamp(0.5 - (distance / scale), 0, 1);
-            var pixel = default(Rgba32);
-            pixel.FromScaledVector4(ground + ((System.Numerics.Vector4.One - ground) * white));
-            image[x, y] = pixel;
+            var white = Math.Clamp(0.5 - (distance / scale), 0, 1);
+            for (var band = 0; band < 3; band++)
+                pixels[(((y * size) + x) * 3) + band] = (byte)Math.Round(double.Lerp(ground[band], byte.MaxValue, white));
         }
-        using var png = new MemoryStream();
-        image.SaveAsPng(png);
-        return png.ToArray();
+        return PngFile.Of(pixels, size, size);
     }
 
     /// <summary>A web app manifest (w3.org/TR/appmanifest).</summary>

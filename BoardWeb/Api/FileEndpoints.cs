@@ -5,8 +5,10 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
+using Connect.BoardWeb.Web;
 using Connect.Node.Files;
 using Connect.Node.Settings;
+using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.OpenApi;
 using static Connect.BoardWeb.Api.ApiResponses;
 
@@ -181,14 +183,16 @@ internal static class FileEndpoints
         return Done(file.Address, new DecisionsMade([DecisionProperty.Hidden], settings.Name, result.Copies), result);
     }
 
-    /// <summary>Reads a stream, and stops shortly after the maximum file size. Such a file is refused later.</summary>
+    /// <summary>Reads a stream, and cuts it one byte after the maximum file size. Such a file is refused later.</summary>
     internal static async Task<byte[]> ReadAsync(Stream stream, CancellationToken cancel)
     {
-        using var bytes = new MemoryStream();
-        var buffer = new byte[64 << 10];
-        while (bytes.Length <= FileRules.MaxPictureBytes && await stream.ReadAsync(buffer, cancel) is > 0 and var read)
-            bytes.Write(buffer, 0, read);
-        return bytes.ToArray();
+        // A slow upload waits on disk, and needs its size in memory only once.
+        await using var received = new FileBufferingReadStream(stream, RequestLimits.Bytes);
+        await received.DrainAsync(cancel);
+        var bytes = new byte[Math.Min(received.Length, FileRules.MaxPictureBytes + 1)];
+        received.Position = 0;
+        await received.ReadExactlyAsync(bytes, cancel);
+        return bytes;
     }
 
     private static IResult NoFile() => Problem(404, "File not found. If it was uploaded just now, try again in a few seconds.");

@@ -44,7 +44,7 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
             SharedResource.Searches => new(PerClient: 1, Waiting: 100), // the index runs three at a time
             SharedResource.Streams => new(PerClient: 500, Waiting: 0), // ArrivalWatch has the limit of the node
             SharedResource.Downloads => new(PerClient: 16, Waiting: 500, PerNode: 128), // 512 KiB of memory each
-            SharedResource.Uploads => new(PerClient: 2, Waiting: 0, PerNode: 8), // 17 MiB on disk and 8 MiB of memory each
+            SharedResource.Uploads => new(PerClient: 2, Waiting: 0, PerNode: 8), // 201 MiB on disk and 50 MiB of memory each
             SharedResource.Exports => new(PerClient: 1, Waiting: 1, PerNode: 4),
             SharedResource.BoardExports => new(PerClient: 1, Waiting: 0, PerNode: 1),
             _ => throw new ArgumentOutOfRangeException(nameof(resource)),

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.Node.Files;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Connect.BoardWeb.Web;
@@ -10,7 +11,7 @@ namespace Connect.BoardWeb.Web;
 /// <param name="clientOf">Null if no limit applies to a request.</param>
 public sealed class WriteQuota(Func<HttpContext, LimitedClient?> clientOf, TimeProvider time)
 {
-    /// <summary>For one account. 128 MiB: the daily limit for files before pictures are scaled down, and hours of saved drafts.</summary>
+    /// <summary>For one account. 128 MiB: the daily limit for files twice, and hours of saved drafts.</summary>
     public const int BytesPerDay = 128 << 20;
 
     /// <summary>Requests of at most this size are never refused, so that people can always sign out, react and moderate. 1 KiB.</summary>
@@ -55,8 +56,15 @@ public sealed class WriteQuota(Func<HttpContext, LimitedClient?> clientOf, TimeP
 
         void Count()
         {
-            _accounts.Add(account, request.ContentLength ?? body.Length);
-            _addresses.Add(address, request.ContentLength ?? body.Length);
+            var bytes = Math.Min(request.ContentLength ?? body.Length, MaxStoredBytes(context));
+            _accounts.Add(account, bytes);
+            _addresses.Add(address, bytes);
         }
     }
+
+    /// <summary>A photo counts like the largest file, because it is stored smaller. Only calls of galleries keep the original.</summary>
+    private static long MaxStoredBytes(HttpContext context) =>
+        context.GetEndpoint()?.Metadata.GetMetadata<GalleryCallAttribute>() is null
+            ? (long)FileRules.MaxBytes * Math.Max(1, context.Features.Get<IFormFeature>()?.Form?.Files.Count ?? 0)
+            : long.MaxValue;
 }

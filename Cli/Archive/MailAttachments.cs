@@ -29,6 +29,9 @@ internal sealed class MailAttachments(
 
     public int Kept { get; private set; }
 
+    /// <summary>Why pictures were left out.</summary>
+    public List<string> Refusals { get; } = [];
+
     /// <summary>The files. The content of each file comes before it.</summary>
     public IReadOnlyList<ArchiveItem> Items => _items;
 
@@ -45,13 +48,13 @@ internal sealed class MailAttachments(
             return null;
         if (bytes.Length > (kind.IsPicture ? FileRules.MaxPictureBytes : FileRules.MaxBytes))
             return null;
-        var picture = kind.IsPicture ? Pictures.DrawAsync(bytes, kind).GetAwaiter().GetResult().Picture : null;
+        var picture = kind.IsPicture ? Draw(bytes, kind, part.FileName) : null;
         if (kind.IsPicture && picture is null)
             return null;
         var file = DerivedId.Of(time, "file", $"{mail}\n{number}");
         var name = FileRules.Name(part.FileName, picture?.Kind ?? kind);
-        var content = Content(file, "whole", picture?.Whole.Bytes ?? bytes);
-        Guid? shown = picture?.Shown is { } smaller ? Content(file, "shown", smaller.Bytes) : null;
+        var content = picture is null ? Content(file, "whole", bytes) : Content(file, picture.Whole);
+        Guid? shown = picture?.Shown is { } smaller ? Content(file, smaller) : null;
         _items.Add(item("file", file, json =>
             {
                 json.WriteString("author", author);
@@ -78,6 +81,25 @@ internal sealed class MailAttachments(
             picture is null ? null : FileAddress.Sized(name, picture.InPosts.Width, picture.InPosts.Height)
         );
     }
+
+    private CleanPicture? Draw(byte[] bytes, FileKind kind, string? name)
+    {
+        var result = Pictures.DrawAsync(bytes, kind).GetAwaiter().GetResult();
+        var why = result switch
+        {
+            { Fault: PictureFault.None } => null,
+            { MissingPackage: { } package } => $"this machine lacks the package {package}",
+            { Fault: PictureFault.NoDecoder } => $"the picture decoder does not start ({result.Detail})",
+            { Fault: PictureFault.Unreadable } => "it is damaged",
+            _ => "it is too large",
+        };
+        if (why is not null)
+            Refusals.Add($"The picture {FileRules.Name(name, kind)} was left out: {why}.");
+        return result.Picture;
+    }
+
+    /// <summary>Another release encodes other bytes. A repeated import must not add them to the parts of the stored picture.</summary>
+    private Guid Content(Guid file, Drawn picture) => Content(file, Convert.ToHexString(SHA256.HashData(picture.Bytes)), picture.Bytes);
 
     private Guid Content(Guid file, string which, byte[] bytes)
     {

@@ -19,8 +19,8 @@ internal sealed record RawMail(long Offset, string Marker, ReadOnlyMemory<byte> 
 /// </summary>
 internal sealed partial class MboxReader(Stream stream)
 {
-    /// <summary>The maximum size of an email in bytes. 32 MiB.</summary>
-    public const int MaxMail = 32 << 20;
+    /// <summary>The maximum size of an email in bytes. 80 MiB, for the largest picture in Base64.</summary>
+    public const int MaxMail = 80 << 20;
 
     /// <summary>
     /// The maximum size of a header, and of all headers, in bytes. The rest is ignored, because the parser's time grows with the square of

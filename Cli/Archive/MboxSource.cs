@@ -106,6 +106,8 @@ internal sealed class MboxSource(string file, Guid channel, DateTimeOffset now, 
         var text = Text(mail, files, report);
         report.Kept += files.Kept;
         report.Named += text.Attachments - files.Kept;
+        foreach (var refusal in files.Refusals)
+            report.Note(mail.Offset, refusal);
         foreach (var item in files.Items)
             yield return item;
         if (text.IsCut)

@@ -15,6 +15,9 @@ public sealed record FileKind(string Type, bool IsPicture, IReadOnlyList<string>
     public static readonly FileKind Zip = new("application/zip", false, ["zip", "docx", "xlsx", "pptx", "odt", "ods", "odp", "epub"]);
     public static readonly FileKind Gzip = new("application/gzip", false, ["gz", "tgz"]);
 
+    /// <summary>It is never stored as it is, so it is not in <see cref="All"/>.</summary>
+    public static readonly FileKind Heic = new("image/heic", true, ["heic", "heif", "hif"]);
+
     /// <summary>Includes HTML, SVG and scripts. They are served as plain text, with an ending that no program executes.</summary>
     public static readonly FileKind Text = new(
         "text/plain; charset=utf-8",
@@ -23,7 +26,7 @@ public sealed record FileKind(string Type, bool IsPicture, IReadOnlyList<string>
     );
 
     /// <summary>The endings of all kinds of pictures.</summary>
-    public static readonly IReadOnlyList<string> PictureEndings = ["jpg", "jpeg", "png", "gif", "webp"];
+    public static readonly IReadOnlyList<string> PictureEndings = ["jpg", "jpeg", "png", "gif", "webp", .. Heic.Endings];
 
     public static readonly IReadOnlyList<FileKind> All = [Jpeg, Png, Gif, WebP, Pdf, Zip, Gzip, Text];
 
@@ -38,6 +41,7 @@ public sealed record FileKind(string Type, bool IsPicture, IReadOnlyList<string>
             [0x89, (byte)'P', (byte)'N', (byte)'G', 0x0D, 0x0A, 0x1A, 0x0A, ..] => Png,
             [(byte)'G', (byte)'I', (byte)'F', (byte)'8', (byte)'7' or (byte)'9', (byte)'a', ..] => Gif,
             [(byte)'R', (byte)'I', (byte)'F', (byte)'F', _, _, _, _, (byte)'W', (byte)'E', (byte)'B', (byte)'P', ..] => WebP,
+            [0, 0, 0, var size, (byte)'f', (byte)'t', (byte)'y', (byte)'p', ..] when HasHeicBrand(bytes, size) => Heic,
             [(byte)'%', (byte)'P', (byte)'D', (byte)'F', (byte)'-', ..] => Pdf,
             [(byte)'P', (byte)'K', 3, 4, ..] => Zip,
             [0x1F, 0x8B, 8, ..] => Gzip,
@@ -48,6 +52,15 @@ public sealed record FileKind(string Type, bool IsPicture, IReadOnlyList<string>
     /// Windows programs often save such files.</summary>
     public static bool IsTextInOtherEncoding(ReadOnlySpan<byte> bytes) =>
         bytes is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] || (HasOnlyText(bytes) && !Utf8.IsValid(bytes));
+
+    /// <summary>Videos and AVIF start with the same box, but list other brands in it.</summary>
+    private static bool HasHeicBrand(ReadOnlySpan<byte> bytes, int boxSize)
+    {
+        for (var at = 8; at < Math.Min(boxSize, bytes.Length); at += 4)
+            if (bytes[at..].StartsWith("heic"u8) || bytes[at..].StartsWith("heix"u8))
+                return true;
+        return false;
+    }
 
     /// <summary>There are no control characters, except those that logs of terminals contain: bell, backspace and colors.</summary>
     private static bool HasOnlyText(ReadOnlySpan<byte> bytes)

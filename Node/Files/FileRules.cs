@@ -6,8 +6,8 @@ namespace Connect.Node.Files;
 /// <summary>Limits for files, and the names under which they are stored. Sizes are in bytes.</summary>
 public static class FileRules
 {
-    /// <summary>The maximum size of an uploaded picture, which is stored smaller. 8 MiB.</summary>
-    public const int MaxPictureBytes = 8 << 20;
+    /// <summary>The maximum size of an uploaded picture, which is stored smaller. 50 MiB.</summary>
+    public const int MaxPictureBytes = 50 << 20;
 
     /// <summary>The maximum size of any other file, and of all stored files. 4 MiB.</summary>
     public const int MaxBytes = 4 << 20;
@@ -15,8 +15,8 @@ public static class FileRules
     /// <summary>The maximum number of files in one form.</summary>
     public const int MaxInForm = 4;
 
-    /// <summary>The maximum size of a request with files: two pictures of the largest size and a post.</summary>
-    public const int MaxRequestBytes = (2 * MaxPictureBytes) + (1 << 20);
+    /// <summary>The maximum size of a request with files: a form full of the largest pictures, and a post.</summary>
+    public const int MaxRequestBytes = (MaxInForm * MaxPictureBytes) + (1 << 20);
 
     /// <summary>The maximum size of a person's files of the last 24 hours, on all nodes, as far as this node knows them. 48 MiB.</summary>
     public const long MaxBytesPerDay = 48 << 20;

@@ -2,8 +2,7 @@ using System.Net;
 using System.Text;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
-using SixLabors.ImageSharp;
-using SixLabors.ImageSharp.PixelFormats;
+using Connect.Node.Files;
 
 namespace Connect.LoadTests.Pools;
 
@@ -34,18 +33,16 @@ public sealed class GalleryLoad : IDisposable
         {
             var pixels = new byte[Side * Side * 3];
             new Random(number).NextBytes(pixels);
-            using var picture = Image.LoadPixelData<Rgb24>(pixels, Side, Side);
-            using var png = new MemoryStream();
-            await picture.SaveAsPngAsync(png, cancel);
+            var png = PngFile.Of(pixels, Side, Side);
             using var form = new MultipartFormDataContent
             {
                 { new StringContent($"p{number}"), "key" },
-                { new ByteArrayContent(png.ToArray()), "file", $"p{number}.png" },
+                { new ByteArrayContent(png), "file", $"p{number}.png" },
             };
             using var answer = await _http.PostAsync("/api/upload", form, cancel);
             if (!answer.IsSuccessStatusCode)
                 throw new MeasurementException($"A picture was refused: {await answer.Content.ReadAsStringAsync(cancel)}");
-            _answers.Add(Encoding.ASCII.GetBytes($$"""{"success":"true","content":"{{Convert.ToBase64String(png.ToArray())}}"}"""));
+            _answers.Add(Encoding.ASCII.GetBytes($$"""{"success":"true","content":"{{Convert.ToBase64String(png)}}"}"""));
         }
     }
 

@@ -12,8 +12,6 @@ using Connect.BoardWeb.Tests.Api;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
 using Dapper;
-using SixLabors.ImageSharp;
-using SixLabors.ImageSharp.PixelFormats;
 using Xunit;
 using static Connect.BoardWeb.Tests.Applications.Drawings.TestDrawing;
 
@@ -245,8 +243,9 @@ public sealed class DrawingTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal(["rect", "defs", "g", "path", "text"], svg.Descendants().Select(element => element.Name.LocalName));
         Assert.Equal("<script>&", svg.Value);
         var answer = await guest.GetAsync($"/t/{canvas.Topic}/drawing/picture");
-        using var png = Image.Load<Rgb24>(await answer.Content.ReadAsByteArrayAsync());
-        Assert.Equal((new Rgb24(0xd7, 0x26, 0x3d), new Rgb24(255, 255, 255)), (png[3, 2], png[2, 3]));
+        using var png = NetVips.Image.NewFromBuffer(await answer.Content.ReadAsByteArrayAsync());
+        Assert.Equal([0xd7, 0x26, 0x3d], png[3, 2]);
+        Assert.Equal([255, 255, 255], png[2, 3]);
         Assert.True(answer.Headers.CacheControl!.Public);
         Assert.Contains(
             $"<img src=\"/t/{board.Topic}/drawing/picture\"",

@@ -5,10 +5,6 @@ using System.Text;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Files;
-using SixLabors.ImageSharp;
-using SixLabors.ImageSharp.Formats.Png;
-using SixLabors.ImageSharp.PixelFormats;
-using SixLabors.ImageSharp.Processing.Processors.Quantization;
 
 namespace Connect.BoardWeb.Applications.Drawings;
 
@@ -71,23 +67,12 @@ public sealed class DrawingPictures(FileReader files, TimeProvider time)
     private static DrawingFile Png(OpenDrawing canvas)
     {
         var (packed, position) = canvas.ReadCanvas(c => (c.Colors(), c.Position));
-        Color[] palette = [.. canvas.Format.Colors.Select(Color.ParseHex)];
-        var (colors, pixels) = (Array.ConvertAll(palette, c => c.ToPixel<Rgb24>()), new Rgb24[canvas.Format.Width * canvas.Format.Height]);
-        for (var i = 0; i < pixels.Length; i++)
-            pixels[i] = colors[i % 2 == 0 ? packed[i / 2] >> 4 : packed[i / 2] & 0xF];
-        using var image = Image.WrapMemory<Rgb24>(pixels, canvas.Format.Width, canvas.Format.Height);
-        var file = new MemoryStream();
-        image.SaveAsPng(
-            file,
-            new()
-            {
-                ColorType = PngColorType.Palette,
-                BitDepth = PngBitDepth.Bit4,
-                FilterMethod = PngFilterMethod.None,
-                Quantizer = new PaletteQuantizer(palette, new() { Dither = null }),
-            }
-        );
-        return new(MediaTypeNames.Image.Png, file.ToArray(), null, position);
+        var (width, height) = (canvas.Format.Width, canvas.Format.Height);
+        var colors = canvas.Format.Colors.Select(color => Convert.FromHexString(color.AsSpan(1))).ToList();
+        var pixels = new byte[width * height * 3];
+        for (var i = 0; i < width * height; i++)
+            colors[i % 2 == 0 ? packed[i / 2] >> 4 : packed[i / 2] & 0xF].CopyTo(pixels, i * 3);
+        return new(MediaTypeNames.Image.Png, PngFile.Of(pixels, width, height), null, position);
     }
 
     /// <summary>Browsers load no further files for an SVG picture, so it contains its pictures.</summary>

@@ -22,7 +22,6 @@ public sealed class GalleryWriter(
     DocumentStore store,
     GalleryReader pictures,
     FileStorage storage,
-    PictureConverter converter,
     ContributionRules rules,
     ChannelReader channels,
     TimeProvider time
@@ -66,7 +65,7 @@ public sealed class GalleryWriter(
         if (
             entry.Thumbnail is null
             && Math.Min(file.Whole.Width, file.Whole.Height) > ThumbnailSide
-            && (await converter.DrawAsync(upload.Bytes, kind!, ThumbnailSide, cancel)).Picture is { Whole: var small, Kind.Type: var type }
+            && await storage.SquareOfAsync(file, ThumbnailSide, cancel) is { Whole: var small, Kind.Type: var type }
         )
             entry = entry with
             {

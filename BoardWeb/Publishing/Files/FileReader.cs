@@ -169,7 +169,7 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions,
     }
 
     private static bool IsComplete(dynamic row) =>
-        Math.Max((long)row.size, (long)row.shown_size) <= FileRules.MaxPictureBytes
+        Math.Max((long)row.size, (long)row.shown_size) <= 2 * FileRules.MaxBytes
         && (long)row.parts == FileRules.PartsOf((int)row.size)
         && (long)row.shown_parts == FileRules.PartsOf((int)row.shown_size);
 

@@ -93,6 +93,14 @@ public sealed class FileStorage(
         return content;
     }
 
+    /// <summary>The middle of a stored picture, which decodes much faster than its upload; null if that fails.</summary>
+    public async Task<CleanPicture?> SquareOfAsync(StoredFile file, int side, CancellationToken cancel)
+    {
+        var content = file.Shown ?? file.Whole;
+        var parts = await files.PartsAsync(content.Id, 0, FileRules.PartsOf(content.Size), cancel);
+        return (await pictures.DrawAsync([.. parts.SelectMany(part => part)], FileKind.Named(file.Type)!, side, cancel)).Picture;
+    }
+
     public void Dispose()
     {
         foreach (var semaphore in _locks)
@@ -119,8 +127,7 @@ public sealed class FileStorage(
         CancellationToken cancel
     )
     {
-        // The square is another file than the whole picture.
-        var hash = SHA256.HashData(square is null ? bytes : [.. bytes, (byte)'s']);
+        var hash = HashOf(bytes, square is not null);
         // Check the daily limit before converting an image. The size after the conversion is not known yet.
         if (!unlimited && await files.BytesAsync(author, time.GetUtcNow() - Day, cancel) >= FileRules.MaxBytesPerDay)
             return Refused(429, T["FilesOfDay", FileRules.MaxBytesPerDay >> 20]);
@@ -151,6 +158,15 @@ public sealed class FileStorage(
             })
         );
         return new((await files.FindAsync([result.Ids[0]], CancellationToken.None)).FirstOrDefault(), result, null);
+    }
+
+    /// <summary>The square is another file than the whole picture.</summary>
+    private static byte[] HashOf(byte[] bytes, bool isSquare)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(bytes);
+        hash.AppendData(isSquare ? "s"u8 : []);
+        return hash.GetHashAndReset();
     }
 
     private Task WriteAsync(Content content, byte[] bytes) =>

@@ -4,10 +4,10 @@ using Connect.Node.Files;
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>Converts uploaded images (<see cref="Pictures"/>), one at a time because of their memory use, and explains errors.</summary>
-public sealed class PictureConverter : IDisposable
+public sealed partial class PictureConverter(ILogger<PictureConverter> log) : IDisposable
 {
-    /// <summary>How long an upload waits for others. 15 s.</summary>
-    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(15);
+    /// <summary>How long an upload waits for others. 30 s.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     private readonly SemaphoreSlim _turn = new(1, 1);
 
@@ -23,8 +23,11 @@ public sealed class PictureConverter : IDisposable
             throw new NodeBusyException(T["BusyPictures"]);
         try
         {
-            // Converting takes a while, so run it on another thread.
-            var result = await Task.Run(() => Pictures.DrawAsync(bytes, kind, square), CancellationToken.None);
+            var result = await Pictures.DrawAsync(bytes, kind, square);
+            if (result.MissingPackage is { } package)
+                LogMissingPackage(package);
+            if (result.Detail is { } detail)
+                LogDecoderFailure(kind.Type, detail);
             return (result.Picture, FaultOf(result, kind));
         }
         finally
@@ -39,8 +42,17 @@ public sealed class PictureConverter : IDisposable
         result.Fault switch
         {
             PictureFault.None => null,
-            PictureFault.TooManyPixels => T["PictureTooManyPixels", Pictures.MaxPixels / 1_000_000, result.Width, result.Height],
+            PictureFault.TooManyPixels when (long)result.Width * result.Height <= result.MaxPixels => T["PictureStaysTooLarge"],
+            PictureFault.TooManyPixels => T["PictureTooManyPixels", result.MaxPixels / 1_000_000, result.Width, result.Height],
             PictureFault.StaysTooLarge => T["PictureStaysTooLarge"],
-            _ => kind == FileKind.WebP ? T["PictureUnreadableWebP", kind.Type] : T["PictureUnreadable", kind.Type],
+            PictureFault.TooComplex => T["PictureTooComplex"],
+            PictureFault.NoDecoder => T["PictureDecoderFailed"],
+            _ => result.MissingPackage is { } package ? T["PictureNeedsLibheif", package] : T["PictureUnreadable", kind.Type],
         };
+
+    [LoggerMessage(LogLevel.Warning, "A HEIC picture was refused. To accept them, run: apt-get install {Package}")]
+    private partial void LogMissingPackage(string package);
+
+    [LoggerMessage(LogLevel.Warning, "The picture decoder gave no answer for a file of type {Type}: {Detail}")]
+    private partial void LogDecoderFailure(string type, string detail);
 }

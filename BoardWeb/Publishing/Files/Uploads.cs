@@ -4,6 +4,8 @@ using Connect.Node.Files;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Net.Http.Headers;
 
 namespace Connect.BoardWeb.Publishing.Files;
 
@@ -17,6 +19,12 @@ public sealed class TakesFilesAttribute : Attribute;
 /// </summary>
 public sealed class Uploads(ClientShares shares)
 {
+    /// <summary>The maximum size of a form without its files. Files wait on disk, but fields are read into memory. 17 MiB.</summary>
+    public const int MaxFieldBytes = 17 << 20;
+
+    /// <summary>The memory for the name and headers of a field, at most. 16 KiB.</summary>
+    private const int HeaderBytes = MultipartReader.DefaultHeadersLengthLimit;
+
     /// <summary>Slower clients are disconnected after ten seconds. 32 KiB/s.</summary>
     private static readonly MinDataRate MinRate = new(32 << 10, TimeSpan.FromSeconds(10));
 
@@ -36,11 +44,53 @@ public sealed class Uploads(ClientShares shares)
             return;
         }
         if (context.Request.ContentLength > FileRules.MaxRequestBytes)
-            throw new Microsoft.AspNetCore.Http.BadHttpRequestException("Too large.", StatusCodes.Status413PayloadTooLarge);
+            throw TooLarge();
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
             size.MaxRequestBodySize = FileRules.MaxRequestBytes;
         if (context.Features.Get<IHttpMinRequestBodyDataRateFeature>() is { } rate)
             rate.MinDataRate = MinRate;
-        await shares.RunAsync(SharedResource.Uploads, context, next);
+        await shares.RunAsync(SharedResource.Uploads, context, async _ =>
+        {
+            if (context.Request is { HasFormContentType: true, ContentLength: null or > MaxFieldBytes })
+                await CheckFieldsAsync(context.Request, context.RequestAborted);
+            await next(context);
+        });
     }
+
+    private static async Task CheckFieldsAsync(HttpRequest request, CancellationToken cancel)
+    {
+        request.EnableBuffering();
+        await request.Body.DrainAsync(cancel);
+        request.Body.Position = 0;
+        if (request.Body.Length > MaxFieldBytes && !await HasSmallFieldsAsync(request, cancel))
+            throw TooLarge();
+        request.Body.Position = 0;
+    }
+
+    private static async Task<bool> HasSmallFieldsAsync(HttpRequest request, CancellationToken cancel)
+    {
+        var type = request.GetTypedHeaders().ContentType!;
+        if (
+            !type.Type.Equals("multipart", StringComparison.OrdinalIgnoreCase)
+            || HeaderUtilities.RemoveQuotes(type.Boundary)
+                is not { Length: > 0 and <= FormOptions.DefaultMultipartBoundaryLengthLimit } boundary
+        )
+            return false;
+        var (form, bytes) = (new MultipartReader(boundary.ToString(), request.Body), 0L);
+        try
+        {
+            while (bytes <= MaxFieldBytes && await form.ReadNextSectionAsync(cancel) is { } section)
+            {
+                await section.Body.DrainAsync(cancel);
+                bytes += HeaderBytes + (section.GetContentDispositionHeader()?.IsFileDisposition() == true ? 0 : section.Body.Length);
+            }
+            return bytes <= MaxFieldBytes;
+        }
+        catch (Exception e) when (e is IOException or InvalidDataException)
+        {
+            return false;
+        }
+    }
+
+    private static Microsoft.AspNetCore.Http.BadHttpRequestException TooLarge() => new("Too large.", StatusCodes.Status413PayloadTooLarge);
 }
