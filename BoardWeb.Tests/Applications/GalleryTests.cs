@@ -62,7 +62,7 @@ public sealed class GalleryTests(MariaDbStage ring, MySqlStage mysql)
         await FailsAsync(404, member.PostAsync("/api/key/", null));
         await FailsAsync(405, member.GetAsync("/api/list_keys"));
         await FailsAsync(409, gallery.UploadAsync(member, "taken", Photo()));
-        await FailsAsync(413, gallery.UploadAsync(member, "cat", [.. Photo(), .. new byte[9 << 20]]));
+        await FailsAsync(413, gallery.UploadAsync(member, "cat", [.. Photo(), .. new byte[Node.Files.FileRules.MaxPictureBytes]]));
         await FailsAsync(422, gallery.UploadAsync(member, "cat", "<svg/>"u8.ToArray()));
         await FailsAsync(422, gallery.UploadAsync(member, "cat", Photo()[..100]));
         foreach (var key in (string[])["", " ", "a/b", "..", "a\nb", new('k', 201)])

@@ -40,7 +40,7 @@ public sealed class ErasureTests(MariaDbStage mariaDb, MySqlStage mysql)
             async () => (await ann.GetStringAsync($"/api/v1/search?q={edited}")).Contains(post.ToString(), StringComparison.Ordinal),
             "the search knows it"
         );
-        Assert.Equal(HttpStatusCode.OK, (await guest.GetAsync(Address(own))).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await admin.GetAsync(Address(own))).StatusCode);
 
         Assert.Equal(HttpStatusCode.Forbidden, (await EraseAsync(ann, post, "mine")).StatusCode);
         Assert.Equal(HttpStatusCode.UnprocessableEntity, (await EraseAsync(admin, post, " ")).StatusCode);
@@ -61,7 +61,7 @@ public sealed class ErasureTests(MariaDbStage mariaDb, MySqlStage mysql)
         await AssertInvisibleAsync();
         Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(Address(own))).StatusCode);
         Assert.Equal(HttpStatusCode.NotFound, (await admin.GetAsync(Address(own))).StatusCode);
-        Assert.Equal(HttpStatusCode.OK, (await guest.GetAsync(Address(shared))).StatusCode);
+        Assert.Equal(HttpStatusCode.OK, (await ann.GetAsync(Address(shared))).StatusCode);
         Assert.Equal(HttpStatusCode.Forbidden, (await admin.PostAsJsonAsync($"/api/v1/posts/{post}/restore", new { })).StatusCode);
         Assert.Equal(HttpStatusCode.Forbidden, (await admin.PutAsJsonAsync($"/api/v1/posts/{post}", new { body = "back" })).StatusCode);
         Assert.Equal(HttpStatusCode.Forbidden, (await admin.PostAsJsonAsync($"/api/v1/files/{Id(own)}/restore", new { })).StatusCode);

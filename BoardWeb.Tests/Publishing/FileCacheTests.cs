@@ -40,11 +40,9 @@ public sealed class FileCacheTests(MariaDbStage ring) : IAsyncLifetime
         using var gallery = await CreateAsync(ring, "gallery");
         var photo = Photo(500); // two items
         await JsonAsync(gallery.UploadAsync(gallery.Member, "cat", photo));
-        var (unused, used) = (await UploadAsync(), await UploadAsync());
-        await ring.TopicAsync(body: $"![a]({used})");
+        var used = await UploadAsync();
         using var guest = ring.B.Client();
         await CachedAsync(async () => Assert.Equal(photo, await gallery.ContentAsync(gallery.Member, "cat")));
-        await CachedAsync(() => guest.GetByteArrayAsync(unused));
         await CachedAsync(() => guest.GetByteArrayAsync(used));
 
         // Other keys and posts do not matter.
@@ -69,28 +67,17 @@ public sealed class FileCacheTests(MariaDbStage ring) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_cached_file_that_is_deleted_or_becomes_private_is_refused_at_once()
+    public async Task A_cached_file_that_is_deleted_or_loses_its_post_is_refused_at_once()
     {
         using var admin = ring.Admin(ring.B);
         using var guest = ring.B.Client();
-        var (deleted, hidden) = (await UploadAsync(), await UploadAsync());
+        var (deleted, (hidden, post)) = (await UploadAsync(), await PostAsync());
         await CachedAsync(() => guest.GetByteArrayAsync(deleted));
         await JsonAsync(admin.DeleteAsync($"/api/v1/files/{deleted.Split('/')[2]}"));
         Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(deleted)).StatusCode);
 
         await CachedAsync(() => guest.GetByteArrayAsync(hidden));
-        await JsonAsync(
-            admin.PostAsJsonAsync(
-                "/api/v1/channels/general/topics",
-                new
-                {
-                    title = "Private",
-                    body = $"![a]({hidden})",
-                    audience = "moderators",
-                }
-            ),
-            201
-        );
+        await JsonAsync(admin.PutAsJsonAsync($"/api/v1/posts/{post}", new { body = "Without it" }));
         Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(hidden)).StatusCode);
     }
 
@@ -144,10 +131,15 @@ public sealed class FileCacheTests(MariaDbStage ring) : IAsyncLifetime
             "a request without a query"
         );
 
-    private async Task<string> UploadAsync()
+    private async Task<string> UploadAsync() => (await PostAsync()).Address;
+
+    private async Task<(string Address, Guid Post)> PostAsync()
     {
         using var admin = ring.Admin(ring.A);
-        return (string)(await JsonAsync(admin.PostAsync("/api/v1/files?name=a.png", new ByteArrayContent(Photo())), 201))["address"]!;
+        var file = await JsonAsync(admin.PostAsync("/api/v1/files?name=a.png", new ByteArrayContent(Photo())), 201);
+        var topic = new { title = "A picture", body = (string)file["markdown"]! };
+        var posted = await JsonAsync(admin.PostAsJsonAsync("/api/v1/channels/general/topics", topic), 201);
+        return ((string)file["address"]!, (Guid)posted["postId"]!);
     }
 
     private async Task UseAsync(Node.Pools.CacheLayout layout)

@@ -44,7 +44,6 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         var (id, markdown) = (file.GetProperty("id").GetGuid(), Text(file, "markdown"));
         Assert.Equal($"![Holiday-in-Åre.jpg](/f/{id}/Holiday-in-%C3%85re-640x1280.jpg)", markdown);
 
-        // Caches can share it when everybody can see it in a topic.
         (
             await ann.PostAsJsonAsync("/api/v1/channels/general/topics", new { title = "A photo", body = markdown })
         ).EnsureSuccessStatusCode();
@@ -68,10 +67,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
             );
             Assert.Equal("nosniff", answer.Headers.GetValues("X-Content-Type-Options").Single());
             Assert.Contains("sandbox", answer.Headers.GetValues("Content-Security-Policy").Single(), StringComparison.Ordinal);
-            Assert.True(
-                answer.Headers.CacheControl!.Public
-                    && answer.Headers.CacheControl.ToString().Contains("immutable", StringComparison.Ordinal)
-            );
+            Assert.Equal("max-age=600, private", $"{answer.Headers.CacheControl}");
             var bytes = await answer.Content.ReadAsByteArrayAsync();
             var raw = Encoding.Latin1.GetString(bytes);
             Assert.All(MetadataWords, word => Assert.DoesNotContain(word, raw, StringComparison.Ordinal));
@@ -141,8 +137,8 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         var (file, status) = await SendAsync(admin, name, bytes, contentType: "text/html");
         Assert.Equal(HttpStatusCode.Created, status);
         Assert.Equal(becomes, Text(file, "name"));
-        using var guest = mariaDb.B.Client();
-        using var answer = await guest.GetAsync(Text(file, "address"));
+        using var onB = mariaDb.Admin(mariaDb.B);
+        using var answer = await onB.GetAsync(Text(file, "address"));
         Assert.Equal((HttpStatusCode.OK, type), (answer.StatusCode, answer.Content.Headers.ContentType!.MediaType));
         Assert.Equal("nosniff", answer.Headers.GetValues("X-Content-Type-Options").Single());
         Assert.StartsWith("default-src 'none'", answer.Headers.GetValues("Content-Security-Policy").Single(), StringComparison.Ordinal);
@@ -343,15 +339,14 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
             .. Encoding.ASCII.GetBytes($"<html>{Script}</html>"),
         ];
         var (file, _) = await SendAsync(admin, "polyglot.png", polyglot);
-        using var guest = mariaDb.A.Client();
-        var kept = await guest.GetByteArrayAsync(Text(file, "address"));
+        var kept = await admin.GetByteArrayAsync(Text(file, "address"));
         Assert.DoesNotContain("script", Encoding.Latin1.GetString(kept), StringComparison.OrdinalIgnoreCase);
         var jpeg = Sample("jpeg");
         byte[] commented = [.. jpeg[..2], 0xFF, 0xFE, 0, 30, .. Encoding.ASCII.GetBytes(Script.PadRight(28)), .. jpeg[2..]];
         (file, _) = await SendAsync(admin, "commented.jpg", commented);
         Assert.DoesNotContain(
             "script",
-            Encoding.Latin1.GetString(await guest.GetByteArrayAsync(Text(file, "address"))),
+            Encoding.Latin1.GetString(await admin.GetByteArrayAsync(Text(file, "address"))),
             StringComparison.OrdinalIgnoreCase
         );
     }
@@ -397,6 +392,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         using var admin = mariaDb.Admin(mariaDb.A);
         var (file, _) = await SendAsync(admin, "a\r\nX-Evil: 1\".txt", "text"u8.ToArray());
         var id = file.GetProperty("id").GetGuid();
+        await mariaDb.TopicAsync(body: Text(file, "markdown"));
         using var guest = mariaDb.A.Client();
         using var answer = await guest.GetAsync(Text(file, "address"));
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
@@ -588,7 +584,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         using var admin = stage.Admin(stage.B);
         foreach (var number in new[] { 1, 0 })
         {
-            Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync($"/f/{id}/from-afar.txt")).StatusCode);
+            Assert.Equal(HttpStatusCode.NotFound, (await admin.GetAsync($"/f/{id}/from-afar.txt")).StatusCode);
             Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync($"/f/{id}")).StatusCode);
             Assert.Equal(HttpStatusCode.NotFound, (await admin.GetAsync($"/api/v1/files/{id}")).StatusCode);
             var part = number == 0 ? bytes[..FileRules.PartBytes] : bytes[FileRules.PartBytes..];
@@ -605,7 +601,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
                 )
             );
         }
-        Assert.Equal(bytes, await guest.GetByteArrayAsync($"/f/{id}/from-afar.txt"));
+        Assert.Equal(bytes, await admin.GetByteArrayAsync($"/f/{id}/from-afar.txt"));
     }
 
     [Theory]
@@ -618,6 +614,9 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         using var admin = stage.Admin(stage.B);
         using var guest = stage.B.Client();
         var (file, _) = await SendAsync(ann, "rude.png", Sample("png"));
+        (
+            await ann.PostAsJsonAsync("/api/v1/channels/general/topics", new { title = "Rude", body = Text(file, "markdown") })
+        ).EnsureSuccessStatusCode();
         var (api, address) = ($"/api/v1/files/{file.GetProperty("id").GetGuid()}", Text(file, "address"));
         Assert.Equal(HttpStatusCode.Forbidden, (await bob.DeleteAsync(api)).StatusCode);
         Assert.Equal(HttpStatusCode.Unauthorized, (await guest.DeleteAsync(api)).StatusCode);

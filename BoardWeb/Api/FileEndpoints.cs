@@ -1,5 +1,4 @@
 using System.Security.Claims;
-using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Posts;
@@ -63,7 +62,7 @@ internal static class FileEndpoints
                     Guid id,
                     string? reason,
                     ClaimsPrincipal user,
-                    FileReader files,
+                    VisibleFiles files,
                     DecisionWriter decisionWriter,
                     NodeSettings settings,
                     CancellationToken cancel
@@ -81,7 +80,7 @@ internal static class FileEndpoints
                     Guid id,
                     string? reason,
                     ClaimsPrincipal user,
-                    FileReader files,
+                    VisibleFiles files,
                     DecisionWriter decisionWriter,
                     NodeSettings settings,
                     CancellationToken cancel
@@ -140,7 +139,7 @@ internal static class FileEndpoints
     {
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;
-        var found = await files.OfAsync(Identity.AccountOf(user)!.Value, cursor, count + 1, cancel);
+        var found = await files.OfAsync(user, cursor, count + 1, cancel);
         return Results.Ok(
             new Listing<FileItem>(
                 [.. found.Take(count).Select(f => FileItem.Of(f, names))],
@@ -152,7 +151,7 @@ internal static class FileEndpoints
     private static async Task<IResult> GetAsync(
         Guid id,
         ClaimsPrincipal user,
-        FileReader files,
+        VisibleFiles files,
         NodeNames names,
         CancellationToken cancel
     ) =>
@@ -165,7 +164,7 @@ internal static class FileEndpoints
         bool hidden,
         string? reason,
         ClaimsPrincipal user,
-        FileReader files,
+        VisibleFiles files,
         DecisionWriter decisionWriter,
         NodeSettings settings,
         CancellationToken cancel

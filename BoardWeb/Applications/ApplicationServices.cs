@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Applications.Documents;
 using Connect.BoardWeb.Applications.Galleries;
 using Connect.BoardWeb.Applications.Rides;
+using Connect.BoardWeb.Publishing.Files;
 
 namespace Connect.BoardWeb.Applications;
 
@@ -12,6 +13,7 @@ internal static class ApplicationServices
         services.AddSingleton<DocumentStore>().AddSingleton<Collections>().AddSingleton<CollectionTokens>();
         services.AddSingleton<DocumentWatch>().AddHostedService(p => p.GetRequiredService<DocumentWatch>());
         services.AddSingleton<ContributionRules>().AddSingleton<GalleryReader>().AddSingleton<GalleryWriter>();
+        services.AddSingleton<IFileDisplay, PictureDisplay>();
         services.AddSingleton<RideReader>().AddSingleton<RideWriter>().AddHostedService<RideNotices>();
     }
 }

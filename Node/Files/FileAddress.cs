@@ -29,7 +29,7 @@ public sealed partial record FileAddress(Guid Id, string Name, (int Width, int H
         );
     }
 
-    /// <summary>The ids of the first <paramref name="limit"/> files that a text refers to.</summary>
+    /// <summary>The ids of the first <paramref name="limit"/> files that a text refers to, with any kind of link.</summary>
     public static IReadOnlyList<Guid> In(string text, int limit) =>
         [.. Mention().Matches(text).Select(m => Guid.Parse(m.Groups[1].Value)).Distinct().Take(limit)];
 
@@ -63,6 +63,6 @@ public sealed partial record FileAddress(Guid Id, string Name, (int Width, int H
     [GeneratedRegex(@"\]\(/(?![/\\])", RegexOptions.CultureInvariant)]
     private static partial Regex LocalLink();
 
-    [GeneratedRegex(@"\(/f/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"/f/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})", RegexOptions.CultureInvariant)]
     private static partial Regex Mention();
 }

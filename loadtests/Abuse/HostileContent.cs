@@ -75,11 +75,13 @@ internal sealed record HostileContent(
         return new(topic, posts, edited, scratch, await UploadAsync(target, FileBytes, cancel), accounts, sessions, victim);
     }
 
-    /// <returns>The address of a new file with this number of bytes.</returns>
+    /// <returns>The address of a new public file with this number of bytes.</returns>
     public static async Task<string> UploadAsync(AbuseTarget target, int bytes, CancellationToken cancel)
     {
         var content = new ByteArrayContent(Encoding.ASCII.GetBytes(Letters(bytes)));
-        return (string)(await target.CallAsync(HttpMethod.Post, "/api/v1/files?name=abuse.txt", content, cancel))["address"]!;
+        var file = await target.CallAsync(HttpMethod.Post, "/api/v1/files?name=abuse.txt", content, cancel);
+        await target.PostAsync((await target.NewTopicAsync("Abuse: a file", cancel)).Id, (string)file["markdown"]!, cancel);
+        return (string)file["address"]!;
     }
 
     private static async Task<Guid> EditedAsync(AbuseTarget target, Guid topic, Func<string> text, CancellationToken cancel)

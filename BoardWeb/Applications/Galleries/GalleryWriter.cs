@@ -72,7 +72,6 @@ public sealed class GalleryWriter(
                 Thumbnail = await storage.StoreContentAsync(small.Bytes, small.Width, small.Height),
                 ThumbnailType = type,
             };
-        // The channel is no topic, so only the owner can use the file's own address.
         var result = await ChangeAsync(user, gallery, key, entry, next => [new NewFileUse(next(), file.Id, gallery.Id, author)], cancel);
         return (result, result is null ? Taken : null);
     }

@@ -145,7 +145,9 @@ internal sealed partial record ArchivedKind(string Name, string Table, string Au
 
     private static string IsSharedFile(string file)
     {
-        var used = $"EXISTS (SELECT 1 FROM file_use w JOIN topic y ON y.id = w.topic_id WHERE w.file_id = {file}";
+        var used =
+            "EXISTS (SELECT 1 FROM file_use w JOIN file o ON o.id = w.file_id AND o.author_id = w.author_id "
+            + $"JOIN topic y ON y.id = w.topic_id WHERE w.file_id = {file}";
         return $"(NOT {used}) OR {used} AND NOT {Conversations.Is("y.id")}))";
     }
 

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Mvc;
 namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>The details of a file, with the actions that the user can take.</summary>
-public sealed class FileModel(FileReader files, DecisionWriter decisionWriter, LastWrite lastWrite) : BoardPage(lastWrite)
+public sealed class FileModel(VisibleFiles files, DecisionWriter decisionWriter, LastWrite lastWrite) : BoardPage(lastWrite)
 {
     public new StoredFile File { get; private set; } = null!;
 

@@ -14,7 +14,7 @@ public sealed class FilesModel(FileReader files, LastWrite lastWrite) : BoardPag
 
     public async Task OnGetAsync(Guid? before, CancellationToken cancel)
     {
-        var found = await files.OfAsync(Me!.Value, before, FileReader.PageSize + 1, cancel);
+        var found = await files.OfAsync(User, before, FileReader.PageSize + 1, cancel);
         Files = [.. found.Take(FileReader.PageSize)];
         Next = found.Count > FileReader.PageSize ? Files[^1].Id : null;
     }

@@ -20,7 +20,7 @@ public sealed class PostModel(
     TopicReader topics,
     PostMoving moving,
     ReactionWriter reactions,
-    FileReader files,
+    VisibleFiles files,
     DraftStore drafts,
     LastWrite lastWrite
 ) : WritingPage(drafts, lastWrite)

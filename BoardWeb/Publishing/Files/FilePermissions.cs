@@ -6,12 +6,12 @@ using Connect.BoardWeb.Moderation;
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>
-/// The permissions for files that a user can see according to <see cref="FileReader"/>. Deleting only hides a file; its content stays in
+/// The permissions for files that a user can see according to <see cref="VisibleFiles"/>. Deleting only hides a file; its content stays in
 /// the database.
 /// </summary>
 public static class FilePermissions
 {
-    /// <summary>Everybody can download a file. Only moderators can download a deleted one.</summary>
+    /// <summary>Only moderators can download a deleted file.</summary>
     public static bool MaySee(StoredFile file, ClaimsPrincipal user) => !file.IsHidden || (!file.IsErased && Identity.MayModerate(user));
 
     /// <summary>Who can see the details of a file. The owner can see them even if the file is deleted.</summary>

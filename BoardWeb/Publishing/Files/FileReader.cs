@@ -3,18 +3,14 @@ using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
 using Connect.Node.Files;
 using Dapper;
 
 namespace Connect.BoardWeb.Publishing.Files;
 
-/// <summary>
-/// Reads files and their contents. Methods with a user return only files that this user can see: their own, those that were used in no
-/// topic yet, and those that were used in a topic that the user can see.
-/// </summary>
-public sealed class FileReader(BoardDatabase database, DecisionReader decisions, ReadAccess access)
+/// <summary>Reads files and their contents. <see cref="VisibleFiles"/> decides who can see them.</summary>
+public sealed class FileReader(BoardDatabase database, DecisionReader decisions)
 {
     public const int PageSize = 50;
 
@@ -27,45 +23,8 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions,
         FROM file f LEFT JOIN account a ON a.id = f.author_id
         """;
 
-    /// <summary>The last 12 digits of the file's id. They are random, and part of each of its addresses.</summary>
-    private const string IdEnd = "CAST(LOWER(HEX(RIGHT(u.file_id, 6))) AS BINARY)";
-
-    /// <summary>
-    /// The use <c>u</c> counts. After posts were moved out of its topic, a remaining post must have the file. The latest use always counts,
-    /// because a file without uses is not private.
-    /// </summary>
-    private static readonly string IsStillUsed = $"""
-        CASE
-          WHEN NOT EXISTS (SELECT 1 FROM decision m WHERE m.subject_id = u.topic_id AND m.property = '{DecisionProperty.PostsMoved}') THEN 1
-          WHEN NOT EXISTS (SELECT 1 FROM file_use l WHERE l.file_id = u.file_id AND l.author_id = u.author_id AND l.id > u.id
-            AND l.topic_id <> 0x{Guid.Empty:N} AND {ValidId.Is("l.id")}) THEN 1
-          ELSE EXISTS (SELECT 1 FROM post p LEFT JOIN post_revision r ON r.post_id = p.id AND r.kind = '{RevisionKind.Edit}'
-            WHERE p.topic_id = u.topic_id
-              AND (p.author_id = u.author_id AND INSTR(CAST(p.body AS BINARY), {IdEnd}) > 0
-                OR r.author_id = u.author_id AND INSTR(CAST(r.body AS BINARY), {IdEnd}) > 0)
-              AND {PublicContent.NotDeleted("p.id")})
-        END = 1
-        """;
-
-    public async Task<StoredFile?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel) =>
-        (await FindAsync([id], user, cancel)).FirstOrDefault();
-
-    public async Task<List<StoredFile>> FindAsync(IReadOnlyCollection<Guid> wanted, ClaimsPrincipal user, CancellationToken cancel) =>
-        await VisibleAsync(await FindAsync(wanted, cancel), user, cancel);
-
-    /// <summary>Those of these files that the user can see. Most calls need no query.</summary>
-    public async Task<List<StoredFile>> VisibleAsync(IReadOnlyList<StoredFile> found, ClaimsPrincipal user, CancellationToken cancel)
-    {
-        List<Guid> places = [.. found.SelectMany(f => f.UsedIn ?? []).Distinct()];
-        var visible = await access.VisibleAsync(places, user, cancel);
-        var forEverybody = await access.VisibleAsync(places, Identity.Guest, cancel);
-        return
-        [
-            .. found
-                .Where(f => f.UsedIn is null or { Count: 0 } || f.AuthorId == Identity.AccountOf(user) || f.UsedIn.Any(visible.Contains))
-                .Select(f => f with { IsForEverybody = f.UsedIn?.Any(forEverybody.Contains) != false }),
-        ];
-    }
+    private static readonly string WasInConversation =
+        $"EXISTS (SELECT 1 FROM file_use u WHERE u.file_id = f.id AND u.author_id = f.author_id AND {Conversations.Is("u.topic_id")})";
 
     /// <summary>The files with these ids that exist on this node, also those that the user cannot see.</summary>
     public Task<List<StoredFile>> FindAsync(IReadOnlyCollection<Guid> wanted, CancellationToken cancel) =>
@@ -76,16 +35,17 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions,
                 cancel
             );
 
-    /// <summary>The files of an account, latest first. <paramref name="before"/> is the id of the last one on the previous page.</summary>
-    public Task<List<StoredFile>> OfAsync(Guid author, Guid? before, int limit, CancellationToken cancel) =>
+    /// <summary>The files of the user, latest first. <paramref name="before"/> is the id of the last one on the previous page.</summary>
+    public Task<List<StoredFile>> OfAsync(ClaimsPrincipal user, Guid? before, int limit, CancellationToken cancel) =>
         database.ReadAsync(
             c =>
                 Views(
                     c,
                     c.Query(
                         $"{Columns} WHERE f.author_id = @author {(before is null ? "" : "AND f.id < @before")} "
+                            + (user.HasClaim("delegated", "1") && database.HasPrivatePlaces(c) ? $"AND NOT {WasInConversation} " : "")
                             + $"ORDER BY f.id DESC LIMIT {limit}",
-                        new { author = Ids.Bytes(author), before = Ids.Bytes(before ?? Guid.Empty) }
+                        new { author = Ids.Bytes(Identity.AccountOf(user)!.Value), before = Ids.Bytes(before ?? Guid.Empty) }
                     )
                 ),
             cancel
@@ -164,8 +124,7 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions,
     {
         var rows = found.Where(r => (bool)IsComplete(r)).ToList();
         var states = decisions.Of(connection, [.. rows.Select(r => Ids.Of((byte[])r.id))]);
-        var uses = Uses(connection, [.. rows.Select(r => Ids.Of((byte[])r.id))]);
-        return [.. rows.Select(r => (StoredFile)View(r, states, uses))];
+        return [.. rows.Select(r => (StoredFile)View(r, states))];
     }
 
     private static bool IsComplete(dynamic row) =>
@@ -173,26 +132,7 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions,
         && (long)row.parts == FileRules.PartsOf((int)row.size)
         && (long)row.shown_parts == FileRules.PartsOf((int)row.shown_size);
 
-    /// <summary>The topics of each file. Files that everybody can download are left out.</summary>
-    private Dictionary<Guid, List<Guid>> Uses(DbConnection connection, List<Guid> files) =>
-        files.Count == 0 || !database.HasPrivatePlaces(connection)
-            ? []
-            : connection
-                .Query<(byte[] File, byte[] Topic)>(
-                    $"""
-                    SELECT u.file_id, u.topic_id FROM (
-                      SELECT w.file_id, w.topic_id, w.author_id, MAX(w.id) AS id
-                      FROM file_use w JOIN file f ON f.id = w.file_id AND f.author_id = w.author_id
-                      WHERE w.file_id IN @files AND {ValidId.Is("w.id")} GROUP BY w.file_id, w.topic_id, w.author_id
-                    ) u WHERE {IsStillUsed}
-                    """,
-                    new { files = files.Select(Ids.Bytes) }
-                )
-                .GroupBy(u => Ids.Of(u.File), u => Ids.Of(u.Topic))
-                .Where(g => g.Contains(Guid.Empty))
-                .ToDictionary(g => g.Key, g => g.Where(t => t != Guid.Empty).ToList());
-
-    private static StoredFile View(dynamic row, IReadOnlyDictionary<Guid, SubjectState> states, IReadOnlyDictionary<Guid, List<Guid>> uses)
+    private static StoredFile View(dynamic row, IReadOnlyDictionary<Guid, SubjectState> states)
     {
         var (id, author) = (Ids.Of((byte[])row.id), Ids.Of((byte[])row.author_id));
         var whole = new Content(Ids.Of((byte[])row.content_id), (int)row.size, (int)row.width, (int)row.height);
@@ -209,9 +149,6 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions,
             shown,
             (long)row.node,
             states.GetValueOrDefault(id, SubjectState.Empty)
-        )
-        {
-            UsedIn = uses.GetValueOrDefault(id),
-        };
+        );
     }
 }

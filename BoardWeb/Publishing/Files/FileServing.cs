@@ -1,7 +1,10 @@
 using System.Runtime.CompilerServices;
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Connect.Node.Files;
+using Microsoft.AspNetCore.Authentication;
 using Microsoft.Net.Http.Headers;
 
 namespace Connect.BoardWeb.Publishing.Files;
@@ -10,7 +13,7 @@ namespace Connect.BoardWeb.Publishing.Files;
 /// <c>GET /f/{id}/{name}</c>: sends a file from the cache or this node's database server, part by part. Images are displayed, all other
 /// files are only downloaded. The content security policy prevents any file from running scripts on the board.
 /// </summary>
-public sealed class FileServing(FileReader files, KnownFiles known, FileCache cache, ClientShares shares)
+public sealed class FileServing(FileReader files, VisibleFiles visible, FileCache cache, ClientShares shares)
 {
     /// <summary>The number of parts in one query, and in one item of the cache: 512 KiB.</summary>
     public const int PartsAtATime = 8;
@@ -19,9 +22,9 @@ public sealed class FileServing(FileReader files, KnownFiles known, FileCache ca
     public static readonly TimeSpan MaxDuration = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// Cache-Control for browsers and proxies. The content of a URL never changes, but it can be deleted, so it is cached for a day.
+    /// Cache-Control for a public file. It can stop being public, so proxies must not keep it, and browsers ask again after 10 minutes.
     /// </summary>
-    private const string CacheControl = "public, max-age=86400, immutable";
+    private const string CacheControl = "private, max-age=600";
 
     /// <summary>Cache-Control for a file of a private place. Browsers ask each time whether the user can still see it.</summary>
     private const string PrivateCacheControl = "private, no-cache";
@@ -85,12 +88,20 @@ public sealed class FileServing(FileReader files, KnownFiles known, FileCache ca
 
     private async Task<IResult> ServeAsync(Guid id, string name, HttpContext context)
     {
-        var file = await InTurnAsync(context, () => known.FindAsync(id, context.User, context.RequestAborted));
+        var user = Identity.TokenOf(context.Request) is null ? context.User : await InTurnAsync(context, () => ProgramAsync(context));
+        var file = await InTurnAsync(context, () => visible.FindAsync(id, user, context.RequestAborted));
         // The name is only compared with the stored one, and never used as a path.
-        return file?.Named(name) is { } content && FilePermissions.MaySee(file, context.User)
+        return file?.Named(name) is { } content && FilePermissions.MaySee(file, user)
             ? await SendAsync(context, file, content, file.Type)
             : Results.NotFound();
     }
+
+    /// <summary>A token that is not valid or may not read gets what guests get.</summary>
+    private static async Task<ClaimsPrincipal> ProgramAsync(HttpContext context) =>
+        (await context.AuthenticateAsync(Identity.Bearer)).Principal is { } program
+        && TokenScopes.WhyLacking(program, TokenScopes.Reading) is null
+            ? program
+            : context.User;
 
     private static void AddHeaders(HttpContext context, StoredFile file, Content content)
     {

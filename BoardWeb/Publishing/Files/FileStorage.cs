@@ -153,7 +153,7 @@ public sealed class FileStorage(
             new(next =>
             {
                 var file = new NewFile(next(), author, clean, kept.Type, hash, whole, shown);
-                // Everybody can see avatars.
+                // Without this row, earlier releases show the file to everybody. That is right for avatars.
                 return writes.HidesPrivatePlaces && square is null ? [file, new NewFileUse(next(), file.Id, Guid.Empty, author)] : [file];
             })
         );

@@ -4,12 +4,12 @@ using Connect.Node.Files;
 
 namespace Connect.BoardWeb.Publishing.Files;
 
-/// <summary>A topic in which the owner of a file used it. Only readers of such a topic can download the file.</summary>
-/// <param name="Topic">The empty id for a new file. Files without this row are older, and everybody can download them.</param>
+/// <summary>A topic or gallery in which somebody used a file (<see cref="FilePlaceReader"/>).</summary>
+/// <param name="Topic">The empty id for a new file. Earlier releases show a file without this row to everybody.</param>
 public sealed record NewFileUse(Guid Id, Guid File, Guid Topic, Guid Author) : NewRow(Id)
 {
-    /// <summary>The maximum number of files of a text whose use is recorded.</summary>
-    public const int MaxFiles = 50;
+    /// <summary>The maximum number of files of a text whose use is recorded. <see cref="FileMentions"/> finds others.</summary>
+    public const int MaxFiles = 200;
 
     private static readonly (string, string[]) TheShape = ("file_use", ["file_id", "topic_id", "author_id"]);
 

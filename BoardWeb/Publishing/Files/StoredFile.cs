@@ -32,11 +32,7 @@ public sealed record StoredFile(
 {
     public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);
 
-    /// <summary>The topics in which its owner used it. Null if everybody can download it, because it is an avatar or was uploaded before
-    /// this was recorded.</summary>
-    public IReadOnlyCollection<Guid>? UsedIn { get; init; }
-
-    /// <summary>Guests can download it, and caches can share it.</summary>
+    /// <summary>Guests can download it, and browsers can keep it for a while.</summary>
     public bool IsForEverybody { get; init; }
 
     public bool IsPicture => Whole.Width > 0;

@@ -1,0 +1,75 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Topics;
+
+namespace Connect.BoardWeb.Publishing.Files;
+
+/// <summary>Shows files outside of posts.</summary>
+public interface IFileDisplay
+{
+    /// <summary>True if the user can see the file now in one of these topics and channels.</summary>
+    Task<bool> ShowsAsync(StoredFile file, IReadOnlyList<Guid> places, ClaimsPrincipal user, CancellationToken cancel);
+}
+
+/// <summary>Decides who can see a file: the readers of the places that show it now, its owner, and moderators. Moderators do not see a file
+/// that was used only in conversations of others. <see cref="FilePermissions"/> adds the rules for deleted files.</summary>
+public sealed class VisibleFiles(
+    KnownFiles known,
+    FileMentions mentions,
+    TopicDirectory directory,
+    ChannelReader channels,
+    IFileDisplay display
+)
+{
+    /// <summary>Null if the file does not exist on this node, or if the user cannot see it.</summary>
+    public async Task<StoredFile?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        if (await known.FindAsync(id, cancel) is not { } file)
+            return null;
+        if (await IfSeenAsync(file, await known.PlacesAsync(file, cancel), user, cancel) is { } seen)
+            return seen;
+        // The file can have a place that is new, or that was never recorded.
+        await mentions.UpdateAsync(cancel);
+        known.ForgetPlaces(file);
+        return await IfSeenAsync(file, await known.PlacesAsync(file, cancel), user, cancel);
+    }
+
+    /// <summary>Those of a few files that the user can see.</summary>
+    public async Task<List<StoredFile>> FindAsync(IReadOnlyCollection<Guid> wanted, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        var found = new List<StoredFile>();
+        foreach (var id in wanted.Order())
+            if (await FindAsync(id, user, cancel) is { } file)
+                found.Add(file);
+        return found;
+    }
+
+    private async Task<StoredFile?> IfSeenAsync(StoredFile file, FilePlaces places, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        await directory.DecidedAsync(cancel);
+        var (table, viewer) = (await directory.ContainingAsync(places.Ever, [], cancel), Viewer.Of(user));
+        if (places.IsOfBoard || places.Showing.Any(topic => table.IsSeenBy(Viewer.Guest, topic)))
+            return file with { IsForEverybody = true };
+        var wasInConversation = places.Ever.Any(place => table.ChannelOf(place) == Conversations.Channel);
+        var isSeen =
+            (viewer.Account == file.AuthorId && !(wasInConversation && user.HasClaim("delegated", "1")))
+            || places.Showing.Any(topic => table.IsSeenBy(viewer, topic))
+            || (viewer.IsModerator && await IsModeratedAsync(places.Ever, table, user, cancel))
+            || await display.ShowsAsync(file, places.Ever, user, cancel);
+        return isSeen ? file : null;
+    }
+
+    /// <summary>A place that has not arrived on this node does not count, because it can be a conversation.</summary>
+    private async Task<bool> IsModeratedAsync(
+        IReadOnlyList<Guid> places,
+        TopicTable table,
+        ClaimsPrincipal user,
+        CancellationToken cancel
+    ) =>
+        places.Count == 0
+        || places.Any(place => table.IsOpenTo(Viewer.Of(user), place))
+        || (await channels.OfKindAsync(ChannelKind.Gallery, user, cancel)).Exists(gallery => places.Contains(gallery.Id));
+}
