@@ -9,6 +9,9 @@ internal interface INodeInstaller
     /// <summary>Why a node cannot get this release; null if it can. Changes nothing.</summary>
     Task<string?> ObstacleAsync(UpgradeReport node, Release release, CancellationToken cancel);
 
+    /// <summary>The folder with the unpacked programs of a release on this machine; null if there is none.</summary>
+    string? ProgramsOf(Release release) => release.Programs;
+
     /// <summary>Brings a release to a node and checks its contents. The node continues to run.</summary>
     Task PrepareAsync(UpgradeReport node, Release release, CancellationToken cancel);
 

@@ -58,7 +58,7 @@ internal sealed class ReleaseChoice(INodeInstaller installer, IReleaseSource? so
 
     private async Task<List<string>> ObstaclesAsync(Release release, IReadOnlyList<UpgradeReport> nodes, CancellationToken cancel)
     {
-        var found = new List<string?>();
+        List<string?> found = [RestrictionCheck.Obstacle(release, installer.ProgramsOf(release), nodes)];
         foreach (var node in nodes.Where(node => node.Version != release.Version))
             found.Add(
                 ReleaseVersion.AreNeighbors(node.Version, release.Version)

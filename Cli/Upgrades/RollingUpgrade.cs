@@ -73,6 +73,9 @@ internal sealed class RollingUpgrade(UpgradeMembers members, INodeInstaller inst
         var outdated = Array.FindAll(nodes, node => node.Version != release.Version);
         foreach (var node in outdated)
             await PrepareAsync(node, release, cancel);
+        // An archive is unpacked only now.
+        if (RestrictionCheck.Obstacle(release, installer.ProgramsOf(release), await members.ReportsAsync(cancel)) is { } obstacle)
+            throw new UpgradeException($"{release.Version} was not installed. {obstacle}");
         var before = lease.Journal.Version == release.Version ? lease.Journal.Before : nodes.ToDictionary(n => n.Name, n => n.Version);
         var newest = before.Values.Concat([release.Version, lease.Journal.Newest]).Max(ReleaseVersion.Order)!;
         var journal = new UpgradeJournal

@@ -36,12 +36,17 @@ internal sealed class UpgradeMembers
     public async Task<UpgradeReport> ReportAsync(string name, CancellationToken cancel) =>
         (await Daemon(name).GetAsync("/v1/upgrade", cancel)).Read<UpgradeReport>();
 
+    /// <summary>As <see cref="UpgradeReport.Restrictions"/>. A release that does not know them answers null.</summary>
+    public async Task<IReadOnlyList<string>?> RestrictionsAsync(string name, CancellationToken cancel) =>
+        (await Daemon(name).GetAsync("/v1/upgrade?restrictions=true", cancel)).Read<UpgradeReport>().Restrictions;
+
     /// <returns>Null if the daemon does not answer.</returns>
     public Task<UpgradeReport?> TryReportAsync(string name, CancellationToken cancel) =>
         TryAsync<UpgradeReport>(name, "/v1/upgrade", cancel);
 
     /// <summary>The reports of the nodes that answer, in ring order.</summary>
-    public Task<IReadOnlyList<UpgradeReport>> ReportsAsync(CancellationToken cancel) => AllAsync<UpgradeReport>("/v1/upgrade", cancel);
+    public Task<IReadOnlyList<UpgradeReport>> ReportsAsync(CancellationToken cancel) =>
+        AllAsync<UpgradeReport>("/v1/upgrade?restrictions=true", cancel);
 
     /// <summary>The status as each answering node sees it. Each one can have its own load balancer.</summary>
     public Task<IReadOnlyList<RingReport>> StatusesAsync(CancellationToken cancel) => AllAsync<RingReport>("/v1/status", cancel);

@@ -8,7 +8,12 @@ namespace Connect.Node.Ring;
 /// <param name="Journal">The last upgrade of the ring, as far as this node was told.</param>
 /// <param name="HeldBy">The operator whose upgrade is running; null if there is none.</param>
 /// <param name="Installer">Null if the node was not installed from the package or the archive.</param>
-public sealed record UpgradeReport(string Name, string Version, UpgradeJournal Journal, string? HeldBy, InstallerReport? Installer);
+public sealed record UpgradeReport(string Name, string Version, UpgradeJournal Journal, string? HeldBy, InstallerReport? Installer)
+{
+    /// <summary>What the board has restricted that releases before schema step 12 allow, in words. Null without
+    /// <c>?restrictions=true</c>, and if the node cannot say.</summary>
+    public IReadOnlyList<string>? Restrictions { get; init; }
+}
 
 /// <summary>The progress of an upgrade. Every daemon stores it, so that any machine can continue after an interruption.</summary>
 public sealed record UpgradeJournal

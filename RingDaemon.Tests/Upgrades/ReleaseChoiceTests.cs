@@ -85,6 +85,22 @@ public sealed class ReleaseChoiceTests : IDisposable
         Assert.False(File.Exists(file));
     }
 
+    [Fact]
+    public async Task Going_back_is_refused_only_if_the_release_ignores_restrictions_that_the_board_has_used()
+    {
+        _node = _node with { Restrictions = [] };
+        Assert.NotNull(await FindAsync(new("0.1.4")));
+        _node = _node with { Restrictions = ["bans"] };
+        var refusal = await Assert.ThrowsAsync<UpgradeException>(() => FindAsync(new("0.1.4")));
+        Assert.Contains("which the board has used: bans", refusal.Message, StringComparison.Ordinal);
+        Assert.Null(RestrictionCheck.Obstacle(new("0.1.6"), null, [_node]));
+
+        // The programs count for more than the number.
+        Assert.Null(RestrictionCheck.Obstacle(new("0.1.4"), AppContext.BaseDirectory, [_node]));
+        File.Copy(typeof(Release).Assembly.Location, _folder.At("Connect.Node.dll")); // it has no schema steps
+        Assert.NotNull(RestrictionCheck.Obstacle(new("0.1.6"), _folder.Path, [_node]));
+    }
+
     private Task<Release?> FindAsync(Release? named, IReleaseSource? source = null) =>
         // The checks call no daemon, so they need no members.
         new ReleaseChoice(

@@ -14,8 +14,11 @@ internal static class UpgradeEndpoints
     public static void MapUpgrades(this RouteGroupBuilder v1)
     {
         var version = ReleaseVersion.Current;
-        v1.MapGet("/upgrade", (NodeSettings settings, UpgradeLock held) =>
+        v1.MapGet("/upgrade", async (NodeSettings settings, UpgradeLock held, bool? restrictions, CancellationToken cancel) =>
             new UpgradeReport(settings.Name, version, held.Journal, held.HeldBy, IsInstalled(settings) ? InstallerMailbox.Report() : null)
+            {
+                Restrictions = restrictions == true ? await RestrictionReader.KindsAsync(settings, cancel) : null,
+            }
         );
         v1.MapPost("/upgrade/lease", Hold);
         v1.MapPost("/upgrade/file", ReceiveAsync).WithMetadata(new RequestSizeLimitAttribute(InstallerRequest.MaxFileBytes));

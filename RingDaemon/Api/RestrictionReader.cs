@@ -1,0 +1,36 @@
+using System.Data.Common;
+using Connect.Node.Database;
+using Connect.Node.Settings;
+using Dapper;
+
+namespace Connect.RingDaemon.Api;
+
+/// <summary>Reads which restrictions the board has used, so that <c>connect upgrade</c> installs no release that ignores them.</summary>
+internal static class RestrictionReader
+{
+    /// <summary>The board writes only a few kinds.</summary>
+    private const int MaxKinds = 10;
+
+    private const int DeadlineSeconds = 2;
+
+    /// <summary>Null if the server does not answer, or has not run <see cref="BoardSchema.RestrictionStep"/>.</summary>
+    public static async Task<IReadOnlyList<string>?> KindsAsync(NodeSettings settings, CancellationToken cancel)
+    {
+        var server = settings.Database;
+        var account = new AccountsFile(settings.Resolve(server.AccountsFile)).Accounts.Daemon;
+        // Only upgrades ask, so no connection is kept.
+        using var database = new Database(new(server.Host, server.Port), account, server.Schema, server.ServerTls(), 1, DeadlineSeconds);
+        try
+        {
+            return await database.RunAsync(
+                c => c.Query<string>($"SELECT DISTINCT kind FROM {BoardSchema.Restriction} ORDER BY kind LIMIT {MaxKinds}").ToList(),
+                TimeSpan.FromSeconds(DeadlineSeconds),
+                cancel
+            );
+        }
+        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
+        {
+            return null;
+        }
+    }
+}
