@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using AngleSharp.Html.Dom;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Reading;
@@ -56,11 +57,15 @@ public sealed class LongPostTests(MariaDbStage ring)
             (await admin.PutAsJsonAsync($"/api/v1/posts/{post}", new { body = $"text{i}" })).EnsureSuccessStatusCode();
         using var reader = new PlainBrowser(ring.A.Url);
         Assert.Equal(["text5", "text4", "text3"], Added(await reader.GoAsync($"/p/{post}")));
-        Assert.Equal(["text5", "text4", "text3", "text1"], Added(await reader.FollowAsync("#history li:last-child a[rel=nofollow]")));
+        Assert.Equal(
+            ["text5", "text4", "text3", "text1"],
+            Added(await reader.FollowAsync("#history li:nth-last-child(2) a[rel=nofollow]"))
+        );
 
+        var view = (await ring.A.Service<PostReader>().FindAsync(Guid.Parse(post), Identity.Guest, CancellationToken.None))!;
         var history = ring.A.Service<PostHistory>();
-        var latest = (await history.OfAsync(Guid.Parse(post), null, CancellationToken.None))[0].Changes;
-        Assert.Same(latest, (await history.OfAsync(Guid.Parse(post), null, CancellationToken.None))[0].Changes); // compared only once
+        var latest = (await history.OfAsync(view, Identity.Guest, null, CancellationToken.None))[0].Changes;
+        Assert.Same(latest, (await history.OfAsync(view, Identity.Guest, null, CancellationToken.None))[0].Changes); // compared only once
 
         static IEnumerable<string> Added(IHtmlDocument page) => page.QuerySelectorAll(".diff ins").Select(e => e.TextContent);
     }

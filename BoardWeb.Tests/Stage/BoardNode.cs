@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Web;
 using Connect.Node.Database;
@@ -71,7 +72,13 @@ public sealed class BoardNode : IAsyncDisposable
     }
 
     /// <param name="schemaStep">The last schema step that all members have run; null for the latest.</param>
-    public static async Task<BoardNode> StartAsync(Server server, string name, Action<NodeSettings>? change = null, int? schemaStep = null)
+    public static async Task<BoardNode> StartAsync(
+        Server server,
+        string name,
+        Action<NodeSettings>? change = null,
+        int? schemaStep = null,
+        Action<IServiceCollection>? services = null
+    )
     {
         var settings = SettingsFor(server, name, server.Folder, change);
         var daemon = await FakeDaemon.StartAsync(settings, ClusterKeys.Load(settings.KeyFile), server.Engine == Engine.MariaDB ? 7u : 9u);
@@ -80,9 +87,11 @@ public sealed class BoardNode : IAsyncDisposable
         // Secure hashes would take more processor time than anything else in these tests. With the usual budget, the speed of the machine
         // would decide who is slowed down.
         var app = Board.Build(settings, s =>
+        {
             s.Configure<PasswordHasherOptions>(o => o.IterationCount = 1)
-                .AddSingleton(new WorkBudget(TimeProvider.System) { OthersCountFor = TimeSpan.Zero })
-        );
+                .AddSingleton(new WorkBudget(TimeProvider.System) { OthersCountFor = TimeSpan.Zero });
+            services?.Invoke(s);
+        });
         app.Services.GetRequiredService<WriteBatcher>().Origin = name switch
         {
             "n1" or "m1" => null,
@@ -116,6 +125,14 @@ public sealed class BoardNode : IAsyncDisposable
         var number = Interlocked.Increment(ref _clients);
         http.DefaultRequestHeaders.Add("X-Forwarded-For", address ?? $"10.{number >> 16 & 255}.{number >> 8 & 255}.{number & 255}");
         return http;
+    }
+
+    /// <summary>A token with all scopes, which the person has created themselves.</summary>
+    public async Task<string> OwnTokenAsync(AccountView person, bool unlimited = false)
+    {
+        var user = Identity.Of(person, "test", DateTimeOffset.UtcNow);
+        var wanted = new TokenRequest("test", unlimited, TokenScopes.Of(TokenScopes.All));
+        return (await Service<TokenCreation>().CreateAsync(user, person.Id, wanted, CancellationToken.None)).Token;
     }
 
     /// <summary>The metrics, read without a load balancer.</summary>

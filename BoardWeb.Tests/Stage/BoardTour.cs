@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Reading;
 using Xunit;
@@ -94,18 +95,8 @@ public sealed partial class BoardTour(BoardNode node, string token, WebhookRecei
         using var browser = new PlainBrowser(node.Url);
         var name = $"Victim {PageTests.Unique()}";
         await browser.SignUpAsync(name);
-        var given = await JsonAsync(
-            admin.PostAsJsonAsync(
-                "/api/v1/tokens",
-                new
-                {
-                    account = name,
-                    label = "all",
-                    unlimited = true,
-                }
-            )
-        );
-        using var victim = node.Client(given.GetProperty("token").GetString());
+        var account = (await node.Service<AccountReader>().NamedAsync(name, CancellationToken.None))[0];
+        using var victim = node.Client(await node.OwnTokenAsync(account, unlimited: true));
         await JsonAsync(victim.PostAsJsonAsync("/api/v1/tokens", new { label = "narrow", scopes = OnlyRead }));
         await JsonAsync(admin.PostAsJsonAsync("/api/v1/channels", new { slug = "victims", title = "Victims" }));
         var second = await TopicAsync(victim, "victims", "Another topic");

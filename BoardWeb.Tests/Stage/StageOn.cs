@@ -128,9 +128,11 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
         return token;
     }
 
-    /// <summary>Creates a member with this name if there is none, and returns a token.</summary>
+    /// <summary>Creates a member with this name if there is none, and returns a token. Somebody who signed up gets their own.</summary>
     public async Task<string> MemberAsync(string name, bool unlimited = false)
     {
+        if (await A.Service<AccountReader>().NamedAsync(name, CancellationToken.None) is [{ PasswordHash: not null } person, ..])
+            return await A.OwnTokenAsync(person, unlimited);
         using var http = Admin(A);
         var answer = await http.PostAsJsonAsync(
             "/api/v1/tokens",

@@ -62,6 +62,10 @@ public sealed class AccountCache(AccountReader accounts, DecisionCounter decisio
         return account;
     }
 
+    /// <summary>True if what this account has handed out must not work now (<see cref="Standings.IsExcluded"/>).</summary>
+    public async Task<bool> IsExcludedAsync(Guid id, CancellationToken cancel) =>
+        await FindAsync(id, cancel) is { } account && Standings.Of(account, time.GetUtcNow()).IsExcluded();
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         try

@@ -25,8 +25,13 @@ public sealed record AccountView(Guid Id, string Name, string? PasswordHash, Sub
     public Decision? Ban => State.Text(DecisionProperty.Banned) is null ? null : State[DecisionProperty.Banned];
 
     /// <summary>The end of the ban; null if there is none.</summary>
-    public DateTimeOffset? BannedUntil =>
-        Ban is { } ban && DateTimeOffset.TryParse(ban.Value, CultureInfo.InvariantCulture, out var until) ? until : null;
+    public DateTimeOffset? BannedUntil => EndOf(DecisionProperty.Banned);
+
+    /// <summary>Until when a moderator took away the right to write; null if none did.</summary>
+    public DateTimeOffset? ReadOnlyUntil => EndOf(DecisionProperty.ReadOnly);
+
+    /// <summary>All decisions on the role of a reader, oldest first; empty for other roles.</summary>
+    public IReadOnlyList<Decision> RoleHistory { get; init; } = [];
 
     /// <summary>Sessions that began before this time are invalid.</summary>
     public DateTimeOffset? SignedOutAt => State[DecisionProperty.SignedOut]?.At;
@@ -34,6 +39,9 @@ public sealed record AccountView(Guid Id, string Name, string? PasswordHash, Sub
     /// <summary>The starts of sessions that the user has ended, in milliseconds since 1970. Those that are too old anyway are left
     /// out.</summary>
     public IReadOnlyList<long> EndedSessions { get; init; } = [];
+
+    private DateTimeOffset? EndOf(string property) =>
+        DateTimeOffset.TryParse(State.Text(property), CultureInfo.InvariantCulture, out var until) ? until : null;
 }
 
 /// <summary>Reads accounts. The latest row of each kind is valid.</summary>
@@ -73,8 +81,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
         return suffix is null ? found : [.. found.Where(a => Ids.SuffixOf(a.Id) == suffix)];
     }
 
-    public Task<AccountView?> FindAsync(Guid id, CancellationToken cancel) =>
-        database.ReadAsync(c => Views(c, c.Query($"{Select(c)} WHERE a.id = @id", new { id = Ids.Bytes(id) })).FirstOrDefault(), cancel);
+    public Task<AccountView?> FindAsync(Guid id, CancellationToken cancel) => database.ReadAsync(c => Find(c, id), cancel);
 
     /// <summary>The accounts with these ids that exist on this node, in the same order.</summary>
     public async Task<IReadOnlyList<AccountView>> FindAsync(IReadOnlyCollection<Guid> ids, CancellationToken cancel)
@@ -124,26 +131,43 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
         );
 
     /// <summary>The owner and the permissions of a token; null if it is unknown or revoked.</summary>
-    /// <param name="mustBeGranted">The token has scopes. It is invalid until the row with its scopes has arrived.</param>
-    public Task<TokenOwner?> WithTokenAsync(byte[] hash, bool mustBeGranted, CancellationToken cancel) =>
-        database.ReadAsync(c => WithToken(c, hash, mustBeGranted), cancel);
+    public Task<TokenOwner?> WithTokenAsync(string secret, CancellationToken cancel) =>
+        database.ReadAsync(c => WithToken(c, secret), cancel);
 
-    private TokenOwner? WithToken(DbConnection connection, byte[] hash, bool mustBeGranted)
+    /// <summary>A person signs in to this account, or did so.</summary>
+    public Task<bool> IsOfPersonAsync(Guid account, CancellationToken cancel) =>
+        database.ReadAsync(c => Delegation.IsOfPerson(database, c, account, sessionsBefore: Guid.AllBitsSet), cancel);
+
+    private TokenOwner? WithToken(DbConnection connection, string secret)
     {
-        var token = connection.QueryFirstOrDefault<(byte[] Account, bool Unlimited, string? Scopes)>(
+        var hash = ApiTokens.HashOf(secret);
+        var token = connection.QueryFirstOrDefault<(byte[] Id, byte[] Account, bool Unlimited, string? Scopes)>(
             $"""
-            SELECT t.account_id, t.unlimited,
+            SELECT t.id, t.account_id, t.unlimited,
               (SELECT g.scopes FROM api_token_grant g WHERE g.token_id = t.id AND {ValidId.Is("g.id")} ORDER BY g.id DESC LIMIT 1) AS scopes
             FROM api_token t WHERE t.token_hash = @hash AND {ValidId.Is("t.id")} ORDER BY t.id LIMIT 1
             """,
             new { hash }
         );
-        if (token.Account is null || token.Scopes is "" || (mustBeGranted && token.Scopes is null))
+        if (token.Account is null || token.Scopes is "" || (ApiTokens.IsScoped(secret) && token.Scopes is null))
             return null;
-        var account = Views(connection, connection.Query($"{Select(connection)} WHERE a.id = @id", new { id = token.Account }))
-            .FirstOrDefault();
-        return account is null ? null : new(account, token.Unlimited, TokenScopes.Read(token.Scopes));
+        if (Find(connection, Ids.Of(token.Account)) is not { } account)
+            return null;
+        var owner = new TokenOwner(account, token.Unlimited, TokenScopes.Read(token.Scopes));
+        if (!ApiTokens.IsGiven(secret))
+            return owner with { IsDelegated = owner.Scopes is null && Delegation.HasOnlyScopedTokens(connection, account.Id) };
+        return
+            Delegation.Of(database, connection, account.Id, Ids.Of(token.Id)) is var (by, isDelegated) && Find(connection, by) is { } giver
+            ? owner with
+            {
+                Giver = giver,
+                IsDelegated = isDelegated,
+            }
+            : null;
     }
+
+    private AccountView? Find(DbConnection connection, Guid id) =>
+        Views(connection, connection.Query($"{Select(connection)} WHERE a.id = @id", new { id = Ids.Bytes(id) })).FirstOrDefault();
 
     private string Select(DbConnection connection) =>
         $"SELECT {Columns}, {(database.HasTable(connection, BoardSchema.EndedSession) ? EndedSessions : "NULL")} AS ended FROM account a";
@@ -162,6 +186,8 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
             )
             .ToList();
         var states = decisions.Of(connection, [.. rows.Select(r => r.Id)]);
+        var readers = states.Where(s => s.Value.Text(DecisionProperty.Role) == Roles.Reader).Select(s => s.Key).ToList();
+        var roles = (readers.Count == 0 ? [] : decisions.History(connection, readers, DecisionProperty.Role)).ToLookup(d => d.Subject);
         return
         [
             .. rows.Select(r => new AccountView(
@@ -172,6 +198,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
             )
             {
                 EndedSessions = r.Ended is null ? [] : JsonSerializer.Deserialize<long[]>(r.Ended)!,
+                RoleHistory = [.. roles[r.Id]],
             }),
         ];
     }

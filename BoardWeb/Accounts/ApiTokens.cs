@@ -9,7 +9,25 @@ namespace Connect.BoardWeb.Accounts;
 /// <summary>The owner of a token.</summary>
 /// <param name="Unlimited">Rate limits for posts do not apply.</param>
 /// <param name="Scopes">The permissions; null if it has all permissions of its account.</param>
-public sealed record TokenOwner(AccountView Account, bool Unlimited, TokenScopes? Scopes);
+public sealed record TokenOwner(AccountView Account, bool Unlimited, TokenScopes? Scopes)
+{
+    /// <summary>The administrator who created the token for the account; null if none is recorded.</summary>
+    public AccountView? Giver { get; init; }
+
+    /// <summary>See <see cref="Delegation"/>.</summary>
+    public bool IsDelegated { get; init; }
+
+    /// <summary>Programs outlast the role of the administrator who set them up, but not a ban. Acting for a person needs the
+    /// role.</summary>
+    public bool IsValidAt(DateTimeOffset now)
+    {
+        if (Scopes?.ExpiresAt <= now)
+            return false;
+        if (Giver is null || Giver.Id == Account.Id)
+            return true;
+        return IsDelegated ? Standings.RoleOf(Giver, now) == Roles.Administrator : !Standings.Of(Giver, now).IsExcluded();
+    }
+}
 
 /// <summary>API tokens: 256 random bits. The board stores only their SHA-256 hash.</summary>
 public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions, TimeProvider time)
@@ -24,6 +42,10 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
     /// permissions.
     /// </summary>
     private const string ScopedPrefix = Prefix + "scoped_";
+
+    /// <summary>Follows the prefix of a token for another account. In the same way, it is invalid until its log entry has
+    /// arrived.</summary>
+    private const string GivenMark = "given_";
 
     private const int MaxKnown = 10_000;
 
@@ -46,8 +68,15 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
     private int _waiting,
         _revoked;
 
-    public static string New(TokenScopes? scopes = null) =>
-        (scopes is null ? Prefix : ScopedPrefix) + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32));
+    public static string New(TokenScopes? scopes = null, bool isGiven = false) =>
+        (scopes is null ? Prefix : ScopedPrefix)
+        + (isGiven ? GivenMark : "")
+        + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32));
+
+    internal static bool IsScoped(string token) => token.StartsWith(ScopedPrefix, StringComparison.Ordinal);
+
+    internal static bool IsGiven(string token) =>
+        token.StartsWith((IsScoped(token) ? ScopedPrefix : Prefix) + GivenMark, StringComparison.Ordinal);
 
     public static byte[] HashOf(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
 
@@ -60,25 +89,20 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
     {
         if (token.Length > 100)
             return null;
-        var hash = HashOf(token);
-        var key = Convert.ToHexString(hash);
+        var key = Convert.ToHexString(HashOf(token));
         var revoked = Volatile.Read(ref _revoked);
         if (
             _known.Find(key, revoked) is { } known
             && known.Age < CacheDuration
             && !decisions.HasNews(known.Value.Owner.Account.Id, known.Value.Since)
+            && !(known.Value.Owner.Giver is { } giver && decisions.HasNews(giver.Id, known.Value.Since))
         )
             return Valid(known.Value.Owner);
         // The count is read first. So a decision during the query makes the result outdated, never the other way round.
         var since = decisions.Count;
-        var isScoped = token.StartsWith(ScopedPrefix, StringComparison.Ordinal);
-        var owner = await _reading.RunAsync(
-            (key, since, revoked),
-            () => accounts.WithTokenAsync(hash, isScoped, CancellationToken.None),
-            cancel
-        );
+        var owner = await _reading.RunAsync((key, since, revoked), () => accounts.WithTokenAsync(token, CancellationToken.None), cancel);
         if (owner is null && token.StartsWith(Prefix, StringComparison.Ordinal) && _unknown.Find(key) is null)
-            owner = await WaitAsync(hash, isScoped, cancel);
+            owner = await WaitAsync(token, cancel);
         if (owner is null)
             _unknown.Put(key, true);
         else
@@ -86,9 +110,9 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
         return Valid(owner);
     }
 
-    private TokenOwner? Valid(TokenOwner? owner) => owner?.Scopes?.ExpiresAt <= time.GetUtcNow() ? null : owner;
+    private TokenOwner? Valid(TokenOwner? owner) => owner?.IsValidAt(time.GetUtcNow()) == true ? owner : null;
 
-    private async Task<TokenOwner?> WaitAsync(byte[] hash, bool isScoped, CancellationToken cancel)
+    private async Task<TokenOwner?> WaitAsync(string token, CancellationToken cancel)
     {
         TokenOwner? owner = null;
         try
@@ -98,7 +122,7 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
                 for (var pause = FirstPause; owner is null && pause < ArrivalTimeout; pause *= 2)
                 {
                     await Task.Delay(pause, time, cancel);
-                    owner = await accounts.WithTokenAsync(hash, isScoped, cancel);
+                    owner = await accounts.WithTokenAsync(token, cancel);
                 }
             return owner;
         }

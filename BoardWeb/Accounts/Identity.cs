@@ -6,7 +6,6 @@ using Connect.BoardWeb.Accounts.Passkeys;
 using Connect.BoardWeb.Accounts.TwoFactor;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
-using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
@@ -30,8 +29,15 @@ public static class Identity
     /// <summary>The claim with the reason why this account cannot write.</summary>
     private const string ReadOnlyClaim = "reads-only";
 
-    /// <summary>The claim of new people who wait for approval.</summary>
-    private const string Waiting = "waits";
+    /// <summary>The claim of people who are not members. Earlier releases read and write it too.</summary>
+    private const string NoMember = "waits";
+
+    /// <summary>The claim of people who are banned or refused.</summary>
+    private const string Excluded = "excluded";
+
+    /// <summary>The claims for <see cref="TokenOwner.IsDelegated"/> and <see cref="TokenOwner.Giver"/>.</summary>
+    private const string Delegated = "delegated",
+        Giver = "giver";
 
     /// <summary>The claim with the start of the session, in milliseconds since 1970.</summary>
     private const string Since = "since";
@@ -47,8 +53,22 @@ public static class Identity
     /// <summary>Moderators and administrators.</summary>
     public static bool MayModerate(ClaimsPrincipal user) => user.IsInRole(Roles.Moderator) || MayAdminister(user);
 
-    /// <summary>Everybody with an account, except new people who wait for approval.</summary>
-    public static bool IsMember(ClaimsPrincipal user) => AccountOf(user) is not null && !user.HasClaim(c => c.Type == Waiting);
+    /// <inheritdoc cref="Standings.IsMember"/>
+    public static bool IsMember(ClaimsPrincipal user) => AccountOf(user) is not null && !user.HasClaim(NoMember, "1");
+
+    /// <inheritdoc cref="Standings.IsExcluded"/>
+    public static bool IsExcluded(ClaimsPrincipal user) => user.HasClaim(Excluded, "1");
+
+    /// <summary>The request has a token that an administrator created for a person (<see cref="Delegation"/>).</summary>
+    public static bool IsDelegated(ClaimsPrincipal user) => user.HasClaim(Delegated, "1");
+
+    /// <inheritdoc cref="TokenOwner.Giver"/>
+    public static Guid? GiverOf(ClaimsPrincipal user) => Guid.TryParse(user.FindFirstValue(Giver), out var id) ? id : null;
+
+    /// <summary>Who is responsible for access that this user hands out to another account. For a delegated token, it is its
+    /// giver.</summary>
+    public static Guid ActorOf(ClaimsPrincipal user, Guid? other) =>
+        IsDelegated(user) && GiverOf(user) is { } giver && giver != other ? giver : AccountOf(user)!.Value;
 
     public static bool MayAdminister(ClaimsPrincipal user) => user.IsInRole(Roles.Administrator);
 
@@ -77,25 +97,32 @@ public static class Identity
         var identity = new ClaimsIdentity(scheme, ClaimTypes.Name, ClaimTypes.Role);
         identity.AddClaim(new(ClaimTypes.NameIdentifier, account.Id.ToString("N")));
         identity.AddClaim(new(ClaimTypes.Name, account.Name));
-        identity.AddClaim(new(ClaimTypes.Role, scopes?.RoleOf(account.Role) ?? account.Role));
+        var (standing, role) = (Standings.Of(account, now), Standings.RoleOf(account, now));
+        identity.AddClaim(new(ClaimTypes.Role, scopes?.RoleOf(role) ?? role));
         foreach (var scope in scopes?.Entries ?? [])
             identity.AddClaim(new(TokenScopes.ClaimType, scope));
-        if (SignUpRules.IsWaiting(account))
-            identity.AddClaim(new(Waiting, "1"));
+        if (!standing.IsMember())
+            identity.AddClaim(new(NoMember, "1"));
+        if (standing.IsExcluded())
+            identity.AddClaim(new(Excluded, "1"));
         if (unlimited)
             identity.AddClaim(new(Unlimited, "1"));
         if (began is { } at)
             identity.AddClaim(new(Since, at.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture)));
-        if (account is { BannedUntil: { } until, Ban: { } ban } && until > now)
-            identity.AddClaim(
-                new(
-                    ReadOnlyClaim,
-                    ban.Reason.Length > 0 ? T["BannedBecause", Times.Format(until), ban.Reason] : T["Banned", Times.Format(until)]
-                )
-            );
-        else if (account.Role == Roles.Reader)
-            identity.AddClaim(new(ReadOnlyClaim, SignUpRules.IsWaiting(account) ? T["WaitsForApproval"] : T["ReadsOnly"]));
+        if (Standings.WhyNotWrite(account, now) is { } why)
+            identity.AddClaim(new(ReadOnlyClaim, why));
         return new(identity);
+    }
+
+    private static ClaimsPrincipal Of(TokenOwner owner, DateTimeOffset now)
+    {
+        var user = Of(owner.Account, Bearer, now, unlimited: owner.Unlimited, scopes: owner.Scopes);
+        var identity = (ClaimsIdentity)user.Identity!;
+        if (owner.IsDelegated)
+            identity.AddClaim(new(Delegated, "1"));
+        if (owner.Giver is { } giver)
+            identity.AddClaim(new(Giver, giver.Id.ToString("N")));
+        return user;
     }
 
     /// <summary>The account's id, or null for a guest.</summary>
@@ -130,6 +157,7 @@ public static class Identity
             .AddHostedService(p => p.GetRequiredService<AccountCache>())
             .AddSingleton<ApiTokens>()
             .AddSingleton<AccountTokens>()
+            .AddSingleton<TokenCreation>()
             .AddSingleton<Registration>()
             .AddSingleton<SignUpRules>()
             .AddSingleton<Sessions>()
@@ -198,9 +226,7 @@ public static class Identity
             if (TokenOf(Request) is not { } token || token.StartsWith(CollectionTokenPrefix, StringComparison.Ordinal))
                 return AuthenticateResult.NoResult();
             return await tokens.OwnerAsync(token, Context.RequestAborted) is { } owner
-                ? AuthenticateResult.Success(
-                    new(Of(owner.Account, Bearer, TimeProvider.GetUtcNow(), unlimited: owner.Unlimited, scopes: owner.Scopes), Bearer)
-                )
+                ? AuthenticateResult.Success(new(Of(owner, TimeProvider.GetUtcNow()), Bearer))
                 : AuthenticateResult.Fail("This token is not valid.");
         }
 

@@ -3,6 +3,7 @@ using System.Text;
 using Connect.BoardWeb.Accounts.TwoFactor;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
+using Connect.Node.Database;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Connect.BoardWeb.Accounts;
@@ -17,7 +18,9 @@ public sealed class PasswordResets(
     AccountReader accounts,
     Registration registration,
     SecondFactors factors,
-    WriteBatcher writes
+    WriteBatcher writes,
+    DecisionReader decisions,
+    TimeProvider time
 )
 {
     /// <summary>How long a code is valid. 24 hours.</summary>
@@ -34,7 +37,10 @@ public sealed class PasswordResets(
     {
         var result = await writes.WriteAsync(new(next => [new NewDecision(next(), account.Id, DecisionProperty.Reset, "", by, "")]));
         var resetsAll = by != account.Id && await factors.OfAsync(account.Id, CancellationToken.None) is not null;
-        return (CreateProtector().Protect(Content(account) + (resetsAll ? AllFactors : ""), Lifetime), result);
+        return (
+            CreateProtector().Protect(Content(account) + (resetsAll ? AllFactors : ""), Uuid7.TimeOf(result.Ids[0]) + Lifetime),
+            result
+        );
     }
 
     /// <summary>Changes the password and ends all sessions; null if the code is invalid, expired or already used.</summary>
@@ -55,11 +61,12 @@ public sealed class PasswordResets(
             return null;
         try
         {
-            var content = CreateProtector().Unprotect(code.Trim());
+            var content = CreateProtector().Unprotect(code.Trim(), out var end);
             return
                 Guid.TryParseExact(content.Split(' ')[0], "N", out var id)
                 && await accounts.FindAsync(id, cancel) is { } account
                 && (content == Content(account) || content == Content(account) + AllFactors)
+                && await IsAuthorizedAsync(id, end - Lifetime, cancel)
                 ? (account, content != Content(account))
                 : null;
         }
@@ -67,6 +74,17 @@ public sealed class PasswordResets(
         {
             return null;
         }
+    }
+
+    /// <summary>A code for somebody else works only while its creator is an administrator. Its time leads to its entry in the
+    /// log.</summary>
+    private async Task<bool> IsAuthorizedAsync(Guid account, DateTimeOffset created, CancellationToken cancel)
+    {
+        var logged = await decisions.HistoryAsync(account, DecisionProperty.Reset, cancel);
+        if (logged.GroupBy(d => (d.At - created).Duration(), d => d.ById).MinBy(same => same.Key) is not { } nearest)
+            return false;
+        var creators = await accounts.FindAsync([.. nearest.Where(by => by != account)], cancel);
+        return creators.All(by => Standings.RoleOf(by, time.GetUtcNow()) == Roles.Administrator);
     }
 
     private ITimeLimitedDataProtector CreateProtector() => protection.CreateProtector("password-reset").ToTimeLimitedDataProtector();

@@ -5,7 +5,7 @@ using Connect.BoardWeb.Web;
 
 namespace Connect.BoardWeb.Accounts;
 
-/// <summary>Creates accounts and tokens, checks sign-ins, changes passwords and ends all sessions.</summary>
+/// <summary>Creates accounts, checks sign-ins, changes passwords and ends all sessions.</summary>
 public sealed class Registration(
     AccountReader accounts,
     ApiTokens tokens,
@@ -17,7 +17,7 @@ public sealed class Registration(
 )
 {
     /// <summary>Creates an account. <see cref="WriteResult.Existing"/> is set if the name exists on this node.</summary>
-    /// <param name="invitation">Must be accepted by <see cref="SignUpRules.Fault"/>.</param>
+    /// <param name="invitation">Must be accepted by <see cref="SignUpRules.FaultAsync"/>.</param>
     public async Task<WriteResult> SignUpAsync(string name, string password, string? invitation, CancellationToken cancel)
     {
         var hash = await passwords.HashAsync(password, cancel);
@@ -26,14 +26,14 @@ public sealed class Registration(
 
     /// <summary>
     /// The account with this name and password, or null. An API token also works as a password, because a new administrator has only a
-    /// token. Tokens with scopes do not, because a session has all permissions of its account.
+    /// token. Tokens with scopes and delegated ones do not, because a session has all permissions of its account.
     /// </summary>
     /// <exception cref="TooManyRequestsException">There were too many wrong passwords.</exception>
     public async Task<AccountView?> SignInAsync(string name, string password, HttpRequest request, CancellationToken cancel)
     {
         var candidates = name.Length > AccountName.MaxLength + 5 ? [] : await accounts.NamedAsync(name, cancel);
         if (password.StartsWith(ApiTokens.Prefix, StringComparison.Ordinal) && await tokens.OwnerAsync(password, cancel) is { } owner)
-            return owner.Scopes is null ? candidates.FirstOrDefault(a => a.Id == owner.Account.Id) : null;
+            return owner is { Scopes: null, IsDelegated: false } ? candidates.FirstOrDefault(a => a.Id == owner.Account.Id) : null;
         TooManyRequestsException? mustWait = null;
         foreach (var candidate in candidates)
         {
@@ -82,43 +82,12 @@ public sealed class Registration(
         return (true, await SetPasswordAsync(account.Id, password, revokesTokens, cancel));
     }
 
-    /// <summary>Creates a token for an account. The account is created if it does not exist.</summary>
-    /// <param name="scopes">The permissions; null for all permissions of the account.</param>
-    /// <returns>The token and its id.</returns>
-    public async Task<(string Token, Guid Id, WriteResult Result)> NewTokenAsync(
-        string name,
-        string label,
-        bool unlimited,
-        TokenScopes? scopes,
-        CancellationToken cancel
-    )
-    {
-        if (await accounts.NamedAsync(name, cancel) is [var account, ..])
-            return await NewTokenAsync(account.Id, label, unlimited, scopes);
-        var token = ApiTokens.New(scopes);
-        var result = await writes.WriteAsync(New(name, (next, id) => Rows(next, id, token, label, unlimited, scopes)));
-        return result.Existing is { } existing ? await NewTokenAsync(existing, label, unlimited, scopes) : (token, result.Ids[1], result);
-    }
-
-    /// <summary>Creates a token for an existing account.</summary>
-    public async Task<(string Token, Guid Id, WriteResult Result)> NewTokenAsync(
-        Guid account,
-        string label,
-        bool unlimited,
-        TokenScopes? scopes
-    )
-    {
-        var token = ApiTokens.New(scopes);
-        var result = await writes.WriteAsync(new(next => Rows(next, account, token, label, unlimited, scopes)));
-        return (token, result.Ids[0], result);
-    }
-
     /// <summary>Creates an account with further rows. <see cref="WriteResult.Existing"/> is set if the name exists on this node.</summary>
-    /// <param name="invitation">Must be accepted by <see cref="SignUpRules.Fault"/>.</param>
+    /// <param name="invitation">Must be accepted by <see cref="SignUpRules.FaultAsync"/>.</param>
     /// <param name="more">Creates the further rows; it gets the source of ids and the id of the account.</param>
     public async Task<WriteResult> SignUpAsync(string name, string? invitation, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more)
     {
-        var waits = rules.NeedsApproval(invitation);
+        var waits = await rules.NeedsApprovalAsync(invitation, CancellationToken.None);
         return await writes.WriteAsync(
             New(name, (next, account) =>
                 waits
@@ -152,20 +121,8 @@ public sealed class Registration(
         return result;
     }
 
-    private static IReadOnlyList<NewRow> Rows(
-        Func<Guid> next,
-        Guid account,
-        string token,
-        string label,
-        bool unlimited,
-        TokenScopes? scopes
-    )
-    {
-        var made = new NewApiToken(next(), account, ApiTokens.HashOf(token), label, unlimited);
-        return scopes is null ? [made] : [made, new NewApiTokenGrant(next(), made.Id, string.Join(' ', scopes.Entries))];
-    }
-
-    private static Write New(string name, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more)
+    /// <summary>The write of a new account with further rows.</summary>
+    internal static Write New(string name, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more)
     {
         var key = AccountName.KeyOf(name);
         return new(

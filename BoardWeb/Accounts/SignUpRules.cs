@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.DataProtection;
 namespace Connect.BoardWeb.Accounts;
 
 /// <summary>Applies <see cref="BoardSettings.SignUp"/>, and creates invitations. An invitation is valid on all nodes.</summary>
-public sealed class SignUpRules(BoardSettingsReader settings, IDataProtectionProvider protection)
+public sealed class SignUpRules(BoardSettingsReader settings, IDataProtectionProvider protection, AccountCache accounts, TimeProvider time)
 {
     /// <summary>The cookie that keeps an invitation until its owner signs up.</summary>
     public const string Cookie = "connect-invitation";
@@ -24,30 +24,30 @@ public sealed class SignUpRules(BoardSettingsReader settings, IDataProtectionPro
 
     /// <summary>Why nobody can sign up with this invitation, as a message for the user; null if they can.</summary>
     /// <param name="invitation">Null if there is none.</param>
-    public string? Fault(string? invitation) =>
-        settings.Current.SignUp != SignUpPolicy.Invitation || IsValid(invitation) ? null
+    public async Task<string?> FaultAsync(string? invitation, CancellationToken cancel) =>
+        settings.Current.SignUp != SignUpPolicy.Invitation || await IsValidAsync(invitation, cancel) ? null
         : invitation is null ? T["InvitationNeeded"]
         : T["InvitationInvalid"];
 
     /// <summary>Whether a moderator must approve a new account. Until then it can only read.</summary>
-    /// <exception cref="InvalidOperationException">Nobody can sign up with this invitation (<see cref="Fault"/>).</exception>
-    public bool NeedsApproval(string? invitation) =>
-        Fault(invitation) is { } fault
+    /// <exception cref="InvalidOperationException">Nobody can sign up with this invitation (<see cref="FaultAsync"/>).</exception>
+    public async Task<bool> NeedsApprovalAsync(string? invitation, CancellationToken cancel) =>
+        await FaultAsync(invitation, cancel) is { } fault
             ? throw new InvalidOperationException(fault)
-            : settings.Current.SignUp == SignUpPolicy.Approval && !IsValid(invitation);
+            : settings.Current.SignUp == SignUpPolicy.Approval && !await IsValidAsync(invitation, cancel);
 
-    /// <summary>True if the account signed up and was not approved yet. Then it chose its own role.</summary>
-    public static bool IsWaiting(AccountView account) =>
-        account.Role == Roles.Reader && account.State[DecisionProperty.Role]?.ById == account.Id;
-
-    private bool IsValid(string? invitation)
+    /// <summary>An invitation works only while its creator has the permissions of a moderator.</summary>
+    private async Task<bool> IsValidAsync(string? invitation, CancellationToken cancel)
     {
         if (invitation is null || invitation.Length > MaxLength)
             return false;
         try
         {
-            var known = _protector.Unprotect(invitation).Split(' ') is [_, var revocation] ? Guid.Parse(revocation) : Guid.Empty;
-            return known.CompareTo(settings.Current.Revocation) >= 0;
+            var parts = _protector.Unprotect(invitation).Split(' ');
+            var known = parts is [_, var revocation] ? Guid.Parse(revocation) : Guid.Empty;
+            return known.CompareTo(settings.Current.Revocation) >= 0
+                && await accounts.FindAsync(Guid.Parse(parts[0]), cancel) is { } creator
+                && Standings.RoleOf(creator, time.GetUtcNow()) is Roles.Moderator or Roles.Administrator;
         }
         catch (Exception e) when (e is CryptographicException or FormatException)
         {

@@ -3,7 +3,9 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Accounts.Passkeys;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Integrations.Mail;
 using Connect.Node.Settings;
 using static Connect.BoardWeb.Api.ApiResponses;
 
@@ -35,6 +37,7 @@ internal static class AccessEndpoints
             .Produces<Listing<LoginItem>>()
             .WithSummary("List the logins at other sites that are linked to your account");
         api.MapDelete("/logins/{id:guid}", Unlink)
+            .NotDelegated()
             .NeedsScope(TokenScopes.Administer)
             .Produces<Removed>()
             .Produces<Removed>(202)
@@ -46,6 +49,7 @@ internal static class AccessEndpoints
             .Produces<Listing<PasskeyItem>>()
             .WithSummary("List your passkeys; adding one and signing in with it needs a browser");
         api.MapDelete("/passkeys/{id:guid}", RemovePasskey)
+            .NotDelegated()
             .NeedsScope(TokenScopes.Administer)
             .Produces<Removed>()
             .Produces<Removed>(202)
@@ -73,7 +77,8 @@ internal static class AccessEndpoints
     private static async Task<IResult> CreateToken(
         NewTokenBody body,
         ClaimsPrincipal user,
-        Registration registration,
+        TokenCreation creation,
+        AccessMails mails,
         NodeSettings settings,
         TimeProvider time,
         CancellationToken cancel
@@ -100,10 +105,13 @@ internal static class AccessEndpoints
         if (TokenScopes.Of(user)?.ExpiresAt is { } end && !(body.ExpiresAt <= end))
             return Problem(403, $"A token cannot create a token that is valid for longer. Set 'expiresAt' to {end:O} or earlier.");
         var scopes = TokenScopes.Of(body.Scopes)?.Until(body.ExpiresAt);
-        var (token, id, result) =
+        var wanted = new TokenRequest(label, unlimited, scopes);
+        var (token, id, result, logged) =
             name == own
-                ? await registration.NewTokenAsync(Identity.AccountOf(user)!.Value, label, unlimited, scopes)
-                : await registration.NewTokenAsync(name, label, unlimited, scopes, cancel);
+                ? await creation.CreateAsync(user, Identity.AccountOf(user)!.Value, wanted, cancel)
+                : await creation.CreateAsync(user, name, wanted, cancel);
+        if (logged is { Property: DecisionProperty.Token })
+            await mails.TellAsync(logged.Subject, logged.Property, logged.Author);
         return Created(
             null,
             new TokenCreated(id, token, name, label, unlimited, scopes?.Names, scopes?.ExpiresAt, settings.Name, result.Copies),

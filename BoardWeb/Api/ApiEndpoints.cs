@@ -32,6 +32,7 @@ public static class ApiEndpoints
                         : await next(context)
             );
         api.MapModeration();
+        api.MapStandings();
         api.MapErasure();
         api.MapWords();
         api.MapApprovals();
@@ -151,6 +152,14 @@ public static class ApiEndpoints
             .ProducesProblem(403)
             .ProducesProblem(404)
             .WithSummary("List a post's edits, deletions and restores, oldest first");
+        api.MapPut("/posts/{id:guid}/versions/{version:guid}", HideVersion)
+            .Produces<PostChanged>()
+            .Produces<PostChanged>(202)
+            .ProducesProblem(403)
+            .ProducesProblem(404)
+            .ProducesProblem(409)
+            .ProducesValidationProblem(422)
+            .WithSummary("Hide an earlier version of a post, or undo it; the original has the id of the post (its author and moderators)");
         api.MapOwnAccess();
     }
 
@@ -401,7 +410,7 @@ public static class ApiEndpoints
         Guid id,
         ClaimsPrincipal user,
         VisiblePosts visible,
-        PostReader posts,
+        PostHistory history,
         CancellationToken cancel
     )
     {
@@ -409,7 +418,30 @@ public static class ApiEndpoints
             return NoPost();
         if (!PostPermissions.MaySeeHistory(post, user))
             return NotTheirs(post.IsErased ? T["PostErasedForever"] : null);
-        return Results.Ok(new Listing<RevisionItem>([.. (await posts.HistoryAsync(id, cancel)).Select(RevisionItem.Of)], null));
+        return Results.Ok(
+            new Listing<RevisionItem>([.. (await history.ChangesAsync(post, user, cancel)).Skip(1).Select(RevisionItem.Of)], null)
+        );
+    }
+
+    private static async Task<IResult> HideVersion(
+        Guid id,
+        Guid version,
+        VersionBody body,
+        HttpContext context,
+        VisiblePosts posts,
+        VersionHiding hiding,
+        NodeSettings settings,
+        CancellationToken cancel
+    )
+    {
+        if (body.Hidden is not { } hidden)
+            return Invalid(("hidden", "Use true or false."))!;
+        if (await posts.FindAsync(id, context.User, cancel) is not { } post)
+            return NoPost();
+        var (result, refusal) = await hiding.HideAsync(context.User, post, version, hidden, cancel);
+        return result is null
+            ? Refused(refusal!, context)
+            : Done($"/p/{id}", new PostChanged(id, post.Version, settings.Name, result.Copies), result);
     }
 
     /// <summary>The response if the post is already in the requested state, for example after a repeated request.</summary>

@@ -82,7 +82,14 @@ public static class ArchiveEndpoints
             context,
             JsonLines,
             "my-posts.jsonl",
-            (output, begin, end) => export.WriteAsync(output, Identity.AccountOf(context.User)!.Value, begin, end),
+            (output, begin, end) =>
+                export.WriteAsync(
+                    output,
+                    Identity.AccountOf(context.User)!.Value,
+                    begin,
+                    end,
+                    onlyShared: Identity.IsDelegated(context.User)
+                ),
             cancel
         );
 
@@ -155,7 +162,11 @@ public static class ArchiveEndpoints
         try
         {
             await context.Request.Body.CopyToAsync(body, cancel);
-            var imported = await boardImport.ImportAsync(body.GetBuffer().AsMemory(0, (int)body.Length), cancel);
+            var imported = await boardImport.ImportAsync(
+                body.GetBuffer().AsMemory(0, (int)body.Length),
+                Identity.ActorOf(user, null),
+                cancel
+            );
             var answer = new ImportAnswer(imported.Written, imported.Known, imported.Refused, settings.Name, imported.Result?.Copies ?? 0);
             return imported.Result is { } result ? Done(null, answer, result) : Results.Ok(answer);
         }

@@ -112,6 +112,8 @@ internal static class DocumentEndpoints
     private static async Task<IResult> RevisionsAsync(
         string collection,
         string key,
+        ClaimsPrincipal user,
+        Collections collections,
         string? after,
         int? limit,
         DocumentStore store,
@@ -121,6 +123,9 @@ internal static class DocumentEndpoints
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;
         var found = await store.RevisionsAsync(collection, key, cursor, count + 1, cancel);
+        var since = await collections.OpenSinceAsync(collection, user, cancel);
+        // The first revision is the current document.
+        found = [.. found.Where((document, at) => document.Revision > since || (cursor is null && at == 0))];
         return Results.Ok(
             new Listing<DocumentItem>(
                 [.. found.Take(count).Select(DocumentItem.Of)],

@@ -214,10 +214,17 @@ public sealed record PostItem(
 }
 
 /// <param name="Kind"><c>edit</c>, <c>delete</c>, <c>restore</c> or <c>move</c>.</param>
-/// <param name="Body">The new text of an edit; null for other changes.</param>
+/// <param name="Body">The new text of an edit; null for other changes, and if it is hidden from the user.</param>
 public sealed record RevisionItem(Guid Id, string Kind, string By, DateTimeOffset At, string Reason, string? Body)
 {
-    public static RevisionItem Of(Revision r) => new(r.Id, r.Kind, r.By, r.At, r.Reason, r.Body);
+    /// <summary>The text of this edit is hidden from the user, or from all readers except its author and moderators.</summary>
+    public bool Hidden { get; init; }
+
+    public static RevisionItem Of(PostChange change)
+    {
+        var r = change.Revision;
+        return new(r.Id, r.Kind, r.By, r.At, r.Reason, r.Body) { Hidden = change.IsHidden };
+    }
 }
 
 /// <summary>Changes of a topic. Null or missing values stay unchanged.</summary>
@@ -265,6 +272,15 @@ public sealed record RoleBody(string? Role, string? Reason);
 /// <param name="Until">The end of the ban; null lifts it.</param>
 public sealed record BanBody(DateTimeOffset? Until, string? Reason);
 
+/// <param name="Until">Until when the account cannot write; null lets it write again.</param>
+public sealed record ReadOnlyBody(DateTimeOffset? Until, string? Reason);
+
+/// <param name="Approved">False refuses the application.</param>
+public sealed record AdmissionBody(bool? Approved, string? Reason);
+
+/// <param name="Hidden">False undoes the user's own choice; for moderators also that of another moderator.</param>
+public sealed record VersionBody(bool? Hidden);
+
 public sealed record ReasonBody(string? Reason);
 
 /// <summary>The result of moderation decisions.</summary>
@@ -286,6 +302,13 @@ public sealed record AccountItem(
     string? BanReason
 )
 {
+    /// <summary><c>applicant</c>, <c>refused</c>, <c>newcomer</c>, <c>member</c>, <c>read-only</c> or <c>banned</c>. Null except for the
+    /// account itself and moderators.</summary>
+    public string? Standing { get; init; }
+
+    /// <summary>Why the account cannot write; null if it can, or if the standing is null.</summary>
+    public string? StandingReason { get; init; }
+
     public static AccountItem Of(AccountView a, DateTimeOffset now)
     {
         var banned = a.BannedUntil > now;

@@ -35,6 +35,7 @@ internal static class MailEndpoints
             .AddSingleton<MailTokens>()
             .AddSingleton<MailSender>()
             .AddSingleton<MailComposer>()
+            .AddSingleton<AccessMails>()
             .AddSingleton<RequestedMails>();
         services.AddSingleton<Outbox>().AddHostedService(p => p.GetRequiredService<Outbox>());
         services.AddSingleton<DigestSender>().AddHostedService<DigestScheduler>();
@@ -47,6 +48,7 @@ internal static class MailEndpoints
     {
         api.MapGet("/mail", Get).Produces<MailItem>().WithSummary("Get your email address and how often you get a digest");
         api.MapPut("/mail/address", Give)
+            .NotDelegated()
             .NeedsScope(TokenScopes.Administer)
             .Produces<MailChanged>()
             .Produces<MailChanged>(202)
@@ -55,6 +57,7 @@ internal static class MailEndpoints
             .ProducesValidationProblem(422)
             .WithSummary("Set your email address; a confirmation link is sent there");
         api.MapPost("/mail/confirm", Confirm)
+            .NotDelegated()
             .NeedsScope(TokenScopes.Administer)
             .Produces<MailChanged>()
             .Produces<MailChanged>(202)
@@ -62,6 +65,7 @@ internal static class MailEndpoints
             .ProducesValidationProblem(422)
             .WithSummary("Confirm an email address with the token from the link");
         api.MapDelete("/mail/address", Remove)
+            .NotDelegated()
             .NeedsScope(TokenScopes.Administer)
             .Produces<MailChanged>()
             .Produces<MailChanged>(202)

@@ -6,6 +6,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.Node.Settings;
@@ -206,8 +207,23 @@ internal static class ModerationEndpoints
         );
     }
 
-    private static async Task<IResult> GetAccount(Guid id, AccountReader accounts, TimeProvider time, CancellationToken cancel) =>
-        await accounts.FindAsync(id, cancel) is { } account ? Results.Ok(AccountItem.Of(account, time.GetUtcNow())) : NoAccount();
+    private static async Task<IResult> GetAccount(
+        Guid id,
+        ClaimsPrincipal user,
+        AccountReader accounts,
+        NewMembers members,
+        TimeProvider time,
+        CancellationToken cancel
+    )
+    {
+        if (await accounts.FindAsync(id, cancel) is not { } account)
+            return NoAccount();
+        var item = AccountItem.Of(account, time.GetUtcNow());
+        if (Identity.AccountOf(user) != id && !Identity.MayModerate(user))
+            return Results.Ok(item);
+        var standing = Standings.NameOf(await members.StandingOfAsync(account, cancel));
+        return Results.Ok(item with { Standing = standing, StandingReason = Standings.WhyNotWrite(account, time.GetUtcNow()) });
+    }
 
     private static async Task<IResult> GiveRole(
         Guid id,
@@ -258,6 +274,8 @@ internal static class ModerationEndpoints
             return NoAccount();
         if (!DecisionWriter.MayBan(user, account))
             return Problem(403, "Moderators can ban members, administrators can ban everybody. You cannot ban yourself.");
+        if (body.Until is not null && await decisionWriter.LocksOutAsync(user, id, cancel))
+            return Problem(403, T["BanLocksOut"]);
         return await DecideAsync(
             decisionWriter,
             user,
@@ -272,6 +290,7 @@ internal static class ModerationEndpoints
         ClaimsPrincipal user,
         AccountReader accounts,
         PasswordResets resets,
+        AccessMails mails,
         TimeProvider time,
         NodeSettings settings,
         CancellationToken cancel
@@ -281,7 +300,9 @@ internal static class ModerationEndpoints
             return NoAccount();
         if (!DecisionWriter.MayGiveRole(user, account))
             return Problem(403, "Only administrators can do this, and not for themselves.");
-        var (code, result) = await resets.MakeAsync(account, Identity.AccountOf(user)!.Value);
+        var by = Identity.ActorOf(user, id);
+        var (code, result) = await resets.MakeAsync(account, by);
+        await mails.TellAsync(id, DecisionProperty.Reset, by);
         return Done(null, new ResetCode(code, time.GetUtcNow() + PasswordResets.Lifetime, settings.Name, result.Copies), result);
     }
 
@@ -362,7 +383,7 @@ internal static class ModerationEndpoints
     }
 
     /// <summary>Saves the changes. No changes are a success too, for example after a repeated request.</summary>
-    private static async Task<IResult> DecideAsync(
+    internal static async Task<IResult> DecideAsync(
         DecisionWriter decisionWriter,
         ClaimsPrincipal user,
         string? reason,
@@ -385,5 +406,5 @@ internal static class ModerationEndpoints
         );
     }
 
-    private static IResult NoAccount() => Problem(404, "Account not found. If it was created just now, try again in a few seconds.");
+    internal static IResult NoAccount() => Problem(404, "Account not found. If it was created just now, try again in a few seconds.");
 }

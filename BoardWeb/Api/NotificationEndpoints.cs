@@ -31,7 +31,8 @@ public sealed record NotificationsChanged(Guid Id, string Node, int Copies);
 public sealed record UnreadItem(Guid Topic, string Title, Guid FirstUnread);
 
 /// <param name="Kind"><c>reply</c>, <c>mention</c>, <c>reaction</c>, <c>private</c> (a new conversation), <c>topic</c>, or <c>decision</c>
-/// if a moderator changed a post or topic of the user.</param>
+/// if a moderator changed a post or topic of the user. <c>account</c>: an administrator created a token or a password reset code for
+/// the user, or imported something in their name; then topic and post are the empty id.</param>
 /// <param name="Post">The post; for new posts in a topic the first one, for a decision about a topic the topic.</param>
 /// <param name="By">The author of the post, the moderator, or who reacted last; null for new posts in a topic.</param>
 /// <param name="Posts">The number of new posts, at most 100; 1 for other kinds.</param>
@@ -106,6 +107,7 @@ internal static class NotificationEndpoints
                 "List your notifications, latest first: replies, mentions, reactions, new posts in followed topics, moderators' decisions"
             );
         api.MapPut("/notifications/seen", MarkSeen)
+            .ProducesProblem(403)
             .Produces<NotificationsChanged>()
             .Produces<NotificationsChanged>(202)
             .ProducesValidationProblem(422)
@@ -234,6 +236,7 @@ internal static class NotificationEndpoints
 
     private static async Task<IResult> MarkSeen(
         ReadBody body,
+        NotificationReader notifications,
         ClaimsPrincipal user,
         ReadMarks marks,
         TimeProvider time,
@@ -244,6 +247,8 @@ internal static class NotificationEndpoints
         if (Invalid(("upTo", MarkRules.Fault(body.UpTo, time.GetUtcNow()))) is { } invalid)
             return invalid;
         var me = Identity.AccountOf(user)!.Value;
+        if (Identity.IsDelegated(user) && await notifications.HasNewOfAccountAsync(user, cancel))
+            return Problem(403, "The owner of this account has a new notification about access to it. Only they can mark it as seen.");
         return Changed(me, await marks.MarkAsync(me, me, body.UpTo!.Value, cancel), settings);
     }
 

@@ -3,6 +3,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing;
 using Connect.Node.Settings;
 using static Connect.BoardWeb.Api.ApiResponses;
 
@@ -23,7 +24,12 @@ public sealed record WordItem(string Word, string Effect, string By, DateTimeOff
 internal static class WordEndpoints
 {
     public static void AddReview(this IServiceCollection services) =>
-        services.AddSingleton<WordList>().AddSingleton<NewMembers>().AddSingleton<TextQuota>().AddSingleton<ReviewPolicy>();
+        services
+            .AddSingleton<WordList>()
+            .AddSingleton<NewMembers>()
+            .AddSingleton<TextQuota>()
+            .AddSingleton<ReviewPolicy>()
+            .AddSingleton<VersionHiding>();
 
     public static void MapWords(this RouteGroupBuilder api)
     {

@@ -14,10 +14,20 @@ namespace Connect.BoardWeb.Moderation;
 
 /// <summary>A new value for a property of a subject.</summary>
 /// <param name="Tells">The author of the subject, a topic, who is notified; null if nobody is.</param>
-public sealed record Change(Guid Subject, string Property, string Value, Guid? Tells = null);
+public sealed record Change(Guid Subject, string Property, string Value, Guid? Tells = null)
+{
+    /// <summary>The kind of <see cref="NewRestriction"/> that follows from the change; null if none does.</summary>
+    public string? Restricts { get; init; }
+}
 
 /// <summary>Saves decisions of moderators and administrators. Each decision is a row with its author and reason.</summary>
-public sealed class DecisionWriter(WriteBatcher writes, Sessions sessions, TopicDirectory directory, DecisionNotices notices)
+public sealed class DecisionWriter(
+    WriteBatcher writes,
+    Sessions sessions,
+    TopicDirectory directory,
+    DecisionNotices notices,
+    BoardDatabase database
+)
 {
     /// <summary>The maximum length of a ban. 10 years.</summary>
     public static readonly TimeSpan LongestBan = TimeSpan.FromDays(3653);
@@ -54,12 +64,18 @@ public sealed class DecisionWriter(WriteBatcher writes, Sessions sessions, Topic
             .. place is { } at && at != channel.Place ? [new Change(channel.Id, DecisionProperty.Place, $"{at}")] : Array.Empty<Change>(),
             .. Flag(channel.Id, channel.State, DecisionProperty.Archived, archived),
             .. Text(
-                channel.Id,
-                DecisionProperty.ChannelAudience,
-                Audiences.ValueOf(channel.Audience),
-                audience is { } readers ? Audiences.ValueOf(readers) : null
-            ),
-            .. NamedPeople.Changes(channel.People, people ?? channel.People).Select(c => new Change(channel.Id, c.Property, c.Value)),
+                    channel.Id,
+                    DecisionProperty.ChannelAudience,
+                    Audiences.ValueOf(channel.Audience),
+                    audience is { } readers ? Audiences.ValueOf(readers) : null
+                )
+                .Select(c => c with { Restricts = audience < channel.Audience ? NewRestriction.Versions : null }),
+            .. NamedPeople
+                .Changes(channel.People, people ?? channel.People)
+                .Select(c => new Change(channel.Id, c.Property, c.Value)
+                {
+                    Restricts = c.Value[0] == NamedPeople.Added ? NewRestriction.Versions : null,
+                }),
             .. deleted is { } shall && shall != channel.IsDeleted
                 ? [new Change(channel.Id, DecisionProperty.Deleted, shall ? Audiences.NameOf(channel.Audience) : "")]
                 : Array.Empty<Change>(),
@@ -75,7 +91,30 @@ public sealed class DecisionWriter(WriteBatcher writes, Sessions sessions, Topic
 
     /// <summary>The change that bans an account until this time, or lifts the ban if it is null.</summary>
     public static Change Ban(AccountView account, DateTimeOffset? until) =>
-        new(account.Id, DecisionProperty.Banned, until?.UtcDateTime.ToString("O") ?? "");
+        new(account.Id, DecisionProperty.Banned, until?.UtcDateTime.ToString("O") ?? "")
+        {
+            Restricts = until is null ? null : NewRestriction.Bans,
+        };
+
+    /// <summary>The change that takes away only the right to write until this time, or gives it back if the time is null.</summary>
+    public static Change ReadOnly(AccountView account, DateTimeOffset? until) =>
+        Ban(account, until) with
+        {
+            Property = DecisionProperty.ReadOnly,
+            Restricts = until is null ? null : NewRestriction.ReadOnly,
+        };
+
+    /// <summary>The change that approves or refuses an application.</summary>
+    public static Change Admission(AccountView account, bool approved) =>
+        approved ? new(account.Id, DecisionProperty.Role, Roles.Member) : new(account.Id, DecisionProperty.Refused, DecisionProperty.Yes);
+
+    /// <summary>True if the user would lose their own access by this ban, so that nobody might be left to lift it.</summary>
+    public async Task<bool> LocksOutAsync(ClaimsPrincipal user, Guid banned, CancellationToken cancel) =>
+        Identity.GiverOf(user) is { } giver
+            ? giver == banned && !Identity.IsDelegated(user)
+            : (await database.ReadAsync(c => Delegation.SignedInThrough(database, c, banned), cancel)).Contains(
+                Identity.AccountOf(user)!.Value
+            );
 
     /// <summary>Saves all changes in one transaction. They take effect on this node before this method returns.</summary>
     /// <param name="changes">At least one.</param>
@@ -85,16 +124,44 @@ public sealed class DecisionWriter(WriteBatcher writes, Sessions sessions, Topic
         var author = Identity.AccountOf(by)!.Value;
         if (!writes.HidesPrivatePlaces && changes.Any(c => c is { Property: var p, Value.Length: > 0 } && IsAudience(p)))
             throw new NodeBusyException(T["PrivateNotYet"]);
-        var told = await notices.OfAsync(changes, CancellationToken.None);
-        var result = await writes.WriteAsync(new(next => [.. changes.SelectMany(c => Rows(next, c, author, reason ?? "", told[c]))]));
-        foreach (
-            var change in changes.Where(c => c.Property is DecisionProperty.Role or DecisionProperty.Banned or DecisionProperty.SignedOut)
+        if (
+            changes.Any(c => c.Property is DecisionProperty.ReadOnly or DecisionProperty.Version)
+            && writes.WhyNotWritable(BoardSchema.RestrictionStep) is { } why
         )
+            throw new NodeBusyException(why);
+        changes = [.. changes, .. await SignOutsAsync(changes)];
+        var told = await notices.OfAsync(changes, CancellationToken.None);
+        var result = await writes.WriteAsync(
+            new(next =>
+                [
+                    .. changes.SelectMany(c => Rows(next, c, author, reason ?? "", told[c])),
+                    .. changes.Select(c => c.Restricts).Distinct().SelectMany(kind => NewRestriction.Of(writes, next, kind)),
+                ]
+            )
+        );
+        foreach (var change in changes.Where(c => IsOfAccount(c.Property)))
             sessions.Forget(change.Subject);
         if (changes.Any(c => IsAudience(c.Property) || c.Property is DecisionProperty.Channel or DecisionProperty.Hidden))
             await RefreshAsync();
         return result;
     }
+
+    /// <summary>A ban also ends the sessions that tokens from the banned person have opened.</summary>
+    private async Task<IEnumerable<Change>> SignOutsAsync(IReadOnlyList<Change> changes)
+    {
+        var accounts = new List<Guid>();
+        foreach (var ban in changes.Where(c => c is { Property: DecisionProperty.Banned, Value.Length: > 0 }))
+            accounts.AddRange(await database.ReadAsync(c => Delegation.SignedInThrough(database, c, ban.Subject)));
+        return accounts.Select(account => new Change(account, DecisionProperty.SignedOut, ""));
+    }
+
+    private static bool IsOfAccount(string property) =>
+        property
+            is DecisionProperty.Role
+                or DecisionProperty.Banned
+                or DecisionProperty.ReadOnly
+                or DecisionProperty.Refused
+                or DecisionProperty.SignedOut;
 
     private async Task RefreshAsync()
     {

@@ -29,13 +29,14 @@ public sealed partial class NewMembers : IDisposable
     private readonly NewMemberSettings _node;
     private readonly SearchIndexer _search;
     private readonly TimeProvider _time;
+    private readonly BoardDatabase _database;
     private readonly PartitionedRateLimiter<(Guid Account, int Limit)> _hourly;
     private readonly BoundedCache<Guid, bool> _settled,
         _approved;
 
-    public NewMembers(NodeSettings settings, BoardSettingsReader board, SearchIndexer search, TimeProvider time)
+    public NewMembers(NodeSettings settings, BoardSettingsReader board, SearchIndexer search, TimeProvider time, BoardDatabase database)
     {
-        (_node, _board, _search, _time) = (settings.Posts.NewMembers, board, search, time);
+        (_node, _board, _search, _time, _database) = (settings.Posts.NewMembers, board, search, time, database);
         (_settled, _approved) = (new(MaxSettled, time), new(MaxSettled, time));
         _hourly = PartitionedRateLimiter.Create<(Guid Account, int Limit), (Guid, int)>(of =>
             RateLimitPartition.GetFixedWindowLimiter(of, _ => new() { PermitLimit = of.Limit, Window = TimeSpan.FromHours(1) })
@@ -78,18 +79,18 @@ public sealed partial class NewMembers : IDisposable
     /// </summary>
     public async Task<bool> IsHeldAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
-        var limits = Limits;
+        var (limits, rows) = (Limits, _database.Rows.Number);
         if (
             limits.Wait == 0
             || Identity.AccountOf(user) is not { } account
             || Identity.MayModerate(user)
             || user.HasClaim(Identity.Unlimited, "1")
-            || _approved.Find(account) is not null
+            || _approved.Find(account, rows) is not null
         )
             return false;
         if (_search.Index is { } index && await index.CountOfAsync(account, limits.Wait, cancel) >= limits.Wait)
         {
-            _approved.Put(account, true);
+            _approved.Put(account, true, rows);
             return false;
         }
         return _search.IsComplete || Uuid7.TimeOf(account) + FallbackAge > _time.GetUtcNow();
@@ -98,6 +99,14 @@ public sealed partial class NewMembers : IDisposable
     /// <summary>Why the user cannot upload files; null if they can.</summary>
     public async Task<string?> WhyNoFilesAsync(ClaimsPrincipal user, CancellationToken cancel) =>
         !Limits.Files && await UntilAsync(user, cancel) is { } until ? T["NewMemberFiles", until] : null;
+
+    /// <summary>The standing of an account, with the difference between newcomers and members.</summary>
+    public async Task<Standing> StandingOfAsync(AccountView account, CancellationToken cancel)
+    {
+        var now = _time.GetUtcNow();
+        var user = Identity.Of(account, "standing", now);
+        return Standings.Of(account, now, isNew: await UntilAsync(user, cancel) is not null || await IsHeldAsync(user, cancel));
+    }
 
     public void Dispose() => _hourly.Dispose();
 
@@ -109,13 +118,13 @@ public sealed partial class NewMembers : IDisposable
     /// <summary>A sentence that says until when the user is new; null if they are not.</summary>
     private async Task<string?> UntilAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
-        var limits = Limits;
+        var (limits, rows) = (Limits, _database.Rows.Number);
         if (
             limits is { Days: 0, Posts: 0 }
             || Identity.AccountOf(user) is not { } account
             || Identity.MayModerate(user)
             || user.HasClaim(Identity.Unlimited, "1")
-            || _settled.Find(account) is not null
+            || _settled.Find(account, rows) is not null
         )
             return null;
         var settles = Uuid7.TimeOf(account) + TimeSpan.FromDays(limits.Days);
@@ -129,7 +138,7 @@ public sealed partial class NewMembers : IDisposable
         if (!young && !few)
         {
             if (_search.IsComplete || limits.Posts == 0)
-                _settled.Put(account, true);
+                _settled.Put(account, true, rows);
             return null;
         }
         if (!few)

@@ -37,13 +37,14 @@ public sealed class MemberParts(
     /// <inheritdoc cref="DraftOwners.TokenOf"/>
     public string? OwnerOf(HttpContext context) => _owner ??= owners.TokenOf(context.User);
 
-    /// <summary>Adds everything that <c>_Layout.cshtml</c> reads to the shape of a page. Null for guests and moderators.</summary>
+    /// <summary>Adds everything that <c>_Layout.cshtml</c> reads to the shape of a page. Null for guests, moderators, and banned or
+    /// refused people.</summary>
     /// <param name="key">As <see cref="PageShape.Key"/>, for the page without the layout.</param>
     /// <param name="own">As <see cref="PageShape.Own"/>, without the texts of this type and the antiforgery token.</param>
     public async ValueTask<PageShape?> ShapeAsync(PageModel page, object key, params string[] own)
     {
         var (context, request) = (page.HttpContext, page.Request);
-        if (Identity.AccountOf(context.User) is not { } account || Identity.MayModerate(context.User))
+        if (Identity.AccountOf(context.User) is not { } account || Identity.MayModerate(context.User) || Identity.IsExcluded(context.User))
             return null;
         return new(
             new LayoutKey(

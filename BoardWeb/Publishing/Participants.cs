@@ -58,7 +58,7 @@ public sealed class Participants(
             ).OrderBy(a => a.Name, StringComparer.CurrentCultureIgnoreCase),
         ];
 
-    /// <summary>Adds people to a conversation. They can read all of it, and are notified.</summary>
+    /// <summary>Adds people to a conversation. They can read all of its posts, and are notified.</summary>
     /// <returns>The result of the write, or why nobody was added.</returns>
     public async Task<(WriteResult? Result, Refusal? Refusal)> AddAsync(
         TopicView topic,
@@ -67,7 +67,7 @@ public sealed class Participants(
         CancellationToken cancel
     )
     {
-        var (there, me) = (await access.PeopleAsync(topic.Id, cancel), Identity.AccountOf(user));
+        var (there, me) = (await access.PeopleAsync(topic.Id, cancel), Viewer.Of(user).Participant);
         if (me is not { } by || !there.Contains(by))
             return (null, new(StatusCodes.Status403Forbidden, T["OnlyParticipants"]));
         var (people, fault) = await NamedAsync(names, user, cancel);
@@ -80,7 +80,17 @@ public sealed class Participants(
         if (added.Count == 0)
             return (WriteResult.Unchanged, null);
         var first = (await topics.OpeningAsync(topic.Id, cancel))?.Post ?? topic.Id;
-        return (await WriteAsync(next => [.. added.SelectMany(p => Rows(next, topic.Id, first, p, by))], added), null);
+        return (
+            await WriteAsync(
+                next =>
+                    [
+                        .. added.SelectMany(p => Rows(next, topic.Id, first, p, by)),
+                        .. NewRestriction.Of(writes, next, NewRestriction.Versions),
+                    ],
+                added
+            ),
+            null
+        );
     }
 
     /// <summary>The user leaves a conversation, and cannot read it any more.</summary>

@@ -109,6 +109,7 @@ public sealed class PostMoving(
         var work = new Move(from, target, to.Title ?? "", channel?.Id ?? Guid.Empty, Identity.AccountOf(user)!.Value, reason ?? "");
         if (target is not null)
             work.Earlier = await database.ReadAsync(c => EarlierPlaces(c, [.. moved.Select(p => p.Id)], target.Id), cancel);
+        work.EarlierTexts = await database.ReadAsync(c => TextsOf(c, [.. work.Earlier.Values]), cancel);
         work.Audience = kept;
         work.RecordsFiles = writes.HidesPrivatePlaces;
         var result = await WriteAsync(moved);
@@ -279,6 +280,17 @@ public sealed class PostMoving(
         return found;
     }
 
+    /// <summary>The latest texts of these posts, also of deleted ones.</summary>
+    private static Dictionary<Guid, string> TextsOf(DbConnection connection, List<Guid> posts)
+    {
+        if (posts.Count == 0)
+            return [];
+        var states = PostRevisions.Of(connection, posts);
+        return connection
+            .Query<(byte[] Id, string Body)>("SELECT id, body FROM post WHERE id IN @ids", new { ids = posts.Select(Ids.Bytes) })
+            .ToDictionary(p => Ids.Of(p.Id), p => states.GetValueOrDefault(Ids.Of(p.Id))?.Edit?.Body ?? p.Body);
+    }
+
     /// <summary>What belongs to posts and is copied with them.</summary>
     private sealed record Attached(ILookup<Guid, (Guid Author, string Kind)> Reactions, ILookup<Guid, Mention> Mentions)
     {
@@ -325,6 +337,9 @@ public sealed class PostMoving(
 
         public Dictionary<Guid, Guid> Earlier { get; set; } = [];
 
+        /// <summary>The texts that the posts had in their earlier places, by their ids there.</summary>
+        public Dictionary<Guid, string> EarlierTexts { get; set; } = [];
+
         /// <summary>The audience of a new topic.</summary>
         public Audience Audience { get; set; }
 
@@ -352,6 +367,8 @@ public sealed class PostMoving(
                     rows.Add(new NewPostRevision(next(), place, by, RevisionKind.Restore, reason));
                     if (post.State.Edit is { } edit) // made after it had left the topic
                         rows.Add(new NewPostRevision(text = next(), place, edit.ById, RevisionKind.Edit, edit.Reason, post.Body));
+                    else if (EarlierTexts.GetValueOrDefault(place) != post.Body) // edited in a topic in between
+                        rows.Add(new NewPostRevision(text = next(), place, by, RevisionKind.Edit, "", post.Body));
                 }
                 rows.Add(new NewPostRevision(next(), post.Id, by, RevisionKind.Delete, reason, place.ToString("N")));
                 if (RecordsFiles)

@@ -156,6 +156,8 @@ public sealed class Posting(
             { } refusal
         )
             return refusal;
+        if (Identity.IsDelegated(user))
+            return new Refusal(StatusCodes.Status403Forbidden, T["NeedsOwnToken"]);
         if (!writes.HidesPrivatePlaces)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, T["PrivateNotYet"]);
         var reviewed = await review.ReviewPostAsync(user, title, body!, cancel);
@@ -375,6 +377,7 @@ public sealed class Posting(
                     .. PostPermissions.Logged(next, post, author, RevisionKind.Edit, reason),
                     .. Files(next, body, post.Topic, author),
                     .. to.Rows(next, edit, post.Id, post.Topic),
+                    .. NewRestriction.Of(writes, next, author == post.AuthorId ? null : NewRestriction.Versions),
                 ];
             })
         );

@@ -3,6 +3,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
@@ -26,7 +27,7 @@ public sealed record TopicChanges(
 public sealed record TopicEdited(IReadOnlyList<Change> Changes, WriteResult Write, Refusal? Refusal = null);
 
 /// <summary>Changes topics. Moderators can change everything except private conversations, the author of a topic its title.</summary>
-public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions)
+public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, ChannelReader channels)
 {
     public static bool MayRename(TopicView topic, ClaimsPrincipal user) =>
         MayChange(topic, user)
@@ -62,7 +63,21 @@ public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions)
             return new([], WriteResult.Unchanged);
         if (wanted.Title is { } title && await review.ReviewEditAsync(user, topic.Title, title, cancel) is { } refusal)
             return Refused(new(refusal.Status, [("title", refusal.Reason)], refusal.RetryAfter));
+        if ((topic.IsHidden && wanted.Hidden == false) || await AddsReadersAsync(topic, wanted, cancel))
+            changes = [.. changes.Select(c => c with { Restricts = NewRestriction.Versions })];
         return new(changes, await decisions.DecideAsync(user, reason, changes));
+    }
+
+    /// <summary>True if the new channel and audience include somebody who cannot read the topic now.</summary>
+    public async Task<bool> AddsReadersAsync(TopicView topic, TopicChanges wanted, CancellationToken cancel)
+    {
+        if (wanted is { Channel: null, Audience: null })
+            return false;
+        var (before, after) = (await ReadersAsync(topic.Channel), await ReadersAsync(wanted.Channel ?? topic.Channel));
+        return after.Narrowed(wanted.Audience ?? topic.Audience).Exceeds(before.Narrowed(topic.Audience));
+
+        async Task<ChannelAudience> ReadersAsync(Guid id) =>
+            await channels.FindAsync(id, Identity.Staff, cancel) is { } channel ? new(channel.Audience, channel.People) : default;
     }
 
     private static TopicEdited Refused(Refusal refusal) => new([], WriteResult.Unchanged, refusal);

@@ -69,7 +69,7 @@ public sealed class ExternalLogins(BoardDatabase database, Registration registra
     /// <summary>
     /// Creates an account with a linked login. <see cref="WriteResult.Existing"/> is set if the name exists on this node.
     /// </summary>
-    /// <param name="invitation">Must be accepted by <see cref="SignUpRules.Fault"/>.</param>
+    /// <param name="invitation">Must be accepted by <see cref="SignUpRules.FaultAsync"/>.</param>
     public Task<WriteResult> SignUpAsync(string name, string? invitation, ExternalIdentity who) =>
         registration.SignUpAsync(name, invitation, (next, account) =>
             [new NewExternalLogin(next(), account, who.Provider, who.SubjectHash, Linked: true)]

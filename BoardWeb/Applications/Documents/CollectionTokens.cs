@@ -14,7 +14,7 @@ public sealed record CollectionGrant(string Label, bool Write = false, bool Unli
 
 /// <summary>Tokens that belong to one collection and to no account. They work nowhere else. Only their SHA-256 hashes are stored, as the
 /// keys of documents. They are not cached, so a revocation counts at once.</summary>
-public sealed class CollectionTokens(DocumentStore store)
+public sealed class CollectionTokens(DocumentStore store, AccountCache accounts)
 {
     /// <summary>The tokens of a collection are in the collection with this prefix and its name.</summary>
     public const string Prefix = "tokens:";
@@ -59,6 +59,7 @@ public sealed class CollectionTokens(DocumentStore store)
             && token.StartsWith(Identity.CollectionTokenPrefix, StringComparison.Ordinal)
             && await store.FindAsync(Prefix + collection, IdOf(token), context.RequestAborted) is { } stored
             && stored.As<CollectionGrant>() is { } grant
+            && !await accounts.IsExcludedAsync(stored.Author, context.RequestAborted)
         )
         {
             // The token counts as an account for limits, and as the author of its revisions.

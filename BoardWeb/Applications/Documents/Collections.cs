@@ -42,6 +42,9 @@ public sealed class Collections(DocumentStore store)
     /// <summary>They are documents themselves, with their names as keys.</summary>
     private const string Catalog = "board:collections";
 
+    /// <summary>How many changes of a collection are read. Before them, it counts as closed.</summary>
+    private const int MaxChanges = 1000;
+
     public static string? NameFault(string name) =>
         PostRules.Slug(name) is null ? null : "The name of a collection has 1 to 64 characters: a-z, 0-9 and '-'.";
 
@@ -50,6 +53,16 @@ public sealed class Collections(DocumentStore store)
         NameFault(name) is null ? (await store.FindAsync(Catalog, name, cancel))?.As<CollectionAccess>() : null;
 
     public Task<DocumentPage> ListAsync(DocumentQuery query, CancellationToken cancel) => store.ListAsync(Catalog, query, cancel);
+
+    /// <summary>The id since which the user has been among the readers. Earlier revisions were written for fewer readers.</summary>
+    public async Task<Guid> OpenSinceAsync(string name, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        var changes = await store.RevisionsAsync(Catalog, name, null, MaxChanges, cancel);
+        var open = changes.TakeWhile(change => (change.As<CollectionAccess>() ?? new()).MayRead(user)).ToList();
+        if (new CollectionAccess().MayRead(user) || (open.Count == changes.Count && open.Count < MaxChanges))
+            return Guid.Empty;
+        return open.Count > 0 ? open[^1].Revision : Guid.AllBitsSet;
+    }
 
     /// <summary>Creates a collection, or changes who can use it.</summary>
     public async Task<(WriteResult Result, bool IsNew)> SaveAsync(string name, CollectionAccess access, Guid by, CancellationToken cancel)

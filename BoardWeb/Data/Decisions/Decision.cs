@@ -11,6 +11,24 @@ public static class DecisionProperty
     /// <summary>Account: the end of the ban as a round-trip time; empty if the ban was lifted.</summary>
     public const string Banned = "banned";
 
+    /// <summary>Account: until when it cannot write, as in <see cref="Banned"/>.</summary>
+    public const string ReadOnly = "read-only";
+
+    /// <summary>Account, <see cref="Yes"/>: its application was refused. A later role undoes this. The role stays that of an applicant, so
+    /// releases that do not know this property let nobody in.</summary>
+    public const string Refused = "refused";
+
+    /// <summary>Account: the id of a token that an administrator created for it, as <see cref="IdText"/>. A program's token was created
+    /// together with its account, or with such a token.</summary>
+    public const string Token = "token",
+        ProgramToken = "program-token";
+
+    /// <summary>Account: an administrator imported something in its name. The value is empty.</summary>
+    public const string Imported = "imported";
+
+    /// <summary>Post: one of its earlier versions is hidden or not, as in <c>HiddenVersions</c>.</summary>
+    public const string Version = "version";
+
     /// <summary>Account: ends all sessions that began before the decision. The value is empty.</summary>
     public const string SignedOut = "signed-out";
 

@@ -25,7 +25,9 @@ public sealed class DecisionReader(BoardDatabase database, Uuid7 ids)
 
     /// <summary>An SQL condition: the decision <c>d</c> made a new person a reader until a moderator approves them.</summary>
     public static readonly string IsReaderByChoice =
-        $"d.property = '{DecisionProperty.Role}' AND d.value = '{Roles.Reader}' AND d.author_id = d.subject_id AND {IsLatest}";
+        $"d.property = '{DecisionProperty.Role}' AND d.value = '{Roles.Reader}' AND d.author_id = d.subject_id AND {IsLatest} "
+        + "AND NOT EXISTS (SELECT 1 FROM decision n WHERE n.subject_id = d.subject_id "
+        + $"AND n.property = '{DecisionProperty.Refused}' AND n.id > d.id AND {ValidId.Is("n.id")})";
 
     /// <summary>The latest decisions on each of these subjects. Subjects without decisions are left out.</summary>
     public IReadOnlyDictionary<Guid, SubjectState> Of(DbConnection connection, IReadOnlyCollection<Guid> subjects)
@@ -44,6 +46,24 @@ public sealed class DecisionReader(BoardDatabase database, Uuid7 ids)
 
     public SubjectState Of(DbConnection connection, Guid subject) =>
         Of(connection, [subject]).GetValueOrDefault(subject, SubjectState.Empty);
+
+    /// <summary>All decisions on these properties of these subjects, oldest first.</summary>
+    public List<Decision> History(DbConnection connection, IEnumerable<Guid> subjects, params string[] properties)
+    {
+        var found = connection
+            .Query(
+                $"{Columns} WHERE d.subject_id IN @subjects AND d.property IN @properties AND {ValidId.Is("d.id")} ORDER BY d.id",
+                new { subjects = subjects.Select(Ids.Bytes), properties }
+            )
+            .Select(View)
+            .ToList();
+        if (found.Count > 0)
+            ids.Observe(found[^1].Id);
+        return found;
+    }
+
+    public Task<List<Decision>> HistoryAsync(Guid subject, string property, CancellationToken cancel) =>
+        database.ReadAsync(c => History(c, [subject], property), cancel);
 
     /// <summary>The decisions with these ids that exist on this node.</summary>
     public Dictionary<Guid, Decision> Find(DbConnection connection, IReadOnlyCollection<Guid> wanted) =>
@@ -94,6 +114,7 @@ public sealed class DecisionReader(BoardDatabase database, Uuid7 ids)
                           WHERE {ValidId.Is("id")} AND NOT {Conversations.Is("decision.subject_id")} {(
                             before is null ? "" : "AND id < @before"
                         )}
+                            AND NOT (property = '{DecisionProperty.Version}' AND {Conversations.Contain("decision.subject_id")})
                           ORDER BY id DESC LIMIT {limit}
                         ) d
                           LEFT JOIN account a ON a.id = d.author_id

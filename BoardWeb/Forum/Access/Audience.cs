@@ -8,7 +8,7 @@ public enum Audience
 {
     Everybody,
 
-    /// <summary>Everybody with an account, except new people who wait for approval.</summary>
+    /// <summary>See <see cref="Standings.IsMember"/>.</summary>
     Members,
 
     /// <summary>Moderators, administrators and the <see cref="NamedPeople"/> of a channel. Not for topics.</summary>
@@ -20,7 +20,7 @@ public enum Audience
 
 /// <summary>What the rules about private places need to know of a reader.</summary>
 /// <param name="Account">Null for guests.</param>
-/// <param name="IsMember">False for guests, and for new people who wait for approval.</param>
+/// <param name="IsMember">False for guests, applicants, and refused or banned people.</param>
 /// <param name="IsModerator">True for administrators too.</param>
 public readonly record struct Viewer(Guid? Account, bool IsMember, bool IsModerator)
 {
@@ -32,7 +32,11 @@ public readonly record struct Viewer(Guid? Account, bool IsMember, bool IsModera
     /// <summary>The account whose private conversations the reader can open; null if there is none.</summary>
     public Guid? Participant => WithoutConversations ? null : Account;
 
-    public static Viewer Of(ClaimsPrincipal user) => new(Identity.AccountOf(user), Identity.IsMember(user), Identity.MayModerate(user));
+    public static Viewer Of(ClaimsPrincipal user) =>
+        new(Identity.AccountOf(user), Identity.IsMember(user), Identity.MayModerate(user))
+        {
+            WithoutConversations = Identity.IsExcluded(user) || Identity.IsDelegated(user),
+        };
 }
 
 /// <summary>Who can see a channel. The default is everybody.</summary>
@@ -40,6 +44,15 @@ public readonly record struct Viewer(Guid? Account, bool IsMember, bool IsModera
 public readonly record struct ChannelAudience(Audience Audience, IReadOnlySet<Guid>? People = null)
 {
     public bool Includes(Viewer viewer) => Audience.Includes(viewer, People);
+
+    /// <summary>The readers of a topic with this audience of its own.</summary>
+    public ChannelAudience Narrowed(Audience ofTopic) => ofTopic > Audience ? new(ofTopic) : this;
+
+    /// <summary>True if this includes somebody whom the other does not.</summary>
+    public bool Exceeds(ChannelAudience other) =>
+        Audience == Audience.People && other.Audience == Audience.People
+            ? People?.Any(person => other.People?.Contains(person) != true) == true
+            : Audience < other.Audience;
 }
 
 public static class Audiences

@@ -25,6 +25,8 @@ public static class NamedPeople
 
     public static bool IsProperty(string property) => property.StartsWith(Prefix, StringComparison.Ordinal);
 
+    public static string PropertyOf(Guid account) => Change(account, Added).Item1;
+
     /// <summary>The accounts that these latest values name. Invalid values name nobody.</summary>
     public static IReadOnlySet<Guid> Of(IEnumerable<string> values) =>
         values.Where(v => v.StartsWith(Added)).Select(AccountOf).OfType<Guid>().ToHashSet();

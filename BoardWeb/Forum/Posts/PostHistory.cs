@@ -1,13 +1,19 @@
+using System.Security.Claims;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Access;
 
 namespace Connect.BoardWeb.Forum.Posts;
 
 /// <summary>An entry in the history of a post.</summary>
 /// <param name="Changes">The differences of an edit as HTML; null for other changes, and for older edits that are not opened.</param>
-public sealed record HistoryStep(Revision Revision, string? Changes);
+public sealed record HistoryStep(PostChange Change, string? Changes)
+{
+    public Revision Revision => Change.Revision;
+}
 
 /// <summary>Reads the history of a post and compares its versions. Comparisons are kept, because texts never change.</summary>
-public sealed class PostHistory(PostReader posts, TimeProvider time)
+public sealed class PostHistory(PostReader posts, BoardDatabase database, DecisionReader decisions, TimeProvider time)
 {
     /// <summary>The number of latest entries whose changes are shown at once. Comparing texts takes time.</summary>
     private const int OpenSteps = 3;
@@ -21,21 +27,45 @@ public sealed class PostHistory(PostReader posts, TimeProvider time)
     /// <summary>By the ids of both texts, because an edit from the other side of a partition can arrive between them.</summary>
     private readonly BoundedCache<(Guid Before, Guid After), string> _compared = new(MaxBytes, time);
 
-    /// <summary>The entries, latest first. The caller must check that the user can see them.</summary>
+    /// <summary>The original and its changes as the user can see them (<see cref="VersionAccess"/>), oldest first. The caller must check
+    /// that the user can see the post.</summary>
+    public async Task<List<PostChange>> ChangesAsync(PostView post, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        var (viewer, text) = (Viewer.Of(user), (await posts.OriginalAsync(post.Id, cancel))?.Body ?? "");
+        List<Revision> changes =
+        [
+            new(post.Id, post.Id, RevisionKind.Edit, post.AuthorId, post.Author, text, ""),
+            .. await posts.HistoryAsync(post.Id, cancel),
+        ];
+        var (hidden, past) = await database.ReadAsync(
+            c => (decisions.History(c, [post.Id], DecisionProperty.Version), PastAccess.Read(c, decisions, post.Topic, viewer)),
+            cancel
+        );
+        // The latest edit can be older than all changes that were read. Then the original must not count as the current version.
+        if (post.State.Edit is { } edit && !changes.Exists(change => change.Id == edit.Id))
+            changes.Insert(1, edit);
+        return VersionAccess.Filter(post, changes, new(hidden, post.AuthorId), past, viewer);
+    }
+
+    /// <summary>As <see cref="ChangesAsync"/>, latest first. Each text is compared with the one before it that the user can see.</summary>
     /// <param name="opened">An older edit whose changes the reader has opened.</param>
     /// <param name="cancel">Also checked before each comparison.</param>
-    public async Task<List<HistoryStep>> OfAsync(Guid post, Guid? opened, CancellationToken cancel)
+    public async Task<List<HistoryStep>> OfAsync(PostView post, ClaimsPrincipal user, Guid? opened, CancellationToken cancel)
     {
-        var before = (Id: post, Text: (await posts.OriginalAsync(post, cancel))?.Body ?? "");
-        var history = await posts.HistoryAsync(post, cancel);
+        (Guid Id, string Text)? before = null;
+        var history = await ChangesAsync(post, user, cancel);
         var steps = new List<HistoryStep>();
-        foreach (var revision in history)
+        foreach (var change in history)
         {
             cancel.ThrowIfCancellationRequested();
-            var isOpen = revision.Id == opened || history.Count - steps.Count <= OpenSteps;
-            steps.Add(new(revision, isOpen && revision.Body is { } body ? Compare(before, (revision.Id, body)) : null));
-            if (revision.Body is { } text)
-                before = (revision.Id, text);
+            if (change.Revision is not { Id: var id, Body: { } text })
+            {
+                steps.Add(new(change, null));
+                continue;
+            }
+            var isOpen = id == opened || (id != post.Id && history.Count - steps.Count <= OpenSteps);
+            steps.Add(new(change, isOpen ? Compare(before ?? (id, text), (id, text)) : null));
+            before = (id, text);
         }
         steps.Reverse();
         return steps;

@@ -62,7 +62,7 @@ public sealed class AlertReceivers(
         var found = new List<Administrator>();
         foreach (var account in await accounts.FindAsync(ids, cancel))
         {
-            if (account.BannedUntil > time.GetUtcNow())
+            if (Standings.Of(account, time.GetUtcNow()).IsExcluded())
                 continue;
             if ((await addresses.OfAsync(account.Id, cancel)).ConfirmedAddress is { } address && MailRules.Fault(address) is null)
                 found.Add(new(account.Name, address));

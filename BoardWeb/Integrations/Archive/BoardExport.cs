@@ -28,8 +28,9 @@ public sealed class BoardExport(BoardDatabase database, BoardImport boardImport,
 
     /// <param name="author">Exports only the data of this account; null exports everything.</param>
     /// <param name="begin">Called after the first query succeeded and before the first output.</param>
+    /// <param name="onlyShared">Leaves out private conversations also for one account.</param>
     /// <exception cref="DatabaseUnavailableException">The server did not answer after several attempts.</exception>
-    public async Task WriteAsync(Stream output, Guid? author, Action begin, CancellationToken cancel)
+    public async Task WriteAsync(Stream output, Guid? author, Action begin, CancellationToken cancel, bool onlyShared = false)
     {
         var ring = await ExportRetry.ReadAsync(() => boardImport.RingAsync(cancel), cancel);
         begin();
@@ -54,7 +55,7 @@ public sealed class BoardExport(BoardDatabase database, BoardImport boardImport,
             {
                 // Write a page only after it was read completely, because reading can be repeated.
                 var page = await ExportRetry.ReadAsync(
-                    () => database.ReadAsync(c => Page(c, kind, after, author, author is null && hasPrivatePlaces), cancel),
+                    () => database.ReadAsync(c => Page(c, kind, after, author, (author is null || onlyShared) && hasPrivatePlaces), cancel),
                     cancel
                 );
                 foreach (var content in page.Contents)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Dapper;
@@ -33,8 +34,9 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
     public const string End = "end";
 
     /// <param name="text">JSON objects, one per line.</param>
+    /// <param name="by">The administrator, for the log.</param>
     /// <exception cref="FormatException">The whole request was refused. The message is shown to the user.</exception>
-    public async Task<Imported> ImportAsync(ReadOnlyMemory<byte> text, CancellationToken cancel)
+    public async Task<Imported> ImportAsync(ReadOnlyMemory<byte> text, Guid by, CancellationToken cancel)
     {
         var (rows, refused) = (new Dictionary<(string, Guid), ImportedRow>(), new List<RefusedObject>());
         var (line, known) = (0, 0);
@@ -73,11 +75,23 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
         if (missing.Count == 0)
             return new(0, known, refused, null);
         var topics = await TopicsAsync(missing, cancel);
+        var told = await database.ReadAsync(c => ImportedAuthors.ToTell(database, c, missing, by, time.GetUtcNow()), cancel);
         // New ids must be higher than all imported ids. Otherwise an imported change would win.
         ids.Observe(missing.Max(r => r.Id));
-        var result = await writes.WriteAsync(new(next => [.. topics.Select(t => new NewImportNote(next(), t)), .. missing]));
+        var result = await writes.WriteAsync(
+            new(next =>
+                [
+                    .. topics.Select(t => new NewImportNote(next(), t)),
+                    .. told.Select(account => new NewDecision(next(), account, DecisionProperty.Imported, "", by, "")),
+                    .. NewRestriction.Of(writes, next, missing.Exists(HidesVersion) ? NewRestriction.Versions : null),
+                    .. missing,
+                ]
+            )
+        );
         return new(missing.Count, known, refused, result);
     }
+
+    private static bool HidesVersion(ImportedRow row) => row is { Table: "decision", Values: [_, DecisionProperty.Version, ..] };
 
     private ImportedRow Row(JsonElement item)
     {
@@ -96,6 +110,8 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
             var row = kind.Row(id, item);
             if (kind.SchemaStep > 1 && writes.WhyNotWritable(kind.SchemaStep) is { } why)
                 throw new RefusedException(why);
+            if (HidesVersion(row) && writes.WhyNotWritable(BoardSchema.RestrictionStep) is { } notYet)
+                throw new RefusedException(notYet);
             return writes.HidesPrivatePlaces || !kind.NeedsPrivatePlaces(row) ? row : throw new RefusedException(T["PrivateNotYet"]);
         }
         catch (FormatException e)

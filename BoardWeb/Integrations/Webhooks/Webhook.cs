@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.Node.Database;
 using Dapper;
@@ -46,7 +47,7 @@ public sealed record WebhookDelivery(Guid Id, Guid EventId, string Event, int At
 }
 
 /// <summary>Reads webhooks. The latest row of a webhook is valid.</summary>
-public sealed class WebhookReader(BoardDatabase database, Uuid7 ids)
+public sealed class WebhookReader(BoardDatabase database, Uuid7 ids, AccountCache accounts)
 {
     /// <summary>The maximum number of listed deliveries.</summary>
     public const int MaxShown = 50;
@@ -56,14 +57,10 @@ public sealed class WebhookReader(BoardDatabase database, Uuid7 ids)
 
     private static readonly string IsLatest = $"h.state <> '{WebhookState.Deleted}' AND {Folding.IsLatest("hook", "h", "hook_id")}";
 
-    public Task<List<Webhook>> AllAsync(CancellationToken cancel) =>
-        database.ReadAsync(c => Views(c.Query($"{Columns} WHERE {IsLatest} ORDER BY h.hook_id LIMIT 100")), cancel);
+    public Task<List<Webhook>> AllAsync(CancellationToken cancel) => ReadAsync("ORDER BY h.hook_id LIMIT 100", null, cancel);
 
-    public Task<Webhook?> FindAsync(Guid id, CancellationToken cancel) =>
-        database.ReadAsync(
-            c => Views(c.Query($"{Columns} WHERE h.hook_id = @id AND {IsLatest}", new { id = Ids.Bytes(id) })).FirstOrDefault(),
-            cancel
-        );
+    public async Task<Webhook?> FindAsync(Guid id, CancellationToken cancel) =>
+        (await ReadAsync("AND h.hook_id = @id", new { id = Ids.Bytes(id) }, cancel)).FirstOrDefault();
 
     /// <summary>The deliveries of a webhook, latest first.</summary>
     /// <param name="before">The id of the last delivery on the previous page; null for the first page.</param>
@@ -92,6 +89,31 @@ public sealed class WebhookReader(BoardDatabase database, Uuid7 ids)
                     .ToList(),
             cancel
         );
+
+    /// <summary>Webhooks get more than guests see. So one is off during the ban of somebody who turned it on or has changed it since.
+    /// Another administrator takes it over by turning it on.</summary>
+    private async Task<List<Webhook>> ReadAsync(string which, object? parameters, CancellationToken cancel)
+    {
+        var found = await database.ReadAsync(c => Views(c.Query($"{Columns} WHERE {IsLatest} {which}", parameters)), cancel);
+        if (!found.Exists(hook => hook.IsOn))
+            return found;
+        var editors = await database.ReadAsync(
+            c =>
+                c.Query<(byte[] Hook, byte[] Author)>(
+                    """
+                    SELECT DISTINCT e.hook_id, e.author_id FROM hook h JOIN hook e ON e.hook_id = h.hook_id AND e.id >= h.since_id
+                    WHERE h.id IN @on
+                    """,
+                    new { on = found.Where(hook => hook.IsOn).Select(hook => Ids.Bytes(hook.Version)) }
+                ),
+            cancel
+        );
+        var off = new HashSet<Guid>();
+        foreach (var (hook, author) in editors)
+            if (await accounts.IsExcludedAsync(Ids.Of(author), cancel))
+                off.Add(Ids.Of(hook));
+        return found.ConvertAll(hook => off.Contains(hook.Id) ? hook with { State = WebhookState.Off } : hook);
+    }
 
     private List<Webhook> Views(IEnumerable<dynamic> rows)
     {

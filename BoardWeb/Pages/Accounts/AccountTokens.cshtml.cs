@@ -10,7 +10,7 @@ namespace Connect.BoardWeb.Pages.Accounts;
 [RequiresRecentSignIn]
 public sealed class AccountTokensModel(
     AccountReader accounts,
-    Registration registration,
+    TokenCreation creation,
     AccountTokens tokens,
     Sessions sessions,
     PasswordConfirmation password,
@@ -64,7 +64,7 @@ public sealed class AccountTokensModel(
         if (ModelState.IsValid && await password.IsGivenAsync(this))
         {
             var scopes = TokenScopes.Of(Scopes)!.Until(Days == 0 ? null : time.GetUtcNow().AddDays(Days));
-            (NewToken, _, var result) = await registration.NewTokenAsync(Me!.Value, Label!, unlimited: false, scopes);
+            (NewToken, _, var result, _) = await creation.CreateAsync(User, Me!.Value, new(Label!, Unlimited: false, scopes), cancel);
             Remember(result);
             ModelState.Clear();
             (Label, Scopes) = (null, [TokenScopes.Reading]);

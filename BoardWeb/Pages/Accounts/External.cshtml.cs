@@ -61,7 +61,7 @@ public sealed class ExternalModel(
         if (!ModelState.IsValid)
             return FormWithErrors();
         var invitation = Request.Cookies[SignUpRules.Cookie];
-        if (rules.Fault(invitation) is { } refusal)
+        if (await rules.FaultAsync(invitation, cancel) is { } refusal)
             return Stopped(refusal, StatusCodes.Status403Forbidden);
         var result = await logins.SignUpAsync(Name!, invitation, who);
         if (result.Existing is not null)

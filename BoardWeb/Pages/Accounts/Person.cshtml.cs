@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Search;
@@ -19,7 +20,7 @@ public sealed class PersonModel(
     AvatarStorage avatarStorage,
     Avatars avatars,
     DecisionWriter decisionWriter,
-    PasswordResets resets,
+    NewMembers members,
     TimeProvider time,
     LastWrite lastWrite
 ) : BoardPage(lastWrite)
@@ -28,6 +29,9 @@ public sealed class PersonModel(
 
     [BindProperty]
     public int? Days { get; set; }
+
+    [BindProperty]
+    public int? ReadOnlyDays { get; set; }
 
     [BindProperty]
     public string? Role { get; set; }
@@ -48,7 +52,14 @@ public sealed class PersonModel(
     public DateTimeOffset? BannedUntil => Person.BannedUntil > time.GetUtcNow() ? Person.BannedUntil : null;
 
     /// <summary>The user signed up, and the reader can approve them.</summary>
-    public bool MayApprove => Identity.MayModerate(User) && SignUpRules.IsWaiting(Person);
+    public bool MayApprove =>
+        Identity.MayModerate(User) && Standing is BoardWeb.Accounts.Standing.Applicant or BoardWeb.Accounts.Standing.Refused;
+
+    /// <summary>Null except for the person and moderators.</summary>
+    public Standing? Standing { get; private set; }
+
+    /// <summary>Why the person cannot write; null if they can.</summary>
+    public string? StandingReason => Standings.WhyNotWrite(Person, time.GetUtcNow());
 
     /// <summary>The address of the picture; null if there is none.</summary>
     public string? Picture => avatars.AddressOf(Person.Id);
@@ -79,17 +90,15 @@ public sealed class PersonModel(
         return Partial("_PersonCard", this);
     }
 
-    /// <summary>Lets a new user write.</summary>
-    /// <param name="refuse">Not null if the user can only read from now on.</param>
+    /// <summary>Approves an applicant, also one who was refused.</summary>
+    /// <param name="refuse">Not null to refuse them instead.</param>
     public async Task<IActionResult> OnPostApproveAsync(string id, string? refuse, CancellationToken cancel)
     {
         if (Me is null)
             return Challenge();
         if (!await LoadAsync(id, cancel))
             return NotFound();
-        return MayApprove
-            ? await DecideAsync(() => [new(Person.Id, DecisionProperty.Role, refuse is null ? Roles.Member : Roles.Reader)])
-            : Refused();
+        return MayApprove ? await DecideAsync(() => [DecisionWriter.Admission(Person, approved: refuse is null)]) : Refused();
     }
 
     /// <summary>Removes the picture, if a moderator finds it unsuitable.</summary>
@@ -116,9 +125,28 @@ public sealed class PersonModel(
             return Refused();
         if (Days is not (>= 0 and <= 3652))
             ModelState.AddModelError(nameof(Days), T["BanLength"]);
+        else if (Days > 0 && await decisionWriter.LocksOutAsync(User, Person.Id, cancel))
+            ModelState.AddModelError(nameof(Days), T["BanLocksOut"]);
         return await DecideAsync(() =>
             Days == 0 && Person.Ban is null ? [] : [DecisionWriter.Ban(Person, Days == 0 ? null : time.GetUtcNow().AddDays(Days!.Value))]
         );
+    }
+
+    public async Task<IActionResult> OnPostReadOnlyAsync(string id, CancellationToken cancel)
+    {
+        if (Me is null)
+            return Challenge();
+        if (!await LoadAsync(id, cancel))
+            return NotFound();
+        if (!MayBan)
+            return Refused();
+        if (ReadOnlyDays is not (>= 0 and <= 3652))
+        {
+            ModelState.AddModelError(nameof(ReadOnlyDays), T["ReadOnlyLength"]);
+            return FormWithErrors();
+        }
+        DateTimeOffset? until = ReadOnlyDays == 0 ? null : time.GetUtcNow().AddDays(ReadOnlyDays.Value);
+        return await DecideAsync(() => until == Person.ReadOnlyUntil ? [] : [DecisionWriter.ReadOnly(Person, until)]);
     }
 
     public async Task<IActionResult> OnPostRoleAsync(string id, CancellationToken cancel)
@@ -136,7 +164,12 @@ public sealed class PersonModel(
         return await DecideAsync(() => Person.Role == Role ? [] : [new(Person.Id, DecisionProperty.Role, Role!)]);
     }
 
-    public async Task<IActionResult> OnPostResetAsync(string id, CancellationToken cancel)
+    public async Task<IActionResult> OnPostResetAsync(
+        string id,
+        [FromServices] PasswordResets resets,
+        [FromServices] AccessMails mails,
+        CancellationToken cancel
+    )
     {
         if (Me is not { } me)
             return Challenge();
@@ -147,6 +180,7 @@ public sealed class PersonModel(
         if (RequiresRecentSignInAttribute.Redirect(HttpContext) is { } again)
             return again;
         (Code, _) = await resets.MakeAsync(Person, me);
+        await mails.TellAsync(Person.Id, DecisionProperty.Reset, me);
         return Page();
     }
 
@@ -171,6 +205,8 @@ public sealed class PersonModel(
         if (found is not { } person)
             return false;
         Person = person;
+        if (IsMe || Identity.MayModerate(User))
+            Standing = await members.StandingOfAsync(person, cancel);
         return true;
     }
 }

@@ -18,7 +18,7 @@ public sealed class SignUpModel(
 ) : BoardPage(lastWrite)
 {
     /// <summary>Why this reader cannot sign up; null if they can.</summary>
-    public string? Closed => rules.Fault(Invitation);
+    public string? Closed { get; private set; }
 
     private string? Invitation => Request.Cookies[SignUpRules.Cookie];
 
@@ -31,9 +31,11 @@ public sealed class SignUpModel(
     [BindProperty(SupportsGet = true)]
     public string? ReturnUrl { get; set; }
 
+    public async Task OnGetAsync(CancellationToken cancel) => Closed = await rules.FaultAsync(Invitation, cancel);
+
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
-        if (Closed is { } closed)
+        if (await rules.FaultAsync(Invitation, cancel) is { } closed)
             return Refused(closed);
         Name = Name?.Trim();
         if (AccountName.Fault(Name) is { } name)

@@ -44,6 +44,12 @@ public sealed class ChannelSettingsModel(
     [BindProperty]
     public string? Reason { get; set; }
 
+    /// <summary>The user has confirmed that more people will read it.</summary>
+    [BindProperty]
+    public bool AllowMoreReaders { get; set; }
+
+    public bool AsksAboutReaders { get; private set; }
+
     public async Task<IActionResult> OnGetAsync(string slug, CancellationToken cancel)
     {
         if (!await LoadAsync(slug, cancel))
@@ -71,7 +77,8 @@ public sealed class ChannelSettingsModel(
         var (people, fault) = await channelPeople.FindAsync(ChannelPeople.Split(People), readers, cancel);
         if (fault is not null)
             ModelState.AddModelError(nameof(People), fault);
-        if (!ModelState.IsValid)
+        AsksAboutReaders = !AllowMoreReaders && readers < Channel.Audience;
+        if (!ModelState.IsValid || AsksAboutReaders)
             return FormWithErrors();
         var changes = DecisionWriter.ChangesOf(Channel, Title, Description ?? "", Place, Archived, readers, people: people);
         return changes.Count == 0

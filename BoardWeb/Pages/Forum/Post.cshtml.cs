@@ -130,6 +130,26 @@ public sealed class PostModel(
         return MayRestore ? Written(InTopic(), await deletion.RestoreAsync(Post, User)) : Refused();
     }
 
+    /// <param name="hide">An earlier version to hide.</param>
+    /// <param name="show">An earlier version that the user does not want to hide any more.</param>
+    public async Task<IActionResult> OnPostVersionAsync(
+        Guid id,
+        Guid? hide,
+        Guid? show,
+        [FromServices] VersionHiding hiding,
+        CancellationToken cancel
+    )
+    {
+        if (Me is null)
+            return Challenge();
+        if (!await LoadAsync(id, cancel))
+            return NotFound();
+        if ((hide ?? show) is not { } version)
+            return BadRequest();
+        var (result, refusal) = await hiding.HideAsync(User, Post, version, hide is not null, cancel);
+        return result is null ? Refused(refusal!.Reason) : Written($"/p/{id}?old=1#change-{version}", result);
+    }
+
     /// <param name="give">The name of a reaction to add.</param>
     /// <param name="take">The name of a reaction to remove.</param>
     /// <param name="toggle">The name of a reaction to add, or to remove if the user has already added it.</param>
@@ -166,13 +186,14 @@ public sealed class PostModel(
         if (Me is { } me)
             Mine = await reactions.MineAsync(id, me, cancel);
         if (PostPermissions.MaySeeHistory(post, User) && post.State.Latest != Guid.Empty)
-            History = await history.OfAsync(id, Change, cancel);
+            History = await history.OfAsync(post, User, Change, cancel);
         return true;
     }
 
     public static IHtmlContent Words(Revision revision) =>
         revision.Kind switch
         {
+            RevisionKind.Edit when revision.Id == revision.Post => T.Html("WrittenBy", revision.By),
             RevisionKind.Edit => T.Html("EditedBy", revision.By),
             RevisionKind.Delete when revision.Other is not null => T.Html("MovedByPerson", revision.By),
             RevisionKind.Delete => T.Html("DeletedByPerson", revision.By),

@@ -40,6 +40,12 @@ public sealed class TopicSettingsModel(TopicReader topics, ChannelReader channel
     [BindProperty]
     public string? Reason { get; set; }
 
+    /// <summary>The user has confirmed that more people will read it.</summary>
+    [BindProperty]
+    public bool AllowMoreReaders { get; set; }
+
+    public bool AsksAboutReaders { get; private set; }
+
     public async Task<IActionResult> OnGetAsync(Guid id, CancellationToken cancel)
     {
         if (!await LoadAsync(id, cancel))
@@ -58,15 +64,11 @@ public sealed class TopicSettingsModel(TopicReader topics, ChannelReader channel
             ModelState.AddModelError(nameof(Channel), T["NoSuchChannel"]);
         if (Audiences.Fault(Audience, User) is { } audience)
             ModelState.AddModelError(nameof(Audience), audience);
-        if (!ModelState.IsValid)
+        TopicChanges wanted = moderates ? new(Title ?? "", Locked, Pinned, Hidden, Channel, Audiences.Named(Audience)) : new(Title ?? "");
+        AsksAboutReaders = !AllowMoreReaders && await editing.AddsReadersAsync(Topic, wanted, cancel);
+        if (!ModelState.IsValid || AsksAboutReaders)
             return FormWithErrors();
-        var edited = await editing.ChangeAsync(
-            User,
-            Topic,
-            moderates ? new(Title ?? "", Locked, Pinned, Hidden, Channel, Audiences.Named(Audience)) : new(Title ?? ""),
-            Reason,
-            cancel
-        );
+        var edited = await editing.ChangeAsync(User, Topic, wanted, Reason, cancel);
         return edited.Refusal is { } refusal ? Refused(refusal) : Written($"/t/{Topic.Id}", edited.Write);
     }
 

@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Web;
@@ -44,6 +45,17 @@ public sealed class ModerationLogModel(DecisionReader decisions, LastWrite lastW
                 about,
                 DateTimeOffset.TryParse(until, out var at) ? Times.Format(at) : until
             ),
+            (DecisionProperty.ReadOnly, "") => T.Html("Log.WritesAgain", about),
+            (DecisionProperty.ReadOnly, var until) when DateTimeOffset.TryParse(until, out var end) => T.Html(
+                "Log.ReadOnly",
+                about,
+                Times.Format(end)
+            ),
+            (DecisionProperty.Refused, _) => T.Html("Log.Refused", about),
+            (DecisionProperty.Token or DecisionProperty.ProgramToken, _) => T.Html("Log.Token", about),
+            (DecisionProperty.Imported, _) => T.Html("Log.Imported", about),
+            (DecisionProperty.Version, [HiddenVersions.Hides, ..]) => T.Html("Log.VersionHidden", about),
+            (DecisionProperty.Version, _) => T.Html("Log.VersionShown", about),
             (DecisionProperty.Avatar, "") => T.Html("Log.AvatarRemoved", about),
             (DecisionProperty.Avatar, _) => T.Html("Log.AvatarChanged", about),
             (DecisionProperty.Reset, _) => T.Html("Log.Reset", about),

@@ -27,6 +27,9 @@ public static class NotificationKind
     /// <summary>A moderator changed a post or topic of the user.</summary>
     public const string Decision = "decision";
 
+    /// <summary>See <see cref="AccountNotices"/>. The topic and the post of such a notification are the empty id.</summary>
+    public const string Account = "account";
+
     /// <summary>An earlier request got the user's seat of a ride; the ride was cancelled. The topic of such a notification is the channel,
     /// and its post is the request.</summary>
     public const string SeatLost = "seat-lost",
@@ -62,7 +65,13 @@ public sealed record Notification(
     public DateTimeOffset At => Uuid7.TimeOf(Id);
 
     /// <summary>The page that it leads to.</summary>
-    public string Address => Ride is null ? PostAddress : $"/c/{Topic:N}/rides/{Uri.EscapeDataString(Ride)}";
+    public string Address =>
+        this switch
+        {
+            { Kind: NotificationKind.Account } => AccountNotices.AddressOf(Decision!),
+            { Ride: { } ride } => $"/c/{Topic:N}/rides/{Uri.EscapeDataString(ride)}",
+            _ => PostAddress,
+        };
 
     /// <summary>The id of the ride that it is about; null for other kinds.</summary>
     public string? Ride { get; init; }
@@ -77,6 +86,7 @@ public sealed record Notification(
         Kind switch
         {
             NotificationKind.Reply => T["NotifiedReply", By],
+            NotificationKind.Account => AccountNotices.TextOf(Decision!.Property, By),
             NotificationKind.SeatLost => T["NotifiedSeatLost"],
             NotificationKind.RideCancelled => T["NotifiedRideCancelled"],
             NotificationKind.Mention => T["NotifiedMention", By],
@@ -225,10 +235,20 @@ public sealed class NotificationReader(
             AND {ValidId.Is("r.up_to")})
         """;
 
+    /// <summary><see cref="AccountNotices"/>, with the columns and parameters of <see cref="Addressed"/>.</summary>
+    private static string OfAccount(string before, int limit) =>
+        $"""
+            SELECT d.id, d.id, d.subject_id, d.subject_id, d.author_id, '{NotificationKind.Account}', NULL, 1, 1, d.id <= {SeenUpTo}
+            FROM decision d WHERE {AccountNotices.IsMine} {before} ORDER BY d.id DESC LIMIT {limit}
+            """;
+
+    private static readonly string NewOfAccount = $"FROM decision d WHERE {AccountNotices.IsMine} AND d.id > {SeenUpTo}";
+
     /// <summary>The topic of each new notification; null if the user need not belong to its audience.</summary>
     private static readonly string New = $"""
         SELECT IF(x.closing, NULL, x.topic_id) FROM ({Addressed("", MaxNew)}) x WHERE x.shown AND NOT x.seen
         UNION ALL SELECT y.topic_id FROM ({Followed}) y WHERE NOT y.seen
+        UNION ALL (SELECT NULL {NewOfAccount} LIMIT {MaxNew})
         """;
 
     /// <summary>True if a user has a new notification of reactions to their post. It includes later reactions.</summary>
@@ -241,6 +261,10 @@ public sealed class NotificationReader(
             """,
             new { post = Ids.Bytes(post), me = Ids.Bytes(author) }
         ) > 0;
+
+    /// <summary>True if the user has not seen all of their <see cref="AccountNotices"/>.</summary>
+    public Task<bool> HasNewOfAccountAsync(ClaimsPrincipal user, CancellationToken cancel) =>
+        database.ReadAsync(c => c.ExecuteScalar<bool>($"SELECT EXISTS (SELECT 1 {NewOfAccount})", Parameters(user)), cancel);
 
     /// <summary>The number of new notifications, at most <see cref="MaxNew"/>.</summary>
     public async Task<int> CountAsync(ClaimsPrincipal user, CancellationToken cancel)
@@ -277,7 +301,7 @@ public sealed class NotificationReader(
         var (decided, titles, reactors) = await database.ReadAsync(
             c =>
             {
-                var (decisions, titles) = Decided(c, [.. page.Where(p => p.Kind == NotificationKind.Decision)]);
+                var (decisions, titles) = Decided(c, [.. page.Where(p => p.Kind is NotificationKind.Decision or NotificationKind.Account)]);
                 List<Guid> reacted = [.. page.Where(p => p.Kind == NotificationKind.Reaction).Select(p => p.Post)];
                 return (decisions, titles, Reactions.OthersOf(c, reacted, Identity.AccountOf(user)!.Value));
             },
@@ -298,6 +322,11 @@ public sealed class NotificationReader(
             var topic = visible.GetValueOrDefault(found.Topic);
             if (found.Ride is { } ride)
                 items.Add(new(found.Id, found.Kind, found.Topic, T["ChannelTab.rides"], found.Post, null, 1, !found.Seen) { Ride = ride });
+            else if (found.Kind == NotificationKind.Account)
+            {
+                if (decided.TryGetValue(found.Id, out var notice))
+                    items.Add(new(found.Id, found.Kind, Guid.Empty, T["YourAccount"], Guid.Empty, notice.By, 1, !found.Seen, notice));
+            }
             else if (found.Kind == NotificationKind.Decision)
             {
                 if (
@@ -363,9 +392,10 @@ public sealed class NotificationReader(
         var parameters = new DynamicParameters(Parameters(user));
         if (after is { } cursor)
             parameters.Add("after", Ids.Bytes(cursor));
-        var condition = (after is null ? "" : "AND id < @after") + (withReactions ? "" : $" AND kind <> '{NotificationKind.Reaction}'");
+        var before = after is null ? "" : "AND id < @after";
+        var condition = before + (withReactions ? "" : $" AND kind <> '{NotificationKind.Reaction}'");
         var found = connection
-            .Query(Addressed(condition, limit + 1), parameters)
+            .Query($"{Addressed(condition, limit + 1)} UNION ALL ({OfAccount(before, limit + 1)})", parameters)
             .Select(r => new Candidate(
                 Ids.Of((byte[])r.id),
                 (string)r.kind,

@@ -1,0 +1,125 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Net.Http.Json;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Integrations.Mail;
+using Connect.BoardWeb.Tests.Pages;
+using Connect.BoardWeb.Tests.Stage;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Access;
+
+/// <summary>What administrators can do in the name of other people, and who learns of it.</summary>
+[Collection<OnAccessBoards>]
+public sealed class ActingForOthersTests(AccessBoards boards)
+{
+    [Theory]
+    [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
+    public async Task Tokens_reset_codes_and_imports_are_logged_and_told(string engine)
+    {
+        var board = await boards.OnAsync(engine);
+        var person = await board.PersonAsync();
+        var address = $"{PageTests.Unique()}@reader.example";
+        await board.WriteAsync(id => new NewMailAddress(id, person.Id, address, true));
+        var (topic, _) = await board.TopicAsync("general", "Hello");
+        await board.CallAsync("POST tokens", new { account = person.Name.ToUpperInvariant() });
+        await board.CallAsync($"POST accounts/{person.Id}/reset");
+        for (var batch = 0; batch < 2; batch++)
+        {
+            var post = new
+            {
+                type = "post",
+                id = Guid.CreateVersion7(DateTimeOffset.UtcNow.AddDays(-1)),
+                topic,
+                author = person.Id,
+                body = "forged",
+            };
+            await board.CallAsync("POST import", JsonContent.Create(post, new MediaTypeHeaderValue("application/jsonl")));
+        }
+
+        var log = (await board.CallAsync("GET decisions?limit=3"))["items"]!.AsArray();
+        Assert.Equal(["imported", "reset", "token"], log.Select(entry => (string?)entry!["property"]));
+        Assert.All(log, entry => Assert.Equal((person.Id, "administrator"), ((Guid)entry!["subject"]!, (string?)entry["by"])));
+        var user = Identity.Of(await board.AccountAsync(person.Name), "test", DateTimeOffset.UtcNow);
+        Assert.Equal(3, await board.Node.Service<BoardWeb.Reading.Notifications.NotificationReader>().CountAsync(user, default));
+        Assert.Collection(
+            (await person.Browser.GoAsync("/notifications")).QuerySelectorAll(".notified .title"),
+            told => Assert.Equal("administrator imported content in your name", told.TextContent),
+            told => Assert.StartsWith("administrator created a code that resets your password", told.TextContent),
+            told => Assert.Equal("administrator created an API token for your account", told.TextContent)
+        );
+        await board.Mails.WaitAsync(address, "API token");
+        await board.Mails.WaitAsync(address, "resets your password");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_token_for_a_person_and_those_it_creates_open_no_conversation_and_no_session(bool ofEarlierRelease)
+    {
+        var board = await boards.OnAsync();
+        var (ann, ben) = (await board.PersonAsync(), await board.PersonAsync());
+        var file = await board.CallAsync("POST files?name=confidential.txt", new StringContent(ann.Name), ann.Token);
+        var (topic, _) = await board.ConversationAsync(ben, $"confidential {file["markdown"]}", ann.Token);
+        var given = ofEarlierRelease ? ApiTokens.New() : await TokenAsync(board, new { account = ann.Name });
+        if (ofEarlierRelease)
+            await board.WriteAsync(id => new NewApiToken(id, ann.Id, ApiTokens.HashOf(given), "old", false));
+        foreach (
+            var token in new[]
+            {
+                given,
+                await TokenAsync(board, new { }, given),
+                await TokenAsync(board, new { scopes = TokenScopes.All }, given),
+            }
+        )
+        {
+            await board.TopicAsync("general", "It can post", token);
+            Assert.Equal(HttpStatusCode.NotFound, await board.StatusAsync($"GET topics/{topic}/posts", by: token));
+            Assert.Equal(
+                HttpStatusCode.Forbidden,
+                await board.StatusAsync("PUT mail/address", new { address = "other@reader.example" }, token)
+            );
+            Assert.Null((await board.Browser().SignInAsync(ann.Name, token)).QuerySelector(".me"));
+            Assert.DoesNotContain("confidential", await board.TextAsync("GET account/export", by: token));
+            Assert.DoesNotContain("confidential", await board.TextAsync("GET files", by: token));
+        }
+        Assert.Contains("confidential", await board.TextAsync("GET account/export", by: ann.Token));
+    }
+
+    [Fact]
+    public async Task The_token_of_a_program_opens_its_conversations_until_a_person_takes_the_account()
+    {
+        var board = await boards.OnAsync();
+        var account = $"Program {PageTests.Unique()}";
+        var token = await TokenAsync(board, new { account });
+        var read = $"GET topics/{(await board.ConversationAsync(await board.PersonAsync(), "Hello", token)).Topic}";
+        Assert.Equal(HttpStatusCode.OK, await board.StatusAsync(read, by: await TokenAsync(board, new { account })));
+
+        await board.Browser().SignInAsync(account, token);
+        Assert.Equal(HttpStatusCode.NotFound, await board.StatusAsync(read, by: await TokenAsync(board, new { account })));
+        Assert.Equal(HttpStatusCode.OK, await board.StatusAsync(read, by: token));
+
+        await board
+            .Node.Service<Registration>()
+            .SetPasswordAsync((await board.AccountAsync(account)).Id, PlainBrowser.Password, false, default);
+        Assert.Equal(HttpStatusCode.NotFound, await board.StatusAsync(read, by: token));
+    }
+
+    [Fact]
+    public async Task Only_tokens_of_programs_outlast_the_role_of_their_creator()
+    {
+        var board = await boards.OnAsync();
+        var (admin, member) = (await board.PersonAsync(Roles.Administrator), await board.PersonAsync());
+        var ofPerson = await TokenAsync(board, new { account = member.Name, scopes = TokenScopes.All }, admin.Token);
+        var ofProgram = await TokenAsync(board, new { account = $"Program {PageTests.Unique()}", scopes = TokenScopes.All }, admin.Token);
+        Assert.Equal(HttpStatusCode.OK, await board.StatusAsync("GET channels", by: ofPerson));
+        await board.CallAsync($"PUT accounts/{admin.Id}/role", new { role = Roles.Member });
+        Assert.Equal(HttpStatusCode.Unauthorized, await board.StatusAsync("GET channels", by: ofPerson));
+        Assert.Equal(HttpStatusCode.OK, await board.StatusAsync("GET channels", by: ofProgram));
+    }
+
+    private static async Task<string> TokenAsync(AccessBoard board, object body, string? by = null) =>
+        (string)(await board.CallAsync("POST tokens", body, by))["token"]!;
+}

@@ -1,0 +1,85 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.Node.Database;
+using Dapper;
+
+namespace Connect.BoardWeb.Accounts;
+
+/// <summary>
+/// Tells the accounts of people from those of programs. A token that an administrator created for a person is delegated: it acts for the
+/// person, but opens no private conversation and no way to sign in. Imported rows prove nothing here, because administrators write them.
+/// </summary>
+internal static class Delegation
+{
+    /// <summary>An SQL condition for the account <c>a</c>. Removed methods count, so that removing them opens nothing.</summary>
+    private const string HasSignInMethod = """
+        (EXISTS (SELECT 1 FROM login_key k WHERE k.account_id = a.id) OR EXISTS (SELECT 1 FROM passkey k WHERE k.account_id = a.id)
+          OR EXISTS (SELECT 1 FROM external_login k WHERE k.account_id = a.id))
+        """;
+
+    /// <summary>The account <c>a</c> was created with the ring, and its token is its password.</summary>
+    private static readonly string IsFounder = $"""
+        EXISTS (SELECT 1 FROM decision f WHERE f.subject_id = a.id AND f.property = '{DecisionProperty.Role}'
+          AND f.value = '{Roles.Administrator}' AND f.author_id = a.id AND f.node <> {ImportedRow.Origin})
+        """;
+
+    /// <summary>The decision <c>d</c> records who created a token.</summary>
+    private static readonly string IsAboutToken =
+        $"d.property IN ('{DecisionProperty.Token}', '{DecisionProperty.ProgramToken}') AND d.node <> {ImportedRow.Origin}";
+
+    /// <summary>Who created a token, and whether it is delegated; null until the log entry has arrived.</summary>
+    public static (Guid Giver, bool IsDelegated)? Of(BoardDatabase database, DbConnection connection, Guid account, Guid token)
+    {
+        var (giver, property) = connection.QueryFirstOrDefault<(byte[]?, string)>(
+            $"""
+            SELECT d.author_id, d.property FROM decision d
+            WHERE d.subject_id = @account AND {IsAboutToken} AND d.value = @token AND {ValidId.Is("d.id")} ORDER BY d.id LIMIT 1
+            """,
+            new { account = Ids.Bytes(account), token = DecisionProperty.IdText(token) }
+        );
+        if (giver is null)
+            return null;
+        return (Ids.Of(giver), IsOfPerson(database, connection, account, property == DecisionProperty.Token ? token : Guid.Empty));
+    }
+
+    /// <param name="sessionsBefore">Sessions count up to this id. A token must not lock itself out by being used as a password.</param>
+    public static bool IsOfPerson(BoardDatabase database, DbConnection connection, Guid account, Guid sessionsBefore) =>
+        connection.ExecuteScalar<bool>(
+            $"SELECT COUNT(*) FROM account a WHERE a.id = @id AND {IsPerson(database, connection)}",
+            new { id = Ids.Bytes(account), before = Ids.Bytes(sessionsBefore) }
+        );
+
+    /// <summary><see cref="IsOfPerson"/> as an SQL condition for the account <c>a</c>, with the sessions up to <c>@before</c>.</summary>
+    public static string IsPerson(BoardDatabase database, DbConnection connection) =>
+        $"({HasSignInMethod} OR {IsFounder} OR {HasSession(database, connection)})";
+
+    /// <summary>People can create only tokens with scopes. So one without them comes from an administrator, also if an earlier release has
+    /// not recorded that.</summary>
+    public static bool HasOnlyScopedTokens(DbConnection connection, Guid account) =>
+        connection.ExecuteScalar<bool>(
+            $"SELECT COUNT(*) FROM account a WHERE a.id = @id AND {HasSignInMethod} AND NOT {IsFounder}",
+            new { id = Ids.Bytes(account) }
+        );
+
+    /// <summary>The accounts whose sessions can have begun with a token from this administrator as the password.</summary>
+    public static List<Guid> SignedInThrough(BoardDatabase database, DbConnection connection, Guid giver) =>
+        [
+            .. connection
+                .Query<byte[]>(
+                    $"""
+                    SELECT DISTINCT a.id FROM decision d JOIN account a ON a.id = d.subject_id
+                    WHERE {IsAboutToken} AND d.author_id = @giver AND a.id <> @giver
+                      AND NOT {HasSignInMethod} AND NOT {IsFounder} AND {HasSession(database, connection)}
+                    """,
+                    new { giver = Ids.Bytes(giver), before = Ids.Bytes(Guid.AllBitsSet) }
+                )
+                .Select(Ids.Of),
+        ];
+
+    private static string HasSession(BoardDatabase database, DbConnection connection) =>
+        database.HasTable(connection, "begun_session")
+            ? "EXISTS (SELECT 1 FROM begun_session s WHERE s.account_id = a.id AND s.id < @before)"
+            : "FALSE";
+}

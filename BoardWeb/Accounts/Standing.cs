@@ -1,0 +1,91 @@
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Languages;
+
+namespace Connect.BoardWeb.Accounts;
+
+/// <summary>How far a person belongs to the board. Their role counts only as far as their standing allows.</summary>
+public enum Standing
+{
+    /// <summary>Waits for approval. Reads what guests read, and messages to them.</summary>
+    Applicant,
+
+    /// <summary>Was not approved. Reads what guests read, the reason, and their own data.</summary>
+    Refused,
+
+    /// <summary>A member to whom the limits for new members apply.</summary>
+    Newcomer,
+
+    Member,
+
+    /// <summary>A member who cannot write: for a time, or because of the role <see cref="Roles.Reader"/>.</summary>
+    ReadOnly,
+
+    /// <summary>Reads as little as <see cref="Refused"/>. What they handed out does not work during the ban.</summary>
+    Banned,
+}
+
+/// <summary>Decides the standing of a person, and what follows from it. It must be the only type that does.</summary>
+public static class Standings
+{
+    /// <param name="isNew">The limits for new members apply. Finding out needs a count of posts. Checks of permissions leave it out,
+    /// because newcomers have those of members.</param>
+    public static Standing Of(AccountView account, DateTimeOffset now, bool isNew = false)
+    {
+        if (account.BannedUntil > now)
+            return Standing.Banned;
+        if (RefusalOf(account) is not null)
+            return Standing.Refused;
+        if (IsApplication(account.State[DecisionProperty.Role]))
+            return Standing.Applicant;
+        if (account.Role == Roles.Reader || account.ReadOnlyUntil > now)
+            return Standing.ReadOnly;
+        return isNew ? Standing.Newcomer : Standing.Member;
+    }
+
+    /// <summary>The person reads what is for members.</summary>
+    public static bool IsMember(this Standing standing) => standing is Standing.Newcomer or Standing.Member or Standing.ReadOnly;
+
+    /// <summary>The person reads no more than guests do, except their own data.</summary>
+    public static bool IsExcluded(this Standing standing) => standing is Standing.Refused or Standing.Banned;
+
+    /// <summary>The role whose permissions the account has now.</summary>
+    public static string RoleOf(AccountView account, DateTimeOffset now) => Of(account, now).IsMember() ? account.Role : Roles.Reader;
+
+    /// <summary>The name in the API.</summary>
+    public static string NameOf(Standing standing) => standing == Standing.ReadOnly ? "read-only" : standing.ToString().ToLowerInvariant();
+
+    /// <summary>Why the account cannot write, as a message for its user; null if it can.</summary>
+    public static string? WhyNotWrite(AccountView account, DateTimeOffset now) =>
+        Of(account, now) switch
+        {
+            Standing.Banned when account.Ban is { Reason: { Length: > 0 } reason } => T[
+                "BannedBecause",
+                Times.Format(account.BannedUntil!.Value),
+                reason
+            ],
+            Standing.Banned => T["Banned", Times.Format(account.BannedUntil!.Value)],
+            Standing.Refused => WithReason(T["NotApproved"], RefusalOf(account)),
+            Standing.Applicant => T["WaitsForApproval"],
+            Standing.ReadOnly when account.Role == Roles.Reader => T["ReadsOnly"],
+            Standing.ReadOnly => WithReason(
+                T["ReadsOnlyUntil", Times.Format(account.ReadOnlyUntil!.Value)],
+                account.State[DecisionProperty.ReadOnly]
+            ),
+            _ => null,
+        };
+
+    /// <summary>An application is stored as the role of a reader who chose it.</summary>
+    private static bool IsApplication(Decision? role) => role is { Value: Roles.Reader } && role.ById == role.Subject;
+
+    private static Decision? RefusalOf(AccountView account)
+    {
+        var role = account.State[DecisionProperty.Role];
+        if (account.State[DecisionProperty.Refused] is { } refusal && !(role?.Id > refusal.Id))
+            return refusal;
+        // Releases before schema step 12 refuse an applicant by confirming the role of a reader.
+        return account.RoleHistory is [var first, _, ..] all && IsApplication(first) && all.All(d => d.Value == Roles.Reader) ? role : null;
+    }
+
+    private static string WithReason(string text, Decision? decision) =>
+        decision is { Reason: { Length: > 0 } reason } ? T["WithReason", text, reason] : text;
+}

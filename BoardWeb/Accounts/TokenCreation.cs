@@ -1,0 +1,59 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+
+namespace Connect.BoardWeb.Accounts;
+
+/// <summary>What a new token can do.</summary>
+/// <param name="Scopes">Null for all permissions of the account.</param>
+public sealed record TokenRequest(string Label, bool Unlimited, TokenScopes? Scopes);
+
+/// <param name="Logged">The log entry if the token does not come from the account's owner; else null.</param>
+public sealed record CreatedToken(string Token, Guid Id, WriteResult Result, NewDecision? Logged);
+
+/// <summary>Creates API tokens, and logs each one that does not come from the owner of its account.</summary>
+public sealed class TokenCreation(AccountReader accounts, WriteBatcher writes)
+{
+    /// <summary>Creates a token for the account with this name. The account is created if it does not exist.</summary>
+    public async Task<CreatedToken> CreateAsync(ClaimsPrincipal user, string name, TokenRequest wanted, CancellationToken cancel)
+    {
+        if (await accounts.NamedAsync(name, cancel) is [var account, ..])
+            return await CreateAsync(user, account.Id, wanted, cancel);
+        var token = new Token(wanted, Identity.ActorOf(user, null), DecisionProperty.ProgramToken);
+        var result = await writes.WriteAsync(Registration.New(name, token.Rows));
+        return result.Existing is { } existing ? await CreateAsync(user, existing, wanted, cancel) : token.Saved(result);
+    }
+
+    /// <summary>Creates a token for an existing account. A token from an administrator passes its origin on to those it creates.</summary>
+    public async Task<CreatedToken> CreateAsync(ClaimsPrincipal user, Guid account, TokenRequest wanted, CancellationToken cancel)
+    {
+        var isOwner = Identity.AccountOf(user) == account && !Identity.IsDelegated(user);
+        var token = isOwner
+            ? new Token(wanted, Identity.GiverOf(user), DecisionProperty.ProgramToken)
+            : new Token(wanted, Identity.ActorOf(user, account), DecisionProperty.Token);
+        var restricts = !isOwner && await accounts.IsOfPersonAsync(account, cancel) ? NewRestriction.Tokens : null;
+        return token.Saved(
+            await writes.WriteAsync(new(next => [.. token.Rows(next, account), .. NewRestriction.Of(writes, next, restricts)]))
+        );
+    }
+
+    private sealed class Token(TokenRequest wanted, Guid? giver, string property)
+    {
+        private readonly string _secret = ApiTokens.New(wanted.Scopes, isGiven: giver is not null);
+        private Guid _id;
+        private NewDecision? _logged;
+
+        public List<NewRow> Rows(Func<Guid> next, Guid account)
+        {
+            _id = next();
+            List<NewRow> rows = [new NewApiToken(_id, account, ApiTokens.HashOf(_secret), wanted.Label, wanted.Unlimited)];
+            if (wanted.Scopes is { } scopes)
+                rows.Add(new NewApiTokenGrant(next(), _id, string.Join(' ', scopes.Entries)));
+            if (giver is { } by)
+                rows.Add(_logged = new(next(), account, property, DecisionProperty.IdText(_id), by, ""));
+            return rows;
+        }
+
+        public CreatedToken Saved(WriteResult result) => new(_secret, _id, result, _logged);
+    }
+}

@@ -1,0 +1,92 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.Node.Database;
+using Dapper;
+
+namespace Connect.BoardWeb.Forum.Access;
+
+/// <summary>When a topic was open to a reader, with the standing and role that they have today. It is computed from the log of decisions,
+/// so it also holds for rows of earlier releases and of imports. Points in time are ids.</summary>
+internal sealed class PastAccess
+{
+    /// <summary>The first participants are saved with the first post, but get later ids. 1 s.</summary>
+    private static readonly TimeSpan OneWrite = TimeSpan.FromSeconds(1);
+
+    /// <summary>From which id on the topic was open or closed to the reader, oldest first. It is closed before the first.</summary>
+    private readonly List<(Guid From, bool IsOpen)> _steps = [];
+
+    /// <summary>The first post if the topic is a private conversation.</summary>
+    private Guid? _opening;
+
+    /// <summary>The reader is a moderator, and this is no conversation that is closed to moderators.</summary>
+    public bool Moderates { get; private set; }
+
+    public static PastAccess Read(DbConnection connection, DecisionReader decisions, Guid topic, Viewer viewer)
+    {
+        var past = new PastAccess();
+        var opened = Ids.OrNull(
+            connection.ExecuteScalar<byte[]?>("SELECT channel_id FROM topic WHERE id = @id", new { id = Ids.Bytes(topic) })
+        );
+        if (opened == Conversations.Channel)
+            past.ReadConversation(connection, topic, viewer);
+        else if (opened is { } channel)
+            past.ReadTopic(connection, decisions, topic, channel, viewer);
+        return past;
+    }
+
+    /// <summary>True if the topic was open to the reader all the time from one id to another.</summary>
+    public bool WasOpen(Guid from, Guid to)
+    {
+        if (from == _opening)
+            from = new[] { Uuid7.LowestAt(Uuid7.TimeOf(from) + OneWrite), to }.Min();
+        return _steps.FindLast(step => step.From <= from).IsOpen
+            && !_steps.Exists(step => step.From > from && step.From < to && !step.IsOpen);
+    }
+
+    private void ReadConversation(DbConnection connection, Guid topic, Viewer viewer)
+    {
+        _opening = FirstPost.Of(connection, topic);
+        var rows = connection.Query<(byte[] Id, byte[] Account, bool Present)>(
+            $"SELECT id, account_id, present FROM participant WHERE topic_id = @topic AND {ValidId.Is("id")} ORDER BY id",
+            new { topic = Ids.Bytes(topic) }
+        );
+        foreach (var (id, account, present) in rows)
+            if (Ids.Of(account) == viewer.Participant)
+                _steps.Add((Ids.Of(id), present));
+            else if (Ids.Of(account) == Conversations.Moderators)
+                Moderates = present && viewer.IsModerator;
+    }
+
+    private void ReadTopic(DbConnection connection, DecisionReader decisions, Guid topic, Guid opened, Viewer viewer)
+    {
+        Moderates = viewer.IsModerator;
+        var named = NamedPeople.PropertyOf(viewer.Account ?? Guid.Empty);
+        var ofTopic = decisions.History(
+            connection,
+            [topic],
+            DecisionProperty.Channel,
+            DecisionProperty.TopicAudience,
+            DecisionProperty.Hidden
+        );
+        var channels = ofTopic.Where(d => d.Property == DecisionProperty.Channel).Select(d => DecisionProperty.ChannelOf(d.Value, opened));
+        var ofChannels = decisions.History(connection, channels.Append(opened), DecisionProperty.ChannelAudience, named);
+        var state = new Dictionary<(Guid, string), string>();
+        _steps.Add((Guid.Empty, true));
+        foreach (var decision in ofTopic.Concat(ofChannels).OrderBy(d => d.Id))
+        {
+            state[(decision.Subject, decision.Property)] = decision.Value;
+            var channel = DecisionProperty.ChannelOf(Value(topic, DecisionProperty.Channel), opened);
+            var readers = new ChannelAudience(
+                Audiences.Of(Value(channel, DecisionProperty.ChannelAudience)),
+                NamedPeople.Of([Value(channel, named)])
+            );
+            var isHidden = Value(topic, DecisionProperty.Hidden) == DecisionProperty.Yes;
+            var own = isHidden ? Audience.Moderators : Audiences.Of(Value(topic, DecisionProperty.TopicAudience));
+            _steps.Add((decision.Id, readers.Narrowed(own).Includes(viewer)));
+        }
+
+        string Value(Guid subject, string property) => state.GetValueOrDefault((subject, property), "");
+    }
+}

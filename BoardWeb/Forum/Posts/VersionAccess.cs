@@ -1,0 +1,45 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Access;
+
+namespace Connect.BoardWeb.Forum.Posts;
+
+/// <summary>The original text of a post or one of its changes, as one reader can see it.</summary>
+/// <param name="Revision">Without the text and the reason if they are hidden from the reader. The original is an edit with the id of the
+/// post.</param>
+/// <param name="IsHidden">The text is hidden from this reader, or from everybody except its author and moderators.</param>
+/// <param name="HiddenByReader">What the reader has chosen in <see cref="HiddenVersions"/>; null if they have no choice.</param>
+public sealed record PostChange(Revision Revision, bool IsHidden, bool? HiddenByReader);
+
+/// <summary>
+/// Decides who sees the earlier versions of a post. Moderators see all, and authors those that they wrote. Others see a version if the
+/// topic was open to them for as long as it was the current one, nobody has hidden it, and no moderator has edited or moved the post since.
+/// </summary>
+internal static class VersionAccess
+{
+    /// <param name="changes">The original and the latest changes, oldest first.</param>
+    public static List<PostChange> Filter(PostView post, List<Revision> changes, HiddenVersions hidden, PastAccess past, Viewer viewer)
+    {
+        var isAuthor = viewer.Account == post.AuthorId;
+        var moderated = changes.FindLastIndex(r => r.Other is not null || (r.Kind == RevisionKind.Edit && r.ById != post.AuthorId));
+        // A moderator's edit can be among the changes that were not read.
+        if (changes.Count > PostReader.MaxHistory)
+            moderated = Math.Max(moderated, 1);
+        return [.. changes.Select(Filtered)];
+
+        PostChange Filtered(Revision change, int at)
+        {
+            var isOwn = past.Moderates || (isAuthor && change.ById == post.AuthorId);
+            var next = change.Kind == RevisionKind.Edit ? changes.Skip(at + 1).FirstOrDefault(r => r.Kind == RevisionKind.Edit) : null;
+            var wasOpen = past.WasOpen(change.Id, (next ?? change).Id) && !IsFromOtherTopic(changes, at);
+            if (next is null)
+                return new(isOwn || wasOpen ? change : change with { Reason = "" }, false, null);
+            var isHidden = at < moderated || !wasOpen || hidden.Contains(change.Id);
+            bool? choice = isAuthor || past.Moderates ? hidden.Contains(change.Id, isAuthor) : null;
+            return new(isOwn || !isHidden ? change : change with { Body = null, Reason = "" }, isHidden, choice);
+        }
+    }
+
+    /// <summary>A post that is moved back brings its latest edit along, which was written for other readers.</summary>
+    private static bool IsFromOtherTopic(List<Revision> changes, int at) =>
+        at >= 2 && changes[at - 1].Kind == RevisionKind.Restore && changes[at - 2] is { Kind: RevisionKind.Delete, Other: not null };
+}

@@ -1,0 +1,53 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation;
+
+namespace Connect.BoardWeb.Publishing;
+
+/// <summary>Hides earlier versions of a post, for its author and moderators.</summary>
+public sealed class VersionHiding(PostHistory history, DecisionReader log, DecisionWriter decisions)
+{
+    /// <summary>After this many choices about one post, hiding cannot be undone any more, because its history reads all of them.</summary>
+    private const int MaxChoices = 500;
+
+    /// <param name="version">The id of an edit, or that of the post for its original text.</param>
+    /// <param name="hidden">False undoes it.</param>
+    /// <returns>The result of the write, or why nothing was changed.</returns>
+    public async Task<(WriteResult? Result, Refusal? Refusal)> HideAsync(
+        ClaimsPrincipal user,
+        PostView post,
+        Guid version,
+        bool hidden,
+        CancellationToken cancel
+    )
+    {
+        if (Identity.AccountOf(user) != post.AuthorId && !Identity.MayModerate(user))
+            return (null, new(StatusCodes.Status403Forbidden, T["OnlyAuthorAndModerators"]));
+        if (post.IsErased)
+            return (null, new(StatusCodes.Status403Forbidden, T["PostErasedForever"]));
+        if (version == (post.State.Edit?.Id ?? post.Id))
+            return (null, new(StatusCodes.Status409Conflict, T["VersionIsCurrent"]));
+        if (
+            (await history.ChangesAsync(post, user, cancel)).Find(c => c.Revision.Id == version)
+            is not { Revision.Kind: RevisionKind.Edit } found
+        )
+            return (null, new(StatusCodes.Status404NotFound, T["VersionNotFound"]));
+        if (found.HiddenByReader is null)
+            return (null, new(StatusCodes.Status403Forbidden, T["OnlyAuthorAndModerators"]));
+        if (found.HiddenByReader == hidden)
+            return !hidden && found.IsHidden
+                ? (null, new(StatusCodes.Status409Conflict, T["VersionStaysHidden"]))
+                : (WriteResult.Unchanged, null);
+        if (!hidden && (await log.HistoryAsync(post.Id, DecisionProperty.Version, cancel)).Count >= MaxChoices)
+            return (null, new(StatusCodes.Status409Conflict, T["VersionChosenTooOften", MaxChoices]));
+        var change = new Change(post.Id, DecisionProperty.Version, HiddenVersions.ValueOf(version, hidden))
+        {
+            Restricts = NewRestriction.Versions,
+        };
+        return (await decisions.DecideAsync(user, null, [change]), null);
+    }
+}
