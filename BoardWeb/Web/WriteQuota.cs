@@ -64,7 +64,7 @@ public sealed class WriteQuota(Func<HttpContext, LimitedClient?> clientOf, TimeP
 
     /// <summary>A photo counts like the largest file, because it is stored smaller. Only calls of galleries keep the original.</summary>
     private static long MaxStoredBytes(HttpContext context) =>
-        context.GetEndpoint()?.Metadata.GetMetadata<GalleryCallAttribute>() is null
+        context.GetEndpoint() is not null && GalleryCallAttribute.Of(context) is null
             ? (long)FileRules.MaxBytes * Math.Max(1, context.Features.Get<IFormFeature>()?.Form?.Files.Count ?? 0)
             : long.MaxValue;
 }
