@@ -43,7 +43,7 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions)
                     c,
                     c.Query(
                         $"{Columns} WHERE f.author_id = @author {(before is null ? "" : "AND f.id < @before")} "
-                            + (user.HasClaim("delegated", "1") && database.HasPrivatePlaces(c) ? $"AND NOT {WasInConversation} " : "")
+                            + (Identity.IsDelegated(user) && database.HasPrivatePlaces(c) ? $"AND NOT {WasInConversation} " : "")
                             + $"ORDER BY f.id DESC LIMIT {limit}",
                         new { author = Ids.Bytes(Identity.AccountOf(user)!.Value), before = Ids.Bytes(before ?? Guid.Empty) }
                     )

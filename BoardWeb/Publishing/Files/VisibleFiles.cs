@@ -55,7 +55,7 @@ public sealed class VisibleFiles(
             return file with { IsForEverybody = true };
         var wasInConversation = places.Ever.Any(place => table.ChannelOf(place) == Conversations.Channel);
         var isSeen =
-            (viewer.Account == file.AuthorId && !(wasInConversation && user.HasClaim("delegated", "1")))
+            (viewer.Account == file.AuthorId && !(wasInConversation && Identity.IsDelegated(user)))
             || places.Showing.Any(topic => table.IsSeenBy(viewer, topic))
             || (viewer.IsModerator && await IsModeratedAsync(places.Ever, table, user, cancel))
             || await display.ShowsAsync(file, places.Ever, user, cancel);
