@@ -44,6 +44,7 @@ internal static class ApiDescription
                         },
                     };
                     document.Security = [new() { [new(TokenScheme, document)] = [] }];
+                    FormerSchemaNames.AddTo(document);
                     return Task.CompletedTask;
                 }
             );
