@@ -1,0 +1,133 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Security.Cryptography;
+using System.Text.Json;
+using Connect.BoardWeb.Tests.Pages;
+using Connect.BoardWeb.Tests.Stage;
+using Connect.Cli;
+using Connect.Cli.Backup;
+using Connect.Cli.Output;
+using Connect.Node.Security;
+using Connect.Node.Settings;
+using OtpNet;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Compatibility;
+
+/// <summary>What a release offered still exists, and what it stored still opens.</summary>
+public sealed class CompatibilityTests(MariaDbStage stage)
+{
+    /// <summary>Fields of answers that depend on the ring or on the design of pages.</summary>
+    private static readonly string[] NotStored = ["node", "serverId", "position", "html"];
+
+    public static TheoryData<string, Engine> Releases { get; } =
+        new()
+        {
+            new TheoryDataRow<string, Engine>("e8f6dad4", Engine.MariaDB),
+            new TheoryDataRow<string, Engine>("e8f6dad4", Engine.MySQL).WithTrait("Run", "all"),
+        };
+
+    [Theory]
+    [InlineData("b7e6d78c")] // only the names of schemas that the next release lacks
+    [InlineData("e8f6dad4")]
+    public async Task Every_interface_of_a_release_still_exists(string commit)
+    {
+        var offered = await File.ReadAllLinesAsync(new StoredRelease(commit).InterfacesFile);
+        Assert.NotEmpty(offered);
+        AssertNothingMissing(offered, await Interfaces.ListAsync(stage));
+    }
+
+    [Theory, MemberData(nameof(Releases))]
+    public async Task The_backup_of_a_release_is_restored_whole_and_its_people_sign_in(string commit, Engine engine)
+    {
+        var release = new StoredRelease(commit);
+        var backup = BackupFile.Open(release.BackupFile, commit, StoredRelease.Passphrase, default);
+        Assert.DoesNotContain(backup.Header.Tables, table => table.Rows == 0);
+        await using var server = await Server.StartAsync(engine);
+        var settings = BoardNode.SettingsFor(server, "n1", server.Folder);
+
+        // It compares the digest of every table with the one that the release computed.
+        await new RestoredBoard(backup, settings.Cluster, ClusterKeys.Load(settings.KeyFile)).FillAsync(
+            new("n1", settings.Database, new("tester", "Aa1_tester")),
+            default
+        );
+
+        await using var node = await BoardNode.StartAsync(server, "n1");
+        await node.ReadyAsync();
+        var board = release.Board;
+        await AssertWholeAsync(release, node, board.Token);
+        using var member = new PlainBrowser(node.Url);
+        await member.SignInAsync(board.Member, PlainBrowser.Password);
+        await member.SendAsync("#second-factor", ("Code", new Totp(Base32Encoding.ToBytes(board.SecondFactor)).ComputeTotp()));
+        Assert.Contains(
+            RecordedBoard.PrivateText,
+            (await member.GoAsync($"/t/{board.Conversation}")).Body!.TextContent,
+            StringComparison.Ordinal
+        );
+        await member.GoAsync($"/t/{board.PrivateTopic}");
+        Assert.Equal(HttpStatusCode.NotFound, member.Status);
+    }
+
+    [Theory, MemberData(nameof(Releases))]
+    public async Task The_export_of_a_release_is_imported_whole(string commit, Engine engine)
+    {
+        var release = new StoredRelease(commit);
+        await using var server = await Server.StartAsync(engine);
+        var token = await BoardNode.CreateRingAsync(server);
+        await using var node = await BoardNode.StartAsync(server, "n1");
+        await node.ReadyAsync();
+        using var output = new StringWriter();
+
+        var code = await CommandLine.RunAsync(
+            ["import", release.ExportFile, "--board", node.Url, "--token-file", Path.Combine(server.Folder, "token")],
+            output,
+            output
+        );
+
+        Assert.True(code == ExitCodes.Done, output.ToString());
+        await AssertWholeAsync(release, node, token);
+    }
+
+    private static async Task AssertWholeAsync(StoredRelease release, BoardNode node, string token)
+    {
+        var board = release.Board;
+        using var admin = node.Client(token);
+        using var guest = node.Client();
+        AssertNothingMissing(
+            Exported(await File.ReadAllTextAsync(release.ExportFile)),
+            Exported(await admin.GetStringAsync("/api/v1/export"))
+        );
+        foreach (var (address, answer) in board.Answers)
+            AssertNothingMissing(Values(address, answer), Values(address, await admin.GetFromJsonAsync<JsonElement>(address)));
+        foreach (var (address, hash) in board.Files)
+            Assert.Equal(hash, Convert.ToHexString(SHA256.HashData(await guest.GetByteArrayAsync(address))));
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync($"/t/{board.PrivateTopic}")).StatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, (await admin.GetAsync($"/api/v1/topics/{board.Conversation}/posts")).StatusCode);
+    }
+
+    private static void AssertNothingMissing(IEnumerable<string> released, IEnumerable<string> today)
+    {
+        var missing = released.Except(today).ToList();
+        Assert.True(missing.Count == 0, $"The release had these, and they are missing now:\n{string.Join('\n', missing)}");
+    }
+
+    /// <summary>The values of all objects. The first and the last line describe the export itself.</summary>
+    private static IEnumerable<string> Exported(string export) =>
+        export
+            .TrimEnd()
+            .Split('\n')[1..^1]
+            .Select(line => JsonElement.Parse(line))
+            .SelectMany(item => Values($"{item.GetProperty("type")} {item.GetProperty("id")}", item));
+
+    private static IEnumerable<string> Values(string path, JsonElement json) =>
+        json.ValueKind switch
+        {
+            JsonValueKind.Object => json.EnumerateObject()
+                .Where(f => !NotStored.Contains(f.Name))
+                .SelectMany(f => Values($"{path}.{f.Name}", f.Value)),
+            JsonValueKind.Array => json.EnumerateArray()
+                .SelectMany((item, i) => Values($"{path}[{i}]", item))
+                .Append($"{path} has {json.GetArrayLength()} items"),
+            _ => [$"{path} = {json}"],
+        };
+}
