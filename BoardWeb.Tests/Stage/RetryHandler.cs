@@ -1,11 +1,13 @@
 using System.Diagnostics;
 using System.Net;
+using System.Resources;
+using Connect.BoardWeb.Languages;
 
 namespace Connect.BoardWeb.Tests.Stage;
 
 /// <summary>
-/// Sends a request again if the board answered 503. On a busy machine, a board refuses requests for a moment, because its database server
-/// or its daemon answered too late. Tests that expect a 503 do not use this handler.
+/// Sends a request again if the board says that a part of its node was late, which every test must expect on a busy machine.
+/// The log names each repetition. Every other 503 reaches the test. Tests that cause a delay themselves do not use this handler.
 /// </summary>
 internal sealed class RetryHandler(HttpMessageHandler inner) : DelegatingHandler(inner)
 {
@@ -13,30 +15,43 @@ internal sealed class RetryHandler(HttpMessageHandler inner) : DelegatingHandler
     private static readonly TimeSpan RetryFor = TimeSpan.FromSeconds(30),
         Pause = TimeSpan.FromMilliseconds(250);
 
+    private static readonly ResourceManager Resources = new(typeof(Texts));
+
+    private static readonly string[] Late =
+    [
+        .. TextsOf("DatabaseSlow", "NodeDaemonSilent", "NodeJustStarted", "Drawing.Loading", "SearchTooSlow"),
+        "has not opened its search index yet",
+        "did not answer within", // a late heartbeat stops writes
+    ];
+
+    /// <summary>Only forms are repeated after this, because they have a key against saving twice.</summary>
+    private static readonly string[] MayBeSaved = TextsOf("OutcomeUnknown");
+
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var began = Stopwatch.GetTimestamp();
         while (true)
         {
             var answer = await base.SendAsync(request, cancellationToken);
-            if (
-                answer.StatusCode != HttpStatusCode.ServiceUnavailable
-                || IsExpected(request.RequestUri!.AbsolutePath)
-                || Stopwatch.GetElapsedTime(began) > RetryFor
-                || await MayBeSavedAsync(answer, cancellationToken)
-            )
+            if (Stopwatch.GetElapsedTime(began) > RetryFor || await WhatWasLateAsync(answer, cancellationToken) is not { } delay)
                 return answer;
+            Console.WriteLine($"REPEATED: {request.Method} {request.RequestUri!.AbsolutePath}: {delay}");
             answer.Dispose();
             await Task.Delay(Pause, cancellationToken);
         }
     }
 
-    /// <summary>These addresses answer 503 to say that the board is not ready, or to show an error page.</summary>
-    private static bool IsExpected(string path) =>
-        path.StartsWith("/health/", StringComparison.Ordinal) || path.StartsWith("/error/", StringComparison.Ordinal);
+    /// <summary>The reason that the board gave; null for any other answer.</summary>
+    private static async Task<string?> WhatWasLateAsync(HttpResponseMessage answer, CancellationToken cancel)
+    {
+        var isHealthCheck = answer.RequestMessage!.RequestUri!.AbsolutePath.StartsWith("/health/", StringComparison.Ordinal);
+        if (answer.StatusCode != HttpStatusCode.ServiceUnavailable || isHealthCheck)
+            return null;
+        var text = WebUtility.HtmlDecode(await answer.Content.ReadAsStringAsync(cancel));
+        var reasons = answer.Content.Headers.ContentType?.MediaType == "text/html" ? Late.Concat(MayBeSaved) : Late;
+        return reasons.FirstOrDefault(reason => text.Contains(reason, StringComparison.Ordinal));
+    }
 
-    /// <summary>A second attempt could save the same post twice. Pages send a key with their forms, so it is safe for them.</summary>
-    private static async Task<bool> MayBeSavedAsync(HttpResponseMessage answer, CancellationToken cancel) =>
-        answer.Content.Headers.ContentType?.MediaType == "application/problem+json"
-        && (await answer.Content.ReadAsStringAsync(cancel)).Contains("not known whether this was saved", StringComparison.Ordinal);
+    private static string[] TextsOf(params string[] keys) =>
+        [.. keys.SelectMany(key => Language.All.Select(language => Resources.GetString(key, language)!))];
 }
