@@ -34,7 +34,7 @@ public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : 
     public async Task A_killed_upgrade_continues_and_all_nodes_go_back_if_the_release_fails_on_one()
     {
         var before = await VersionsAsync();
-        var release = await FolderAsync("0.2.1");
+        var release = await ReleaseOfThisBuildAsync(_releases, "0.2.1");
         await using var users = await Users.StartAsync(ring, PostsPerSecond);
         await KillUpgradeAtAsync("Waiting for n2 to start", release);
         await Eventually.IsTrueAsync(async () => (await ReportAsync("n1")).HeldBy is null, deadline: Deadline);
@@ -58,7 +58,7 @@ public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : 
     [Fact]
     public async Task Four_nodes_are_upgraded_and_go_back_without_a_failed_request()
     {
-        var (before, release) = (await VersionsAsync(), await FolderAsync("0.2.0"));
+        var (before, release) = (await VersionsAsync(), await ReleaseOfThisBuildAsync(_releases, "0.2.0"));
         await using var users = await Users.StartAsync(ring, PostsPerSecond);
         Assert.Equal(ExitCodes.Done, (await UpgradeAsync(release)).Code);
         Assert.All(await VersionsAsync(), version => Assert.Equal("0.2.0", version));
@@ -74,26 +74,26 @@ public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : 
         using var process = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardError = true })!;
         try
         {
-            await ReadUntilAsync("Draining n1");
+            await ReadUntilAsync(process, "Draining n1", output);
             using var error = new StringWriter();
             Assert.Equal(ExitCodes.Failed, await CommandLine.RunAsync(arguments[1..], error, error));
             Assert.Contains($"An upgrade by {OperatorName.OfThisProcess} is running", error.ToString(), StringComparison.Ordinal);
-            await ReadUntilAsync(step);
+            await ReadUntilAsync(process, step, output);
         }
         finally
         {
             process.Kill();
         }
+    }
 
-        async Task ReadUntilAsync(string wanted)
+    internal static async Task ReadUntilAsync(Process process, string wanted, ITestOutputHelper output)
+    {
+        string? line;
+        do
         {
-            string? line;
-            do
-            {
-                line = await process.StandardError.ReadLineAsync().WaitAsync(Deadline);
-                output.WriteLine(line ?? throw new InvalidOperationException($"The upgrade has ended before '{wanted}'."));
-            } while (!line.EndsWith(wanted, StringComparison.Ordinal));
-        }
+            line = await process.StandardError.ReadLineAsync().WaitAsync(Deadline);
+            output.WriteLine(line ?? throw new InvalidOperationException($"The upgrade has ended before '{wanted}'."));
+        } while (!line.EndsWith(wanted, StringComparison.Ordinal));
     }
 
     private async Task<(int Code, JsonNode Result)> UpgradeAsync(params string[] arguments)
@@ -110,11 +110,12 @@ public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : 
     private async Task<string[]> VersionsAsync() => [.. (await Task.WhenAll(ring.Names.Select(ReportAsync))).Select(node => node.Version)];
 
     /// <summary>A folder with the programs, like <c>opt/connect</c> in the archive.</summary>
-    private async Task<string> FolderAsync(string version)
+    internal static async Task<string> ReleaseOfThisBuildAsync(TemporaryFolder parent, string version)
     {
-        var (folder, built) = (_releases.At("opt/connect"), Programs.Find());
+        var (folder, built) = (parent.At("opt/connect"), Programs.Find());
         Directory.CreateDirectory(folder);
         await RunAsync("cp", "-r", $"{Path.GetDirectoryName(built.Cli)}/.", $"{Path.GetDirectoryName(built.Board)}/.", folder);
+        await RunAsync("cp", "-r", Path.Combine(Programs.Repository, "config"), folder);
         await File.WriteAllTextAsync(Path.Combine(folder, ReleaseVersion.FileName), version + "\n");
         return folder;
     }
@@ -162,7 +163,10 @@ public sealed class UpgradeStories(RingOfFour ring, ITestOutputHelper output) : 
             Assert.NotEmpty(_saved);
             await ring.HealthyAsync();
             foreach (var node in ring.Names)
-                await Eventually.IsTrueAsync(async () => !_saved.Except((await ring.PostsOnAsync(node)).Values).Any());
+                await Eventually.RowsAsync(
+                    async () => !_saved.Except((await ring.PostsOnAsync(node)).Values).Any(),
+                    () => $"{node} lacks posts"
+                );
             await ring.EqualAsync();
         }
 

@@ -50,6 +50,14 @@ internal sealed partial class Visitor : IDisposable
     public async Task<bool> IsSignedInAsync(string board) =>
         (await _http.GetStringAsync(board + "/", Cancel)).Contains(_name, StringComparison.Ordinal);
 
+    /// <summary>Whether a page has this text. False also if there is no such page for this visitor.</summary>
+    public async Task<bool> SeesAsync(string url, string text)
+    {
+        using var page = await _http.GetAsync(url, Cancel);
+        Assert.True(page.StatusCode is HttpStatusCode.OK or HttpStatusCode.NotFound, $"{url}: {page.StatusCode}");
+        return (await page.Content.ReadAsStringAsync(Cancel)).Contains(text, StringComparison.Ordinal);
+    }
+
     public void Dispose() => _http.Dispose();
 
     private static string Of(string input, string attribute) => Regex.Match(input, $"{attribute}=\"([^\"]*)\"").Groups[1].Value;

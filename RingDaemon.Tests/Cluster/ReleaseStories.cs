@@ -1,0 +1,187 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Connect.Cli.Local;
+using Connect.Cli.Output;
+using Connect.Node.Ring;
+using Connect.Node.Settings;
+using Connect.RingDaemon.Replication;
+using Connect.RingDaemon.Tests.Local;
+
+namespace Connect.RingDaemon.Tests.Cluster;
+
+/// <summary>Upgrades a ring from the real programs of the last release to those of this build.</summary>
+[Trait("Run", "all"), Trait("Needs", "idle machine")]
+public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
+{
+    private const string Commit = "e8f6dad4",
+        NewVersion = "0.2.0",
+        Secret = "Only for its readers";
+
+    private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(20);
+
+    private readonly OwnRing _ring = new(Engine.MariaDB, nodes: 3);
+    private readonly TemporaryFolder _build = new();
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false });
+    private readonly Visitor _reader = new(),
+        _outsider = new();
+    private readonly List<string> _privateTopics = [];
+    private string _programToken = "";
+
+    public async ValueTask DisposeAsync()
+    {
+        await _ring.DisposeAsync();
+        foreach (var part in new IDisposable[] { _build, _http, _reader, _outsider })
+            part.Dispose();
+    }
+
+    [Fact]
+    public async Task A_ring_of_the_last_release_is_upgraded_under_posts_and_goes_back_until_it_has_a_new_restriction()
+    {
+        var old = (await RunAsync(ExitCodes.Done, Path.Combine(Programs.Repository, "scripts/get-release"), Commit)).Trim();
+        var (oldVersion, build) = (ReleaseVersion.In(old)!, await UpgradeStories.ReleaseOfThisBuildAsync(_build, NewVersion));
+        await ConnectAsync(old, ExitCodes.Done, "up", "--detach", "--engine", "mariadb", "--port", $"{_ring.Port}");
+        _ring.Attach();
+        await _reader.SignUpAsync(_ring.BoardOf("n1"), "Annabel");
+        await _outsider.SignUpAsync(_ring.BoardOf("n1"), "Bartholomew");
+        var program = await _ring.AcknowledgedAsync(_ring.BoardOf("n1"), "/api/v1/tokens", new { account = "A program", label = "old" });
+        _programToken = (string)program["token"]!;
+        await using var posts = new SteadyPosts(_ring, postsPerSecond: 2);
+        await CheckAsync(oldVersion, oldVersion, oldVersion);
+
+        await UpgradeFirstNodeAsync(old, build);
+        await CheckAsync(NewVersion, oldVersion, oldVersion);
+        await ConnectAsync(old, ExitCodes.Done, "checksum");
+        await ConnectAsync(build, ExitCodes.Done, "checksum");
+
+        await ConnectAsync(old, ExitCodes.Done, "upgrade");
+        await CheckAsync(NewVersion, NewVersion, NewVersion);
+
+        await ConnectAsync(build, ExitCodes.Done, "upgrade", old);
+        await CheckAsync(oldVersion, oldVersion, oldVersion);
+
+        await ConnectAsync(old, ExitCodes.Done, "upgrade", build);
+        await posts.StopAsync();
+        await _ring.EverywhereAsync();
+        await BanAsync("Bartholomew");
+        await _ring.EqualAsync();
+        Assert.Contains("restrictions", await ConnectAsync(build, ExitCodes.Failed, "upgrade", old), StringComparison.Ordinal);
+        Assert.All(await ReportsAsync(), node => Assert.Equal(NewVersion, node.Version));
+    }
+
+    /// <summary>Kills the command after the first node, so that the releases stay mixed.</summary>
+    private async Task UpgradeFirstNodeAsync(string programs, string release)
+    {
+        string[] arguments = [Programs.In(programs).Cli, "upgrade", release, "--data", _ring.Folder];
+        using var process = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardError = true })!;
+        try
+        {
+            await UpgradeStories.ReadUntilAsync(process, "Draining n2", output);
+        }
+        finally
+        {
+            process.Kill();
+        }
+        await Eventually.IsTrueAsync(async () => (await ReportsAsync()).All(node => node.HeldBy is null), pause: TimeSpan.FromSeconds(1));
+    }
+
+    /// <summary>Adds private places through the first and the last node. Then every node must have all rows, know all people, and show
+    /// each private place to its reader only.</summary>
+    private async Task CheckAsync(params string[] versions)
+    {
+        Assert.Equal(versions, (await ReportsAsync()).Select(node => node.Version));
+        await _ring.UntilAsync(status => status.Healthy, "a healthy ring");
+        var before = _ring.AcknowledgedPosts;
+        await Eventually.IsTrueAsync(() => _ring.AcknowledgedPosts > before + 5, () => "Posts do not go on.");
+        await _ring.EverywhereAsync();
+        await AddPrivatePlacesAsync(_ring.BoardOf("n1"));
+        await AddPrivatePlacesAsync(_ring.BoardOf("n3"));
+        foreach (var node in _ring.Names)
+        {
+            var board = _ring.BoardOf(node);
+            using var returning = new Visitor();
+            await returning.SignInAsync(board, "Annabel");
+            Assert.True(await _outsider.IsSignedInAsync(board), $"{node} does not accept the cookie");
+            foreach (var topic in _privateTopics)
+            {
+                await Eventually.RowsAsync(() => _reader.SeesAsync($"{board}/t/{topic}", Secret), () => $"{node} does not show {topic}");
+                Assert.False(await _outsider.SeesAsync($"{board}/t/{topic}", Secret), $"{node} shows {topic} to an outsider");
+                Assert.Equal(
+                    HttpStatusCode.NotFound,
+                    await StatusAsync(new(HttpMethod.Get, $"{board}/api/v1/topics/{topic}/posts"), _programToken)
+                );
+            }
+            foreach (var list in new[] { "/", "/messages", "/search?q=readers" })
+                Assert.False(await _outsider.SeesAsync(board + list, "Only for its"), $"{list} on {node} shows a private topic");
+            var comparison = await _ring.CompareAsync(node);
+            Assert.True(comparison.Equal, DaemonJson.Write(comparison).ToJsonString());
+        }
+    }
+
+    private async Task AddPrivatePlacesAsync(string board)
+    {
+        string[] people = ["Annabel"];
+        var slug = $"private-{_privateTopics.Count}";
+        await _ring.AcknowledgedAsync(
+            board,
+            "/api/v1/channels",
+            new
+            {
+                slug,
+                title = slug,
+                audience = "people",
+                people,
+            }
+        );
+        JsonNode[] topics =
+        [
+            await _ring.AcknowledgedAsync(board, $"/api/v1/channels/{slug}/topics", new { title = Secret, body = Secret }),
+            await _ring.AcknowledgedAsync(
+                board,
+                "/api/v1/conversations",
+                new
+                {
+                    to = people,
+                    title = Secret,
+                    body = Secret,
+                }
+            ),
+        ];
+        _privateTopics.AddRange(topics.Select(topic => (string)topic["id"]!));
+    }
+
+    private async Task BanAsync(string name)
+    {
+        var account = Guid.Parse(
+            (await _ring.Administrator("n1").ScalarAsync<string>($"SELECT HEX(id) FROM account WHERE name = '{name}'"))!
+        );
+        var ban = JsonContent.Create(new { until = DateTimeOffset.UtcNow.AddDays(1), reason = "Spam" });
+        var status = await StatusAsync(
+            new(HttpMethod.Put, $"{_ring.BoardOf("n1")}/api/v1/accounts/{account}/ban") { Content = ban },
+            SecretFile.Read(_ring.Local.Folder.TokenFile).Trim()
+        );
+        Assert.InRange((int)status, 200, 202);
+    }
+
+    private async Task<HttpStatusCode> StatusAsync(HttpRequestMessage request, string token)
+    {
+        request.Headers.Authorization = new("Bearer", token);
+        using var answer = await _http.SendAsync(request);
+        return answer.StatusCode;
+    }
+
+    private Task<UpgradeReport[]> ReportsAsync() =>
+        Task.WhenAll(_ring.Names.Select(node => _ring.AskDaemonAsync<UpgradeReport>(HttpMethod.Get, node, "/v1/upgrade")));
+
+    private Task<string> ConnectAsync(string programs, int exitCode, params string[] arguments) =>
+        RunAsync(exitCode, ["dotnet", Programs.In(programs).Cli, .. arguments, "--data", _ring.Folder]);
+
+    private async Task<string> RunAsync(int exitCode, params string[] command)
+    {
+        var result = await Tool.RunAsync(command, Deadline, default);
+        output.WriteLine($"{string.Join(' ', command)}\n{result.Output}");
+        Assert.True(result.ExitCode == exitCode, $"Exit code {result.ExitCode}: {result.Output}");
+        return result.Output;
+    }
+}
