@@ -7,7 +7,7 @@ public sealed class EventLoopTests
 {
     /// <summary>A loop that is stuck must not take the memory of the machine with it.</summary>
     [Fact]
-    public async Task A_stuck_loop_keeps_4096_events_drops_the_rest_and_says_so()
+    public async Task A_stuck_loop_keeps_4096_repeated_events_and_every_completion()
     {
         var log = new Counting();
         var loop = new EventLoop(log);
@@ -22,13 +22,17 @@ public sealed class EventLoopTests
         var running = Task.Run(() => loop.RunAsync(stop.Token));
         await begun.Task.WaitAsync(TimeSpan.FromMinutes(2));
         for (var i = 0; i < 5000; i++)
-            loop.Post(() => Interlocked.Increment(ref handled));
+            loop.PostRepeated(() => Interlocked.Increment(ref handled));
         Assert.Equal(5000 - 4096, log.Errors);
+        var ended = new List<string>();
+        loop.RunInBackground(Task.FromResult("done"), ended.Add);
+        loop.RunInBackground(Task.FromException(new IOException()), () => { }, () => ended.Add("failed"));
         stuck.Set();
         var all = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref handled) == 4096, TimeSpan.FromMinutes(2)), $"{handled} were handled");
-        loop.Post(all.SetResult); // there is room again
+        loop.PostRepeated(all.SetResult); // there is room again
         await all.Task.WaitAsync(TimeSpan.FromMinutes(2));
+        Assert.Equal(["done", "failed"], ended);
         await stop.CancelAsync();
         await running;
     }

@@ -9,11 +9,10 @@ namespace Connect.RingDaemon.Daemon;
 /// </summary>
 public sealed partial class EventLoop(ILogger log)
 {
-    /// <summary>The maximum number of waiting events. If there are more, the loop is stuck. New events are then dropped and
-    /// logged.</summary>
+    /// <summary>If so many events wait, the loop is stuck, and events that repeat are dropped.</summary>
     private const int MaxWaiting = 4096;
 
-    private readonly Channel<Action> _inbox = Channel.CreateBounded<Action>(new BoundedChannelOptions(MaxWaiting) { SingleReader = true });
+    private readonly Channel<Action> _inbox = Channel.CreateUnbounded<Action>();
     private CancellationToken _stopping;
 
     /// <summary>Handles events until <paramref name="stop"/> is cancelled.</summary>
@@ -33,10 +32,15 @@ public sealed partial class EventLoop(ILogger log)
         }
     }
 
-    /// <summary>Adds an event. Never waits.</summary>
-    public void Post(Action handle)
+    /// <summary>Adds an event that happens once: a change, or the end of an action. It is never dropped. Never waits.</summary>
+    public void Post(Action handle) => _inbox.Writer.TryWrite(handle);
+
+    /// <summary>Adds an event that a timer will send again. Only these could fill the memory while the loop is stuck.</summary>
+    public void PostRepeated(Action handle)
     {
-        if (!_inbox.Writer.TryWrite(handle))
+        if (_inbox.Reader.Count < MaxWaiting)
+            Post(handle);
+        else
             Log.InboxFull(log, MaxWaiting);
     }
 
@@ -107,7 +111,7 @@ public sealed partial class EventLoop(ILogger log)
         [LoggerMessage(109, LogLevel.Error, "A task of the daemon failed unexpectedly")]
         public static partial void Unexpected(ILogger logger, Exception e);
 
-        [LoggerMessage(104, LogLevel.Error, "More than {Most} events are waiting; one was dropped")]
+        [LoggerMessage(104, LogLevel.Error, "More than {Most} events are waiting; one that repeats was dropped")]
         public static partial void InboxFull(ILogger logger, int most);
 
         [LoggerMessage(105, LogLevel.Error, "An event could not be handled")]

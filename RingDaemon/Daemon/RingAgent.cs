@@ -62,11 +62,11 @@ public sealed partial class RingAgent(
     public void ServerWasClosed() => Enqueue(new AgentInput.WritesChanged(Open: false, Done: true));
 
     /// <summary>Must be called if this node lacks too much of what other nodes wrote. It then catches up before it serves again.</summary>
-    public void FallBehind(string why) => Enqueue(new AgentInput.TooFarBehind(why));
+    public void FallBehind(string why) => Repeat(new AgentInput.TooFarBehind(why));
 
     /// <summary>Do not use these members as a source for a few seconds (<see cref="RingTimings.ObjectionHolds"/>), unless there is no
     /// other.</summary>
-    public void Avoid(IReadOnlyCollection<string> members, string why) => Enqueue(new AgentInput.Lagging(members, why));
+    public void Avoid(IReadOnlyCollection<string> members, string why) => Repeat(new AgentInput.Lagging(members, why));
 
     /// <summary>Must be called after a request of an operator was stored.</summary>
     public void RequestsChanged() => Enqueue(new AgentInput.RequestsChanged(state.Requests.Current));
@@ -118,8 +118,8 @@ public sealed partial class RingAgent(
             while (await timer.WaitForNextTickAsync(stop))
             {
                 if (Interlocked.Exchange(ref _written, null) is { } wrote)
-                    Enqueue(wrote);
-                Enqueue(new AgentInput.Tick());
+                    Repeat(wrote);
+                Repeat(new AgentInput.Tick());
             }
         }
         catch (OperationCanceledException)
@@ -150,7 +150,7 @@ public sealed partial class RingAgent(
             {
                 var asked = Now;
                 await own.LookAsync(stop);
-                Enqueue(new AgentInput.ServerChecked(asked, own.Replica, own.Fault, own.Identity, own.LogEnd));
+                Repeat(new AgentInput.ServerChecked(asked, own.Replica, own.Fault, own.Identity, own.LogEnd));
                 await _lookNow.WaitAsync(time.UntilTick(AgentCore.PollInterval), time, stop);
             }
         }
@@ -194,6 +194,8 @@ public sealed partial class RingAgent(
     // ---- actions ----
 
     private void Enqueue(AgentInput input) => _loop.Post(() => Step(input));
+
+    private void Repeat(AgentInput input) => _loop.PostRepeated(() => Step(input));
 
     private void Step(AgentInput input)
     {
