@@ -14,6 +14,9 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     /// <summary>The number of attempts in one refresh to find a moment without writes.</summary>
     private const int MaxAttempts = 20;
 
+    /// <summary>No further attempt begins after this time. On a busy server each one can take seconds.</summary>
+    private static readonly TimeSpan MaxAttemptTime = TimeSpan.FromSeconds(3);
+
     /// <summary>Keys start with the time of their creation, so new rows have recent keys, apart from clock differences and the time for
     /// replication.</summary>
     private static readonly TimeSpan Recent = TimeSpan.FromSeconds(30);
@@ -60,9 +63,11 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
         if (read)
             await ReadWholeAsync(TimeSpan.Zero, attempts, cancel);
         var before = read || counters is null ? null : MarkOf(counters);
-        for (var look = 1; look <= MaxAttempts; look++)
+        var end = Now + MaxAttemptTime;
+        for (var (look, last) = (1, false); !last; look++)
         {
-            var outcome = await LookAsync(before ?? await MarkAsync(cancel), last: look == MaxAttempts, cancel);
+            last = look == MaxAttempts || Now > end;
+            var outcome = await LookAsync(before ?? await MarkAsync(cancel), last, cancel);
             // The whole table was read a moment ago. Once per refresh is enough.
             if (outcome == Outcome.Settled || (outcome == Outcome.Unexplained && read))
                 return;
@@ -209,7 +214,8 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     {
         var from = KeyOf(time.GetUtcNow() - Recent);
         var old = await reader.CountBeforeAsync(name, from, cancel);
-        for (var look = 0; look < attempts; look++)
+        var end = Now + MaxAttemptTime;
+        for (var look = 0; look < attempts && Now <= end; look++)
         {
             if (look > 0)
                 await Task.Delay(ModificationCounters.InFlightIsFreshAfter, time, cancel);
