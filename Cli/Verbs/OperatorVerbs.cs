@@ -21,14 +21,23 @@ internal static class OperatorAction
         string path,
         JsonObject body,
         CancellationToken cancel
+    ) => Write(parse, options, await AskAsync(parse, options, node, path, body, cancel));
+
+    /// <summary>As <see cref="SendAsync"/>, but returns the answer instead of printing it.</summary>
+    public static async Task<JsonNode> AskAsync(
+        ParseResult parse,
+        RingTargetOptions options,
+        string? node,
+        string path,
+        JsonObject body,
+        CancellationToken cancel
     )
     {
         var ring = options.Connect(parse);
         var daemon = await ring.DaemonOfAsync(node, cancel);
-        JsonNode answer;
         try
         {
-            answer = await daemon.PostAsync(path, body, cancel);
+            return await daemon.PostAsync(path, body, cancel);
         }
         catch (DaemonUnreachableException e) when (node is not null)
         {
@@ -37,7 +46,6 @@ internal static class OperatorAction
                 e
             );
         }
-        return Write(parse, options, answer);
     }
 
     /// <summary>Prints the answer of a daemon to an order.</summary>
@@ -71,10 +79,13 @@ internal static class OperatorAction
 
     private static bool IsDryRun(ParseResult parse) => parse.GetValue<bool>("--dry-run");
 
+    /// <summary>A person can answer questions.</summary>
+    public static bool IsAtTerminal => !Console.IsInputRedirected && !Console.IsErrorRedirected;
+
     /// <summary>Asks for confirmation before a permanent change, but only on a terminal.</summary>
     public static bool Confirmed(ParseResult parse, bool yes, string question)
     {
-        if (yes || Console.IsInputRedirected || Console.IsErrorRedirected)
+        if (yes || !IsAtTerminal)
             return true;
         parse.InvocationConfiguration.Error.Write($"{question} [y/N] ");
         return Console.ReadLine()?.Trim() is "y" or "Y" or "yes";
@@ -202,11 +213,13 @@ internal static class MaintenanceVerb
         state.AcceptOnlyFromAmong("on", "off");
         var node = OperatorAction.NodeArgument();
         var dryRun = RingTargetOptions.DryRunOption();
+        var yes = new Option<bool>("--yes", "-y") { Description = "Do not ask for confirmation if the board goes offline" };
         var command = new Command("maintenance", "Take a node out of service (ring and load balancer), or put it back.")
         {
             state,
             node,
             dryRun,
+            yes,
         };
         var options = RingTargetOptions.AddTo(command);
         Examples.Add(
@@ -215,15 +228,28 @@ internal static class MaintenanceVerb
             ("./connect maintenance off n2", "put n2 back into service")
         );
         command.SetAction(
-            (parse, cancel) =>
-                OperatorAction.SendAsync(
-                    parse,
-                    options,
-                    parse.GetValue(node),
-                    "/v1/maintenance",
-                    new() { ["on"] = parse.GetValue(state) == "on", ["dryRun"] = parse.GetValue(dryRun) },
-                    cancel
+            async (parse, cancel) =>
+            {
+                var (on, dry) = (parse.GetValue(state) == "on", parse.GetValue(dryRun));
+                Task<JsonNode> AskAsync(bool isDry) =>
+                    OperatorAction.AskAsync(
+                        parse,
+                        options,
+                        parse.GetValue(node),
+                        "/v1/maintenance",
+                        new() { ["on"] = on, ["dryRun"] = isDry },
+                        cancel
+                    );
+                if (
+                    on
+                    && !dry
+                    && OperatorAction.IsAtTerminal
+                    && (await AskAsync(isDry: true)).Read<OperatorAnswer>().GoesOffline
+                    && !OperatorAction.Confirmed(parse, parse.GetValue(yes), "No other node serves, so the board goes offline. Continue?")
                 )
+                    return ExitCodes.Failed;
+                return OperatorAction.Write(parse, options, await AskAsync(dry));
+            }
         );
         return command;
     }

@@ -11,4 +11,8 @@ public sealed record OperatorAnswer(bool Done, string Message, IReadOnlyList<str
     /// <summary>What the operator must do by hand afterwards; null if there is nothing.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Remaining { get; init; }
+
+    /// <summary>No other node serves, so the action takes the board offline. <see cref="Message"/> says so too.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool GoesOffline { get; init; }
 }

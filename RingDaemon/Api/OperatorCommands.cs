@@ -42,17 +42,22 @@ public sealed class OperatorCommands(
                 "its successor replicates from it again after one second",
                 "the load balancer sends traffic to it again",
             ];
+        var isLast = on && IsLastToServe;
+        if (isLast)
+            steps = ["the board goes offline, because no other node serves", .. steps];
+        IResult Answer(bool done, string message) => Results.Ok(new OperatorAnswer(done, message, steps) { GoesOffline = isLast });
         if (dryRun)
-            return Results.Ok(new OperatorAnswer(false, "Nothing was changed.", steps));
+            return Answer(false, $"Nothing was changed.{(isLast ? " The board would go offline." : "")}");
         requests.Set(requests.Current with { Maintenance = on });
         audit.Add($"maintenance {(on ? "on" : "off")}", Requester.Reason, "accepted");
         agent.RequestsChanged();
         var wanted = on ? Phase.Maintenance : Phase.Serving;
-        return await UntilAsync(() => agent.Report.Phase == wanted, cancel)
-            ? Results.Ok(
-                new OperatorAnswer(true, on ? $"{settings.Name} is in maintenance." : $"{settings.Name} is back in service.", steps)
-            )
-            : Results.Ok(new OperatorAnswer(false, $"{settings.Name} is not ready yet: {agent.Report.Why}. {Continues}", steps));
+        var offline = isLast
+            ? $" No other node serves, so the board goes offline. To end this: {commands.Verb($"maintenance off {settings.Name}")}"
+            : "";
+        if (!await UntilAsync(() => agent.Report.Phase == wanted, cancel))
+            return Answer(false, $"{settings.Name} is not ready yet: {agent.Report.Why}. {Continues}{offline}");
+        return Answer(true, on ? $"{settings.Name} is in maintenance.{offline}" : $"{settings.Name} is back in service.");
     }
 
     public async Task<IResult> LeaveAsync(bool dryRun, CancellationToken cancel)
@@ -69,13 +74,14 @@ public sealed class OperatorCommands(
             return Refuse(
                 $"{settings.Name} is the only member that is alive. If it left, the board would be gone. Start another member first."
             );
+        var offline = IsLastToServe ? " No other node serves, so the board goes offline without it." : "";
         if (dryRun)
-            return Results.Ok(new OperatorAnswer(false, "Nothing was changed.", steps));
+            return Results.Ok(new OperatorAnswer(false, $"Nothing was changed.{offline}", steps));
         requests.Set(requests.Current with { Leave = true });
         audit.Add("leave", Requester.Reason, "accepted");
         agent.RequestsChanged();
         return await UntilAsync(() => departure.Gone.IsCompleted, cancel)
-            ? Results.Ok(new OperatorAnswer(true, $"{settings.Name} has left the ring.", steps))
+            ? Results.Ok(new OperatorAnswer(true, $"{settings.Name} has left the ring.{offline}", steps))
             : Results.Ok(new OperatorAnswer(false, $"{settings.Name} has not left yet: {agent.Report.Why}. {Continues}", steps));
     }
 
@@ -122,6 +128,8 @@ public sealed class OperatorCommands(
             ? Results.Ok(new OperatorAnswer(true, $"{settings.Name} serves.", steps))
             : Results.Ok(new OperatorAnswer(false, $"{settings.Name} does not serve yet: {agent.Report.Why}", steps));
     }
+
+    private bool IsLastToServe => !membership.Current.ServingExcept(settings.Name).Any(m => m.Facts.WebUp);
 
     private string Continues => $"It continues automatically. To see what it waits for: {commands.Verb($"explain {settings.Name}")}";
 

@@ -122,6 +122,9 @@ public sealed record View(long Version, ImmutableArray<Member> Members)
     /// <summary>The other members whose positions can be trusted.</summary>
     public IEnumerable<Member> TrustworthyExcept(string name) => Members.Where(m => m.Name != name && m.IsTrustworthy);
 
+    /// <summary>The other members that serve.</summary>
+    public IEnumerable<Member> ServingExcept(string name) => TrustworthyExcept(name).Where(m => m.Facts.Phase == Phase.Serving);
+
     /// <summary>The member is alive and has sent something to this daemon since its start.</summary>
     public bool HasHeard(string name) => Find(name) is { Liveness: Liveness.Alive } && !Remembered.Contains(name);
 }

@@ -365,11 +365,7 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
             DrainObstacle = _draining.Obstacle,
         };
         // It started alone. Now another node can copy the rows that are here but in no log.
-        if (
-            _catchUp.MustReach is not null
-            && _life.Phase == Phase.Serving
-            && _view.TrustworthyExcept(me).Any(m => m.Facts.Phase == Phase.Serving)
-        )
+        if (_catchUp.MustReach is not null && _life.Phase == Phase.Serving && _view.ServingExcept(me).Any())
             CompareAgain("it served alone before it had caught up");
         DecidePhase();
         if (
