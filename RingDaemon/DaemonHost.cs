@@ -104,8 +104,14 @@ public static class DaemonHost
             .AddSingleton<DecisionCounts>();
 
         services.AddSingleton<IReplicationServer>(_ => ReplicationServer.For(settings, accounts));
-        services.AddSingleton(p => new OwnServerWatch(p.GetRequiredService<IReplicationServer>(), WithFolder(settings), settings.Clock));
-        services.AddSingleton(_ => new Peers(facts => PeerOf(settings, accounts, new(facts.MysqlHost, facts.MysqlPort))));
+        services.AddDataWatch(settings, accounts);
+        services.AddSingleton(p => new OwnServerWatch(p.GetRequiredService<IReplicationServer>(), WithFolder(settings), settings.Clock)
+        {
+            Data = p.GetRequiredService<DataWatch>(),
+        });
+        services.AddSingleton(p => new Peers(facts =>
+            PeerOf(settings, accounts, new(facts.MysqlHost, facts.MysqlPort), p.GetRequiredService<RingIdCheck>())
+        ));
         services.AddSingleton(_ => new Acknowledgements(settings.Database.Engine, peer => PeerOf(settings, accounts, peer.Server)));
         services.AddSingleton(p => new SourceSwitch(
             p.GetRequiredService<IReplicationServer>(),
@@ -115,7 +121,11 @@ public static class DaemonHost
             p.GetRequiredService<AuditLog>(),
             p.GetRequiredService<DecisionCounts>(),
             settings.Clock
-        ));
+        )
+        {
+            WrongTablesOf = (name, cancel) =>
+                p.GetRequiredService<OtherNodes>().WrongTablesAsync(name, p.GetRequiredService<OwnServerWatch>().Tables, cancel),
+        });
 
         var trust = ClusterTls.Trust(settings.Tls.Ca);
         services.AddSingleton(trust);
@@ -252,7 +262,14 @@ public static class DaemonHost
             maxThreads: 2,
             driverSeconds: 60
         );
-        services.AddSingleton<IRangeReader>(_ => new RangeReader(tables, settings)).AddSingleton<TableDigests>().AddSingleton<RowReader>();
+        services
+            .AddSingleton<IRangeReader>(p =>
+            {
+                tables.Refused = p.GetRequiredService<CorruptionWatch>().Failed;
+                return new RangeReader(tables, settings);
+            })
+            .AddSingleton<TableDigests>()
+            .AddSingleton<RowReader>();
         // Use a separate connection, so that it does not wait while tables are read.
         services.AddSingleton(p => new TextErasure(
             new(own, accounts.Daemon, settings.Database.Schema, settings.Database.ServerTls(), maxThreads: 1, driverSeconds: 20),
@@ -266,7 +283,7 @@ public static class DaemonHost
             .AddSingleton(p => new Checksum(p.GetRequiredService<Replicas>().Alive, TimeProvider.System));
         services.AddSingleton(p => new Distance(p.GetRequiredService<Replicas>().Alive, TimeProvider.System));
         services
-            .AddSingleton(_ => new TableRows(tables, settings))
+            .AddSingleton(p => new TableRows(tables, settings) { Version = p.GetRequiredService<RowsVersion>() })
             .AddSingleton<MissingRowCopy>()
             .AddSingleton<Repair>()
             .AddSingleton<ConflictResolver>();
@@ -290,8 +307,8 @@ public static class DaemonHost
             .AddHostedService(p => p.GetRequiredService<PasswordKeeper>());
     }
 
-    private static PeerServer PeerOf(NodeSettings settings, DatabaseAccounts accounts, ServerAddress server) =>
-        new(settings.Database.Engine, server, accounts.Peer, settings.Database.Schema, settings.Database.ServerTls());
+    private static PeerServer PeerOf(NodeSettings settings, DatabaseAccounts accounts, ServerAddress server, RingIdCheck? ring = null) =>
+        new(settings.Database.Engine, server, accounts.Peer, settings.Database.Schema, settings.Database.ServerTls()) { Ring = ring };
 
     private static DatabaseSettings WithFolder(NodeSettings settings)
     {

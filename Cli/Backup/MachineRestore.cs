@@ -79,6 +79,13 @@ internal sealed class MachineRestore(NodeSettings node, INodeServices services, 
     private void Empty(DbConnection connection, RestoreNote note)
     {
         Note().Write(note);
+        // The daemon adopts the restored ring at its next start.
+        foreach (
+            var file in new[] { OwnRing.File, LogNote.File }
+                .Select(name => Path.Combine(node.Resolve(node.StateFolder), name))
+                .Where(File.Exists)
+        )
+            File.Delete(file);
         connection.Execute("SET SESSION sql_log_bin = 0");
         foreach (var table in BoardSchema.Tables.Concat(BoardSchema.Changing).OrderBy(table => table != "ring"))
             connection.Execute($"TRUNCATE TABLE `{table}`", commandTimeout: BoardServer.TableSeconds);

@@ -31,6 +31,9 @@ public sealed record UpOptions(string Folder)
     /// <summary>Each node also replicates from the source of its source. Null keeps the setting of an existing ring.</summary>
     public bool? SecondSource { get; init; }
 
+    /// <summary>As <c>daemon:repairByItself</c>. Null keeps the setting of an existing ring.</summary>
+    public bool? RepairByItself { get; init; }
+
     /// <summary>The ring keeps running after this process has ended. Otherwise it is stopped when this process ends.</summary>
     public bool Detach { get; init; }
 

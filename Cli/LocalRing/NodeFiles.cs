@@ -94,6 +94,8 @@ internal static class NodeFiles
                 ["ringCommand"] = new JsonArray("dotnet", Programs.Find().Cli),
                 ["ringFolder"] = folder.Path,
             };
+        if (ring.RepairByItself is { } repairs)
+            settings["daemon"]!["repairByItself"] = repairs;
         if (ring.SecondSource)
             settings["database"]!["secondSource"] = true;
         File.WriteAllText(place.SettingsFile + ".new", settings.ToJsonString(Indented) + "\n");

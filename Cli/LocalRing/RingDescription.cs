@@ -57,6 +57,9 @@ public sealed record RingDescription
     /// <summary>Each node also replicates from the source of its source.</summary>
     public bool SecondSource { get; init; }
 
+    /// <summary>As <c>daemon:repairByItself</c>; null for its default.</summary>
+    public bool? RepairByItself { get; init; }
+
     public RingPhase Phase { get; init; } = RingPhase.Starting;
 
     /// <summary>True if the ring's keys and administrator have been created.</summary>

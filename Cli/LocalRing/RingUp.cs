@@ -60,7 +60,12 @@ internal sealed class RingUp(UpOptions options, IRingProgress progress)
             );
         var binaries = await ServerPrograms.FindAsync(existing?.Engine ?? options.Engine, progress, cancel);
         var ring = existing is null ? Plan(binaries) : Resume(existing);
-        ring = ring with { Minority = options.Minority ?? ring.Minority, SecondSource = options.SecondSource ?? ring.SecondSource };
+        ring = ring with
+        {
+            Minority = options.Minority ?? ring.Minority,
+            SecondSource = options.SecondSource ?? ring.SecondSource,
+            RepairByItself = options.RepairByItself ?? ring.RepairByItself,
+        };
         RefuseBusyPorts(ring);
 
         var guard = Guard.Start(["dotnet", programs.Cli, "down", "--data", _folder.Path], _folder.GuardLog);

@@ -61,6 +61,9 @@ public sealed class Database : IDisposable
 
     public ServerAddress Server => _server;
 
+    /// <summary>Gets each error that the server reports for a statement, before the caller does. It must not throw.</summary>
+    public Action<DbException>? Refused { get; set; }
+
     /// <summary>The number of calls that ended after their caller had given up.</summary>
     public long Abandoned => Interlocked.Read(ref _abandoned);
 
@@ -184,6 +187,8 @@ public sealed class Database : IDisposable
                 var unavailable = connection is null || IsBroken(connection, e);
                 if (unavailable || e is not DbException)
                     Close(ref connection);
+                else
+                    Refused?.Invoke((DbException)e);
                 call.Fail(unavailable ? new DatabaseUnavailableException($"{_server}: {e.Message}", e) : e);
             }
             lastUsed = Stopwatch.GetTimestamp();

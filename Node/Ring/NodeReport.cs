@@ -50,6 +50,13 @@ public sealed record NodeReport
 
     public bool MysqlUp { get; init; }
 
+    /// <summary>The database server works, even if its tables or its data keep it out of service.</summary>
+    public bool MysqlRuns { get; init; }
+
+    /// <summary>Nothing is wrong with its server that keeps other nodes from replicating from it.</summary>
+    [JsonIgnore]
+    public bool CanBeSource => MysqlFault is null && Phase != NodePhase.Resyncing;
+
     /// <summary>Why the database server cannot be used; null if it can.</summary>
     public string? MysqlFault { get; init; }
 

@@ -98,6 +98,24 @@ public sealed partial class RingCommands
             _ => On(node, "bring back this folder, or give the node an empty database server with a new server id"),
         };
 
+    /// <summary>What replaces the data of a node and keeps the rows that only it has.</summary>
+    public string Rebuild(string node) =>
+        _machines switch
+        {
+            null => Verb($"rebuild {node}"),
+            { IsInstalled: true } => On(node, Verb("rebuild")),
+            _ => On(node, "keep its data folder, and give the node an empty database server with a new server id"),
+        };
+
+    /// <summary>What inserts the rows again that the binary logs of a node have and the ring lacks.</summary>
+    public string Recover(string node) =>
+        _machines switch
+        {
+            null => Verb($"recover {node}"),
+            { IsInstalled: true } => On(node, Verb("recover")),
+            _ => $"restore a backup with the binary logs of {node} (docs/backup.md)",
+        };
+
     /// <summary>What gives a node a new certificate.</summary>
     /// <param name="node">The name of the node.</param>
     /// <param name="hosts">The names and addresses that the certificate must have.</param>

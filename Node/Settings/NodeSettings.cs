@@ -378,9 +378,9 @@ public sealed class DaemonSettings
     /// core.</summary>
     public int CheckRowsPerSecond { get; set; } = 200;
 
-    /// <summary>Copies rows automatically if the daemon finds that this node lacks them. False by default: the daemon reports them, and an
-    /// operator decides.</summary>
-    public bool RepairByItself { get; set; }
+    /// <summary>Copies rows automatically if the daemon finds that this node lacks them. True by default. With false, the daemon
+    /// reports them, and an operator decides.</summary>
+    public bool RepairByItself { get; set; } = true;
 }
 
 public sealed class WebSettings

@@ -92,6 +92,7 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
                 Nodes = nodes,
                 Namespaces = namespaces,
                 SecondSource = secondSource,
+                RepairByItself = false, // it would hide rows that a fault has left out
             },
             SilentProgress.Instance
         );

@@ -253,6 +253,25 @@ public sealed class DigestedTableTests
         Assert.All(_kept.Tree.Leaves, leaf => Assert.InRange(leaf.Sum.Rows, 1, DigestTree.MaxRows));
     }
 
+    [Fact]
+    public async Task On_a_slow_server_with_constant_writes_the_attempts_end_in_time()
+    {
+        var (clock, counts) = (new SteppedClock(), 0);
+        var kept = new DigestedTable("post", _table, clock);
+        _table.BeforeCount = () => _table.Insert(KeyAt(DateTimeOffset.UtcNow, counts++));
+        _table.BeforeCount += () => clock.Seconds += 2;
+        await kept.RefreshAsync(null, whole: true, Cancel);
+        Assert.InRange(counts, 1, 4);
+        Assert.Equal(_table.Truth, kept.Tree.Total);
+    }
+
+    private sealed class SteppedClock : TimeProvider
+    {
+        public int Seconds { get; set; }
+
+        public override long GetTimestamp() => Seconds * TimestampFrequency;
+    }
+
     private void Fill(int rows)
     {
         var at = DateTimeOffset.UtcNow.AddHours(-rows / 100.0);

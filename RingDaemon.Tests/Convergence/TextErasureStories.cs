@@ -117,6 +117,7 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
         Assert.Single(await left.TextErasure.RunAsync(Cancel));
 
         // The server with the old backup merges its rows with the others.
+        await old.Replication.AdoptAsync(await pair[0].Replication.PositionAsync(Cancel), Cancel);
         var (added, conflicts) = (new Dictionary<string, int>(), new List<string>());
         Assert.Equal(Secret, await BodyAsync(old, post));
         Assert.True(
@@ -126,8 +127,7 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
                 dryRun: false,
                 added,
                 conflicts,
-                Cancel,
-                isReplicating: false
+                Cancel
             )
         );
         Assert.Empty(conflicts);

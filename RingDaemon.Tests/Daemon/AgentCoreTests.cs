@@ -95,6 +95,37 @@ public class AgentCoreTests
         Assert.Equal(Phase.Serving, _n3.Report.Phase);
     }
 
+    [Fact]
+    public void A_server_that_was_changed_by_hand_waits_for_the_end_of_its_maintenance_and_for_a_member_that_has_the_rows()
+    {
+        Serving();
+        Tell(new AgentInput.RequestsChanged(new(Maintenance: true, Leave: false)));
+        Assert.Null(Done<AgentEffect.Resync>(new AgentInput.Damaged(new(DamageKind.ChangedByHand, "a dump was loaded"))));
+        Assert.Equal(Phase.Resyncing, _n3.Report.Phase);
+        Tell(new AgentInput.ViewChanged(Members.View("n1! n2! n3"), Complete: true));
+        After(90);
+        Assert.Null(Done<AgentEffect.Resync>(new AgentInput.RequestsChanged(None)));
+        Assert.Equal("n1", Done<AgentEffect.Resync>(new AgentInput.ViewChanged(Members.View("n1 n2! n3"), Complete: true))?.Donor?.Name);
+    }
+
+    [Fact]
+    public void No_node_may_catch_up_from_the_part_of_the_log_whose_rows_were_copied()
+    {
+        Serving();
+        Tell(
+            new AgentInput.Damaged(Lost),
+            new AgentInput.ResyncEnded(new(null, Mine, MustReach: Donors)),
+            Server("n2"),
+            Compared(done: true)
+        );
+        var announced = Find<AgentEffect.Announce>()!;
+        Assert.Equal((Phase.Serving, $"{Donors}"), (announced.Phase, Find<AgentEffect.SaveHistory>()!.History.Gaps));
+        var facts = (Three.Find("n3")!.Facts with { Engine = Donors.Engine }).With(new(GtidSet.Empty(Donors.Engine), 0), announced.Gaps);
+        Assert.False(RetentionFloor.Lacking(facts, GtidSet.Parse(Donors.Engine, "1-1-5,2-2-8")).IsEmpty);
+        Assert.True(RetentionFloor.Lacking(facts, Donors).IsEmpty);
+        Assert.Equal("1-1-7", Done<AgentEffect.Announce>(new AgentInput.RowsCopied(GtidSet.Parse(Donors.Engine, "1-1-7")))!.Gaps);
+    }
+
     /// <summary>After RESET MASTER, new posts get GTIDs that the other servers have already seen, so they skip them.</summary>
     [Fact]
     public void A_server_whose_log_is_reset_is_closed_and_gets_a_new_identity()

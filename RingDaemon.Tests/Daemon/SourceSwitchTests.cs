@@ -80,6 +80,27 @@ public sealed class SourceSwitchTests
     }
 
     [Fact]
+    public async Task A_source_whose_rows_do_not_fit_because_of_its_tables_is_blamed_instead_of_the_own_server()
+    {
+        var server = new FakeServer { Status = new(There, true, false, false, null, "bigint", 1677) { CannotApply = "bigint" } };
+        using var peers = new Peers(_ => new Standing(
+            new(server.Position, server.Position, new(Engine.MariaDB, "MariaDB 10.11.19", 2, "2"))
+        ));
+        var change = new SourceSwitch(server, peers, new("replica", "secret"), tls: false, new FakeAudit(), new(), TimeProvider.System)
+        {
+            WrongTablesOf = (_, _) => Task.FromResult<string?>("column node is bigint"),
+        };
+        var source = new Member(SimulatedNode.FactsOf("n2") with { Engine = Engine.MariaDB }, 1, Liveness.Alive);
+        var ended = await change.ApplyAsync(
+            new RingEffect.PointAt(source, "it was interrupted"),
+            server.Identity,
+            server.Status,
+            TestContext.Current.CancellationToken
+        );
+        Assert.Equal((true, false), (ended.BlamesMember, ended.CannotApply));
+    }
+
+    [Fact]
     public async Task Ignoring_other_schemas_is_recorded_after_it_has_succeeded()
     {
         var (server, audit) = (new FakeServer(), new FakeAudit());

@@ -2,8 +2,10 @@ using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Checks.Tables;
+using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Health;
 using Connect.RingDaemon.Replication;
+using Connect.RingDaemon.Replication.Logs;
 using Dapper;
 
 namespace Connect.RingDaemon.Tests.Replication;
@@ -25,6 +27,9 @@ public sealed class CarelessChangeTests(TestServers servers)
         using var daemon = server.Login(server.Accounts.Daemon, TestServer.Schema);
         await EmptyTableAsync(server, daemon);
         await CreateAnonymousAccountAsync(server, daemon);
+        await ReadLogAsync(server, daemon);
+        await RemoveRowAsync(server, daemon);
+        await BecomeAnotherRingAsync(server, engine);
 
         var variable = engine == Engine.MariaDB ? "tx_read_only" : "transaction_read_only";
         await server.AdminAsync($"SET GLOBAL {variable} = ON");
@@ -60,6 +65,55 @@ public sealed class CarelessChangeTests(TestServers servers)
         });
         await InsertAsync(oldest);
         await Eventually.IsTrueAsync(async () => await FoundAsync() == "");
+    }
+
+    private static async Task ReadLogAsync(TestServer server, Database daemon)
+    {
+        var reader = new LogReader(TestServer.Schema);
+        var part = await daemon.RunAsync(c => reader.Read(c, null), Soon);
+        // More events than one call reads, in two files.
+        var inserts = Enumerable.Range(0, 1100).Select(i => $"INSERT INTO reaction VALUES ('{i}', 1, 'p', 'a', 'like', 1);");
+        using var admin = server.LoginAsAdmin();
+        await admin.RunAsync(c => c.Execute($"USE connect; BEGIN; {string.Concat(inserts)} UPDATE post SET body = 'other'; COMMIT"), Soon);
+        await admin.RunAsync(c => c.Execute("FLUSH BINARY LOGS; DELETE FROM connect.reaction; TRUNCATE connect.topic"), Soon);
+        var found = new List<LogChange>();
+        do
+        {
+            part = await daemon.RunAsync(c => reader.Read(c, part.Next), Soon);
+            found.AddRange(part.Changes);
+        } while (!part.IsAtEnd);
+        Assert.Equal(
+            ["reaction Inserted", "post Updated", "reaction Deleted", "topic Emptied"],
+            found.Distinct().Select(c => $"{c.Table} {c.Effect}")
+        );
+        Assert.All(found, change => Assert.Equal(server.ServerId, change.ServerId));
+        Assert.Empty((await daemon.RunAsync(c => reader.Read(c, part.Next), Soon)).Changes);
+    }
+
+    private static async Task RemoveRowAsync(TestServer server, Database daemon)
+    {
+        var rows = new TableRows(daemon, server.Settings);
+        var keys = await rows.KeysAsync("post", after: null, Cancel);
+        var removed = await rows.ReadAsync("post", [keys[0].Key], Cancel);
+        await server.AdminAsync($"INSERT INTO connect.removed_row VALUES ('r', 1, 'post', 0x{keys[0].Key})");
+        await rows.DeleteRemovedAsync("post", Cancel);
+        Assert.Equal(0, await rows.AddAsync("post", removed, logged: false, Cancel));
+        Assert.Equal([keys[1]], await rows.KeysAsync("post", after: null, Cancel));
+        Assert.NotEmpty(rows.Version.Current);
+    }
+
+    private static async Task BecomeAnotherRingAsync(TestServer server, Engine engine)
+    {
+        var ours = Guid.CreateVersion7();
+        using var peer = new PeerServer(engine, server, server.Accounts.Peer, TestServer.Schema, tls: false)
+        {
+            Ring = new(TestServer.Schema, () => ours),
+        };
+        await server.AdminAsync($"INSERT INTO connect.ring VALUES (0x{ours:N}, 1, 'connect')");
+        await Eventually.AnsweredAsync(() => peer.PositionAsync(Soon, Cancel));
+        await server.AdminAsync("UPDATE connect.ring SET id = 'another'");
+        var refusal = await Assert.ThrowsAsync<DatabaseUnavailableException>(() => peer.PositionAsync(Soon, Cancel));
+        Assert.Contains("another ring", refusal.Message, StringComparison.Ordinal);
     }
 
     private static async Task CreateAnonymousAccountAsync(TestServer server, Database daemon)

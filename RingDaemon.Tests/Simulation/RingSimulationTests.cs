@@ -180,6 +180,10 @@ public class RingSimulationTests
     public async Task A_reset_of_servers_logs_loses_no_acknowledged_post() => await Hold(StoryDraw.Resets);
 
     [Fact]
+    public async Task No_node_catches_up_from_a_reset_log_whose_daemon_is_paused() =>
+        Assert.Null((await Task.Run(() => RingSimulation.Run(StoryDraw.Resets(592)), TestContext.Current.CancellationToken)).Violation);
+
+    [Fact]
     public async Task Locked_tables_and_stopped_appliers_lose_no_post_and_the_ring_closes_again() => await Hold(StoryDraw.Administrator);
 
     [Fact]

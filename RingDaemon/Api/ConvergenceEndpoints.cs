@@ -13,12 +13,16 @@ internal static class ConvergenceEndpoints
 {
     public static void MapConvergence(this RouteGroupBuilder v1)
     {
-        v1.MapGet("/checksum", async (Checksum checksum, ContinuousCheck check, bool? whole, CancellationToken cancel) =>
-        {
-            var report = await checksum.CompareAsync(whole ?? false, cancel);
-            check.Record(report);
-            return report;
-        });
+        v1.MapGet(
+            "/checksum",
+            async (Checksum checksum, ContinuousCheck check, OtherNodes others, NodeObserver self, bool? whole, CancellationToken cancel) =>
+            {
+                var report = await checksum.CompareAsync(whole ?? false, cancel);
+                check.Record(report);
+                var nodes = (await others.AskAsync(cancel)).Values.Append(await self.ReportAsync(withPosition: false, cancel));
+                return WithCorrupt(report, [.. nodes.SelectMany(n => n.Problems).Where(p => p.Problem == ProblemKind.CorruptData.Name)]);
+            }
+        );
         v1.MapGet("/distance", (Distance distance, CancellationToken cancel) => distance.LookAsync(cancel));
         v1.MapPost("/digest", (TableDigests digests, DigestRequest request, CancellationToken cancel) =>
             digests.ReadAsync(request.Whole, cancel)
@@ -31,6 +35,17 @@ internal static class ConvergenceEndpoints
                 await digests.RereadAsync(request.Table, Prefixes(request), cancel);
                 return new object();
             }));
+        v1.MapPost("/repair/done", (ContinuousCheck check, RowsVersion version) =>
+        {
+            version.Raise();
+            check.CompareSoon();
+            return new object();
+        });
+        v1.MapPost("/repair/loss", async (LostRows lost, LossRequest request, CancellationToken cancel) =>
+        {
+            await lost.SettleAsync(request.Accepted, cancel);
+            return new object();
+        });
         v1.MapPost("/repair/trust", TrustAsync);
         v1.MapPost("/repair/replace", (ConflictResolver resolver, ReplaceRequest request, CancellationToken cancel) =>
             JudgedAsync(() =>
@@ -42,9 +57,10 @@ internal static class ConvergenceEndpoints
                 rows.KeysAsync(request.Table, KeyPrefix.Parse(request.First).First, KeyPrefix.Parse(request.Last).First, cancel)
             )
         );
-        v1.MapPost("/rows/skipped", (SkippedRowWarnings warnings, SkippedRowsReport report) =>
+        v1.MapPost("/rows/skipped", (SkippedRowWarnings warnings, RemovalCheck removals, SkippedRowsReport report) =>
         {
             warnings.Receive(report);
+            removals.Watch(report.Rows ?? []);
             return new SkippedRowsTaken(true);
         });
         v1.MapPost("/rows/look", (RowReader look, NodeSettings settings, LookRequest request, CancellationToken cancel) =>
@@ -60,8 +76,20 @@ internal static class ConvergenceEndpoints
         );
     }
 
+    /// <summary>A node with corrupt data is not compared, or fails during the comparison. Either way its rows are not equal.</summary>
+    private static ChecksumReport WithCorrupt(ChecksumReport report, RingProblem[] corrupt) =>
+        corrupt.Length == 0
+            ? report
+            : report with
+            {
+                Equal = false,
+                AgreedAt = null,
+                Note = string.Join("; ", corrupt.Select(p => $"the data of {p.Node} is corrupt ({p.Reason}). Fix: {p.Fix}")),
+            };
+
     private static async Task<IResult> TrustAsync(
         ConflictResolver resolver,
+        Repair repair,
         OtherNodes others,
         OwnServerWatch own,
         NodeSettings settings,
@@ -71,7 +99,13 @@ internal static class ConvergenceEndpoints
     ) =>
         TableVerdict.WhyNotAlike(settings.Name, own.Tables, await others.TablesAsync(cancel)) is { } why
             ? DaemonEndpoints.NotAlike(why, commands)
-            : await JudgedAsync(() => resolver.AllAsync(request.Node, request.Table, request.Keys ?? [], request.DryRun, cancel));
+            : await JudgedAsync(async () =>
+            {
+                var report = await resolver.AllAsync(request.Node, request.Table, request.Keys ?? [], request.DryRun, cancel);
+                if (report is { DryRun: false, Nodes.Count: > 0 })
+                    await repair.AnnounceAsync(cancel);
+                return report;
+            });
 
     private static IEnumerable<KeyPrefix> Prefixes(PrefixesRequest request) =>
         Given(request.Prefixes).Take(TreeWalk.MaxPrefixes).Select(KeyPrefix.Parse);
@@ -94,6 +128,8 @@ internal static class ConvergenceEndpoints
     internal sealed record TrustRequest(string Node, string? Table, string[]? Keys, bool DryRun);
 
     internal sealed record ReplaceRequest(string Trusted, ReplacedRow[]? Rows);
+
+    internal sealed record LossRequest(bool Accepted);
 
     internal sealed record DigestRequest(bool Whole);
 

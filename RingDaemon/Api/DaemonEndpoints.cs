@@ -94,9 +94,11 @@ public static class DaemonEndpoints
         v1.MapPost("/rows/keys", (TableRows rows, KeysRequest request, CancellationToken cancel) =>
             rows.KeysAsync(request.Table, request.After, cancel)
         );
-        v1.MapPost("/rows/read", (TableRows rows, RowsRequest request, CancellationToken cancel) =>
-            rows.ReadAsync(request.Table, request.Keys, cancel)
-        );
+        v1.MapPost("/rows/read", async (TableRows rows, RowGate gate, RowsRequest request, CancellationToken cancel) =>
+        {
+            var read = await rows.ReadAsync(request.Table, request.Keys, cancel);
+            return await gate.WhyNotHereAsync(cancel) is { } why ? Results.Problem(why, statusCode: 409) : Results.Ok(read);
+        });
         v1.MapPost("/maintenance", (OperatorCommands commands, MaintenanceRequest request, CancellationToken cancel) =>
             commands.MaintenanceAsync(request.On, request.DryRun, cancel)
         );
@@ -224,7 +226,7 @@ public static class DaemonEndpoints
         var both = new Dictionary<string, TableDifferences> { [member.Name] = theirs };
         if (TableVerdict.WhyNotAlike(settings.Name, own.Tables, both) is { } why)
             return NotAlike(why, commands);
-        if (await repair.CopyFromAsync(member.Facts.DaemonUrl, member.Name, logged: true, cancel) is not { } taken)
+        if (await repair.CopyFromAsync(member, logged: true, cancel) is not { } taken)
             return Results.Problem($"The answer of {request.From} was incomplete.", statusCode: 502);
         if (taken.Rows > 0 || taken.Conflicts.Count > 0)
             audit.Add(

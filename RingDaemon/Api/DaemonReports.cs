@@ -36,11 +36,13 @@ internal static class DaemonReports
             LagSeconds = agent.Replica.LagSeconds,
             LastError = agent.Replica.LastError,
             MysqlUp = agent.Condition.MysqlFault is null,
+            MysqlRuns = own.FaultBesidesTables is null,
+            HoldsOtherRing = own.Data?.OtherRing is not null,
             MysqlFault = agent.Condition.MysqlFault,
             MysqlNeedsRestart = own.NeedsRestart,
             Disk = own.Disk,
             WebUp = agent.WebUp,
-            Refused = join.Refusal,
+            Refused = join.Refusal ?? DataRefusal(own, join),
             Members = [.. view.Members.Select(m => new MemberState(m.Name, States.Of(m), m.Facts.ServerId, m.Facts.WebUp))],
             ReadOnly = agent.ReadOnly,
             Draining = agent.OnItsWayOut,
@@ -116,6 +118,14 @@ internal static class DaemonReports
             KeepsLogsSeconds = facts.KeepsLogsSeconds,
             Unreached = facts.Unreached.Names,
         };
+    }
+
+    /// <summary>Corruption counts only after joining, because a node with a new data folder still remembers it until then.</summary>
+    private static string? DataRefusal(OwnServerWatch own, RingJoin join)
+    {
+        if (own is not { FaultBesidesTables: null, Data: { } data })
+            return null;
+        return join.HasJoined ? data.Fault : data.OtherRing;
     }
 
     private static string WhyNotServing(AgentReport agent, RingJoin join)

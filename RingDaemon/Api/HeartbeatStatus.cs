@@ -13,7 +13,7 @@ internal static class HeartbeatStatus
         if (answers.GetValueOrDefault(node.Name)?.Heartbeats is not { } own)
             return node;
         var behind = new SortedDictionary<string, double>(StringComparer.Ordinal);
-        foreach (var writer in answers.Values.Where(a => a.Name != node.Name && a.Heartbeats is not null))
+        foreach (var writer in answers.Values.Where(a => a.Name != node.Name && a is { Heartbeats: not null, CanBeSource: true }))
         {
             if (HeartbeatLag.Seconds(own, writer.Heartbeats!, writer.ServerId) is { } seconds)
                 behind[writer.Name] = Math.Round(seconds, 1);

@@ -1,5 +1,6 @@
 using Connect.Node.Ring;
 using Connect.RingDaemon.Checks;
+using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Health.Heartbeats;
 
@@ -12,7 +13,9 @@ public sealed class NodeFindings(
     BlockedWritesCheck blocked,
     SkippedRowWarnings skipped,
     BoardHeartbeats heartbeats,
-    ForeignDataWatch foreign
+    ForeignDataWatch foreign,
+    MissingRowsCheck missing,
+    RowsVersion version
 )
 {
     /// <summary>The report with the current findings.</summary>
@@ -25,8 +28,13 @@ public sealed class NodeFindings(
             && await blocked.FindCauseAsync(fault, cancel) is { } cause
         )
             problems = [.. problems, cause];
+        if (report.Serving && missing.WhyNoTraffic is { } why)
+            report = report with { Serving = false, Why = why };
         return report with
         {
+            // Read last: a report that lets the board serve has the version of all changes before.
+            RowsVersion = version.Current,
+            LacksRows = check.Lack is not null,
             Compared = check.Last,
             Foreign = foreign.Current,
             Problems = problems,

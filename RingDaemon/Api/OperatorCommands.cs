@@ -16,7 +16,7 @@ public sealed class OperatorCommands(
     IMembership membership,
     AuditLog audit,
     RingCommands commands,
-    TimeProvider time
+    OwnServerWatch own
 )
 {
     /// <summary>The longest wait for a result. After that, the request remains and the node continues by itself.</summary>
@@ -48,7 +48,7 @@ public sealed class OperatorCommands(
         IResult Answer(bool done, string message) => Results.Ok(new OperatorAnswer(done, message, steps) { GoesOffline = isLast });
         if (dryRun)
             return Answer(false, $"Nothing was changed.{(isLast ? " The board would go offline." : "")}");
-        requests.Set(requests.Current with { Maintenance = on });
+        await SetAsync(requests.Current with { Maintenance = on }, cancel);
         audit.Add($"maintenance {(on ? "on" : "off")}", Requester.Reason, "accepted");
         agent.RequestsChanged();
         var wanted = on ? Phase.Maintenance : Phase.Serving;
@@ -77,7 +77,7 @@ public sealed class OperatorCommands(
         var offline = IsLastToServe ? " No other node serves, so the board goes offline without it." : "";
         if (dryRun)
             return Results.Ok(new OperatorAnswer(false, $"Nothing was changed.{offline}", steps));
-        requests.Set(requests.Current with { Leave = true });
+        await SetAsync(requests.Current with { Leave = true }, cancel);
         audit.Add("leave", Requester.Reason, "accepted");
         agent.RequestsChanged();
         return await UntilAsync(() => departure.Gone.IsCompleted, cancel)
@@ -121,12 +121,21 @@ public sealed class OperatorCommands(
             return Results.Ok(
                 new OperatorAnswer(false, agent.Report.Why.Length > 0 ? agent.Report.Why : "Nothing was changed. The node serves.", steps)
             );
-        requests.Set(new(false, false));
+        await SetAsync(new(false, false), cancel);
+        own.Data?.ForgetCorruption();
+        agent.RequestsChanged();
         audit.Add("rejoin", Requester.Reason, "accepted");
         await agent.RejoinAsync();
         return await UntilAsync(() => agent.Report.Serving, cancel)
             ? Results.Ok(new OperatorAnswer(true, $"{settings.Name} serves.", steps))
             : Results.Ok(new OperatorAnswer(false, $"{settings.Name} does not serve yet: {agent.Report.Why}", steps));
+    }
+
+    private async Task SetAsync(OperatorRequests wanted, CancellationToken cancel)
+    {
+        if (requests.Current.Maintenance)
+            await own.CheckDataAsync(cancel);
+        requests.Set(wanted);
     }
 
     private bool IsLastToServe => !membership.Current.ServingExcept(settings.Name).Any(m => m.Facts.WebUp);
@@ -137,12 +146,12 @@ public sealed class OperatorCommands(
 
     private async Task<bool> UntilAsync(Func<bool> reached, CancellationToken cancel)
     {
-        var started = time.GetTimestamp();
+        var started = settings.Clock.GetTimestamp();
         while (!reached())
         {
-            if (time.GetElapsedTime(started) > ResultTimeout)
+            if (settings.Clock.GetElapsedTime(started) > ResultTimeout)
                 return false;
-            await Task.Delay(PollInterval, time, cancel);
+            await Task.Delay(PollInterval, settings.Clock, cancel);
         }
         return true;
     }

@@ -78,9 +78,14 @@ public sealed class RingObserver(
     {
         var asked = alone ? [] : settings.Daemon.Join.Where(url => url != settings.Daemon.Url);
         var answers = Task.WhenAll(asked.Select(url => members.GetAsync<RingReport>(url, "/v1/status?alone=true", RingTimeout, cancel)));
-        var me = RingStatus.Outsider(settings, await self.ReportAsync(withPosition: false, cancel));
+        var own = await self.ReportAsync(withPosition: false, cancel);
+        var me = RingStatus.Outsider(settings, own);
         // The findings are computed again, because this node is one of the nodes now.
-        return RingStatus.FromOutside(Board, me, [.. (await answers).OfType<RingReport>()]) with { Problems = [], Warnings = [] };
+        return RingStatus.FromOutside(Board, me, [.. (await answers).OfType<RingReport>()]) with
+        {
+            Problems = [.. own.Problems.Where(p => p.IsCause)],
+            Warnings = [],
+        };
     }
 
     private async Task<RingReport> FromInsideAsync(Task<LoadBalancerLook> looking, TimeSpan convergeTimeout, CancellationToken cancel)

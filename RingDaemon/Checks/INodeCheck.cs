@@ -8,6 +8,9 @@ public interface INodeCheck
     /// <summary>The time between two runs.</summary>
     TimeSpan Every { get; }
 
+    /// <summary>Findings that the check keeps itself, and that count instead of the result of its last run; null for most checks.</summary>
+    CheckResult? Findings => null;
+
     /// <summary>Runs the check. <see cref="NodeChecks"/> logs every exception, and the check has no findings until its next run.</summary>
     /// <param name="cancel">Ends the run after <see cref="NodeChecks.Deadline"/>.</param>
     Task<CheckResult> RunAsync(CancellationToken cancel);

@@ -89,6 +89,11 @@ internal static class NodeCheckServices
             .AddSingleton<TableRecovery>()
             .AddSingleton(p => new TableWatch(server, settings.Database.Schema, p.GetRequiredService<OwnServerWatch>(), settings.Clock))
             .AddSingleton<INodeCheck, TableCheck>()
+            .AddSingleton<INodeCheck, OwnDataCheck>()
+            .AddSingleton<MissingRowsCheck>()
+            .AddSingleton<INodeCheck>(p => p.GetRequiredService<MissingRowsCheck>())
+            .AddSingleton(p => ActivatorUtilities.CreateInstance<RemovalCheck>(p, NewConnection()))
+            .AddSingleton<INodeCheck>(p => p.GetRequiredService<RemovalCheck>())
             .AddSingleton<INodeCheck>(p => new DeletedRowsCheck(
                 NewConnection(),
                 () => p.GetRequiredService<OwnServerWatch>().Identity,

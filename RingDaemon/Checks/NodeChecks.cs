@@ -17,10 +17,13 @@ public sealed partial class NodeChecks(IEnumerable<INodeCheck> checks, TimeProvi
     private readonly ConcurrentDictionary<INodeCheck, CheckResult> _results = [];
 
     /// <summary>What makes the ring unhealthy, from all checks.</summary>
-    public IReadOnlyList<RingProblem> Problems => [.. _results.Values.SelectMany(r => r.Problems)];
+    public IReadOnlyList<RingProblem> Problems => [.. Results.SelectMany(r => r.Problems)];
 
     /// <summary>What an operator should know, from all checks.</summary>
-    public IReadOnlyList<RingProblem> Warnings => [.. _results.Values.SelectMany(r => r.Warnings)];
+    public IReadOnlyList<RingProblem> Warnings => [.. Results.SelectMany(r => r.Warnings)];
+
+    private IEnumerable<CheckResult> Results =>
+        checks.Select(check => check.Findings ?? _results.GetValueOrDefault(check, CheckResult.Passed));
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {

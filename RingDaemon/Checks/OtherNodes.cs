@@ -27,6 +27,12 @@ public sealed class OtherNodes(NodeSettings settings, IMembership membership, Me
             .Where(a => a.Value.Tables is not null)
             .ToDictionary(a => a.Key, a => a.Value.Tables!, StringComparer.Ordinal);
 
+    /// <summary>What makes the rows of a member unfit for this node, whose own tables are as expected; null if nothing does.</summary>
+    public async Task<string?> WrongTablesAsync(string name, TableDifferences? mine, CancellationToken cancel) =>
+        mine is { Damaging: "" } && (await TablesAsync(cancel)).GetValueOrDefault(name) is { Damaging: not "" } theirs
+            ? theirs.Damaging
+            : null;
+
     private async Task<Dictionary<string, NodeReport>> AskAsync(string also, CancellationToken cancel)
     {
         var answers = await Task.WhenAll(

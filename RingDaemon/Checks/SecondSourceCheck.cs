@@ -18,6 +18,7 @@ public sealed class SecondSourceCheck(
     RingAgent agent,
     IMembership membership,
     ISecondSource server,
+    Peers peers,
     RingCommands commands,
     IAudit audit
 ) : INodeCheck
@@ -57,7 +58,7 @@ public sealed class SecondSourceCheck(
         if (!hasFailed || settings.Clock.GetElapsedTime(_pointedAt) > RetryAfter)
         {
             _fault = status.Source == address ? status.LastError : null;
-            await PointAsync(wanted.Name, address!, cancel);
+            await PointAsync(wanted, address!, cancel);
         }
         return _fault is null ? CheckResult.Passed : Warning($"it does not replicate from {wanted.Name}: {_fault}");
     }
@@ -72,13 +73,14 @@ public sealed class SecondSourceCheck(
         return CheckResult.Problem(new(settings.Name, ProblemKind.SkipsChanges, reason, commands.Verb("checksum")));
     }
 
-    private async Task PointAsync(string name, ServerAddress address, CancellationToken cancel)
+    private async Task PointAsync(Member source, ServerAddress address, CancellationToken cancel)
     {
         _pointedAt = settings.Clock.GetTimestamp();
-        var (tls, action) = (settings.Database.ServerTls(), $"also replicate from {name}");
+        var (tls, action) = (settings.Database.ServerTls(), $"also replicate from {source.Name}");
         const string why = "database:secondSource; it is the source of this node's source";
         try
         {
+            await peers[source].PositionAsync(OwnServer.Deadline, cancel); // throws if it belongs to another ring
             var account = await accounts.Replication.AcceptedByAsync(address, tls, cancel);
             if (await server.PointSecondAtAsync(address, account, tls, cancel) && _fault is null)
                 audit.Add(action, why, "started");

@@ -19,8 +19,8 @@ public sealed class ConflictResolver(
     Checksum checksum,
     TableRows own,
     MemberClient members,
-    AuditLog audit,
-    TimeProvider time
+    RowGate gate,
+    AuditLog audit
 )
 {
     /// <summary>The maximum number of rows in one request.</summary>
@@ -106,19 +106,13 @@ public sealed class ConflictResolver(
         if (membership.Current.Find(trusted) is not { } member)
             throw new ArgumentException($"This ring has no member '{trusted}'.");
         var table = rows[0].Table;
-        var theirs = await members.PostAsync<List<Row>>(
-            member.Facts.DaemonUrl,
-            "/v1/rows/read",
-            new { table, keys = rows.Select(r => r.Key) },
-            PageTimeout,
-            cancel
-        );
+        var theirs = await gate.FetchAsync(member, table, rows.Select(r => r.Key), cancel);
         if (theirs is null)
             return new(settings.Name, [], [.. rows.Select(r => $"{table} {r.Key}: {trusted} did not send this row")], null);
         var file = Path.Combine(
             settings.Resolve(settings.StateFolder),
             "replaced",
-            $"{time.GetUtcNow():yyyyMMdd'T'HHmmss'.'fff'Z'}-{table}.jsonl"
+            $"{settings.Clock.GetUtcNow():yyyyMMdd'T'HHmmss'.'fff'Z'}-{table}.jsonl"
         );
         var replaced = await own.ReplaceAsync(
             table,

@@ -178,10 +178,11 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     /// first, that result is used.</summary>
     /// <param name="pause">The pause between two slices.</param>
     /// <param name="cancel">Ends the reading.</param>
-    public async Task ReadFirstAsync(TimeSpan pause, CancellationToken cancel)
+    /// <param name="mayWait">As for <see cref="RefreshAsync"/>.</param>
+    public async Task ReadFirstAsync(TimeSpan pause, CancellationToken cancel, bool mayWait = true)
     {
         if (SettledAt is null)
-            await ReadWholeAsync(pause, MaxAttempts, cancel);
+            await ReadWholeAsync(pause, mayWait ? MaxAttempts : 1, cancel);
     }
 
     /// <summary>Reads all rows. The digests then include everything committed before the start, and the mark shows later

@@ -21,7 +21,6 @@ public sealed class MissingRowCopy(OwnReplica self, TableRows own)
     /// <param name="added">The numbers of copied rows by table are added to this.</param>
     /// <param name="conflicts">Keys with different contents on both members are added to this.</param>
     /// <param name="cancel">Ends the copy. Copied rows are kept.</param>
-    /// <param name="isReplicating">False if no more rows arrive at this node, so that waiting for them is useless.</param>
     /// <returns>False if the donor or this node's own server stopped answering. Also false if rows are missing, and this node has not
     /// executed the donor's transactions within <see cref="RowReader.MaxWait"/>.</returns>
     public async Task<bool> FromAsync(
@@ -30,23 +29,21 @@ public sealed class MissingRowCopy(OwnReplica self, TableRows own)
         bool dryRun,
         IDictionary<string, int> added,
         List<string> conflicts,
-        CancellationToken cancel,
-        bool isReplicating = true
+        CancellationToken cancel
     )
     {
         if (await donor.PositionAsync(cancel) is not { } position)
             return false;
         // First wait until this node has executed what the donor has, so that few ranges differ.
-        var awaited = isReplicating ? position : GtidSet.Empty(position.Engine);
-        if (await self.LookAsync(BoardSchema.Tables[0], [], awaited, cancel) is null)
+        if (await self.LookAsync(BoardSchema.Tables[0], [], position, cancel) is null)
             return false;
         if (
             await self.DigestsAsync(whole: false, cancel) is not { } mine
             || await donor.DigestsAsync(whole: false, cancel) is not { } theirs
         )
             return false;
-        // Copy decisions first, so that erased rows are not reported as conflicts (see TextErasure).
-        foreach (var table in theirs.Tables.OrderByDescending(t => t.Table == Decisions))
+        // Decisions are copied before posts, so that erased rows are not reported as conflicts (see TextErasure).
+        foreach (var table in TableRows.CopyOrder.SelectMany(name => theirs.Tables.Where(t => t.Table == name)))
         {
             var count = 0;
             added.TryAdd(table.Table, 0);
@@ -62,7 +59,7 @@ public sealed class MissingRowCopy(OwnReplica self, TableRows own)
                 foreach (var range in walk.Value.Ranges)
                 {
                     var missing = await MissingAsync(donor, table.Table, range, conflicts, cancel);
-                    if (missing is { Length: > 0 } && isReplicating)
+                    if (missing is { Length: > 0 })
                         missing = await StillMissingAsync(donor, table.Table, missing, cancel);
                     if (missing is null)
                         return false;
@@ -73,7 +70,7 @@ public sealed class MissingRowCopy(OwnReplica self, TableRows own)
                     added[table.Table] += rows;
                 }
             }
-            if (count > 0 && table.Table == Decisions && await self.LookAsync(table.Table, [], awaited, cancel) is null)
+            if (count > 0 && table.Table == Decisions && await self.LookAsync(table.Table, [], position, cancel) is null)
                 return false;
         }
         return true;

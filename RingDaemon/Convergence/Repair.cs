@@ -1,9 +1,9 @@
-using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership;
+using Connect.RingDaemon.Replication.Tables;
 
 namespace Connect.RingDaemon.Convergence;
 
@@ -16,6 +16,7 @@ public sealed class Repair(
     IMembership membership,
     TableRows own,
     MissingRowCopy ranges,
+    RowGate gate,
     MemberClient members,
     AuditLog audit
 )
@@ -25,6 +26,9 @@ public sealed class Repair(
 
     /// <summary>The maximum number of conflicts listed.</summary>
     private const int MaxConflicts = 100;
+
+    /// <summary>Runs after this node has copied rows that it lacked. Its binary log lacks them too.</summary>
+    public Func<CancellationToken, Task> Copied { get; set; } = _ => Task.CompletedTask;
 
     /// <summary>The reason for the audit log; null if an operator requested the repair.</summary>
     /// <param name="afterReset">True for the repair that follows the resync of a server whose binary log was reset.</param>
@@ -52,72 +56,75 @@ public sealed class Repair(
     /// <param name="dryRun">Only reports what would be copied.</param>
     /// <param name="cancel">Ends the repair. Copied rows are kept.</param>
     /// <param name="because">The reason, for the audit log; null if an operator requested it.</param>
-    /// <param name="isReplicating">As for <see cref="MissingRowCopy.FromAsync"/>.</param>
-    public async Task<NodeRepair> SelfAsync(bool dryRun, CancellationToken cancel, string? because = null, bool isReplicating = true)
+    /// <param name="donors">The members to copy from; null for all whose servers are up.</param>
+    public async Task<NodeRepair> SelfAsync(
+        bool dryRun,
+        CancellationToken cancel,
+        string? because = null,
+        IEnumerable<Member>? donors = null
+    )
     {
         var added = new SortedDictionary<string, int>(StringComparer.Ordinal);
         var conflicts = new List<string>();
         var unheard = new SortedSet<string>(StringComparer.Ordinal);
-        foreach (var donor in Alive().Where(m => m.Name != settings.Name))
+        foreach (var donor in donors ?? Alive().Where(m => m.Name != settings.Name))
         {
             if (
                 !await ranges.FromAsync(
                     new RemoteReplica(donor, settings.Database.Engine, members),
-                    From(donor.Facts.DaemonUrl, cancel),
+                    From(donor, cancel),
                     dryRun,
                     added,
                     conflicts,
-                    cancel,
-                    isReplicating
+                    cancel
                 )
             )
                 unheard.Add(donor.Name);
         }
         if (!dryRun && added.Values.Sum() > 0)
+        {
             audit.Add(
                 "repair",
                 because ?? Requester.Reason,
                 string.Join(", ", added.Where(a => a.Value > 0).Select(a => $"{RowCount.Text(a.Value)} of {a.Key}"))
             );
+            await Copied(cancel);
+            await AnnounceAsync(cancel);
+        }
         return new(settings.Name, added, conflicts, [.. unheard]);
     }
+
+    /// <summary>Tells all members that rows were repaired. Others may lack the same rows, so they compare soon. And the node that had
+    /// them may have got them by hand, without its board knowing.</summary>
+    public Task AnnounceAsync(CancellationToken cancel) =>
+        Task.WhenAll(Alive().Select(m => members.PostAsync<object>(m.Facts.DaemonUrl, "/v1/repair/done", new { }, PageTimeout, cancel)));
 
     /// <summary>Copies all rows that one member has and this node lacks.</summary>
     /// <param name="logged">As for <see cref="TableRows.AddAsync"/>.</param>
     /// <returns>The number of copied rows, and the conflicts that were not changed; null if the member stopped answering.</returns>
-    public async Task<(long Rows, IReadOnlyList<string> Conflicts)?> CopyFromAsync(
-        string donorUrl,
-        string donor,
-        bool logged,
-        CancellationToken cancel
-    )
+    public async Task<(long Rows, IReadOnlyList<string> Conflicts)?> CopyFromAsync(Member donor, bool logged, CancellationToken cancel)
     {
         var (rows, conflicts) = (0L, new List<string>());
-        foreach (var table in BoardSchema.Tables)
+        // A member with an older release does not know the newest tables.
+        foreach (var table in TableRows.CopyOrder.Intersect(ExpectedTables.NamesAfter(donor.Facts.SchemaStep)))
         {
-            if (await FromAsync(donorUrl, donor, table, logged, conflicts, cancel) is not { } count)
+            if (await FromAsync(donor, table, logged, conflicts, cancel) is not { } count)
                 return null;
+            await own.DeleteRemovedAsync(table, cancel);
             rows += count;
         }
         return (rows, conflicts);
     }
 
     /// <returns>The number of copied rows; null if the member stopped answering.</returns>
-    private async Task<int?> FromAsync(
-        string donorUrl,
-        string donor,
-        string table,
-        bool logged,
-        List<string> conflicts,
-        CancellationToken cancel
-    )
+    private async Task<int?> FromAsync(Member donor, string table, bool logged, List<string> conflicts, CancellationToken cancel)
     {
         var count = 0;
         string? after = null;
         while (true)
         {
             var theirs = await members.PostAsync<List<TableRows.KeyDigest>>(
-                donorUrl,
+                donor.Facts.DaemonUrl,
                 "/v1/rows/keys",
                 new { table, after },
                 PageTimeout,
@@ -130,17 +137,17 @@ public sealed class Repair(
             var mine = await KeysUpToAsync(table, after, theirs[^1].Key, cancel);
             foreach (var differs in theirs.Where(t => mine.TryGetValue(t.Key, out var digest) && digest != t.Digest))
                 if (conflicts.Count < MaxConflicts)
-                    conflicts.Add($"{table} {differs.Key} ({donor})");
+                    conflicts.Add($"{table} {differs.Key} ({donor.Name})");
             var missing = theirs.Where(t => !mine.ContainsKey(t.Key)).Select(t => t.Key);
-            if (await own.FetchAsync(table, missing, From(donorUrl, cancel), logged, cancel) is not { } added)
+            if (await own.FetchAsync(table, missing, From(donor, cancel), logged, cancel) is not { } added)
                 return null;
             count += added;
             after = theirs[^1].Key;
         }
     }
 
-    private Func<string, string[], Task<List<Row>?>> From(string donorUrl, CancellationToken cancel) =>
-        (table, keys) => members.PostAsync<List<Row>>(donorUrl, "/v1/rows/read", new { table, keys }, PageTimeout, cancel);
+    private Func<string, string[], Task<List<Row>?>> From(Member donor, CancellationToken cancel) =>
+        (table, keys) => gate.FetchAsync(donor, table, keys, cancel);
 
     private async Task<Dictionary<string, string>> KeysUpToAsync(string table, string? after, string last, CancellationToken cancel)
     {

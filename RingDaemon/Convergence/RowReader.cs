@@ -29,6 +29,7 @@ public sealed class RowReader(TableRows rows, TextErasure erasing, IReplicationS
         var reached = await server.WaitForAsync(position, wait < MaxWait ? wait : MaxWait, cancel);
         // First apply new decisions to erase. Otherwise these rows would differ from those of members that already did.
         await erasing.RunAsync(cancel);
+        await rows.DeleteRemovedAsync(table, cancel);
         return new(reached, await rows.KeysAsync(table, keys, cancel));
     }
 }

@@ -101,8 +101,12 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
     /// <param name="cancel">Ends the reading.</param>
     public async Task ReadFirstAsync(TimeSpan pause, CancellationToken cancel)
     {
+        var mayWait = true;
         foreach (var table in await ExistingAsync(cancel))
-            await table.ReadFirstAsync(pause, cancel);
+        {
+            await table.ReadFirstAsync(pause, cancel, mayWait);
+            mayWait &= table.HasMark;
+        }
     }
 
     /// <summary>Reads some rows again, in rotation through all tables that were read before.</summary>

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Text.Json;
 using Connect.Node.Database;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Replication.Tables;
 using Dapper;
 
@@ -27,6 +28,13 @@ public sealed class TableRows(Database database, NodeSettings settings)
     private const int KeysPerStatement = 500;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
+
+    /// <summary>All tables in the order in which they are copied. Rows that hide others come before those.</summary>
+    public static IReadOnlyList<string> CopyOrder { get; } =
+    [.. new[] { "ring", BoardSchema.RemovedRow, "decision", "participant", "post_revision" }.Union(BoardSchema.Tables)];
+
+    /// <summary>Is raised by every change of rows.</summary>
+    public RowsVersion Version { get; init; } = new("", _ => { });
 
     /// <summary>The keys and digests of the rows after <paramref name="after"/>, sorted by key.</summary>
     public Task<List<KeyDigest>> KeysAsync(string table, string? after, CancellationToken cancel) =>
@@ -176,7 +184,7 @@ public sealed class TableRows(Database database, NodeSettings settings)
         return added;
     }
 
-    /// <summary>Adds missing rows. Existing rows are not changed.</summary>
+    /// <summary>Adds missing rows, except <see cref="RemovedRows"/>. Existing rows are not changed.</summary>
     /// <param name="logged">True writes to the binary log, so that all members get the rows. False does not: every member repairs itself,
     /// and the position must stay the same.</param>
     /// <returns>The number of added rows.</returns>
@@ -188,6 +196,7 @@ public sealed class TableRows(Database database, NodeSettings settings)
                 var values = string.Join(", ", columns.Select(Value));
                 var names = string.Join(", ", columns.Select(c => $"`{c.Name}`"));
                 var insert = $"INSERT IGNORE INTO {Quoted(settings, table)} ({names}) VALUES ({values})";
+                var removed = RemovedRows.Of(connection, table);
                 using var unlogged = logged ? null : new UnloggedWrites(connection);
                 using var transaction = connection.BeginTransaction();
                 var added = 0;
@@ -198,10 +207,30 @@ public sealed class TableRows(Database database, NodeSettings settings)
                             $"A row of {table} has {row.Values.Count} columns instead of {columns.Count}. "
                                 + "Check that all nodes run the same version."
                         );
-                    added += connection.Execute(insert, Parameters(row), transaction);
+                    if (!removed.Contains(KeyOf(row)))
+                        added += connection.Execute(insert, Parameters(row), transaction);
                 }
-                transaction.Commit();
+                if (added == 0)
+                    return 0;
+                // Boards do not look for old ids. This changes nothing, but each daemon finds it in its log and tells its board.
+                if (logged)
+                    connection.Execute("UPDATE ring SET node = node ^ 1; UPDATE ring SET node = node ^ 1", transaction: transaction);
+                Version.During(transaction.Commit);
                 return added;
+            },
+            Deadline,
+            cancel
+        );
+
+    /// <summary>Deletes the <see cref="RemovedRows"/> that a table still has, without the binary log.</summary>
+    public Task DeleteRemovedAsync(string table, CancellationToken cancel) =>
+        database.RunAsync(
+            connection =>
+            {
+                if (!BoardSchema.Tables.Contains(table) || !RemovedRows.AreThere(connection, table))
+                    return;
+                using var unlogged = new UnloggedWrites(connection);
+                Version.During(() => connection.Execute($"CALL {RemovedRows.Procedure}(@table)", new { table }));
             },
             Deadline,
             cancel
@@ -258,7 +287,7 @@ public sealed class TableRows(Database database, NodeSettings settings)
                     transaction.Rollback();
                     return new HashSet<string>();
                 }
-                transaction.Commit();
+                Version.During(transaction.Commit);
                 return fit;
             },
             Deadline,

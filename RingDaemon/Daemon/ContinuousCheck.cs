@@ -1,16 +1,23 @@
+using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Membership;
 
 namespace Connect.RingDaemon.Daemon;
+
+/// <summary>Rows are missing on this node.</summary>
+/// <param name="Since">When that was found, on the monotonic clock.</param>
+/// <param name="Why">Why they are not here yet.</param>
+public sealed record RowLack(long Since, string Why);
 
 /// <summary>
 /// Looks for differing rows all the time. Every half minute it reads some rows again, in rotation. Every minute it compares its digests
 /// with those of the previous member by name, so that together the members compare all nodes. New findings appear in the audit log, in
-/// <c>status</c> and in the metrics.
+/// <c>status</c> and in the metrics. Rows that this node lacks are copied (<c>daemon:repairByItself</c>).
 /// </summary>
 public sealed partial class ContinuousCheck(
     NodeSettings settings,
@@ -19,7 +26,7 @@ public sealed partial class ContinuousCheck(
     Repair repair,
     RingAgent agent,
     AuditLog audit,
-    TimeProvider time,
+    IMembership membership,
     ILogger<ContinuousCheck> log
 ) : BackgroundService
 {
@@ -40,11 +47,25 @@ public sealed partial class ContinuousCheck(
     /// <summary>The maximum number of rows that a finding names.</summary>
     private const int MaxExamples = 10;
 
+    private readonly WakeSignal _wake = new();
+    private bool _isWanted;
+
+    /// <summary>Null unless this node lacks rows that it is copying, or could not copy.</summary>
+    public RowLack? Lack { get; private set; }
+
     /// <summary>The last comparison; null before the first one, and while no other member is there.</summary>
     public ComparedRows? Last { get; private set; }
 
+    /// <summary>Compares now instead of within a minute.</summary>
+    public void CompareSoon()
+    {
+        _isWanted = true;
+        _wake.Wake();
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        repair.Copied = agent.RowsCopiedAsync;
         if (settings.Daemon.CheckRowsPerSecond == 0)
             return;
         try
@@ -53,18 +74,19 @@ public sealed partial class ContinuousCheck(
             while (true)
             {
                 var soon = different is > 0 and <= MaxSoon;
-                await Task.Delay(soon ? WhileDifferent : Step, time, stoppingToken);
-                if (!agent.Report.Serving)
+                await _wake.WaitAsync(soon || _isWanted ? WhileDifferent : Step, settings.Clock, stoppingToken);
+                stoppingToken.ThrowIfCancellationRequested();
+                if (agent.Report.Phase != Phase.Serving)
                     continue;
                 try
                 {
-                    if (!soon)
+                    if (!soon && !_isWanted)
                     {
                         step++;
                         await digests.ReadFirstAsync(FirstReadingPause, stoppingToken);
                         await digests.RotateAsync(settings.Daemon.CheckRowsPerSecond * (int)Step.TotalSeconds, stoppingToken);
                     }
-                    if (step % StepsToCompare == 0 || Last is { Equal: false })
+                    if (Interlocked.Exchange(ref _isWanted, false) || step % StepsToCompare == 0 || Last is { Equal: false })
                         await CompareAsync(stoppingToken);
                     different = Last is { Equal: false } ? different + 1 : 0;
                 }
@@ -84,27 +106,47 @@ public sealed partial class ContinuousCheck(
         }
     }
 
-    /// <summary>Compares the rows with the previous member by name.</summary>
+    /// <summary>Compares the rows with the previous member by name that serves. Somebody may be changing the others.</summary>
     public async Task CompareAsync(CancellationToken cancel)
     {
-        var alive = replicas.Alive();
+        Member[] serving = [.. membership.Current.ServingExcept(settings.Name)];
+        IReplica[] alive = [.. replicas.Alive().Where(r => r.Name == settings.Name || serving.Any(m => m.Name == r.Name))];
         var own = Array.FindIndex(alive, r => r.Name == settings.Name);
         if (own < 0 || alive.Length < 2)
         {
-            Last = null;
+            (Last, Lack) = (null, null);
             return;
         }
         var other = alive[(own + alive.Length - 1) % alive.Length];
-        var report = await new Checksum(() => [alive[own], other], time).CompareAsync(whole: false, cancel);
+        var report = await new Checksum(() => [alive[own], other], settings.Clock).CompareAsync(whole: false, cancel);
         if (FoundIn(report, other.Name) is not { } found)
             return;
         Audit(Last, found);
         Last = found;
-        if (found.Equal || !settings.Daemon.RepairByItself || !report.Differences.Any(d => d.Missing.Contains(settings.Name)))
+        if (!settings.Daemon.RepairByItself)
             return;
-        var repaired = await repair.SelfAsync(dryRun: false, cancel, because: "the continuous check found them missing");
-        if (repaired.Added.Values.Sum() > 0)
-            await digests.ReadAsync(whole: false, cancel);
+        var lacks = report.Differences.Any(d => d.Missing.Contains(settings.Name));
+        Lack = lacks ? Lack ?? new(settings.Clock.GetTimestamp(), $"they are being copied from {other.Name}") : null;
+        if (!lacks && !report.MoreDifferences)
+            return;
+        var fault = await RepairAsync(serving, other.Name, cancel);
+        Lack = fault is not null && Lack is { } lack ? lack with { Why = $"they could not be copied from {other.Name}: {fault}" } : null;
+    }
+
+    /// <returns>Why the rows that <paramref name="other"/> has were not copied; null if they were.</returns>
+    private async Task<string?> RepairAsync(Member[] donors, string other, CancellationToken cancel)
+    {
+        try
+        {
+            var done = await repair.SelfAsync(dryRun: false, cancel, "the continuous check found them missing", donors);
+            if (done.Unheard.Contains(other))
+                return "it did not send them";
+            return done.Added.Values.Sum() > 0 ? null : "this node's database server did not take them";
+        }
+        catch (Exception e) when (e is DatabaseUnavailableException or System.Data.Common.DbException or FormatException)
+        {
+            return e.Message;
+        }
     }
 
     /// <summary>Stores the result of a comparison that an operator requested, so that <c>status</c> reports its findings.</summary>
@@ -112,7 +154,7 @@ public sealed partial class ContinuousCheck(
     {
         var others = replicas.Alive().Select(r => r.Name).Where(n => n != settings.Name);
         if (FoundIn(report, string.Join(", ", others)) is { } found)
-            Last = found;
+            (Last, Lack) = (found, found.Equal ? null : Lack);
     }
 
     /// <summary>Null if the comparison has no result.</summary>
@@ -120,7 +162,7 @@ public sealed partial class ContinuousCheck(
     {
         if (report.Unheard.Count > 0 || (!report.Equal && report.Differences.Count == 0))
             return null;
-        return new(time.GetUtcNow(), with, report.Equal, report.Differences.Count, [.. report.Differences.Take(MaxExamples)]);
+        return new(settings.Clock.GetUtcNow(), with, report.Equal, report.Differences.Count, [.. report.Differences.Take(MaxExamples)]);
     }
 
     /// <summary>Writes a finding to the audit log when it is new, not every minute.</summary>

@@ -11,11 +11,14 @@ internal static class LogFacts
 {
     /// <param name="facts">The facts so far.</param>
     /// <param name="logs">Null if unknown.</param>
-    public static MemberFacts With(this MemberFacts facts, OwnLogs? logs) =>
+    /// <param name="gaps">As <see cref="ServerHistory.Gaps"/>.</param>
+    public static MemberFacts With(this MemberFacts facts, OwnLogs? logs, string? gaps = null) =>
         RetentionFloor.Fit(
             facts with
             {
-                Floor = logs?.Floor,
+                Floor = RetentionFloor.Read(facts.Engine, gaps) is { } lacking
+                    ? RetentionFloor.Of(logs?.Purged.Union(lacking) ?? lacking)
+                    : logs?.Floor,
                 KeepsLogsSeconds = logs is null ? null : Math.Min(logs.KeepsSeconds, uint.MaxValue - 1),
             }
         );

@@ -10,8 +10,11 @@ public sealed record OperatorRequests(bool Maintenance, bool Leave, bool HasLeft
 /// <summary>Stores the <see cref="OperatorRequests"/> in <c>wishes.json</c>.</summary>
 public sealed class OperatorRequestStore(IStateFile<OperatorRequests> file)
 {
+    /// <summary>The name of the file in the state folder.</summary>
+    public const string File = "wishes.json";
+
     public OperatorRequestStore(string folder)
-        : this(new StateFile<OperatorRequests>(folder, "wishes.json")) { }
+        : this(new StateFile<OperatorRequests>(folder, File)) { }
 
     public OperatorRequests Current => file.Current ?? new(false, false);
 

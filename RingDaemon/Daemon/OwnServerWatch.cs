@@ -35,6 +35,9 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
 
     public IReplicationServer Server => server;
 
+    /// <summary>The checks of its data. A server that has started is used only after them. Null in the simulator.</summary>
+    public DataWatch? Data { get; init; }
+
     /// <summary>Null before the server was up for the first time, and after <see cref="Changed"/> until the next check.</summary>
     public ServerIdentity? Identity { get; private set; }
 
@@ -127,6 +130,12 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
         try
         {
             var identity = identityIsOld ? await server.IdentityAsync(cancel) : null;
+            if (identity is not null && Data is not null)
+            {
+                await Data.LookAsync(identity, returns: true, cancel);
+                if (Data.OtherRing is not null)
+                    identity = null; // it is not this node's, so it must not be announced or replaced
+            }
             // A wrong setting may have been repaired since.
             var checkSettings = identityIsOld || _settingsFault is not null;
             var settingFaults = checkSettings ? await server.CheckSettingsAsync(cancel) : null;
@@ -165,6 +174,14 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
         }
     }
 
+    /// <summary>Finds what was done to the data up to now. Must be called before a node that is out of service can become a
+    /// source.</summary>
+    /// <inheritdoc cref="DataWatch.LookAsync" path="/exception"/>
+    public Task CheckDataAsync(CancellationToken cancel) =>
+        Data is not null && FaultBesidesTables is null && Identity is { } identity
+            ? Data.LookAsync(identity, returns: true, cancel)
+            : Task.CompletedTask;
+
     private void Forget(string why)
     {
         _life++;
@@ -195,6 +212,6 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
             Finding.Silent => disk is null ? "it does not answer" : $"it does not answer, and {disk}",
             _ => disk ?? _sqlFault ?? _settingsFault,
         };
-        Fault = FaultBesidesTables ?? _tableFault;
+        Fault = FaultBesidesTables ?? Data?.Fault ?? (_identityIsOld ? "not checked yet" : _tableFault);
     }
 }

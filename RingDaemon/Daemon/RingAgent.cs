@@ -68,6 +68,10 @@ public sealed partial class RingAgent(
     /// other.</summary>
     public void Avoid(IReadOnlyCollection<string> members, string why) => Repeat(new AgentInput.Lagging(members, why));
 
+    /// <summary>Must be called after a repair has copied rows to the own server.</summary>
+    public async Task RowsCopiedAsync(CancellationToken cancel) =>
+        Enqueue(new AgentInput.RowsCopied(await own.Server.PositionAsync(cancel)));
+
     /// <summary>Must be called after a request of an operator was stored.</summary>
     public void RequestsChanged() => Enqueue(new AgentInput.RequestsChanged(state.Requests.Current));
 
@@ -200,6 +204,9 @@ public sealed partial class RingAgent(
     private void Step(AgentInput input)
     {
         _effects.Clear();
+        // Before every input, so that none can make such a server a source.
+        if (Report.Condition.Damage is null && own.Data?.Damage is { } damage)
+            core.Step(Now, new AgentInput.Damaged(damage), _effects);
         core.Step(Now, input, _effects);
         foreach (var effect in _effects)
         {
@@ -310,7 +317,10 @@ public sealed partial class RingAgent(
     private void ResyncEnded(ResyncResult result)
     {
         if (result.Fault is null)
+        {
+            own.Data?.Restart(hadDonor: result.MustReach is not null);
             own.Changed();
+        }
         Step(new AgentInput.ResyncEnded(result));
         _lookNow.Wake();
     }
@@ -352,7 +362,7 @@ public sealed partial class RingAgent(
                 Source = facts.Source,
                 SourceRunning = facts.SourceRunning,
                 Unreached = facts.Unreached,
-            }.With(own.Logs)
+            }.With(own.Logs, facts.Gaps)
         );
     }
 

@@ -16,6 +16,10 @@ public sealed record ServerHistory(ServerIdentity Identity, long Written, IReadO
     /// <summary>More identities than a node has in its lifetime.</summary>
     private const int MaxRetired = 256;
 
+    /// <summary>Up to this position its log can lack rows, because they were copied instead of replicated. Other nodes are told that
+    /// this part of the log is purged, so that none catches up from it. Null if there is none.</summary>
+    public string? Gaps { get; init; }
+
     public static ServerHistory First(ServerIdentity identity) => new(identity, 0, []);
 
     /// <summary>The record for a server that serves with this identity from now on. Its binary log may start again.</summary>

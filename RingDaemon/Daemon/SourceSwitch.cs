@@ -38,6 +38,9 @@ public sealed class SourceSwitch(
     /// <summary>The error because of which changes of other schemas are ignored; null if there was none since the daemon started.</summary>
     public string? IgnoresBecause { get; private set; }
 
+    /// <summary>What is wrong with the tables of a member, if this node's are right; otherwise null.</summary>
+    public Func<string, CancellationToken, Task<string?>> WrongTablesOf { get; init; } = (_, _) => Task.FromResult<string?>(null);
+
     /// <summary>Carries out a change that the controller requests.</summary>
     /// <param name="change">The change.</param>
     /// <param name="me">The identity of this node's server.</param>
@@ -112,7 +115,12 @@ public sealed class SourceSwitch(
             );
             var status = await VerifyAsync(address, cancel);
             if (before.CannotApply is not null || status.CannotApply is not null)
+            {
+                // Only that member has the transaction, and it is about to leave service.
+                if (await WrongTablesOf(source.Name, cancel) is { } wrong)
+                    return Refused(action, why, source, $"its rows do not fit this node's tables: {wrong}");
                 status = await PassForeignAsync(status, cancel);
+            }
             var took = time.GetElapsedTime(started).TotalMilliseconds;
             counts.Count(changed: status.Running);
             if (status.Running)

@@ -15,4 +15,10 @@ public interface IStateFile<T>
 /// <param name="Server">The identity of its database server, and its last transaction. Null if the node never served.</param>
 /// <param name="Resync">The state of an unfinished resync.</param>
 /// <param name="Requests">The requests of operators.</param>
-public sealed record StoredState(IStateFile<ServerHistory> Server, IStateFile<ResyncState> Resync, OperatorRequestStore Requests);
+/// <param name="Ring">The ring to which it belongs. Null before it has joined.</param>
+public sealed record StoredState(
+    IStateFile<ServerHistory> Server,
+    IStateFile<ResyncState> Resync,
+    OperatorRequestStore Requests,
+    IStateFile<OwnRing> Ring
+);

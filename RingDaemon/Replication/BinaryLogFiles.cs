@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Connect.RingDaemon.Replication.Logs;
 using Dapper;
 
 namespace Connect.RingDaemon.Replication;
@@ -56,13 +57,20 @@ public static class BinaryLogFiles
     public static void ForgetBefore(DbConnection connection, string first) =>
         connection.Execute($"PURGE BINARY LOGS TO '{first.Replace("'", "''", StringComparison.Ordinal)}'");
 
-    private static List<(string Name, bool IsEmpty)> Logs(DbConnection connection) =>
+    /// <summary>The end of each log, the oldest first.</summary>
+    public static List<LogPlace> Ends(DbConnection connection) =>
         [
             .. connection
                 .Query("SHOW BINARY LOGS")
                 .Cast<IDictionary<string, object>>()
-                .Select(row => ((string)row["Log_name"], Convert.ToInt64(row["File_size"]) == 0)),
+                .Select(row => new LogPlace((string)row["Log_name"], Convert.ToInt64(row["File_size"]))),
         ];
+
+    /// <summary>The error says that a log is missing or damaged.</summary>
+    public static bool IsUnreadable(DbException error) => Node.Database.Database.ErrorNumber(error) is FileNotFound or CannotOpenLog;
+
+    private static List<(string Name, bool IsEmpty)> Logs(DbConnection connection) =>
+        [.. Ends(connection).Select(end => (end.File, end.Bytes == 0))];
 
     private static bool IsThere(DbConnection connection, string log)
     {
@@ -71,7 +79,7 @@ public static class BinaryLogFiles
             connection.Query($"SHOW BINLOG EVENTS IN '{log.Replace("'", "''", StringComparison.Ordinal)}' LIMIT 1");
             return true;
         }
-        catch (DbException e) when (Node.Database.Database.ErrorNumber(e) is FileNotFound or CannotOpenLog)
+        catch (DbException e) when (IsUnreadable(e))
         {
             return false;
         }

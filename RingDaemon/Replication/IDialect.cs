@@ -12,6 +12,10 @@ internal interface IDialect
     /// <summary>All transactions that the server has executed.</summary>
     GtidSet Executed(DbConnection connection);
 
+    /// <summary>As <see cref="Executed"/>, but without own transactions that the binary log no longer knows. So other nodes see that the
+    /// log was reset, even before the server's own daemon does.</summary>
+    GtidSet Sendable(DbConnection connection) => Executed(connection);
+
     /// <summary>Executed transactions that the server can no longer send, because their binary logs were purged.</summary>
     GtidSet Purged(DbConnection connection, string schema);
 

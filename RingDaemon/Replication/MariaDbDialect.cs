@@ -34,6 +34,16 @@ internal sealed class MariaDbDialect : IDialect
 
     public GtidSet Executed(DbConnection connection) => GtidSet.Parse(Engine.MariaDB, ExecutedText(connection));
 
+    /// <remarks>Own transactions that came back around the ring stay in <c>gtid_slave_pos</c> after a reset.</remarks>
+    public GtidSet Sendable(DbConnection connection)
+    {
+        var (slave, binlog, domain) = connection.QuerySingle<(string, string, string)>(
+            "SELECT @@GLOBAL.gtid_slave_pos, @@GLOBAL.gtid_binlog_pos, CAST(@@GLOBAL.gtid_domain_id AS CHAR)"
+        );
+        var replicated = Parse(slave);
+        return Parse(binlog).Union(replicated.Except(replicated.Only(domain)));
+    }
+
     /// <summary>The executed transactions as text with server ids, as <c>gtid_slave_pos</c> needs them.</summary>
     public static string ExecutedText(DbConnection connection)
     {

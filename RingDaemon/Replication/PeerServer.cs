@@ -42,14 +42,19 @@ public sealed class PeerServer : IPeerServer
         _waits = new(server, peer, schema: null, tls, maxThreads: 1, DriverSeconds);
     }
 
+    /// <summary>With this, a server of another ring has no position: <see cref="PositionAsync"/> throws. So it is never a source.</summary>
+    public RingIdCheck? Ring { get; init; }
+
     public async Task<PeerPosition> PositionAsync(TimeSpan deadline, CancellationToken cancel = default)
     {
         // Read the purged set first. Both sets only grow, so purged transactions are always in the executed set.
         var position = await _questions.RunAsync(
             connection =>
             {
+                if (Ring?.WhyOther(Ring.Read(connection)) is { } other)
+                    throw new DatabaseUnavailableException(other);
                 var purged = _dialect.Purged(connection, _schema);
-                return new PeerPosition(_dialect.Executed(connection), purged, _dialect.Identity(connection));
+                return new PeerPosition(_dialect.Sendable(connection), purged, _dialect.Identity(connection));
             },
             deadline,
             cancel

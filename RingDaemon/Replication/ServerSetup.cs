@@ -37,6 +37,7 @@ public static class ServerSetup
                 .Concat(EndOfSessions(engine, schema, accounts))
                 .Concat(EndOfForeignChange(engine, schema))
                 .Concat(ListOfTriggers(engine, schema))
+                .Concat(Procedure(engine, $"`{schema}`.{RemovedRows.Procedure}", "wanted VARCHAR(64)", RemovedRows.Body))
                 .Concat(Procedure(engine, $"`{schema}`.{ReplicationTables.Procedure}", "", ReplicationTables.Body(engine)))
                 .Concat(
                     Procedure(engine, $"`{schema}`.{AllowedAddresses.Procedure}", "addresses TEXT", AllowedAddresses.Body(accounts.Shared))
@@ -258,6 +259,7 @@ public static class ServerSetup
             Execute(TableReader.TriggerProcedure),
             Execute(ReplicationTables.Procedure),
             Execute(AllowedAddresses.Procedure),
+            Execute(RemovedRows.Procedure),
         ];
         yield return (
             accounts.Board,

@@ -19,6 +19,9 @@ public enum DamageKind
 
     /// <summary>It lacks transactions that its source has sent. It has skipped them as its own, or cannot apply them.</summary>
     Skipped,
+
+    /// <summary>Somebody removed rows or changed tables on this server only. Its binary log must not reach other nodes.</summary>
+    ChangedByHand,
 }
 
 /// <param name="Kind">The kind of damage.</param>

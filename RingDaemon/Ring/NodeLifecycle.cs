@@ -26,6 +26,9 @@ public sealed record NodeCondition
     /// <summary>An operator has requested that it leaves the ring permanently.</summary>
     public bool LeaveWanted { get; init; }
 
+    /// <summary>An operator may be working on its server, so it is not restarted, and half of a dump is not copied to others.</summary>
+    public bool DefersResync => MaintenanceWanted && !LeaveWanted;
+
     /// <summary>Another member has all of its data. This is checked only for maintenance and before leaving.</summary>
     public bool Drained { get; init; }
 
@@ -66,6 +69,8 @@ public sealed class NodeLifecycle
 
     private (Phase, string) Next(NodeCondition c)
     {
+        if (c is { Damage: { } waiting, DefersResync: true })
+            return (Phase.Resyncing, $"{waiting.Why}; it is repaired when its maintenance is turned off");
         if (c.Damage is { } damage)
             return (
                 Phase.Resyncing,

@@ -46,7 +46,7 @@ public static class RingPlanner
         member switch
         {
             { Liveness: Liveness.Unreachable } => "it is unreachable",
-            { Facts.MysqlUp: false } => "its database server is down",
+            { Facts.MysqlUp: false } => "its database server is down or out of service",
             { Facts.Phase: Phase.Maintenance } => "it is in maintenance",
             { Facts.Phase: Phase.Resyncing } => "its data is being repaired",
             _ => objections.GetValueOrDefault(member.Name),

@@ -28,7 +28,12 @@ internal sealed class SimulatedDaemon : IAudit
             ring.Note($"{Name}: has left");
             ring.Checks.Left(this);
         });
-        State = new(new SimulatedFile<ServerHistory>(), new SimulatedFile<ResyncState>(), new OperatorRequestStore(_requests));
+        State = new(
+            new SimulatedFile<ServerHistory>(),
+            new SimulatedFile<ResyncState>(),
+            new OperatorRequestStore(_requests),
+            new SimulatedFile<OwnRing>()
+        );
         Settings = SettingsOf(gossip.Facts, ring.Story);
         Gossip.Viewed = view => _process!.Membership.Viewed(view);
         world.CutChanged += LookAround;
@@ -227,6 +232,7 @@ internal sealed class SimulatedDaemon : IAudit
         Server.Replace(new(SimulatedServer.IdentityOf(serverId, Server.Identity.Engine)) { IsFresh = true });
         State.Server.Write(null);
         State.Resync.Write(null);
+        State.Ring.Write(null);
         _requests.Write(null);
         Gossip.Disk = [];
     }

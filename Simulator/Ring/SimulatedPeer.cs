@@ -32,7 +32,7 @@ internal sealed class SimulatedPeer(NetworkCalls calls, SimulatedServer server, 
         [.. rows.Where(row => plant.CountsNumbers || s.Disk.Rows.Contains(row.Number())).Select(row => row.Id)];
 
     private GtidSet Shown(SimulatedServer s) =>
-        plant.MissesLostTail ? s.Executed.Except(s.Executed.Only(own.Identity.Origin).Except(own.Executed)) : s.Executed;
+        plant.MissesLostTail ? s.Executed.Except(s.Executed.Only(own.Identity.Origin).Except(own.Executed)) : s.Disk.Sendable;
 
     public void Dispose()
     {

@@ -33,6 +33,18 @@ internal sealed class ServerDisk
     /// <summary>All executed transactions.</summary>
     public GtidSet Executed => _executed ??= SetOf(_known);
 
+    /// <summary>The position that other nodes read: after a reset of the log, without the own transactions from before.</summary>
+    public GtidSet Sendable
+    {
+        get
+        {
+            if (_written is not { } written)
+                return Executed;
+            var others = Executed.Except(Executed.Only(Identity.Origin));
+            return written == 0 ? others : others.Union(GtidSet.Of(Identity.Engine, [new(Identity.Origin, [new(1, written)])]));
+        }
+    }
+
     /// <summary>Executed transactions that it can no longer send.</summary>
     public GtidSet Purged => SetOf(_purged);
 

@@ -43,6 +43,14 @@ public sealed class LagVerdictTests
     public void All_nodes_that_lack_the_same_data_are_avoided_as_a_source() =>
         Assert.Equal(["n2", "n4"], LagVerdict.Of("n3", "n2", Reports(100, 70, 70, 60, 100), limit: 10)!.Behind);
 
+    [Fact]
+    public void What_only_a_server_out_of_service_has_is_no_lag()
+    {
+        var reports = Reports(100, 70, 70);
+        reports["n1"] = reports["n1"] with { MysqlFault = "table post: column node is bigint" };
+        Assert.Null(LagVerdict.Of("n2", "n3", reports, limit: 10));
+    }
+
     private static Dictionary<string, NodeReport> Reports(params int[] counters) =>
         counters
             .Select(

@@ -45,7 +45,11 @@ public sealed class DeletedRowsCheck(Database database, Func<ServerIdentity?> id
                 if (!_oldest.TryGetValue(table, out var known) || string.CompareOrdinal(id, known) < 0)
                     _oldest[table] = id!;
             }
-            return _last = new([.. _oldest.Where(o => found.GetValueOrDefault(o.Key, o.Value) != o.Value).Select(Problem)], []);
+            var gone = _oldest.Where(o => found.GetValueOrDefault(o.Key, o.Value) != o.Value);
+            foreach (var (table, id) in gone.ToArray())
+                if ((await database.RunAsync(c => RemovedRows.Of(c, table), Deadline, cancel)).Contains(id.ToLowerInvariant()))
+                    _oldest.Remove(table);
+            return _last = new([.. gone.Select(Problem)], []);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {

@@ -23,8 +23,6 @@ public sealed class TableCheck(
     TimeProvider time
 ) : INodeCheck
 {
-    private const string Copying = "a table was created again, and its rows are being copied from other nodes";
-
     /// <summary>The time in which a replicated ALTER TABLE of a small table reaches the other nodes. 300 ms.</summary>
     private static readonly TimeSpan OthersFollow = TimeSpan.FromMilliseconds(300);
 
@@ -34,16 +32,16 @@ public sealed class TableCheck(
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(100);
 
     private readonly HashSet<string> _damaged = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _emptied = new(StringComparer.Ordinal);
     private DateTimeOffset _damagedSince;
+    private uint _damagedServer;
     private CheckResult _last = CheckResult.Passed;
     private TableDifferences _mine = TableDifferences.None;
     private bool? _isOut;
     private bool _isStopped;
     private TableChange? _change;
     private long _changeSeen;
-    private bool _lostRows;
-    private bool _isCompared;
-    private Task<bool>? _copying;
+    private bool _needsResync;
     private Task? _restoring;
 
     /// <summary>Half a second, because posts are damaged until the difference is found.</summary>
@@ -82,8 +80,6 @@ public sealed class TableCheck(
             return GoOnDuringChange(damaging);
         if (mustStayOut)
             await StayOutAsync(damaging, cancel);
-        else if (await LacksRowsAsync(cancel))
-            return CheckResult.Problem(new(settings.Name, ProblemKind.NotInRing, Copying, ""));
         else
             GoOn();
         return Findings(found, answers);
@@ -124,7 +120,7 @@ public sealed class TableCheck(
     private void Remember(TableDifference[] damaging)
     {
         if (_damaged.Count == 0)
-            _damagedSince = time.GetUtcNow();
+            (_damagedSince, _damagedServer) = (time.GetUtcNow(), own.Identity?.ServerId ?? 0);
         _damaged.UnionWith(damaging.Select(d => d.Table));
     }
 
@@ -132,8 +128,9 @@ public sealed class TableCheck(
     {
         const string action = "stop replicating";
         own.Compared(_mine, _mine.Damaging);
+        _emptied.UnionWith(damaging.Where(d => d.LostRows).Select(d => d.Table));
+        _needsResync |= _isOut == false || _emptied.Count > 0;
         _isOut = true;
-        _lostRows |= damaging.Any(d => d.LostRows);
         Remember(damaging);
         try
         {
@@ -150,48 +147,23 @@ public sealed class TableCheck(
         }
     }
 
-    /// <summary>While this daemon was stopped, a table may have been dropped, and created again at the start of the server.</summary>
-    private async Task<bool> LacksRowsAsync(CancellationToken cancel)
-    {
-        if (!_isCompared && !others.IsAlone && await recovery.LostAsync(await tables.EmptyAsync(cancel), cancel) is { } lost)
-        {
-            _isCompared = true;
-            if (lost.Count > 0)
-            {
-                var names = string.Join(", ", lost);
-                audit.Add("stop serving", $"these tables are empty here, but not on other nodes: {names}", "copying all rows");
-                (_isOut, _lostRows) = (true, true);
-            }
-        }
-        return _isOut == true && !await RowsAreThereAsync();
-    }
-
-    /// <summary>A table that was created again is empty, so people must not read it before its rows are copied.</summary>
-    private async Task<bool> RowsAreThereAsync()
-    {
-        if (!_lostRows)
-            return true;
-        own.Compared(_mine, Copying);
-        var copying = _copying ??= recovery.CopyAsync(CancellationToken.None);
-        if (!copying.IsCompleted)
-            return false;
-        _copying = null;
-        // If it failed, the next run tries again. If there is no other node, there is nothing to copy.
-        if (!others.IsAlone && (!copying.IsCompletedSuccessfully || !await copying))
-            return false;
-        _lostRows = false;
-        return true;
-    }
-
     private void GoOn()
     {
         if (_isOut == true)
             audit.Add("replicate again", "the tables are as expected again", "comparing data with the other members before serving");
-        (_isOut, _isStopped) = (false, false);
+        if (_needsResync)
+            recovery.Resync(_emptied);
+        _emptied.Clear();
+        (_isOut, _isStopped, _needsResync) = (false, false, false);
         own.Compared(_mine, null);
         if (_damaged.Count == 0 || !recovery.CanRestore || _restoring is { IsCompleted: false })
             return;
-        _restoring = recovery.RestoreAsync(_damaged.ToHashSet(StringComparer.Ordinal), _damagedSince, CancellationToken.None);
+        _restoring = recovery.RestoreAsync(
+            _damaged.ToHashSet(StringComparer.Ordinal),
+            _damagedSince,
+            _damagedServer,
+            CancellationToken.None
+        );
         _damaged.Clear();
     }
 

@@ -3,7 +3,6 @@ using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Replication.Tables;
-using Dapper;
 
 namespace Connect.RingDaemon.Checks.Tables;
 
@@ -57,26 +56,6 @@ public sealed class TableWatch(Database database, string schema, OwnServerWatch 
         return new(Text(found), Text(found.Where(d => d.Effect.HasFlag(DifferenceEffect.Replication))));
         static string Text(IEnumerable<TableDifference> differences) => string.Join("; ", differences.Select(d => d.What));
     }
-
-    /// <summary>The board's tables without rows.</summary>
-    /// <inheritdoc cref="LookAsync(CancellationToken)" path="/exception"/>
-    public Task<string[]> EmptyAsync(CancellationToken cancel) =>
-        database.RunAsync(
-            connection =>
-            {
-                var tables = ExpectedTables.NamesAfter(SchemaStep(connection)).Except(BoardSchema.Changing);
-                return connection
-                    .Query<string>(
-                        string.Join(
-                            " UNION ALL ",
-                            tables.Select(table => $"SELECT '{table}' FROM DUAL WHERE NOT EXISTS (SELECT 1 FROM `{table}`)")
-                        )
-                    )
-                    .ToArray();
-            },
-            Deadline,
-            cancel
-        );
 
     /// <summary>A server that was not restarted since an upgrade has not run the newest steps yet.</summary>
     private int SchemaStep(DbConnection connection) => own.Identity?.SchemaStep ?? TableReader.SchemaStep(connection, schema);

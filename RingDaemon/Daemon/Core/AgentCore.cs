@@ -1,3 +1,4 @@
+using Connect.Node.Database;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Health;
 using Connect.RingDaemon.LoadBalancing;
@@ -121,6 +122,12 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
                 break;
             case AgentInput.Compared(var result):
                 OnCompared(result);
+                break;
+            case AgentInput.Damaged(var damage):
+                ReportDamage(damage);
+                break;
+            case AgentInput.RowsCopied(var position):
+                SaveGaps(position);
                 break;
             case AgentInput.ResyncEnded(var result):
                 OnResyncEnded(result);
@@ -248,7 +255,10 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
         if (_condition.CaughtUp && _catchUp.MustReach is not null)
         {
             if (result.Reached)
+            {
+                SaveGaps(_catchUp.MustReach); // rows that were copied before their transactions arrived were skipped, and not logged
                 _catchUp.MustReach = null;
+            }
             _effects.Add(new AgentEffect.ResyncCompleted());
         }
         ReportDamage(_detector.LostTransactions(_own.Identity, result.Written));
@@ -349,6 +359,12 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
     {
         _detector.HistorySaved(history);
         _effects.Add(new AgentEffect.SaveHistory(history));
+    }
+
+    private void SaveGaps(GtidSet position)
+    {
+        if (_own.Identity is { } mine)
+            SaveHistory((_detector.History ?? ServerHistory.First(mine)) with { Gaps = position.ToString() });
     }
 
     private void Audit(string action, string evidence, string outcome) => _effects.Add(new AgentEffect.Audit(action, evidence, outcome));
@@ -453,7 +469,8 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
                     _webUp,
                     _view.Find(_own.Source ?? "")?.Name,
                     _own.Status.Running,
-                    _links.Names
+                    _links.Names,
+                    _detector.History?.Gaps
                 )
             );
         if (_watched.Choose(_view, _controller.Plan.Order, out var watched))

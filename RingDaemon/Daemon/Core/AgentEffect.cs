@@ -42,8 +42,16 @@ public abstract record AgentEffect
     public sealed record Leave : AgentEffect;
 
     /// <summary>Report this state of the node to the other members.</summary>
-    public sealed record Announce(Phase Phase, bool MysqlUp, bool WebUp, string? Source, bool SourceRunning, NameList Unreached)
-        : AgentEffect;
+    /// <param name="Gaps">As <see cref="ServerHistory.Gaps"/>.</param>
+    public sealed record Announce(
+        Phase Phase,
+        bool MysqlUp,
+        bool WebUp,
+        string? Source,
+        bool SourceRunning,
+        NameList Unreached,
+        string? Gaps
+    ) : AgentEffect;
 
     /// <summary>Watch all services of this member from now on; null for none.</summary>
     public sealed record WatchMember(Member? Member) : AgentEffect;

@@ -1,3 +1,4 @@
+using Connect.Node.Database;
 using Connect.RingDaemon.Health;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
@@ -56,6 +57,12 @@ public abstract record AgentInput
 
     /// <summary>The own server was opened or closed for writes, or that failed.</summary>
     public sealed record WritesChanged(bool Open, bool Done) : AgentInput;
+
+    /// <summary>A check outside the core has found that the own server needs a resync.</summary>
+    public sealed record Damaged(Damage Damage) : AgentInput;
+
+    /// <summary>A repair has copied rows to the own server, which was at this position afterwards.</summary>
+    public sealed record RowsCopied(GtidSet Position) : AgentInput;
 
     /// <summary>A resync has ended.</summary>
     public sealed record ResyncEnded(ResyncResult Result) : AgentInput;

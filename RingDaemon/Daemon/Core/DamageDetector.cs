@@ -195,7 +195,7 @@ public sealed class DamageDetector(string me)
         IReadOnlyList<string> order
     )
     {
-        if (condition.Damage is not { } damage || !_joined || _isResyncing || now < _retryAt)
+        if (condition.Damage is not { } damage || !_joined || _isResyncing || now < _retryAt || condition.DefersResync)
             return null;
         // The own server may be down for a moment, also because of an earlier attempt.
         if (condition.MysqlFault is not null && identity is null)
@@ -221,7 +221,7 @@ public sealed class DamageDetector(string me)
             return;
         }
         if (History is { } before)
-            (History, HasUnsavedHistory) = (before.Next(identity), true);
+            (History, HasUnsavedHistory) = (before.Next(identity) with { Gaps = null }, true);
         (_purgedSince, _missing, _refusedSince) = (null, 0, null);
         _purgedBy.Clear();
     }
@@ -238,6 +238,8 @@ public sealed class DamageDetector(string me)
         discovered
         && now - _damagedAt > AloneTimeout
         && !view.TrustworthyExcept(me).Any()
+        // A member that is away has the rows that were removed here.
+        && (damage.Kind != DamageKind.ChangedByHand || view.Members.All(m => m.Liveness == Liveness.Left || IsResyncing(m)))
         && (
             view.Members.Where(m => m.HasServer || (now - _damagedAt <= FirstNodeTimeout && IsResyncing(m)))
                 .All(m => string.CompareOrdinal(me, m.Name) <= 0) || (damage.RetiresIdentity && now - _damagedAt > FirstNodeTimeout)

@@ -1,5 +1,6 @@
 using Connect.Node.Database;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Membership;
 using Connect.RingDaemon.Replication;
 
@@ -21,7 +22,7 @@ public interface IOwnData
 }
 
 /// <summary>Uses new connections for each call, because a node joins rarely.</summary>
-public sealed class OwnData(NodeSettings settings, DatabaseAccounts accounts) : IOwnData
+public sealed class OwnData(NodeSettings settings, DatabaseAccounts accounts, RowGate gate) : IOwnData
 {
     /// <summary>Enough for a large board over a slow connection.</summary>
     public static readonly TimeSpan CopyTimeout = TimeSpan.FromHours(6);
@@ -34,6 +35,8 @@ public sealed class OwnData(NodeSettings settings, DatabaseAccounts accounts) : 
 
     public async Task<SeedResult> CopyAsync(MemberFacts donor, CancellationToken cancel)
     {
+        if (await gate.WhyNotFromAsync(donor, cancel) is { } why)
+            throw new DatabaseUnavailableException(why);
         using var seeding = Seeding.For(settings, accounts);
         return await seeding.SeedAsync(new(donor.MysqlHost, donor.MysqlPort), accounts.Seed, CopyTimeout, cancel);
     }

@@ -47,6 +47,8 @@ public sealed partial class RingJoin(
         {
             var view = membership.Current;
             var ringId = (await DataOwnerAsync(cancel)).RingId?.ToString();
+            if (own.Data?.OtherRing is { } other)
+                return new(null, $"the database server of {settings.Name} cannot be used: {other}", null, null);
             var quorum = agent.Report.Quorum;
             var reply = Admission.Judge(
                 request,
@@ -102,8 +104,13 @@ public sealed partial class RingJoin(
                 Refuse(other);
                 return;
             }
+            state.Ring.Write(state.Ring.Current ?? new(owner.RingId!.Value));
         }
-        else if (!settings.Daemon.Founder)
+        else if (settings.Daemon.Founder)
+        {
+            state.Ring.Write(null); // the ring is created now
+        }
+        else
         {
             Report("asking to join the ring");
             while (true)
@@ -113,10 +120,12 @@ public sealed partial class RingJoin(
                 // The member has accepted the current identity, also for a node that lost its data.
                 state.Server.Write(state.Server.Current?.Next(own.Identity!) ?? ServerHistory.First(own.Identity!));
                 state.Resync.Write(null); // an unfinished resync ended with the old data
+                state.Ring.Write(new(Guid.Parse(welcome.RingId!)));
                 if (await TryCopyAsync(welcome.Donor!, stop))
                     break;
                 await Task.Delay(RetryInterval, time, stop); // then ask again, because this donor may not return
             }
+            own.Data?.Restart(hadDonor: true);
         }
         HasJoined = true;
         Doing = "in";
@@ -158,13 +167,13 @@ public sealed partial class RingJoin(
     }
 
     /// <summary>
-    /// Checks whether the server has the data of another ring, if this daemon has not served with it before. Members know the id of their
-    /// ring. If none of them answers, for example because the whole ring starts, the node joins.
+    /// Checks whether the server has the data of another ring, if this daemon does not know its ring yet, as after an upgrade. Members
+    /// know the id. If none of them answers, for example because the whole ring starts, the node adopts the id of its data.
     /// </summary>
     /// <returns>Why the node cannot join, or null.</returns>
     private async Task<string?> OtherRingAsync(DataOwner owner, CancellationToken stop)
     {
-        if (state.Server.Current?.Identity.IsSameAs(own.Identity!) == true)
+        if (state.Ring.Current is not null)
             return null;
         var ring = await members.RingIdAsync(Members, RequestOf(owner), time, stop);
         return ring is null || ring == owner.RingId.ToString()
@@ -195,7 +204,7 @@ public sealed partial class RingJoin(
     {
         while (own.Identity is null || own.FaultBesidesTables is not null)
         {
-            if (own.FaultBesidesTables is { } fault)
+            if ((own.FaultBesidesTables ?? own.Data?.OtherRing) is { } fault)
                 Report($"waiting for its own database server: {fault}");
             await Task.Delay(PollInterval, time, stop);
         }

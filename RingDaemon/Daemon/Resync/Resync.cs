@@ -46,6 +46,11 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
         try
         {
             var before = await own.IdentityAsync(cancel);
+            if (donor is null && damage.Kind == DamageKind.ChangedByHand && note.Current is null)
+            {
+                audit.Add(action, $"{damage.Why}; no other member is available", "it continues with its data and keeps its binary log");
+                return new(null, before);
+            }
             // Save this before any change: after a crash, an incomplete server must not look complete.
             var noted = note.Current switch
             {

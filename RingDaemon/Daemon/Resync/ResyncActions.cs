@@ -43,7 +43,7 @@ public sealed class ResyncActions(
 
     public async Task<long> CopyRowsAsync(Member donor, CancellationToken cancel) =>
         (
-            await repair.CopyFromAsync(donor.Facts.DaemonUrl, donor.Name, logged: false, cancel)
+            await repair.CopyFromAsync(donor, logged: false, cancel)
             ?? throw new ResyncException($"{donor.Name} did not send all of its rows")
         ).Rows;
 

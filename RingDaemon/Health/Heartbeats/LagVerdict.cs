@@ -56,7 +56,8 @@ public sealed record LagVerdict(string Writer, double Seconds, LagRemedy Remedy)
         var lags = new Dictionary<string, double>(StringComparer.Ordinal);
         if (reports.GetValueOrDefault(reader)?.Heartbeats is not { } heard)
             return lags;
-        foreach (var writer in reports.Values.Where(r => r.Name != reader && r.Heartbeats is not null))
+        // No node may replicate from a server that is out of service, so what only that one has is no lag.
+        foreach (var writer in reports.Values.Where(r => r.Name != reader && r is { Heartbeats: not null, CanBeSource: true }))
         {
             if (HeartbeatLag.Seconds(heard, writer.Heartbeats!, writer.ServerId) is { } seconds)
                 lags[writer.Name] = seconds;

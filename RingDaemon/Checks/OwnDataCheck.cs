@@ -1,0 +1,71 @@
+using Connect.Node.Ring;
+using Connect.Node.Settings;
+using Connect.RingDaemon.Daemon;
+
+namespace Connect.RingDaemon.Checks;
+
+/// <summary>Keeps <see cref="DataWatch"/> up to date, and reports data of another ring, corrupt data, and rows that all nodes
+/// lost.</summary>
+public sealed class OwnDataCheck(
+    DataWatch data,
+    CorruptionWatch corruption,
+    LostRows lost,
+    OwnServerWatch own,
+    RingJoin join,
+    IStateFile<OwnRing> ring,
+    RingCommands commands,
+    NodeSettings settings
+) : INodeCheck
+{
+    /// <summary>The tables that a finding names. A dump drops all of them.</summary>
+    private const int MaxTables = 3;
+
+    /// <summary>One second, so that the board learns within two that old rows have arrived.</summary>
+    public TimeSpan Every => TimeSpan.FromSeconds(1);
+
+    /// <summary>Current at any time, so a run that fails or hangs hides nothing.</summary>
+    public CheckResult Findings
+    {
+        get
+        {
+            var name = settings.Name;
+            if (data.OtherRing is { } other && own.FaultBesidesTables is null)
+                return CheckResult.Problem(new(name, ProblemKind.OtherRing, other, commands.Rebuild(name)) { IsCause = true });
+            if (corruption.Error is { } error)
+                return CheckResult.Problem(new(name, ProblemKind.CorruptData, error, commands.Rebuild(name)) { IsCause = true });
+            return lost.Current is { } loss ? Of(loss) : CheckResult.Passed;
+        }
+    }
+
+    public async Task<CheckResult> RunAsync(CancellationToken cancel)
+    {
+        corruption.ReadLog();
+        if (own is not { FaultBesidesTables: null, Identity: { } server })
+            return CheckResult.Passed;
+        await data.LookAsync(server, returns: false, cancel);
+        // The nodes that create a ring join before it has an id.
+        if (ring.Current is null && join.HasJoined && data.Rings is [var id])
+            ring.Write(new(id));
+        if (lost.Current is not null)
+            await lost.KeepLogsAsync(cancel);
+        return CheckResult.Passed;
+    }
+
+    private CheckResult Of(RowLoss loss)
+    {
+        if (loss.IsRecovered)
+            return CheckResult.Warning(
+                new(
+                    "",
+                    ProblemKind.RowsRecovered,
+                    "rows that are older than the logs need a backup. Logs do not expire until you accept the result",
+                    commands.Verb("recover --accept")
+                )
+            );
+        var more = loss.Tables.Count > MaxTables ? $" and {loss.Tables.Count - MaxTables} more" : "";
+        var reason =
+            $"at {loss.At.UtcDateTime:u}, a replicated statement dropped or emptied tables, as loading a dump does: "
+            + $"{string.Join(", ", loss.Tables.Take(MaxTables))}{more}. The binary logs have the latest rows, and are kept";
+        return CheckResult.Problem(new("", ProblemKind.RowsLost, reason, commands.Recover(settings.Name)));
+    }
+}

@@ -1,0 +1,137 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using Connect.Node.Database;
+using Connect.RingDaemon.Convergence;
+using Connect.RingDaemon.Replication;
+using Connect.RingDaemon.Replication.Logs;
+using Connect.RingDaemon.Replication.Tables;
+using Connect.RingDaemon.Ring;
+using Dapper;
+
+namespace Connect.RingDaemon.Daemon;
+
+/// <summary>What <see cref="LogWatch"/> knows about the server with this origin.</summary>
+/// <param name="Read">How far its log was read; null before the first time.</param>
+/// <param name="Filled">Tables that have rows.</param>
+/// <param name="Emptied">Tables that lost their rows on this server only.</param>
+/// <param name="Harm">Why the server needs a resync; null if it needs none.</param>
+public sealed record LogNote(string Origin, LogPlace? Read, IReadOnlyList<string> Filled, IReadOnlyList<string> Emptied, string? Harm)
+{
+    /// <summary>The name of the file in the state folder.</summary>
+    public const string File = "log.json";
+}
+
+/// <summary>
+/// Follows the own binary log and looks for anything but inserts: a dump that was loaded, or other SQL by hand. What other nodes have not
+/// got yet must never reach them, so this node does a resync, which discards its log. Tables that were emptied on all nodes are reported.
+/// </summary>
+/// <param name="staysHere">Whether an own change with this effect has not reached other nodes, and must not.</param>
+public sealed class LogWatch(
+    LogReader reader,
+    StoredNote<LogNote> note,
+    LostRows lost,
+    RowsVersion version,
+    Func<LogEffect, bool> staysHere,
+    TimeProvider time
+)
+{
+    /// <summary>Without a finding, the place in the log is saved this often. The next daemon reads the rest again.</summary>
+    private static readonly TimeSpan SaveEvery = TimeSpan.FromSeconds(10);
+
+    private readonly ConcurrentDictionary<string, long> _deletedAt = new();
+    private long _savedAt;
+    private bool _isThisServer;
+
+    /// <summary>Why the server needs a resync; null if it needs none.</summary>
+    public Damage? Damage => _isThisServer && note.Current?.Harm is { } why ? new(DamageKind.ChangedByHand, why) : null;
+
+    /// <summary>Whether the log has shown a deletion of rows of this table lately.</summary>
+    public bool HadDeletion(string table, TimeSpan within) => _deletedAt.TryGetValue(table, out var at) && time.GetElapsedTime(at) < within;
+
+    /// <summary>Makes the server do a resync before any node replicates from it.</summary>
+    /// <param name="emptied">The tables that have lost their rows.</param>
+    public void NeedsResync(string why, IEnumerable<string> emptied) =>
+        Change(known => known with { Harm = known.Harm ?? why, Emptied = [.. known.Emptied.Union(emptied)] });
+
+    /// <summary>Starts again after a resync or seeding.</summary>
+    /// <param name="hadDonor">False if no other node could give this one its rows.</param>
+    public void Restart(bool hadDonor)
+    {
+        if (!hadDonor && note.Current?.Emptied is { Count: > 0 } emptied)
+            lost.Add(emptied);
+        note.Write(null);
+    }
+
+    /// <summary>Reads the next part of the log.</summary>
+    /// <param name="withTables">At the end, also looks for tables that were emptied without the log.</param>
+    /// <returns>True if that was its end.</returns>
+    public bool Read(DbConnection connection, ServerIdentity server, bool withTables)
+    {
+        if (note.Current?.Origin != server.Origin)
+            note.Write(new(server.Origin, null, [], [], null));
+        _isThisServer = true;
+        var from = note.Current?.Read;
+        var part = reader.Read(connection, from);
+        LogChange[] byHand = [.. part.Changes.Where(c => c.Effect != LogEffect.Inserted)];
+        if (byHand.Length > 0)
+            Judge(byHand, server);
+        var save = byHand.Length > 0 || time.GetElapsedTime(_savedAt) > SaveEvery;
+        if (save)
+            _savedAt = time.GetTimestamp();
+        var mayBeEmpty = byHand.Where(c => c.Effect != LogEffect.Updated).Select(c => c.Table);
+        Change(
+            known =>
+                known with
+                {
+                    Read = part.Next,
+                    Filled = [.. known.Filled.Union(part.Changes.Select(c => c.Table)).Except(mayBeEmpty)],
+                },
+            save
+        );
+        if (part.IsAtEnd && (withTables || from is null))
+            FindEmptied(connection, server);
+        return part.IsAtEnd;
+    }
+
+    private void Judge(LogChange[] changes, ServerIdentity server)
+    {
+        // An update of the table ring only marks copied rows (TableRows.AddAsync).
+        var isHeld = changes.ToLookup(c =>
+            c.ServerId == server.ServerId && c is not { Table: "ring", Effect: LogEffect.Updated } && staysHere(c.Effect)
+        );
+        string[] Emptied(bool held) => [.. isHeld[held].Where(c => c.Effect == LogEffect.Emptied).Select(c => c.Table)];
+        if (isHeld[true].Any())
+            NeedsResync(
+                "while it was out of service, rows were removed or changed by hand, as by loading a dump. "
+                    + "Its binary log would do the same on all nodes",
+                Emptied(held: true)
+            );
+        if (Emptied(held: false) is { Length: > 0 } everywhere)
+            lost.Add(everywhere);
+        foreach (var change in isHeld[false].Where(c => c.Effect == LogEffect.Deleted))
+            _deletedAt[change.Table] = time.GetTimestamp();
+        version.Raise();
+    }
+
+    /// <summary>A dropped table exists again after a start of the server, but it is empty.</summary>
+    private void FindEmptied(DbConnection connection, ServerIdentity server)
+    {
+        // A server without the row of its ring does not join.
+        string[] tables = [.. BoardSchema.Tables.Intersect(ExpectedTables.NamesAfter(server.SchemaStep)).Except(["ring"])];
+        var queries = tables.Select(table => $"SELECT '{table}' FROM DUAL WHERE EXISTS (SELECT 1 FROM `{table}`)");
+        try
+        {
+            var filled = connection.Query<string>(string.Join(" UNION ALL ", queries)).AsList();
+            if (note.Current?.Filled.Intersect(tables).Except(filled).ToArray() is { Length: > 0 } emptied)
+                NeedsResync($"these tables had rows and are empty now: {string.Join(", ", emptied)}", emptied);
+            Change(known => known with { Filled = filled });
+        }
+        catch (DbException e) when (Database.ErrorNumber(e) > 0)
+        {
+            // Other checks report a missing or corrupt table.
+        }
+    }
+
+    private void Change(Func<LogNote, LogNote> change, bool save = true) =>
+        note.Change(known => known is null ? null : change(known), save);
+}
