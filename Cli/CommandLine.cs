@@ -132,6 +132,8 @@ public static partial class CommandLine
             UpgradeVerb.Create(),
             ChecksumVerb.Create(),
             RepairVerb.Create(),
+            RebuildVerb.Create(),
+            RecoverVerb.Create(),
             BackupVerb.Create(),
             RestoreVerb.Create(),
             ExportVerb.Create(),

@@ -37,12 +37,15 @@ internal sealed record BoardServer(string Name, DatabaseSettings Database, Accou
         return new(table.Name, [.. table.Columns.Select(column => column.Name)], rows, $"{digest:x16}");
     }
 
+    /// <summary>One connection, whose default schema is the board's.</summary>
+    public Database Open() =>
+        new(new(Database.Host, Database.Port), Account, Database.Schema, Database.ServerTls(), maxThreads: 1, StatementSeconds);
+
     /// <summary>Runs work in a new session, whose default schema is the board's. The session ends afterwards.</summary>
     /// <exception cref="BackupException">The server did not answer, or refused a statement.</exception>
     public async Task<T> RunAsync<T>(Func<DbConnection, T> work, CancellationToken cancel)
     {
-        var address = new ServerAddress(Database.Host, Database.Port);
-        using var server = new Database(address, Account, Database.Schema, Database.ServerTls(), maxThreads: 1, StatementSeconds);
+        using var server = Open();
         try
         {
             return await server.RunAsync(work, Deadline, cancel);

@@ -18,14 +18,65 @@ internal static class TemporaryServer
 
     /// <param name="work">Gets the server, with an account that has all rights.</param>
     /// <exception cref="BackupException">The server did not start.</exception>
-    public static async Task RunAsync(ServerBinaries binaries, Func<BoardServer, Task> work, CancellationToken cancel)
+    public static Task RunAsync(ServerBinaries binaries, Func<BoardServer, Task> work, CancellationToken cancel) =>
+        RunAsync(binaries, CreateAsync, work, cancel);
+
+    /// <summary>The same for reading the damaged data folder of a node. The folder is kept.</summary>
+    /// <param name="node">The node's own server, whose account and schema the folder has.</param>
+    public static Task ReadAsync(
+        ServerBinaries binaries,
+        string data,
+        BoardServer node,
+        Func<BoardServer, Task> work,
+        CancellationToken cancel
+    )
+    {
+        return RunAsync(binaries, PrepareAsync, work, cancel);
+
+        async Task<(ServerPlan, BoardServer)> PrepareAsync(NodeFolder folder, ServerPlan plan, CancellationToken stop)
+        {
+            await File.WriteAllTextAsync(folder.InitFile, "", stop);
+            DataFolder.ForgetSocket(data);
+            DataFolder.ForgetMissingLogs(data);
+            Directory.CreateSymbolicLink(folder.Data, data);
+            // Without the first option, MySQL ends at a corrupt page.
+            string[] extra = ["innodb_force_recovery = 1", "innodb_buffer_pool_load_at_startup = OFF", "binlog_expire_logs_seconds = 0"];
+            return (plan with { Extra = extra }, new(data, new() { Port = plan.Port, Schema = node.Database.Schema }, node.Account));
+        }
+    }
+
+    private static async Task<(ServerPlan, BoardServer)> CreateAsync(NodeFolder folder, ServerPlan plan, CancellationToken cancel)
+    {
+        await DataTemplate.CopyToAsync(plan.Binaries, folder.Data, cancel);
+        var accounts = DatabaseAccounts.Generate();
+        NodeFiles.WriteInitFile(folder, plan.Binaries.Engine, accounts);
+        await File.AppendAllTextAsync(folder.InitFile, $"GRANT ALL ON *.* TO '{accounts.Daemon.User}'@'%';\n", cancel);
+        return (
+            plan with
+            {
+                Extra = ["innodb_flush_log_at_trx_commit = 0"],
+            },
+            new("the temporary copy", new() { Port = plan.Port }, accounts.Daemon)
+        );
+    }
+
+    private static async Task RunAsync(
+        ServerBinaries binaries,
+        Func<NodeFolder, ServerPlan, CancellationToken, Task<(ServerPlan, BoardServer)>> prepare,
+        Func<BoardServer, Task> work,
+        CancellationToken cancel
+    )
     {
         var folder = new NodeFolder(Directory.CreateTempSubdirectory("connect-verify-").FullName);
         try
         {
-            await DataTemplate.CopyToAsync(binaries, folder.Data, cancel);
-            var (accounts, address) = (DatabaseAccounts.Generate(), new DatabaseSettings { Port = FreePort() });
-            var process = Start(folder, binaries, accounts, address);
+            var address = new DatabaseSettings { Port = FreePort() };
+            var (plan, server) = await prepare(
+                folder,
+                new(binaries, folder.Data, folder.InitFile, address.Host, address.Port, ServerId: 1),
+                cancel
+            );
+            var process = Start(folder, plan);
             using var guard = Guard.Start(["sh", "-c", CleanUp, folder.Path, $"{process.Identity.Pid}"], "/dev/null");
             try
             {
@@ -33,11 +84,11 @@ internal static class TemporaryServer
                 var isInTime = await Eventually.TrueAsync(async _ => !process.IsAlive || await AcceptsAsync(), StartTimeout, Pause, cancel);
                 if (!isInTime || !process.IsAlive)
                     throw new BackupException($"The temporary database server did not start. {LogTail.Of(folder.Log(NodePart.Mysql))}");
-                await work(new("the temporary copy", address, accounts.Daemon));
+                await work(server);
             }
             finally
             {
-                await process.StopAsync(TimeSpan.Zero); // its data is not needed
+                await process.StopAsync(TimeSpan.Zero); // it has written nothing that is needed
                 guard.Dismiss();
             }
         }
@@ -55,20 +106,11 @@ internal static class TemporaryServer
         return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
 
-    private static ProcessHandle Start(NodeFolder folder, ServerBinaries binaries, DatabaseAccounts accounts, DatabaseSettings address)
+    private static ProcessHandle Start(NodeFolder folder, ServerPlan plan)
     {
         var log = folder.Log(NodePart.Mysql);
-        NodeFiles.WriteInitFile(folder, binaries.Engine, accounts);
-        File.AppendAllText(folder.InitFile, $"GRANT ALL ON *.* TO '{accounts.Daemon.User}'@'%';\n");
-        OptionFile.Write(
-            new(binaries, folder.Data, folder.InitFile, address.Host, address.Port, ServerId: 1)
-            {
-                LogFile = log,
-                Extra = ["innodb_flush_log_at_trx_commit = 0"],
-            },
-            folder.OptionFile
-        );
-        var call = binaries.Start(folder.OptionFile);
+        OptionFile.Write(plan with { LogFile = log }, folder.OptionFile);
+        var call = plan.Binaries.Start(folder.OptionFile);
         return ProcessHandle.Start(new([call.Executable, .. call.Arguments], log, folder.Path), folder.Process(NodePart.Mysql));
     }
 }

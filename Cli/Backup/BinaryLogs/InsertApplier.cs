@@ -35,10 +35,11 @@ internal sealed partial class InsertApplier
     private bool _isWanted;
 
     /// <param name="connection">A session with all rights on a server that has the rows of the backup.</param>
-    public InsertApplier(DbConnection connection, BackupPosition position)
+    /// <param name="withRing">Also applies inserts into the table <c>ring</c>, which a restore must not have.</param>
+    public InsertApplier(DbConnection connection, BackupPosition position, bool withRing = false)
     {
         (_connection, _backedUp) = (connection, GtidSet.Parse(position.Engine, position.Executed));
-        _tables = [.. BoardSchema.Tables.Except(["ring"]).Select(table => $"`{connection.Database}`.`{table}`")];
+        _tables = [.. BoardSchema.Tables.Where(table => withRing || table != "ring").Select(table => $"`{connection.Database}`.`{table}`")];
         connection.Execute(
             position.Engine == Engine.MariaDB ? "SET GLOBAL slave_exec_mode = IDEMPOTENT" : "SET rbr_exec_mode = IDEMPOTENT"
         );

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Text.RegularExpressions;
 using Connect.Cli.Local;
 using Connect.Node.Database;
+using Connect.Node.Settings;
 using Connect.RingDaemon.Replication;
 
 namespace Connect.Cli.Backup;
@@ -56,6 +57,27 @@ internal sealed partial class LogReplay(string folder) : IDisposable
         return BackupFile.Open(path, backup.Name, passphrase, cancel);
     }
 
+    /// <summary>Applies all inserts of the logs to an empty server. A damaged file is read as far as possible.</summary>
+    /// <param name="schema">The name of the board's schema in the logs.</param>
+    /// <returns>The errors of damaged files.</returns>
+    public List<string> ApplyAll(DbConnection connection, ServerBinaries binaries, string schema, CancellationToken cancel)
+    {
+        var (start, errors) = (new BackupPosition(binaries.Engine, schema, Executed: ""), new List<string>());
+        foreach (var file in Files())
+        {
+            try
+            {
+                var applier = new InsertApplier(connection, start, withRing: true);
+                LogPrinter.Read(binaries.LogReader(), Arguments(start, connection.Database, [file]), applier.Take, cancel);
+            }
+            catch (Exception e) when (e is BackupException or DbException)
+            {
+                errors.Add($"{Path.GetFileName(file)}: {e.Message}");
+            }
+        }
+        return errors;
+    }
+
     public void Dispose() => _temporary?.Delete(recursive: true);
 
     [GeneratedRegex(@"^binlog\.[0-9]{6,}$")]
@@ -76,7 +98,7 @@ internal sealed partial class LogReplay(string folder) : IDisposable
         [
             $"--rewrite-db={position.Schema}->{schema}",
             // The program would stop at a gap without saying how large it is.
-            .. position.Engine == Node.Settings.Engine.MariaDB ? ["--skip-gtid-strict-mode"] : Array.Empty<string>(),
+            .. position.Engine == Engine.MariaDB ? ["--skip-gtid-strict-mode"] : Array.Empty<string>(),
             .. Until is { } until ? [$"--stop-datetime={until.UtcDateTime:yyyy-MM-dd HH:mm:ss}"] : Array.Empty<string>(),
             .. files,
         ];

@@ -1,0 +1,83 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Connect.Cli.Backup;
+using Connect.Cli.Output;
+using Connect.Cli.Recovery;
+using Connect.Cli.Targets;
+using Connect.Node.Ring;
+
+namespace Connect.Cli.Verbs;
+
+/// <summary><c>recover</c>: brings back rows that a statement has removed on all nodes.</summary>
+internal static class RecoverVerb
+{
+    private static readonly string[] Steps = ["read the node's binary logs into a temporary server", "insert the rows that the ring lacks"];
+    private static readonly string[] AcceptSteps = ["status no longer reports the lost rows", "binary logs expire again"];
+
+    public static Command Create()
+    {
+        var (name, dryRun) = (RebuildVerb.NodeArgument(), RingTargetOptions.DryRunOption());
+        var accept = new Option<bool>("--accept")
+        {
+            Description = "Recover nothing more: end the report, and let binary logs expire again",
+        };
+        var command = new Command("recover", "Bring back rows that all nodes have lost, from a node's binary logs.")
+        {
+            name,
+            accept,
+            dryRun,
+        };
+        var options = RingTargetOptions.AddTo(command);
+        Examples.Add(
+            command,
+            ("./connect recover n1", "after a dump was loaded or a table was emptied"),
+            ("./connect recover --accept", "when you have checked the result")
+        );
+        command.SetAction(
+            async (parse, cancel) =>
+            {
+                var node = parse.GetValue(accept) ? null : NodeOnDisk.Of(parse, options, parse.GetValue(name));
+                int Answer(bool done, string message) =>
+                    OperatorAction.Write(
+                        parse,
+                        options,
+                        DaemonJson.Write(new OperatorAnswer(done, message, node is null ? AcceptSteps : Steps))
+                    );
+                var ring = options.Connect(parse);
+                var nodes = (await ring.StatusAsync(cancel)).Value.Nodes;
+                if (node is not null && !nodes.Any(n => n.Name == node.Name && n.State == NodeState.Alive))
+                    throw new BackupException($"Nothing was changed: {node.Name} does not serve. Use a node that does.");
+                if (parse.GetValue(dryRun))
+                    return Answer(false, "Nothing was changed.");
+                if (node is null)
+                {
+                    await SettleAsync(ring, nodes, accepted: true, cancel);
+                    return Answer(true, "The nodes that run no longer report lost rows, and their binary logs expire again.");
+                }
+                var report = await ProgressDisplay.RunAsync(parse.InvocationConfiguration.Error, progress =>
+                    node.RecoverAsync(progress, cancel)
+                );
+                if (report.NotRead.Count == 0)
+                    await SettleAsync(ring, nodes, accepted: false, cancel);
+                var summary =
+                    $"Rows recovered: {report.Rows:N0}. Rows that are older than the logs of {node.Name} need the logs of another node, "
+                    + $"or a backup. When the board is complete: {ring.Commands.Verb("recover --accept")}";
+                RebuildVerb.Write(parse, options, report, summary);
+                return report.NotRead.Count == 0 ? ExitCodes.Done : ExitCodes.Failed;
+            }
+        );
+        return command;
+    }
+
+    private static Task<JsonNode[]> SettleAsync(
+        RingConnection ring,
+        IEnumerable<NodeStatus> nodes,
+        bool accepted,
+        CancellationToken cancel
+    ) =>
+        Task.WhenAll(
+            nodes
+                .Where(n => n is { Daemon.Up: true, Mysql.Up: true })
+                .Select(n => ring.Daemon(n.Daemon.Url).PostAsync("/v1/repair/loss", new JsonObject { ["accepted"] = accepted }, cancel))
+        );
+}
