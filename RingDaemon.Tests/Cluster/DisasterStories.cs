@@ -38,9 +38,9 @@ public abstract class DisasterStories(TestRing ring)
         Restore("n1", backup);
         await ring.StartAsync("n1");
 
-        await RingIsHealthyAndEqualAsync();
+        await ring.WholeAsync();
         Assert.NotEqual(retired, ring.Local.Description.Node("n1").ServerId);
-        var audit = await AuditAsync("n1");
+        var audit = await ring.AuditAsync("n1");
         var repaired = audit.ToList().FindIndex(e => e.Action == "repair this server"); // newest first
         Assert.Contains("1 rows that only this server had were sent", audit[repaired].Outcome, StringComparison.Ordinal);
         Assert.DoesNotContain(audit.Skip(repaired).TakeWhile(e => e.Action != "become joining"), e =>
@@ -69,7 +69,7 @@ public abstract class DisasterStories(TestRing ring)
             await onN2.StopAsync();
             await everywhere.StopAsync();
         }
-        await RingIsHealthyAndEqualAsync();
+        await ring.WholeAsync();
         foreach (var node in ring.Names)
             Assert.True(await HasChannelAsync(node, "never-sent"), $"{node} lacks the row that only n2 had");
     }
@@ -83,10 +83,10 @@ public abstract class DisasterStories(TestRing ring)
         for (var i = 0; i < 5; i++)
             await ring.PostAsync(ring.Balancer, $"while n2 is away {Guid.NewGuid()}");
         foreach (var node in (string[])["n1", "n3"])
-            await PurgeAsync(node);
+            await ring.PurgeAsync(node);
         await ring.StartAsync("n2");
-        await RingIsHealthyAndEqualAsync();
-        Assert.Contains(await AuditAsync("n2"), e =>
+        await ring.WholeAsync();
+        Assert.Contains(await ring.AuditAsync("n2"), e =>
             e.Action == "repair this server" && e.Evidence.Contains("purged", StringComparison.Ordinal)
         );
     }
@@ -99,7 +99,7 @@ public abstract class DisasterStories(TestRing ring)
         // seconds.
         await Eventually.IsTrueAsync(
             async () =>
-                !(await AuditAsync("n1")).Any(e =>
+                !(await ring.AuditAsync("n1")).Any(e =>
                     e.Action == "repair this server" && e.At > DateTimeOffset.UtcNow - TimeSpan.FromSeconds(15)
                 ),
             pause: TimeSpan.FromMilliseconds(500)
@@ -110,7 +110,7 @@ public abstract class DisasterStories(TestRing ring)
             await ring.PostAsync(ring.Balancer, $"while n3 is away {Guid.NewGuid()}");
         await ring.EverywhereAsync("n1", "n2");
         var logged = await LoggedAsync("n2");
-        await PurgeAsync("n2");
+        await ring.PurgeAsync("n2");
         // n2 announces its purged logs to the others; n3 learns it when it returns.
         await Eventually.IsTrueAsync(
             async () =>
@@ -134,13 +134,13 @@ public abstract class DisasterStories(TestRing ring)
 
         var began = DateTimeOffset.UtcNow;
         await ring.StartAsync("n3");
-        await RingIsHealthyAndEqualAsync();
+        await ring.WholeAsync();
         await ring.UntilAsync(
             s => s.Nodes.Single(n => n.Name == "n3") is { Source: "n2", Replication: ReplicationState.Running },
             "n3 is back at n2",
             from: "n3"
         );
-        var since = (await AuditAsync("n3")).Where(e => e.At >= began).Reverse().ToArray();
+        var since = (await ring.AuditAsync("n3")).Where(e => e.At >= began).Reverse().ToArray();
         var first = since.First(e => e.Action.StartsWith("replicate from", StringComparison.Ordinal));
         Assert.Equal("replicate from n1", first.Action);
         Assert.Contains("n2 was skipped: its logs no longer contain", first.Evidence, StringComparison.Ordinal);
@@ -189,7 +189,7 @@ public abstract class DisasterStories(TestRing ring)
         if (step < ResyncStep.SetPosition)
             Assert.True(Step() >= step, "it was done before it could be killed");
         await ring.StartAsync(node);
-        await RingIsHealthyAndEqualAsync();
+        await ring.WholeAsync();
         Assert.False(File.Exists(note));
 
         ResyncStep? Step()
@@ -236,10 +236,10 @@ public abstract class DisasterStories(TestRing ring)
             Cancel
         );
         await ring.StartAsync("n3");
-        await RingIsHealthyAndEqualAsync();
+        await ring.WholeAsync();
         Assert.DoesNotContain(ring.Local.Description.Node("n3").ServerId, (uint[])[mine, theirs]);
         await ring.PostAsync(ring.BoardOf("n2"), $"written by the true owner again {Guid.NewGuid()}");
-        await RingIsHealthyAndEqualAsync();
+        await ring.WholeAsync();
     }
 
     [Fact, Trait("Run", "all")]
@@ -279,14 +279,7 @@ public abstract class DisasterStories(TestRing ring)
         });
         Assert.Contains("read-only", refusal.Message, StringComparison.OrdinalIgnoreCase);
         await ring.StartAsync("n2");
-        await RingIsHealthyAndEqualAsync();
-    }
-
-    private async Task RingIsHealthyAndEqualAsync()
-    {
-        await ring.HealthyAsync();
-        await ring.EverywhereAsync();
-        await ring.EqualAsync();
+        await ring.WholeAsync();
     }
 
     /// <summary>Stops the server cleanly, copies its data folder and starts the server again, as an operator does. Does not wait for a
@@ -318,39 +311,6 @@ public abstract class DisasterStories(TestRing ring)
                 .Where(f => new FileInfo(f).UnixFileMode != 0 && !f.EndsWith(".sock", StringComparison.Ordinal))
         )
             File.Copy(file, to + file[from.Length..]);
-    }
-
-    private async Task<IReadOnlyList<AuditEntry>> AuditAsync(string node) =>
-        (await ring.AskDaemonAsync<AuditReport>(HttpMethod.Get, node, "/v1/audit?limit=200")).Items;
-
-    /// <summary>Purges all current binary logs. Servers keep logs that a replica still reads, and MySQL keeps logs less than a second old,
-    /// so this repeats until they are gone.</summary>
-    private async Task PurgeAsync(string node)
-    {
-        using var server = Server(node, a => a.Daemon);
-        string[] Logs(System.Data.Common.DbConnection c) =>
-            [.. c.Query("SHOW BINARY LOGS").Cast<IDictionary<string, object>>().Select(log => (string)log["Log_name"])];
-        var newest = (await server.RunAsync(Logs, Deadline, Cancel))[^1];
-        await server.RunAsync(c => c.Execute("SET GLOBAL binlog_expire_logs_seconds = 1"), Deadline, Cancel);
-        await Eventually.IsTrueAsync(
-            async () =>
-            {
-                return await server.RunAsync(
-                    c =>
-                    {
-                        c.Execute("FLUSH BINARY LOGS");
-                        if (ring.Engine == Engine.MariaDB)
-                            c.Execute("PURGE BINARY LOGS TO @last", new { last = Logs(c)[^1] });
-                        return string.CompareOrdinal(Logs(c)[0], newest) > 0;
-                    },
-                    Deadline,
-                    Cancel
-                );
-            },
-            () => $"{node} kept its logs",
-            pause: TimeSpan.FromSeconds(1.5)
-        );
-        await server.RunAsync(c => c.Execute("SET GLOBAL binlog_expire_logs_seconds = 604800"), Deadline, Cancel);
     }
 
     /// <summary>The transactions in the binary log of a node.</summary>

@@ -1,0 +1,156 @@
+using System.Net;
+using System.Text;
+using Connect.Cli.Local;
+using Connect.Cli.Output;
+using Connect.Node.Ring;
+
+namespace Connect.RingDaemon.Tests.Cluster;
+
+[Collection<MariaDbRing>]
+public sealed class MariaDbWrongDataStories(MariaDbRing ring) : WrongDataStories(ring);
+
+[Collection<MySqlRing>]
+public sealed class MySqlWrongDataStories(MySqlRing ring) : WrongDataStories(ring);
+
+/// <summary>A server has another ring's data, an old dump, or corrupt pages. None of it spreads, and nothing is lost.</summary>
+public abstract class WrongDataStories(TestRing ring)
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact, Trait("Run", "all")]
+    public async Task The_data_folder_of_another_ring_stays_out_also_if_no_member_answers()
+    {
+        await ring.BeginAsync();
+        await ring.PostAsync(ring.BoardOf("n3"), "before the folder is replaced", confirmed: true);
+        using var place = new RingPlace(ring.Engine);
+        var staging = await LocalRing.UpAsync(
+            new(place.Folder)
+            {
+                Engine = ring.Engine,
+                Port = place.Port,
+                Nodes = 1,
+            },
+            SilentProgress.Instance,
+            Cancel
+        );
+        var stranger = await new AdministratorSql(staging, "n1").ScalarAsync<string>("SELECT HEX(id) FROM api_token");
+        await staging.DownAsync(wipe: false);
+
+        await ring.KillAsync("n3", Target.Mysql);
+        Directory.Delete(ring.Local.Folder.Node("n3").Data, recursive: true);
+        Directory.Move(staging.Folder.Node("n1").Data, ring.Local.Folder.Node("n3").Data);
+        await StaysOutAsync();
+        await ring.RingOfAsync("n1", "n2");
+        await ring.RunAsync("repair");
+
+        foreach (var node in ring.Names)
+            await ring.KillAsync(node);
+        await StaysOutAsync();
+        await ring.RunAsync("start n1"); // its data matches, so it starts alone
+        await ring.RunAsync("start n2");
+
+        Assert.Contains("another ring", await ring.FixAsync(await ring.FindingAsync(ProblemKind.OtherRing)), StringComparison.Ordinal);
+        await ring.WholeAsync();
+        Assert.Equal(0, await ring.Administrator("n1").ScalarAsync<int>($"SELECT COUNT(*) FROM api_token WHERE id = 0x{stranger}"));
+
+        async Task StaysOutAsync()
+        {
+            Assert.Contains("holds the data of another ring", await ring.RunAsync("start n3", ExitCodes.Failed), StringComparison.Ordinal);
+            Assert.Equal("n3", (await ring.FindingAsync(ProblemKind.OtherRing)).Node);
+            var refusal = await Assert.ThrowsAsync<HttpRequestException>(() =>
+                ring.AskDaemonAsync<object>(HttpMethod.Post, "n3", "/v1/rows/read", new { table = "api_token", keys = new[] { stranger } })
+            );
+            Assert.Equal(HttpStatusCode.Conflict, refusal.StatusCode);
+        }
+    }
+
+    [Fact, Trait("Engine", "MariaDB")]
+    public async Task A_dump_that_is_loaded_in_maintenance_deletes_no_post()
+    {
+        var dump = await DumpAndPostAsync();
+        var retired = ring.Local.Description.Node("n3").ServerId;
+        Assert.DoesNotContain("offline", await ring.RunAsync("maintenance on n3"), StringComparison.Ordinal);
+        await ring.RingOfAsync("n1", "n2");
+        await ring.LoadAsync("n3", dump);
+        await ring.AskDaemonAsync<OperatorAnswer>(HttpMethod.Post, "n3", "/v1/maintenance", new { on = false });
+
+        await ring.WholeAsync();
+        await ring.UntilAsync(s => s.Healthy, "no problem is left");
+        Assert.NotEqual(retired, ring.Local.Description.Node("n3").ServerId);
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_dump_that_is_loaded_in_service_is_reported_and_the_posts_are_recovered_from_the_logs()
+    {
+        await ring.LoadAsync("n3", await DumpAndPostAsync());
+        await ring.FindingAsync(ProblemKind.RowsLost);
+        await ring.HealthyAsync();
+        var problem = await ring.FindingAsync(ProblemKind.RowsLost);
+        var keeper = problem.Fix.Split(' ')[2];
+        Task<int> ExpiryAsync() => ring.Administrator(keeper).ScalarAsync<int>("SELECT @@binlog_expire_logs_seconds");
+
+        await ring.KillAsync(keeper);
+        await ring.StartAsync(keeper);
+        await Eventually.IsTrueAsync(async () => await ExpiryAsync() == 0, () => "its logs expire");
+        await ring.RunAsync("status", ExitCodes.Unhealthy);
+
+        await ring.FixAsync(problem);
+        await ring.WholeAsync();
+        await ring.FixAsync(await ring.FindingAsync(ProblemKind.RowsRecovered));
+        await ring.UntilAsync(s => s.Healthy && s.Warnings.All(w => w.Problem != ProblemKind.RowsRecovered.Name), "no finding is left");
+        Assert.Equal(604_800, await ExpiryAsync());
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_node_with_a_corrupt_page_gets_no_traffic_and_is_rebuilt_with_the_rows_that_only_it_has()
+    {
+        await ring.BeginAsync();
+        var (body, key) = ($"to be damaged {Guid.NewGuid()}", $"0x{Guid.CreateVersion7():N}");
+        await ring.PostAsync(ring.BoardOf("n1"), body);
+        await ring.EverywhereAsync();
+        await ring.Administrator("n3")
+            .ExecuteAsync($"SET sql_log_bin = 0; INSERT INTO channel VALUES ({key}, 3, {key}, 'only-on-n3', 'Only on n3')");
+        await ring.KillAsync("n3", Target.Mysql, Signal.Term);
+        var file = Path.Combine(ring.Local.Folder.Node("n3").Data, "connect", "post.ibd");
+        var pages = await File.ReadAllTextAsync(file, Encoding.Latin1, Cancel);
+        await File.WriteAllTextAsync(file, pages.Replace(body, $"T{body[1..]}", StringComparison.Ordinal), Encoding.Latin1, Cancel);
+        // MySQL would take the page from these copies of its last writes.
+        foreach (var copy in Directory.GetFiles(ring.Local.Folder.Node("n3").Data, "*.dblwr"))
+            File.Delete(copy);
+        await ring.RunAsync("start n3 --no-wait");
+
+        var problem = await ring.FindingAsync(ProblemKind.CorruptData);
+        Assert.Contains("corrupt", problem.Reason, StringComparison.Ordinal);
+        await ring.RingOfAsync("n1", "n2");
+        Assert.Contains("the data of n3 is corrupt", await ring.RunAsync("checksum", ExitCodes.Unhealthy), StringComparison.Ordinal);
+
+        Assert.Contains("that were kept: 1.", await ring.FixAsync(problem), StringComparison.Ordinal);
+        await ring.WholeAsync();
+        await ring.UntilAsync(s => s.Healthy, "no problem is left");
+        Assert.Equal("Only on n3", await ring.Administrator("n1").ScalarAsync<string>($"SELECT title FROM channel WHERE id = {key}"));
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Maintenance_of_the_last_node_that_serves_says_that_the_board_goes_offline()
+    {
+        await ring.BeginAsync();
+        await ring.RunAsync("maintenance on n1");
+        Assert.DoesNotContain("offline", await ring.RunAsync("maintenance on n2"), StringComparison.Ordinal);
+        await ring.RingOfAsync("n3");
+        Assert.Contains("would go offline", await ring.RunAsync("maintenance on n3 --dry-run"), StringComparison.Ordinal);
+        Assert.Contains("the board goes offline", await ring.RunAsync("maintenance on n3 --yes"), StringComparison.Ordinal);
+        foreach (var node in ring.Names.Reverse())
+            await ring.RunAsync($"maintenance off {node}");
+    }
+
+    private async Task<string> DumpAndPostAsync()
+    {
+        await ring.BeginAsync();
+        await ring.PostAsync(ring.BoardOf("n3"), "before the dump");
+        var dump = await ring.DumpAsync("n3");
+        for (var i = 0; i < 10; i++)
+            await ring.PostAsync(ring.Balancer, $"after the dump {i}");
+        await ring.EverywhereAsync();
+        return dump;
+    }
+}
