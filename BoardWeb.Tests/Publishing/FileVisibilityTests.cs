@@ -89,7 +89,9 @@ public sealed class FileVisibilityTests(MariaDbStage mariaDb, MySqlStage mysql)
             ("Body", "")
         );
         var file = page.QuerySelector("article.post .prose a")!.GetAttribute("href")!;
-        using var people = new People(mariaDb, mariaDb.A.Client(await mariaDb.MemberAsync(name)), other);
+        using var admin = mariaDb.Admin(mariaDb.A);
+        var delegated = await JsonAsync(admin.PostAsJsonAsync("/api/v1/tokens", new { account = name, label = "test" }), 201);
+        using var people = new People(mariaDb, mariaDb.A.Client((string)delegated["token"]!), other);
         await PostAsync(people.Moderator, await mariaDb.TopicAsync(), $"[quoted]({file})");
         await people.AssertReadersAsync("other", file);
         Assert.Empty((await JsonAsync(people.Owner.GetAsync("/api/v1/files")))["items"]!.AsArray());
