@@ -4,6 +4,7 @@ using System.Text;
 using Connect.BoardWeb.Api.Health;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Tests.Applications.Drawings;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Reading;
@@ -167,6 +168,18 @@ public sealed class RepairedRowsTests(MariaDbStage mariaDb)
     }
 
     [Fact]
+    public void Erased_words_do_not_stay_in_pages_that_were_split()
+    {
+        var file = Path.Combine(mariaDb.Server.Folder, $"{Guid.NewGuid():N}.db");
+        using var index = new SearchIndex(file, Guid.NewGuid());
+        var posts = Enumerable.Range(0, 400).Select(_ => new IndexedPost(Guid.CreateVersion7(), 1, default, default, "", Word())).ToList();
+        posts.ForEach(post => index.Add([post], null));
+        index.Add([.. posts.Take(100).Select(post => post with { Body = null, IsErased = true })], null);
+        Assert.DoesNotContain(posts.Take(100), post => HasWord(file, post.Body!));
+        Assert.True(HasWord(file, posts[^1].Body!));
+    }
+
+    [Fact]
     public async Task A_board_serves_during_repairs_but_returns_to_service_only_with_current_topics()
     {
         await using var board = await BoardNode.StartAsync(mariaDb.Server, "n7");
@@ -232,7 +245,7 @@ public sealed class RepairedRowsTests(MariaDbStage mariaDb)
         Wait.UntilAsync(
             () =>
                 Task.FromResult(
-                    board.Service<BoardWeb.Reading.Search.SearchIndexer>().IsComplete
+                    board.Service<SearchIndexer>().IsComplete
                         && Sqlite(board.Settings.Web.SearchFile, "SELECT version FROM compared") == board.Daemon.RowsVersion
                 ),
             "the search file is current"

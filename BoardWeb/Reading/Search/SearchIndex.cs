@@ -204,6 +204,8 @@ public sealed class SearchIndex : IDisposable
     {
         Execute(_writer, "INSERT INTO word (word) VALUES ('optimize')");
         _vocabulary.Rebuild();
+        // Even with secure_delete, a page that was split keeps copies of its rows in its unused space.
+        Execute(_writer, "VACUUM");
         _isPurging = true;
         FinishPurge();
     }
