@@ -185,6 +185,60 @@ public sealed class FileVisibilityTests(MariaDbStage mariaDb, MySqlStage mysql)
         await people.AssertReadersAsync(OwnerAndModerator, file);
     }
 
+    [Theory]
+    [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
+    public async Task Neither_a_move_nor_the_log_opens_the_file_of_a_conversation(string engine)
+    {
+        using var people = await People.CreateAsync(StageOn.Of(engine, mariaDb, mysql));
+        var (file, topic, friend) = (await UploadAsync(people.Owner), await people.Stage.TopicAsync(), $"Bob {PageTests.Unique()}");
+        await people.Stage.MemberAsync(friend);
+        var message = new
+        {
+            to = new[] { friend },
+            title = "Ours",
+            body = $"[a]({file})",
+        };
+        await JsonAsync(people.Owner.PostAsJsonAsync("/api/v1/conversations", message), 201);
+        var post = await PostAsync(people.Owner, topic, "Harmless");
+        await JsonAsync(people.Moderator.PutAsJsonAsync($"/api/v1/posts/{post}", new { message.body }));
+        var move = new { posts = new[] { post }, to = await people.Stage.TopicAsync() };
+        (await people.Moderator.PostAsJsonAsync($"/api/v1/topics/{topic}/move", move)).EnsureSuccessStatusCode();
+        await people.AssertReadersAsync("owner", file);
+
+        var id = FileAddress.Of(file)!.Id.ToString();
+        await JsonAsync(people.Owner.DeleteAsync($"/api/v1/files/{id}"));
+        Assert.DoesNotContain(id, await people.Moderator.GetStringAsync("/api/v1/decisions"));
+    }
+
+    [Theory]
+    [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
+    public async Task An_old_file_that_its_owner_never_used_follows_the_first_who_did(string engine)
+    {
+        using var people = await People.CreateAsync(StageOn.Of(engine, mariaDb, mysql));
+        var (lent, withdrawn, recent) = (await UploadAsync(people.Owner), await UploadAsync(people.Owner), await UploadAsync(people.Owner));
+        var topic = await people.Stage.TopicAsync();
+        var post = await PostAsync(people.Other, topic, $"[a]({lent}) [b]({withdrawn}) [c]({recent})");
+        await PostAsync(people.Moderator, topic, $"[quoted]({lent})");
+        await JsonAsync(people.Owner.DeleteAsync($"/api/v1/posts/{await PostAsync(people.Owner, topic, $"[b]({withdrawn})")}"));
+        await people.Stage.SqlAsync(c =>
+            c.Execute(
+                """
+                UPDATE file_use SET id = CONCAT(LEFT(id, 10), 'random') WHERE file_id = @lent;
+                DELETE FROM file_use WHERE file_id = @withdrawn
+                """,
+                new { lent = IdOf(lent), withdrawn = IdOf(withdrawn) }
+            )
+        );
+        await using var upgraded = await BoardNode.StartAsync(people.Stage.Server, "n5");
+        await upgraded.ReadyAsync();
+        using var guest = upgraded.Client();
+        Assert.Equal(HttpStatusCode.OK, (await guest.GetAsync(lent)).StatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(withdrawn)).StatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(recent)).StatusCode);
+        await JsonAsync(people.Other.DeleteAsync($"/api/v1/posts/{post}"));
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(lent)).StatusCode);
+    }
+
     private static byte[] IdOf(string file) => Uuid7.ToBytes(FileAddress.Of(file)!.Id);
 
     private static async Task<string> UploadAsync(HttpClient who, byte[]? picture = null)

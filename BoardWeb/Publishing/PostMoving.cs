@@ -12,6 +12,7 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
+using Connect.Node.Files;
 using Dapper;
 
 namespace Connect.BoardWeb.Publishing;
@@ -111,7 +112,6 @@ public sealed class PostMoving(
             work.Earlier = await database.ReadAsync(c => EarlierPlaces(c, [.. moved.Select(p => p.Id)], target.Id), cancel);
         work.EarlierTexts = await database.ReadAsync(c => TextsOf(c, [.. work.Earlier.Values]), cancel);
         work.Audience = kept;
-        work.RecordsFiles = writes.HidesPrivatePlaces;
         var result = await WriteAsync(moved);
         if (chosen is not null)
             return new(work.Target, moved.Count, result);
@@ -126,7 +126,7 @@ public sealed class PostMoving(
             var last = WriteResult.Unchanged;
             foreach (var some in Batches(all))
             {
-                var attached = await database.ReadAsync(c => Attached.Of(c, some), cancel);
+                var attached = await database.ReadAsync(c => Attached.Of(c, some, writes.HidesPrivatePlaces), cancel);
                 last = await writes.WriteAsync(new(next => work.Rows(next, some, attached)));
             }
             return last;
@@ -292,10 +292,23 @@ public sealed class PostMoving(
     }
 
     /// <summary>What belongs to posts and is copied with them.</summary>
-    private sealed record Attached(ILookup<Guid, (Guid Author, string Kind)> Reactions, ILookup<Guid, Mention> Mentions)
+    /// <param name="Files">By author, the files that they used in the old topic. Not those that others edited into their posts.</param>
+    private sealed record Attached(
+        ILookup<Guid, (Guid Author, string Kind)> Reactions,
+        ILookup<Guid, Mention> Mentions,
+        ILookup<Guid, Guid> Files
+    )
     {
-        public static Attached Of(DbConnection connection, List<PostView> posts)
+        public static Attached Of(DbConnection connection, List<PostView> posts, bool recordsFiles)
         {
+            var files = posts.SelectMany(p => FileAddress.In(p.Body, NewFileUse.MaxFiles)).Distinct().Select(Ids.Bytes).ToList();
+            var uses =
+                recordsFiles && files.Count > 0
+                    ? connection.Query<(byte[] Author, byte[] File)>(
+                        "SELECT DISTINCT author_id, file_id FROM file_use WHERE file_id IN @files AND topic_id = @topic",
+                        new { files, topic = Ids.Bytes(posts[0].Topic) }
+                    )
+                    : [];
             var ids = posts.Select(p => Ids.Bytes(p.Id)).ToList();
             return new(
                 connection
@@ -318,7 +331,8 @@ public sealed class PostMoving(
                         """,
                         new { ids = posts.Select(p => Ids.Bytes(p.State.Edit?.Id ?? p.Id)) }
                     )
-                    .ToLookup(m => Ids.Of(m.Text), m => new Mention(Ids.Of(m.Account), Ids.Of(m.Author), m.Named))
+                    .ToLookup(m => Ids.Of(m.Text), m => new Mention(Ids.Of(m.Account), Ids.Of(m.Author), m.Named)),
+                uses.ToLookup(u => Ids.Of(u.Author), u => Ids.Of(u.File))
             );
         }
     }
@@ -342,9 +356,6 @@ public sealed class PostMoving(
 
         /// <summary>The audience of a new topic.</summary>
         public Audience Audience { get; set; }
-
-        /// <summary>All nodes can record in which topics files are used.</summary>
-        public bool RecordsFiles { get; set; }
 
         public List<NewRow> Rows(Func<Guid> next, List<PostView> posts, Attached attached)
         {
@@ -371,8 +382,8 @@ public sealed class PostMoving(
                         rows.Add(new NewPostRevision(text = next(), place, by, RevisionKind.Edit, "", post.Body));
                 }
                 rows.Add(new NewPostRevision(next(), post.Id, by, RevisionKind.Delete, reason, place.ToString("N")));
-                if (RecordsFiles)
-                    rows.AddRange(NewFileUse.In(post.Body, Target, post.AuthorId, next));
+                foreach (var file in FileAddress.In(post.Body, NewFileUse.MaxFiles).Intersect(attached.Files[post.AuthorId]))
+                    rows.Add(new NewFileUse(next(), file, Target, post.AuthorId));
                 // As in an import, these rows notify nobody.
                 rows.AddRange(
                     attached

@@ -23,6 +23,13 @@ public sealed class DecisionReader(BoardDatabase database, Uuid7 ids)
 
     private static readonly string IsLatest = Folding.IsLatest("decision", "d", "subject_id", "property");
 
+    /// <summary>An SQL condition: the author of the <c>decision</c> deleted or restored an own file from a conversation.</summary>
+    private static readonly string IsAboutOwnPrivateFile = $"""
+        (property = '{DecisionProperty.Hidden}' AND EXISTS (
+          SELECT 1 FROM file o JOIN file_use u ON u.file_id = o.id AND u.author_id = o.author_id
+          WHERE o.id = decision.subject_id AND o.author_id = decision.author_id AND {Conversations.Is("u.topic_id")}))
+        """;
+
     /// <summary>An SQL condition: the decision <c>d</c> made a new person a reader until a moderator approves them.</summary>
     public static readonly string IsReaderByChoice =
         $"d.property = '{DecisionProperty.Role}' AND d.value = '{Roles.Reader}' AND d.author_id = d.subject_id AND {IsLatest} "
@@ -115,6 +122,7 @@ public sealed class DecisionReader(BoardDatabase database, Uuid7 ids)
                             before is null ? "" : "AND id < @before"
                         )}
                             AND NOT (property = '{DecisionProperty.Version}' AND {Conversations.Contain("decision.subject_id")})
+                            {(database.HasPrivatePlaces(c) ? $"AND NOT {IsAboutOwnPrivateFile}" : "")}
                           ORDER BY id DESC LIMIT {limit}
                         ) d
                           LEFT JOIN account a ON a.id = d.author_id

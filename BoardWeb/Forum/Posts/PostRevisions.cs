@@ -66,6 +66,10 @@ public static class PostRevisions
             );
     }
 
+    /// <summary>An SQL condition: a move created the post with this id, from the latest version of another one.</summary>
+    public static string IsCopy(string post) =>
+        $"EXISTS (SELECT 1 FROM post_revision m WHERE m.post_id = {post} AND m.kind = '{RevisionKind.Move}')";
+
     /// <summary>The last <paramref name="limit"/> changes of a post, oldest first.</summary>
     public static List<Revision> History(DbConnection connection, Guid post, int limit)
     {

@@ -23,7 +23,12 @@ public sealed class FileMentions(BoardDatabase database, TimeProvider time)
     private volatile Search? _last;
 
     /// <summary>The posts in which the last search found a version that the file's owner wrote with its address.</summary>
-    public IEnumerable<Guid> PostsWith(StoredFile file) => _last?.Posts[(file.Id, file.AuthorId)] ?? [];
+    public IEnumerable<Guid> PostsWith(StoredFile file) =>
+        _last?.Hints[file.Id].Where(h => h.Author == file.AuthorId).Select(h => h.Post).Distinct() ?? [];
+
+    /// <summary>All versions with the file's address that the last search found; null unless it has read all texts.</summary>
+    public IEnumerable<(Guid Id, Guid Author)>? TextsWith(StoredFile file) =>
+        _last is { IsComplete: true } last ? last.Hints[file.Id].Select(h => (h.Text, h.Author)) : null;
 
     /// <summary>Searches again if that is due, and waits for it as long as a page may.</summary>
     /// <exception cref="NodeBusyException">The first search is still running.</exception>
@@ -48,18 +53,22 @@ public sealed class FileMentions(BoardDatabase database, TimeProvider time)
 
     private async Task SearchAsync()
     {
-        var (began, rows, hints) = (time.GetTimestamp(), database.Rows.Number, new HashSet<(Guid File, Guid Author, Guid Post)>());
+        var (began, rows, hints) = (time.GetTimestamp(), database.Rows.Number, new HashSet<Hint>());
         foreach (var (table, post) in new[] { ("post", "id"), ("post_revision", "post_id") })
             for (byte[]? after = []; after is not null && hints.Count < MaxHints; )
             {
                 (var texts, after) = await database.ReadAsync(c => Texts(c, table, post, after));
                 foreach (var text in texts.TakeWhile(_ => hints.Count < MaxHints))
-                    hints.UnionWith(FileAddress.In(text.Body, int.MaxValue).Select(file => (file, Ids.Of(text.Author), Ids.Of(text.Post))));
+                    hints.UnionWith(
+                        FileAddress
+                            .In(text.Body, int.MaxValue)
+                            .Select(file => new Hint(file, Ids.Of(text.Author), Ids.Of(text.Post), Ids.Of(text.Id)))
+                    );
             }
-        _last = new(hints.ToLookup(h => (h.File, h.Author), h => h.Post), rows, began, time.GetElapsedTime(began));
+        _last = new(hints.ToLookup(h => h.File), hints.Count < MaxHints, rows, began, time.GetElapsedTime(began));
     }
 
-    private static (List<(byte[] Post, byte[] Author, string Body)> Texts, byte[]? Last) Texts(
+    private static (List<(byte[] Id, byte[] Post, byte[] Author, string Body)> Texts, byte[]? Last) Texts(
         DbConnection connection,
         string table,
         string post,
@@ -70,9 +79,9 @@ public sealed class FileMentions(BoardDatabase database, TimeProvider time)
             $"SELECT id FROM {table} WHERE id > @after ORDER BY id LIMIT 1 OFFSET {RowsAtOnce - 1}",
             new { after }
         );
-        var texts = connection.Query<(byte[], byte[], string)>(
+        var texts = connection.Query<(byte[], byte[], byte[], string)>(
             $"""
-            SELECT {post}, author_id, LEFT(body, {PostRules.MaxBodyBytes}) FROM {table}
+            SELECT id, {post}, author_id, LEFT(body, {PostRules.MaxBodyBytes}) FROM {table}
             WHERE id > @after {(last is null ? "" : "AND id <= @last")} AND body LIKE '%/f/%'
             """,
             new { after, last }
@@ -80,6 +89,8 @@ public sealed class FileMentions(BoardDatabase database, TimeProvider time)
         return ([.. texts], last);
     }
 
+    private sealed record Hint(Guid File, Guid Author, Guid Post, Guid Text);
+
     /// <param name="Rows">The version of the node's rows, which a repair changes.</param>
-    private sealed record Search(ILookup<(Guid File, Guid Author), Guid> Posts, long Rows, long Began, TimeSpan Duration);
+    private sealed record Search(ILookup<Guid, Hint> Hints, bool IsComplete, long Rows, long Began, TimeSpan Duration);
 }

@@ -26,12 +26,15 @@ public sealed class FilePlaceReader(BoardDatabase database, FileMentions mention
     /// <summary>A use has the time of its text, and an imported file the time of its post, within this span. 1 s.</summary>
     private static readonly TimeSpan SameTime = TimeSpan.FromSeconds(1);
 
+    private const string IsBoardPlace = $"""
+        (d.subject_id = @owner AND d.property = '{DecisionProperty.Avatar}'
+          OR d.subject_id = @board AND d.property IN ('{DecisionProperty.BoardLogo}', '{DecisionProperty.BoardWelcome}'))
+        """;
+
     private static readonly string IsOfBoard = $"""
         SELECT EXISTS (
           SELECT 1 FROM decision d FORCE INDEX (by_subject)
-          WHERE (d.subject_id = @owner AND d.property = '{DecisionProperty.Avatar}'
-            OR d.subject_id = @board AND d.property IN ('{DecisionProperty.BoardLogo}', '{DecisionProperty.BoardWelcome}'))
-            AND {ValidId.Is("d.id")}
+          WHERE {IsBoardPlace} AND {ValidId.Is("d.id")}
           GROUP BY d.property HAVING {OwnerPutItInLatest("d", "value")}
         ) OR EXISTS (
           SELECT 1 FROM post_revision r WHERE r.post_id = @board AND r.kind = '{RevisionKind.Rules}' AND {ValidId.Is("r.id")}
@@ -39,10 +42,36 @@ public sealed class FilePlaceReader(BoardDatabase database, FileMentions mention
         )
         """;
 
-    public Task<FilePlaces> ReadAsync(StoredFile file, CancellationToken cancel) => database.ReadAsync(c => Read(c, file), cancel);
+    public Task<FilePlaces> ReadAsync(StoredFile file, CancellationToken cancel) =>
+        database.ReadAsync(
+            c =>
+            {
+                var places = Read(c, file);
+                return places is { IsOfBoard: false, Ever: [] } && StandIn(c, file) is { } other
+                    ? Read(c, file with { AuthorId = other })
+                    : places;
+            },
+            cancel
+        );
 
     private static string OwnerPutItInLatest(string row, string text) =>
         $"MAX(IF({row}.{text} LIKE @link, {row}.id, NULL)) = MAX({row}.id) AND MAX({row}.{text} LIKE @link AND {row}.author_id = @owner)";
+
+    /// <summary>Earlier releases let others use a file that its owner never used. The first who did so counts as its owner.</summary>
+    private Guid? StandIn(DbConnection connection, StoredFile file)
+    {
+        const string IsNew = $"SELECT COUNT(*) FROM file_use WHERE file_id = @file AND {NewFileUse.IsOfUpload}";
+        if (database.HasPrivatePlaces(connection) && connection.ExecuteScalar<bool>(IsNew, Parameters(file, [])))
+            return null;
+        if (mentions.TextsWith(file)?.ToList() is not { } texts)
+            return null;
+        var settings = connection.Query<(byte[] Id, byte[] Author)>(
+            $"SELECT d.id, d.author_id FROM decision d FORCE INDEX (by_subject) WHERE {IsBoardPlace} AND d.value LIKE @link",
+            Parameters(file, [])
+        );
+        texts.AddRange(settings.Select(d => (Ids.Of(d.Id), Ids.Of(d.Author))));
+        return texts.Count == 0 || texts.Exists(text => text.Author == file.AuthorId) ? null : texts.Min().Author;
+    }
 
     private FilePlaces Read(DbConnection connection, StoredFile file)
     {
@@ -90,13 +119,16 @@ public sealed class FilePlaceReader(BoardDatabase database, FileMentions mention
     }
 
     /// <summary>The posts whose first version with the address is by the owner. So a moderator does not publish an own file by correcting a
-    /// post that quotes it.</summary>
+    /// post that quotes it. The copy of a moved post can have the words of others, so it needs a recorded use.</summary>
     /// <param name="near">Ids with the times at which such versions were written.</param>
     private List<Guid> WrittenByOwner(DbConnection connection, StoredFile file, List<Guid> near)
     {
         var ranges = near.Select(Uuid7.TimeOf)
             .Select(at => $"id BETWEEN 0x{Uuid7.LowestAt(at - SameTime):N} AND 0x{Uuid7.LowestAt(at + SameTime):N}");
         var isNear = $"({string.Join(" OR ", ranges)}) AND author_id = @owner AND body LIKE @link";
+        var isRecorded = database.HasPrivatePlaces(connection)
+            ? "EXISTS (SELECT 1 FROM file_use u WHERE u.file_id = @file AND u.author_id = @owner AND u.topic_id = p.topic_id)"
+            : "FALSE";
         var found = connection.Query<byte[]>(
             $"""
             SELECT p.id FROM (
@@ -107,6 +139,7 @@ public sealed class FilePlaceReader(BoardDatabase database, FileMentions mention
             WHERE @owner = IF(p.body LIKE @link, p.author_id, (
               SELECT r.author_id FROM post_revision r FORCE INDEX (by_post)
               WHERE r.post_id = p.id AND r.kind = '{RevisionKind.Edit}' AND r.body LIKE @link ORDER BY r.id LIMIT 1))
+              AND (NOT {PostRevisions.IsCopy("p.id")} OR p.body NOT LIKE @link OR {isRecorded})
             ORDER BY p.id DESC LIMIT {MaxPlaces}
             """,
             Parameters(file, mentions.PostsWith(file).TakeLast(MaxPlaces).DefaultIfEmpty())

@@ -154,7 +154,7 @@ public sealed class FileStorage(
             {
                 var file = new NewFile(next(), author, clean, kept.Type, hash, whole, shown);
                 // Without this row, earlier releases show the file to everybody. That is right for avatars.
-                return writes.HidesPrivatePlaces && square is null ? [file, new NewFileUse(next(), file.Id, Guid.Empty, author)] : [file];
+                return writes.HidesPrivatePlaces && square is null ? [file, NewFileUse.OfUpload(next(), file.Id, author)] : [file];
             })
         );
         return new((await files.FindAsync([result.Ids[0]], CancellationToken.None)).FirstOrDefault(), result, null);

@@ -11,11 +11,19 @@ public sealed record NewFileUse(Guid Id, Guid File, Guid Topic, Guid Author) : N
     /// <summary>The maximum number of files of a text whose use is recorded. <see cref="FileMentions"/> finds others.</summary>
     public const int MaxFiles = 200;
 
+    /// <summary>An SQL condition: the row comes from <see cref="OfUpload"/>.</summary>
+    internal const string IsOfUpload = "RIGHT(id, 6) = RIGHT(file_id, 6)";
+
     private static readonly (string, string[]) TheShape = ("file_use", ["file_id", "topic_id", "author_id"]);
 
     public override (string, string[]) Shape => TheShape;
 
     public override object?[] Values => [Uuid7.ToBytes(File), Uuid7.ToBytes(Topic), Uuid7.ToBytes(Author)];
+
+    /// <summary>The row for a new file. Its id ends like that of the file, which tells it from the rows of releases that showed an unused
+    /// file to everybody.</summary>
+    public static NewFileUse OfUpload(Guid id, Guid file, Guid author) =>
+        new(Uuid7.FromBytes([.. Uuid7.ToBytes(id)[..^6], .. Uuid7.ToBytes(file)[^6..]]), file, Guid.Empty, author);
 
     /// <summary>The rows for the files in a text.</summary>
     public static IEnumerable<NewRow> In(string text, Guid topic, Guid author, Func<Guid> next) =>
