@@ -96,6 +96,22 @@ public sealed class EarlierVersionTests(AccessBoards boards)
         Assert.Equal(slug == "general" ? "charlie delta" : "alpha bravo charlie delta", await SeenAsync(post, _author));
     }
 
+    [Theory]
+    [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
+    public async Task A_notification_about_a_hidden_topic_has_the_title_that_the_person_knows(string engine)
+    {
+        var board = await boards.OnAsync(engine);
+        var person = await board.PersonAsync();
+        var (topic, _) = await board.TopicAsync(await board.ChannelAsync("moderators"), "Hello", title: "For staff");
+        await board.CallAsync($"PATCH topics/{topic}", new { title = "For all", channel = "general" });
+        var post = await board.CallAsync($"POST topics/{topic}/posts", new { body = "Mine" }, person.Token);
+        await board.CallAsync($"DELETE posts/{post["id"]}");
+        await board.CallAsync($"PATCH topics/{topic}", new { title = "For staff again", hidden = true });
+        var told = await board.TextAsync("GET notifications", by: person.Token);
+        Assert.Contains("For all", told);
+        Assert.DoesNotContain("For staff", told);
+    }
+
     [Fact]
     public async Task A_post_that_returns_through_other_topics_does_not_show_what_was_edited_out_there()
     {

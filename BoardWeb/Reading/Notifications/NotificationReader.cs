@@ -301,7 +301,11 @@ public sealed class NotificationReader(
         var (decided, titles, reactors) = await database.ReadAsync(
             c =>
             {
-                var (decisions, titles) = Decided(c, [.. page.Where(p => p.Kind is NotificationKind.Decision or NotificationKind.Account)]);
+                var (decisions, titles) = Decided(
+                    c,
+                    user,
+                    [.. page.Where(p => p.Kind is NotificationKind.Decision or NotificationKind.Account)]
+                );
                 List<Guid> reacted = [.. page.Where(p => p.Kind == NotificationKind.Reaction).Select(p => p.Post)];
                 return (decisions, titles, Reactions.OthersOf(c, reacted, Identity.AccountOf(user)!.Value));
             },
@@ -329,10 +333,8 @@ public sealed class NotificationReader(
             }
             else if (found.Kind == NotificationKind.Decision)
             {
-                if (
-                    decided.TryGetValue(found.Text, out var decision)
-                    && (topic?.Title ?? titles.GetValueOrDefault(found.Topic)) is { } title
-                )
+                var title = topic?.Title ?? titles.GetValueOrDefault(found.Topic) ?? T["ATopic"];
+                if (decided.TryGetValue(found.Text, out var decision) && titles.ContainsKey(found.Topic))
                     items.Add(
                         new(found.Id, found.Kind, found.Topic, title, found.Post, decision.By, 1, !found.Seen, decision, topic is not null)
                     );
@@ -361,11 +363,12 @@ public sealed class NotificationReader(
     }
 
     /// <summary>
-    /// The decisions, and the original titles of their topics: people are told about a topic that was hidden from them, with the title that
-    /// they know.
+    /// The decisions, and the titles that their topics had when the user first wrote there. Earlier and later titles can be meant for other
+    /// readers. The title is null if the user's posts were only moved there.
     /// </summary>
-    private (Dictionary<Guid, Decision> Decisions, Dictionary<Guid, string> Titles) Decided(
+    private (Dictionary<Guid, Decision> Decisions, Dictionary<Guid, string?> Titles) Decided(
         DbConnection connection,
+        ClaimsPrincipal user,
         List<Candidate> page
     ) =>
         page.Count == 0
@@ -373,9 +376,19 @@ public sealed class NotificationReader(
             : (
                 decisions.Find(connection, [.. page.Select(p => p.Text)]),
                 connection
-                    .Query<(byte[] Id, string Title)>(
-                        "SELECT id, title FROM topic WHERE id IN @topics",
-                        new { topics = page.Select(p => Ids.Bytes(p.Topic)) }
+                    .Query<(byte[] Id, string? Title)>(
+                        $"""
+                        SELECT k.id, IF(k.since IS NULL, NULL, COALESCE((
+                          SELECT d.value FROM decision d WHERE d.subject_id = k.id AND d.property = '{DecisionProperty.Title}'
+                            AND d.id < k.since AND {ValidId.Is("d.id")} ORDER BY d.id DESC LIMIT 1), k.title))
+                        FROM (
+                          SELECT t.id, t.title, IF(t.author_id = @me AND t.node <> {ImportedRow.Origin}, t.id, (
+                            SELECT MIN(p.id) FROM post p WHERE p.topic_id = t.id AND p.author_id = @me
+                              AND NOT {PostRevisions.IsCopy("p.id")})) AS since
+                          FROM topic t WHERE t.id IN @topics
+                        ) k
+                        """,
+                        new { me = Ids.Bytes(Identity.AccountOf(user)!.Value), topics = page.Select(p => Ids.Bytes(p.Topic)) }
                     )
                     .ToDictionary(t => Ids.Of(t.Id), t => t.Title)
             );
