@@ -7,6 +7,7 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Database;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Access;
@@ -118,6 +119,51 @@ public sealed class ActingForOthersTests(AccessBoards boards)
         await board.CallAsync($"PUT accounts/{admin.Id}/role", new { role = Roles.Member });
         Assert.Equal(HttpStatusCode.Unauthorized, await board.StatusAsync("GET channels", by: ofPerson));
         Assert.Equal(HttpStatusCode.OK, await board.StatusAsync("GET channels", by: ofProgram));
+    }
+
+    [Theory]
+    [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
+    public async Task Tokens_from_a_program_or_its_session_depend_on_who_set_it_up(string engine)
+    {
+        var board = await boards.OnAsync(engine);
+        var (admin, account) = (await board.PersonAsync(Roles.Administrator), $"Program {PageTests.Unique()}");
+        var user = Identity.Of(await board.AccountAsync(admin.Name), "test", DateTimeOffset.UtcNow);
+        var given = (await board.Node.Service<TokenCreation>().CreateAsync(user, account, new("test", false, null), default)).Token;
+        var program = (await board.AccountAsync(account)).Id;
+        await board.CallAsync($"PUT accounts/{program}/role", new { role = Roles.Administrator });
+        var handedOn = await TokenAsync(board, new { account = $"Program {PageTests.Unique()}" }, given);
+        var browser = board.Browser();
+        await browser.SignInAsync(account, given);
+        await browser.GoAsync("/account/tokens");
+        var page = await browser.SendAsync("#make", ("Label", "mine"));
+        var own = page.QuerySelectorAll("code")
+            .First(c => c.TextContent.StartsWith(ApiTokens.Prefix, StringComparison.Ordinal))
+            .TextContent;
+
+        foreach (var (banned, status) in new[] { (true, HttpStatusCode.Unauthorized), (false, HttpStatusCode.OK) })
+        {
+            await board.RestrictAsync(admin, on: banned);
+            Assert.Equal(status, await board.StatusAsync("GET channels", by: own));
+            Assert.Equal(status, await board.StatusAsync("GET channels", by: handedOn));
+        }
+        var (topic, _) = await board.ConversationAsync(admin, "Hello", given);
+        await board.Node.Service<Registration>().SetPasswordAsync(program, PlainBrowser.Password, false, default);
+        Assert.Equal(HttpStatusCode.NotFound, await board.StatusAsync($"GET topics/{topic}", by: own));
+    }
+
+    [Fact]
+    public async Task A_delegated_token_is_called_so_and_marks_no_later_notice_as_seen()
+    {
+        var board = await boards.OnAsync();
+        var person = await board.PersonAsync();
+        var given = await board.CallAsync("POST tokens", new { account = person.Name });
+        Assert.True((bool)given["delegated"]!);
+        Assert.False((bool)(await board.CallAsync("POST tokens", new { }))["delegated"]!);
+        await board.CallAsync("PUT notifications/seen", new { upTo = board.Node.Service<Uuid7>().Next() }, person.Token);
+        var ahead = Guid.CreateVersion7(DateTimeOffset.UtcNow.AddSeconds(50));
+        await board.CallAsync("PUT notifications/seen", new { upTo = ahead }, (string)given["token"]!);
+        await board.CallAsync($"POST accounts/{person.Id}/reset");
+        Assert.Single((await person.Browser.GoAsync("/notifications")).QuerySelectorAll(".notified .unread"));
     }
 
     private static async Task<string> TokenAsync(AccessBoard board, object body, string? by = null) =>

@@ -138,6 +138,10 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
     public Task<bool> IsOfPersonAsync(Guid account, CancellationToken cancel) =>
         database.ReadAsync(c => Delegation.IsOfPerson(database, c, account, sessionsBefore: Guid.AllBitsSet), cancel);
 
+    /// <summary>Who last gave a token to an account that has no other way in; null for other accounts.</summary>
+    public Task<Guid?> SourceOfAsync(Guid account, CancellationToken cancel) =>
+        database.ReadAsync(c => Delegation.SourceOf(c, account, Guid.AllBitsSet)?.Giver, cancel);
+
     private TokenOwner? WithToken(DbConnection connection, string secret)
     {
         var hash = ApiTokens.HashOf(secret);
@@ -161,6 +165,10 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
             ? owner with
             {
                 Giver = giver,
+                Sources =
+                [
+                    .. Delegation.SourcesOf(connection, by, Ids.Of(token.Id)).Select(id => Find(connection, id)).OfType<AccountView>(),
+                ],
                 IsDelegated = isDelegated,
             }
             : null;

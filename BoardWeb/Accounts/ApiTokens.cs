@@ -14,6 +14,9 @@ public sealed record TokenOwner(AccountView Account, bool Unlimited, TokenScopes
     /// <summary>The administrator who created the token for the account; null if none is recorded.</summary>
     public AccountView? Giver { get; init; }
 
+    /// <summary>If the giver is a program: the administrators through whose tokens it got its access.</summary>
+    public IReadOnlyList<AccountView> Sources { get; init; } = [];
+
     /// <summary>See <see cref="Delegation"/>.</summary>
     public bool IsDelegated { get; init; }
 
@@ -21,7 +24,7 @@ public sealed record TokenOwner(AccountView Account, bool Unlimited, TokenScopes
     /// role.</summary>
     public bool IsValidAt(DateTimeOffset now)
     {
-        if (Scopes?.ExpiresAt <= now)
+        if (Scopes?.ExpiresAt <= now || Sources.Any(source => Standings.Of(source, now).IsExcluded()))
             return false;
         if (Giver is null || Giver.Id == Account.Id)
             return true;
@@ -96,6 +99,7 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
             && known.Age < CacheDuration
             && !decisions.HasNews(known.Value.Owner.Account.Id, known.Value.Since)
             && !(known.Value.Owner.Giver is { } giver && decisions.HasNews(giver.Id, known.Value.Since))
+            && !known.Value.Owner.Sources.Any(source => decisions.HasNews(source.Id, known.Value.Since))
         )
             return Valid(known.Value.Owner);
         // The count is read first. So a decision during the query makes the result outdated, never the other way round.

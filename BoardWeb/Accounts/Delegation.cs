@@ -44,6 +44,33 @@ internal static class Delegation
         return (Ids.Of(giver), IsOfPerson(database, connection, account, property == DecisionProperty.Token ? token : Guid.Empty));
     }
 
+    /// <summary>Who last gave a token to an account that has no other way in, before this id; null for other accounts.</summary>
+    public static (Guid Giver, Guid At)? SourceOf(DbConnection connection, Guid account, Guid before)
+    {
+        var (giver, at) = connection.QueryFirstOrDefault<(byte[]?, byte[])>(
+            $"""
+            SELECT d.author_id, d.id FROM account a JOIN decision d ON d.subject_id = a.id
+            WHERE a.id = @account AND {IsAboutToken} AND d.author_id <> a.id AND d.id < @before AND {ValidId.Is("d.id")}
+              AND NOT {HasSignInMethod} AND NOT {IsFounder}
+            ORDER BY d.id DESC LIMIT 1
+            """,
+            new { account = Ids.Bytes(account), before = Ids.Bytes(before) }
+        );
+        return giver is null ? null : (Ids.Of(giver), Ids.Of(at));
+    }
+
+    /// <summary>The <see cref="SourceOf"/> an account, the source of that one, and so on.</summary>
+    public static HashSet<Guid> SourcesOf(DbConnection connection, Guid account, Guid before)
+    {
+        var sources = new HashSet<Guid>();
+        while (SourceOf(connection, account, before) is { } source)
+        {
+            (account, before) = source;
+            sources.Add(account);
+        }
+        return sources;
+    }
+
     /// <param name="sessionsBefore">Sessions count up to this id. A token must not lock itself out by being used as a password.</param>
     public static bool IsOfPerson(BoardDatabase database, DbConnection connection, Guid account, Guid sessionsBefore) =>
         connection.ExecuteScalar<bool>(

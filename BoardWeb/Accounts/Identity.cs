@@ -39,6 +39,9 @@ public static class Identity
     private const string Delegated = "delegated",
         Giver = "giver";
 
+    /// <summary>The claim for each of <see cref="TokenOwner.Sources"/>.</summary>
+    private const string Source = "source";
+
     /// <summary>The claim with the start of the session, in milliseconds since 1970.</summary>
     private const string Since = "since";
 
@@ -64,6 +67,9 @@ public static class Identity
 
     /// <inheritdoc cref="TokenOwner.Giver"/>
     public static Guid? GiverOf(ClaimsPrincipal user) => Guid.TryParse(user.FindFirstValue(Giver), out var id) ? id : null;
+
+    /// <summary>The account is one of the <see cref="TokenOwner.Sources"/> of the request's token.</summary>
+    public static bool HasSource(ClaimsPrincipal user, Guid account) => user.HasClaim(Source, account.ToString("N"));
 
     /// <summary>Who is responsible for access that this user hands out to another account. For a delegated token, it is its
     /// giver.</summary>
@@ -122,6 +128,7 @@ public static class Identity
             identity.AddClaim(new(Delegated, "1"));
         if (owner.Giver is { } giver)
             identity.AddClaim(new(Giver, giver.Id.ToString("N")));
+        identity.AddClaims(owner.Sources.Select(source => new Claim(Source, source.Id.ToString("N"))));
         return user;
     }
 

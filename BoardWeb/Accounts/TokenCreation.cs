@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Accounts;
 public sealed record TokenRequest(string Label, bool Unlimited, TokenScopes? Scopes);
 
 /// <param name="Logged">The log entry if the token does not come from the account's owner; else null.</param>
-public sealed record CreatedToken(string Token, Guid Id, WriteResult Result, NewDecision? Logged);
+public sealed record CreatedToken(string Token, Guid Id, WriteResult Result, NewDecision? Logged, bool IsDelegated);
 
 /// <summary>Creates API tokens, and logs each one that does not come from the owner of its account.</summary>
 public sealed class TokenCreation(AccountReader accounts, WriteBatcher writes)
@@ -21,7 +21,9 @@ public sealed class TokenCreation(AccountReader accounts, WriteBatcher writes)
             return await CreateAsync(user, account.Id, wanted, cancel);
         var token = new Token(wanted, Identity.ActorOf(user, null), DecisionProperty.ProgramToken);
         var result = await writes.WriteAsync(Registration.New(name, token.Rows));
-        return result.Existing is { } existing ? await CreateAsync(user, existing, wanted, cancel) : token.Saved(result);
+        return result.Existing is { } existing
+            ? await CreateAsync(user, existing, wanted, cancel)
+            : token.Saved(result, isDelegated: false);
     }
 
     /// <summary>Creates a token for an existing account. A token from an administrator passes its origin on to those it creates.</summary>
@@ -29,13 +31,18 @@ public sealed class TokenCreation(AccountReader accounts, WriteBatcher writes)
     {
         var isOwner = Identity.AccountOf(user) == account && !Identity.IsDelegated(user);
         var token = isOwner
-            ? new Token(wanted, Identity.GiverOf(user), DecisionProperty.ProgramToken)
+            ? new Token(wanted, await GiverOfAsync(user, account, cancel), DecisionProperty.ProgramToken)
             : new Token(wanted, Identity.ActorOf(user, account), DecisionProperty.Token);
         var restricts = !isOwner && await accounts.IsOfPersonAsync(account, cancel) ? NewRestriction.Tokens : null;
         return token.Saved(
-            await writes.WriteAsync(new(next => [.. token.Rows(next, account), .. NewRestriction.Of(writes, next, restricts)]))
+            await writes.WriteAsync(new(next => [.. token.Rows(next, account), .. NewRestriction.Of(writes, next, restricts)])),
+            isDelegated: restricts is not null
         );
     }
+
+    /// <summary>A session of an account without a sign-in method began with a token, which its giver knows too.</summary>
+    private async Task<Guid?> GiverOfAsync(ClaimsPrincipal user, Guid account, CancellationToken cancel) =>
+        Identity.BeganAt(user) is null ? Identity.GiverOf(user) : await accounts.SourceOfAsync(account, cancel);
 
     private sealed class Token(TokenRequest wanted, Guid? giver, string property)
     {
@@ -54,6 +61,6 @@ public sealed class TokenCreation(AccountReader accounts, WriteBatcher writes)
             return rows;
         }
 
-        public CreatedToken Saved(WriteResult result) => new(_secret, _id, result, _logged);
+        public CreatedToken Saved(WriteResult result, bool isDelegated) => new(_secret, _id, result, _logged, isDelegated);
     }
 }

@@ -106,7 +106,7 @@ internal static class AccessEndpoints
             return Problem(403, $"A token cannot create a token that is valid for longer. Set 'expiresAt' to {end:O} or earlier.");
         var scopes = TokenScopes.Of(body.Scopes)?.Until(body.ExpiresAt);
         var wanted = new TokenRequest(label, unlimited, scopes);
-        var (token, id, result, logged) =
+        var (token, id, result, logged, delegated) =
             name == own
                 ? await creation.CreateAsync(user, Identity.AccountOf(user)!.Value, wanted, cancel)
                 : await creation.CreateAsync(user, name, wanted, cancel);
@@ -114,7 +114,7 @@ internal static class AccessEndpoints
             await mails.TellAsync(logged.Subject, logged.Property, logged.Author);
         return Created(
             null,
-            new TokenCreated(id, token, name, label, unlimited, scopes?.Names, scopes?.ExpiresAt, settings.Name, result.Copies),
+            new TokenCreated(id, token, name, label, unlimited, scopes?.Names, scopes?.ExpiresAt, settings.Name, result.Copies, delegated),
             result
         );
     }

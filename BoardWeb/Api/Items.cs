@@ -48,6 +48,7 @@ public sealed record PostChanged(Guid Id, Guid Version, string Node, int Copies)
 
 /// <param name="Scopes">Null for all permissions of the account.</param>
 /// <param name="ExpiresAt">Null if the token has no end.</param>
+/// <param name="Delegated">It acts for a person who did not create it, so it opens no conversation and no session.</param>
 public sealed record TokenCreated(
     Guid Id,
     string Token,
@@ -57,7 +58,8 @@ public sealed record TokenCreated(
     IReadOnlyList<string>? Scopes,
     DateTimeOffset? ExpiresAt,
     string Node,
-    int Copies
+    int Copies,
+    bool Delegated = false
 );
 
 /// <param name="Scopes">Null for all permissions of the account.</param>

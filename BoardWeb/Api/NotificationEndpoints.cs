@@ -237,6 +237,7 @@ internal static class NotificationEndpoints
     private static async Task<IResult> MarkSeen(
         ReadBody body,
         NotificationReader notifications,
+        Uuid7 ids,
         ClaimsPrincipal user,
         ReadMarks marks,
         TimeProvider time,
@@ -247,9 +248,11 @@ internal static class NotificationEndpoints
         if (Invalid(("upTo", MarkRules.Fault(body.UpTo, time.GetUtcNow()))) is { } invalid)
             return invalid;
         var me = Identity.AccountOf(user)!.Value;
+        // A mark ahead of now would cover notifications about access that do not exist yet.
+        var upTo = Identity.IsDelegated(user) ? new[] { body.UpTo!.Value, ids.Next() }.Min() : body.UpTo!.Value;
         if (Identity.IsDelegated(user) && await notifications.HasNewOfAccountAsync(user, cancel))
             return Problem(403, "The owner of this account has a new notification about access to it. Only they can mark it as seen.");
-        return Changed(me, await marks.MarkAsync(me, me, body.UpTo!.Value, cancel), settings);
+        return Changed(me, await marks.MarkAsync(me, me, upTo, cancel), settings);
     }
 
     private static IResult Changed(Guid id, WriteResult result, NodeSettings settings) =>

@@ -111,7 +111,7 @@ public sealed class DecisionWriter(
     /// <summary>True if the user would lose their own access by this ban, so that nobody might be left to lift it.</summary>
     public async Task<bool> LocksOutAsync(ClaimsPrincipal user, Guid banned, CancellationToken cancel) =>
         Identity.GiverOf(user) is { } giver
-            ? giver == banned && !Identity.IsDelegated(user)
+            ? (giver == banned || Identity.HasSource(user, banned)) && !Identity.IsDelegated(user)
             : (await database.ReadAsync(c => Delegation.SignedInThrough(database, c, banned), cancel)).Contains(
                 Identity.AccountOf(user)!.Value
             );

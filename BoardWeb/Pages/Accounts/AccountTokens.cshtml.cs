@@ -64,7 +64,7 @@ public sealed class AccountTokensModel(
         if (ModelState.IsValid && await password.IsGivenAsync(this))
         {
             var scopes = TokenScopes.Of(Scopes)!.Until(Days == 0 ? null : time.GetUtcNow().AddDays(Days));
-            (NewToken, _, var result, _) = await creation.CreateAsync(User, Me!.Value, new(Label!, Unlimited: false, scopes), cancel);
+            (NewToken, _, var result, _, _) = await creation.CreateAsync(User, Me!.Value, new(Label!, Unlimited: false, scopes), cancel);
             Remember(result);
             ModelState.Clear();
             (Label, Scopes) = (null, [TokenScopes.Reading]);
