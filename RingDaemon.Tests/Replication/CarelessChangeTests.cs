@@ -93,12 +93,13 @@ public sealed class CarelessChangeTests(TestServers servers)
     private static async Task RemoveRowAsync(TestServer server, Database daemon)
     {
         var rows = new TableRows(daemon, server.Settings);
-        var keys = await rows.KeysAsync("post", after: null, Cancel);
-        var removed = await rows.ReadAsync("post", [keys[0].Key], Cancel);
-        await server.AdminAsync($"INSERT INTO connect.removed_row VALUES ('r', 1, 'post', 0x{keys[0].Key})");
+        var (valid, invalid) = (await rows.KeysAsync("post", after: null, Cancel), new string('f', 32));
+        await server.AdminAsync($"INSERT INTO connect.post (id, node, topic_id, author_id, body) VALUES (0x{invalid}, 1, 't', 'a', '')");
+        var removed = await rows.ReadAsync("post", [invalid], Cancel);
+        await server.AdminAsync("INSERT INTO connect.removed_row SELECT id, 1, 'post', id FROM connect.post");
         await rows.DeleteRemovedAsync("post", Cancel);
         Assert.Equal(0, await rows.AddAsync("post", removed, logged: false, Cancel));
-        Assert.Equal([keys[1]], await rows.KeysAsync("post", after: null, Cancel));
+        Assert.Equal(valid, await rows.KeysAsync("post", after: null, Cancel));
         Assert.NotEmpty(rows.Version.Current);
     }
 

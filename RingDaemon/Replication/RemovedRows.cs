@@ -18,7 +18,7 @@ internal static class RemovedRows
         string.Concat(
             BoardSchema.Tables.Select(table =>
                 $"IF wanted = '{table}' THEN DELETE t FROM {BoardSchema.RemovedRow} r STRAIGHT_JOIN `{table}` t ON t.id = r.row_id "
-                + $"WHERE r.table_name = '{table}'; END IF; "
+                + $"WHERE r.table_name = '{table}' AND {MayBeSkipped(table)}; END IF; "
             )
         );
 
@@ -30,7 +30,7 @@ internal static class RemovedRows
             return
             [
                 .. connection.Query<string>(
-                    $"SELECT LOWER(HEX(row_id)) FROM {BoardSchema.RemovedRow} WHERE table_name = @table",
+                    $"SELECT LOWER(HEX(row_id)) FROM {BoardSchema.RemovedRow} WHERE table_name = @table AND {MayBeSkipped(table)}",
                     new { table }
                 ),
             ];
@@ -48,4 +48,10 @@ internal static class RemovedRows
             $"SELECT EXISTS (SELECT 1 FROM `{table}` WHERE id IN @ids)",
             new { ids = keys.Select(Convert.FromHexString) }
         );
+
+    /// <summary>Boards skip rows of most tables only for their ids. So nobody can delete a post by listing it.</summary>
+    private static string MayBeSkipped(string table) =>
+        table is BoardSchema.Document or BoardSchema.DrawingEdit or "mail_address" or "data_protection_key"
+            ? "TRUE"
+            : $"NOT ({ValidId.Is("row_id")})";
 }
