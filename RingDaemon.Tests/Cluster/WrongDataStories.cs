@@ -80,6 +80,37 @@ public abstract class WrongDataStories(TestRing ring)
     }
 
     [Fact, Trait("Run", "all")]
+    public async Task A_dump_that_is_loaded_without_the_log_is_noticed_before_the_node_serves()
+    {
+        var dump = await DumpAndPostAsync();
+        await File.WriteAllTextAsync(dump, $"SET sql_log_bin = 0;\n{await File.ReadAllTextAsync(dump, Cancel)}", Cancel);
+        await ring.RunAsync("maintenance on n3");
+        await ring.LoadAsync("n3", dump);
+        await ring.AskDaemonAsync<OperatorAnswer>(HttpMethod.Post, "n3", "/v1/maintenance", new { on = false });
+        await ring.WholeAsync();
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Posts_that_only_the_log_has_after_a_dump_are_kept_for_a_rebuild()
+    {
+        var dump = await DumpAndPostAsync();
+        await ring.KillAsync("n1");
+        await ring.KillAsync("n2");
+        await ring.RingOfAsync("n3");
+        await ring.PostAsync(ring.BoardOf("n3"), "only on n3");
+        await ring.RunAsync("maintenance on n3 --yes");
+        await ring.LoadAsync("n3", dump);
+        await ring.RunAsync("start n1 --no-wait");
+        await ring.RunAsync("start n2 --no-wait");
+        await ring.RingOfAsync("n1", "n2");
+        Task ending = ring.AskDaemonAsync<OperatorAnswer>(HttpMethod.Post, "n3", "/v1/maintenance", new { on = false });
+        await ring.UntilAsync(s => s.Problems.Any(p => p.Reason.Contains("command rebuild", StringComparison.Ordinal)), "n3 keeps its log");
+        await ring.RunAsync("rebuild n3");
+        await Task.WhenAny(ending); // its daemon was stopped meanwhile
+        await ring.WholeAsync();
+    }
+
+    [Fact, Trait("Run", "all")]
     public async Task A_dump_that_is_loaded_in_service_is_reported_and_the_posts_are_recovered_from_the_logs()
     {
         await ring.LoadAsync("n3", await DumpAndPostAsync());

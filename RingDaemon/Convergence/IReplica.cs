@@ -135,6 +135,15 @@ public sealed class RemoteReplica(Member member, Engine engine, MemberClient mem
 /// <summary>The replicas of all alive members whose database server is up, sorted by name.</summary>
 public sealed class Replicas(NodeSettings settings, IMembership membership, OwnReplica own, MemberClient members)
 {
+    private static readonly TimeSpan ReportTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>Whether a member has found that it lacks rows.</summary>
+    public async Task<bool> LacksRowsAsync(string name, CancellationToken cancel) =>
+        membership.Current.Find(name) is { } member
+        && await members.GetAsync<NodeReport>(member.Facts.DaemonUrl, "/v1/node?position=false", ReportTimeout, cancel)
+            is { Compared: { } last }
+        && last.Examples.Any(row => row.Missing.Contains(name));
+
     public IReplica[] Alive() =>
         [
             .. membership

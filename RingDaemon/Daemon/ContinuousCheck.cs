@@ -118,6 +118,9 @@ public sealed partial class ContinuousCheck(
             return;
         }
         var other = alive[(own + alive.Length - 1) % alive.Length];
+        // This node may lack the same rows as the one before it.
+        for (var back = 2; back < alive.Length && await replicas.LacksRowsAsync(other.Name, cancel); back++)
+            other = alive[(own + alive.Length - back) % alive.Length];
         var report = await new Checksum(() => [alive[own], other], settings.Clock).CompareAsync(whole: false, cancel);
         if (FoundIn(report, other.Name) is not { } found)
             return;

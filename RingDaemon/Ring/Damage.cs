@@ -20,7 +20,7 @@ public enum DamageKind
     /// <summary>It lacks transactions that its source has sent. It has skipped them as its own, or cannot apply them.</summary>
     Skipped,
 
-    /// <summary>Somebody removed rows or changed tables on this server only. Its binary log must not reach other nodes.</summary>
+    /// <summary>Somebody removed or changed rows on this server only. Its binary log must not reach other nodes.</summary>
     ChangedByHand,
 }
 
@@ -28,6 +28,9 @@ public enum DamageKind
 /// <param name="Why">The description for the operator.</param>
 public sealed record Damage(DamageKind Kind, string Why)
 {
+    /// <summary>For <see cref="DamageKind.ChangedByHand"/>: the number of the last own transaction with posts.</summary>
+    public long Written { get; init; }
+
     /// <summary>The server always needs a new identity. For other kinds of damage it keeps its identity, unless it has transactions that no
     /// other node knows.</summary>
     public bool RetiresIdentity => Kind is DamageKind.LostTail or DamageKind.LogReset or DamageKind.SharedIdentity;

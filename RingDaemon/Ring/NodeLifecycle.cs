@@ -71,6 +71,12 @@ public sealed class NodeLifecycle
     {
         if (c is { Damage: { } waiting, DefersResync: true })
             return (Phase.Resyncing, $"{waiting.Why}; it is repaired when its maintenance is turned off");
+        if (c is { Damage: { Kind: DamageKind.ChangedByHand } changed, ResyncFault: null })
+            return (
+                Phase.Resyncing,
+                $"{changed.Why}. It needs the rows of a member that serves. If none does, start the others, end their maintenance, "
+                    + "and forget those that will not return"
+            );
         if (c.Damage is { } damage)
             return (
                 Phase.Resyncing,

@@ -4,6 +4,7 @@ using Connect.Node.Settings;
 using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Membership;
+using Connect.RingDaemon.Ring;
 
 namespace Connect.RingDaemon.Checks.Tables;
 
@@ -34,7 +35,12 @@ public sealed class TableRecovery(
     /// <summary>Lets the node return by a resync. That fills tables that were created again, and discards transactions that were logged
     /// with the wrong definitions, which other nodes cannot apply.</summary>
     /// <param name="emptied">The tables that were created again.</param>
-    public void Resync(IEnumerable<string> emptied) => log.NeedsResync("its table definitions were wrong for a while", emptied);
+    public void Resync(IReadOnlyCollection<string> emptied) =>
+        log.NeedsResync(
+            "its table definitions were wrong for a while",
+            emptied,
+            emptied.Count > 0 ? DamageKind.ChangedByHand : DamageKind.Skipped
+        );
 
     /// <summary>
     /// Until the wrong definition was found, rows were replicated to and from this node with their columns in the wrong order. The node

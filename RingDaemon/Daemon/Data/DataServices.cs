@@ -40,7 +40,8 @@ internal static class DataServices
                     p,
                     new LogReader(server.Schema),
                     Note<LogNote>(LogNote.File),
-                    (Func<LogEffect, bool>)StaysHere
+                    (Func<LogEffect, bool>)StaysHere,
+                    () => p.GetRequiredService<OperatorRequestStore>().Current.Maintenance
                 );
             });
     }

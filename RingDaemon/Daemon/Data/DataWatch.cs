@@ -31,7 +31,8 @@ public sealed class DataWatch(
     public IReadOnlyList<Guid> Rings { get; private set; } = [];
 
     /// <summary>Why the data is not this ring's; null if it is.</summary>
-    public string? OtherRing => ring.WhyOther(Rings);
+    public string? OtherRing =>
+        ring.WhyOther(Rings) ?? (Rings.Count > 1 && log.GotRing ? "rows of another ring were added while it was out of service" : null);
 
     /// <summary>Why the server must not be used; null if it can. The last node goes on with corrupt pages: most others work.</summary>
     public string? Fault => OtherRing ?? (corruption.Error is { } error && anotherServes() ? $"its data is corrupt: {error}" : null);

@@ -15,7 +15,15 @@ namespace Connect.RingDaemon.Daemon;
 /// <param name="Filled">Tables that have rows.</param>
 /// <param name="Emptied">Tables that lost their rows on this server only.</param>
 /// <param name="Harm">Why the server needs a resync; null if it needs none.</param>
-public sealed record LogNote(string Origin, LogPlace? Read, IReadOnlyList<string> Filled, IReadOnlyList<string> Emptied, string? Harm)
+/// <param name="GotRing">Somebody inserted into its table <c>ring</c> while it was out of service.</param>
+public sealed record LogNote(
+    string Origin,
+    LogPlace? Read,
+    IReadOnlyList<string> Filled,
+    IReadOnlyList<string> Emptied,
+    Damage? Harm,
+    bool GotRing = false
+)
 {
     /// <summary>The name of the file in the state folder.</summary>
     public const string File = "log.json";
@@ -26,12 +34,14 @@ public sealed record LogNote(string Origin, LogPlace? Read, IReadOnlyList<string
 /// got yet must never reach them, so this node does a resync, which discards its log. Tables that were emptied on all nodes are reported.
 /// </summary>
 /// <param name="staysHere">Whether an own change with this effect has not reached other nodes, and must not.</param>
+/// <param name="isInMaintenance">Whether an operator has requested maintenance.</param>
 public sealed class LogWatch(
     LogReader reader,
     StoredNote<LogNote> note,
     LostRows lost,
     RowsVersion version,
     Func<LogEffect, bool> staysHere,
+    Func<bool> isInMaintenance,
     TimeProvider time
 )
 {
@@ -39,19 +49,25 @@ public sealed class LogWatch(
     private static readonly TimeSpan SaveEvery = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, long> _deletedAt = new();
+
+    /// <summary>During maintenance, the newest id of each table at the last look.</summary>
+    private Dictionary<string, string?> _newest = [];
     private long _savedAt;
     private bool _isThisServer;
 
     /// <summary>Why the server needs a resync; null if it needs none.</summary>
-    public Damage? Damage => _isThisServer && note.Current?.Harm is { } why ? new(DamageKind.ChangedByHand, why) : null;
+    public Damage? Damage => _isThisServer ? note.Current?.Harm : null;
+
+    /// <inheritdoc cref="LogNote.GotRing"/>
+    public bool GotRing => note.Current is { GotRing: true };
 
     /// <summary>Whether the log has shown a deletion of rows of this table lately.</summary>
     public bool HadDeletion(string table, TimeSpan within) => _deletedAt.TryGetValue(table, out var at) && time.GetElapsedTime(at) < within;
 
     /// <summary>Makes the server do a resync before any node replicates from it.</summary>
     /// <param name="emptied">The tables that have lost their rows.</param>
-    public void NeedsResync(string why, IEnumerable<string> emptied) =>
-        Change(known => known with { Harm = known.Harm ?? why, Emptied = [.. known.Emptied.Union(emptied)] });
+    public void NeedsResync(string why, IEnumerable<string> emptied, DamageKind kind = DamageKind.ChangedByHand) =>
+        Change(known => known with { Harm = known.Harm ?? new(kind, why), Emptied = [.. known.Emptied.Union(emptied)] });
 
     /// <summary>Starts again after a resync or seeding.</summary>
     /// <param name="hadDonor">False if no other node could give this one its rows.</param>
@@ -63,7 +79,7 @@ public sealed class LogWatch(
     }
 
     /// <summary>Reads the next part of the log.</summary>
-    /// <param name="withTables">At the end, also looks for tables that were emptied without the log.</param>
+    /// <param name="withTables">At the end, also looks for tables that lost rows without the log.</param>
     /// <returns>True if that was its end.</returns>
     public bool Read(DbConnection connection, ServerIdentity server, bool withTables)
     {
@@ -75,6 +91,10 @@ public sealed class LogWatch(
         LogChange[] byHand = [.. part.Changes.Where(c => c.Effect != LogEffect.Inserted)];
         if (byHand.Length > 0)
             Judge(byHand, server);
+        if (part.Changes.Contains(new(server.ServerId, "ring", LogEffect.Inserted)) && staysHere(LogEffect.Inserted))
+            Change(known => known with { GotRing = true });
+        if (byHand.Length > 0 || !part.Continues || !isInMaintenance())
+            _newest = [];
         var save = byHand.Length > 0 || time.GetElapsedTime(_savedAt) > SaveEvery;
         if (save)
             _savedAt = time.GetTimestamp();
@@ -84,11 +104,11 @@ public sealed class LogWatch(
                 known with
                 {
                     Read = part.Next,
-                    Filled = [.. known.Filled.Union(part.Changes.Select(c => c.Table)).Except(mayBeEmpty)],
+                    Filled = part.Continues ? [.. known.Filled.Union(part.Changes.Select(c => c.Table)).Except(mayBeEmpty)] : [],
                 },
             save
         );
-        if (part.IsAtEnd && (withTables || from is null))
+        if (part.IsAtEnd && (withTables || from is null || isInMaintenance()))
             FindEmptied(connection, server);
         return part.IsAtEnd;
     }
@@ -113,17 +133,21 @@ public sealed class LogWatch(
         version.Raise();
     }
 
-    /// <summary>A dropped table exists again after a start of the server, but it is empty.</summary>
+    /// <summary>A dropped table exists again after a start of the server, but it is empty. One from an old dump lacks its newest
+    /// row.</summary>
     private void FindEmptied(DbConnection connection, ServerIdentity server)
     {
         // A server without the row of its ring does not join.
         string[] tables = [.. BoardSchema.Tables.Intersect(ExpectedTables.NamesAfter(server.SchemaStep)).Except(["ring"])];
-        var queries = tables.Select(table => $"SELECT '{table}' FROM DUAL WHERE EXISTS (SELECT 1 FROM `{table}`)");
+        var queries = tables.Select(table => $"SELECT '{table}', HEX(MAX(id)) FROM `{table}`");
         try
         {
-            var filled = connection.Query<string>(string.Join(" UNION ALL ", queries)).AsList();
-            if (note.Current?.Filled.Intersect(tables).Except(filled).ToArray() is { Length: > 0 } emptied)
-                NeedsResync($"these tables had rows and are empty now: {string.Join(", ", emptied)}", emptied);
+            var newest = connection.Query<(string, string?)>(string.Join(" UNION ALL ", queries)).ToDictionary();
+            string[] filled = [.. tables.Where(table => newest[table] is not null)];
+            var older = tables.Where(table => string.CompareOrdinal(newest[table], _newest.GetValueOrDefault(table)) < 0);
+            if (note.Current?.Filled.Intersect(tables).Except(filled).Union(older).ToArray() is { Length: > 0 } emptied)
+                NeedsResync($"these tables have lost rows: {string.Join(", ", emptied)}", emptied);
+            _newest = newest;
             Change(known => known with { Filled = filled });
         }
         catch (DbException e) when (Database.ErrorNumber(e) > 0)

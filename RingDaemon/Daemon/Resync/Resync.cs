@@ -51,6 +51,8 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
                 audit.Add(action, $"{damage.Why}; no other member is available", "it continues with its data and keeps its binary log");
                 return new(null, before);
             }
+            if (donor is not null && damage.Kind == DamageKind.ChangedByHand && note.Current is null)
+                await RequireCopyOfLogAsync(damage, donor, before, cancel);
             // Save this before any change: after a crash, an incomplete server must not look complete.
             var noted = note.Current switch
             {
@@ -116,5 +118,18 @@ public sealed class Resync(IReplicationServer own, IResyncActions actions, IStat
             audit.AddFailure(action, $"{damage.Why}; donor {donor?.Name ?? "none"}", $"not done: {e.Message}");
             return new(e.Message, null);
         }
+    }
+
+    /// <summary>Rows that were removed here cannot be saved from the tables. So the log may be discarded only if the donor has all posts
+    /// that are in it.</summary>
+    private async Task RequireCopyOfLogAsync(Damage damage, Member donor, ServerIdentity server, CancellationToken cancel)
+    {
+        await own.StopAsync(cancel);
+        var executed = await own.PositionAsync(cancel);
+        var onlyHere = executed.Except(await actions.SettledPositionAsync(donor, cancel));
+        if (onlyHere.Origins.Any(origin => origin != server.Origin || onlyHere[origin][0].First <= damage.Written))
+            throw new ResyncException(
+                $"its binary log has posts that {donor.Name} lacks. If this lasts, use the command rebuild, which takes them from the log"
+            );
     }
 }

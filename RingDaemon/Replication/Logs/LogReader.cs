@@ -11,7 +11,8 @@ public sealed record LogPlace(string File, long Bytes);
 /// <summary>The result of reading a part of the binary log.</summary>
 /// <param name="Next">Where to continue.</param>
 /// <param name="IsAtEnd">Everything was read that the log had at the start of the call.</param>
-public sealed record LogPart(IReadOnlySet<LogChange> Changes, LogPlace Next, bool IsAtEnd);
+/// <param name="Continues">The log still has the place from which it was to be read. An old copy of the data folder does not.</param>
+public sealed record LogPart(IReadOnlySet<LogChange> Changes, LogPlace Next, bool IsAtEnd, bool Continues);
 
 /// <summary>Reads which of the board's tables the events of the own binary log change, and how. The server sends no rows for it.</summary>
 public sealed class LogReader(string schema)
@@ -28,10 +29,11 @@ public sealed class LogReader(string schema)
         var changes = new HashSet<LogChange>();
         var ends = BinaryLogFiles.Ends(connection);
         var at = from is null ? -1 : ends.FindIndex(end => Number(end) > Number(from) || (end.File == from.File && end.Bytes > from.Bytes));
+        var continues = ends.Exists(end => end.File == from?.File && end.Bytes >= from.Bytes);
         if (at < 0)
-            return new(changes, ends[^1], IsAtEnd: true);
+            return new(changes, ends[^1], IsAtEnd: true, continues);
         var next = ReadEvents(connection, ends[at].File == from!.File ? from.Bytes : 0, ends[at], changes);
-        return new(changes, next, next == ends[^1]);
+        return new(changes, next, next == ends[^1], continues);
     }
 
     private static long Number(LogPlace place) => long.Parse(Path.GetExtension(place.File)[1..], CultureInfo.InvariantCulture);
