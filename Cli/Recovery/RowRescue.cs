@@ -41,6 +41,7 @@ internal sealed class RowRescue(NodeSettings node, ServerBinaries binaries, IRin
     private TableRows RingRows => new(_ring, node);
 
     /// <summary>Takes the rows of a folder that no server uses. Its logs come first, because they have checksums.</summary>
+    /// <exception cref="BackupException">Neither its tables nor its logs could be read.</exception>
     public async Task FromFolderAsync(string folder, CancellationToken cancel)
     {
         var isOpened = false;
@@ -48,9 +49,9 @@ internal sealed class RowRescue(NodeSettings node, ServerBinaries binaries, IRin
         {
             var (ids, other) = await RingOfAsync(server, cancel);
             isOpened = true;
-            if (other is not null || ids == 0)
+            if (other is not null || ids != 1)
             {
-                _notRead.Add($"the old data: {other ?? "it belongs to no ring"}");
+                _notRead.Add($"the old data: {other ?? "it does not belong to exactly one ring"}");
                 return;
             }
             await NotingAsync("the binary logs", () => FromLogsAsync(folder, isOurs: true, cancel));
@@ -60,8 +61,11 @@ internal sealed class RowRescue(NodeSettings node, ServerBinaries binaries, IRin
 
         progress.Doing("Opening the old data");
         await NotingAsync("the old tables", () => TemporaryServer.ReadAsync(binaries, folder, BoardServer.Of(node), ReadAsync, cancel));
-        if (!isOpened)
-            await NotingAsync("the binary logs", () => FromLogsAsync(folder, isOurs: false, cancel));
+        if (!isOpened && !await NotingAsync("the binary logs", () => FromLogsAsync(folder, isOurs: false, cancel)))
+            throw new BackupException(
+                $"{node.Name} serves again, but its old data could not be read. Run this command again, or move {folder} away to do "
+                    + $"without rows that only it has.\n{string.Join('\n', _notRead)}"
+            );
     }
 
     /// <summary>Takes the rows that the binary logs in a folder insert.</summary>
@@ -86,15 +90,17 @@ internal sealed class RowRescue(NodeSettings node, ServerBinaries binaries, IRin
 
     public void Dispose() => _ring.Dispose();
 
-    private async Task NotingAsync(string what, Func<Task> read)
+    private async Task<bool> NotingAsync(string what, Func<Task> read)
     {
         try
         {
             await read();
+            return true;
         }
         catch (BackupException e)
         {
             _notRead.Add($"{what}: {e.Message}");
+            return false;
         }
     }
 

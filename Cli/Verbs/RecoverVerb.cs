@@ -57,7 +57,7 @@ internal static class RecoverVerb
                 var report = await ProgressDisplay.RunAsync(parse.InvocationConfiguration.Error, progress =>
                     node.RecoverAsync(progress, cancel)
                 );
-                if (report.NotRead.Count == 0)
+                if (report is { Rows: > 0, NotRead.Count: 0 })
                     await SettleAsync(ring, nodes, accepted: false, cancel);
                 var summary =
                     $"Rows recovered: {report.Rows:N0}. Rows that are older than the logs of {node.Name} need the logs of another node, "
