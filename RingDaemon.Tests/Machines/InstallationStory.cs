@@ -63,6 +63,8 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
             The_first_machine_is_killed_and_comes_back,
             A_machine_that_lost_its_data_is_repaired_by_the_command_that_status_suggests,
             A_server_with_an_old_copy_of_its_data_gets_a_new_identity,
+            A_rebuilt_machine_keeps_a_row_that_only_it_had,
+            The_board_service_can_decode_pictures,
             Reinstalling_and_removing_keep_the_data,
             A_release_that_fails_on_the_last_machine_is_rolled_back_on_all,
             A_machine_that_loses_power_during_an_upgrade_starts_with_its_previous_version,
@@ -256,6 +258,26 @@ public sealed partial class InstallationStory(ITestOutputHelper output) : IAsync
         await Second.RunAsync($"systemctl stop connect-database; rm -r {Data}; mv /root/old {Data}; systemctl start connect-database");
         await StatusAsync(First, status => status.Healthy && status.Nodes[1].ServerId != before);
         await AllPostsAreAtAsync(Second);
+    }
+
+    private async Task A_rebuilt_machine_keeps_a_row_that_only_it_had()
+    {
+        const string Sql = $"mariadb -S {Installation.DataFolder}/{DatabaseSettings.Socket} connect -Ne";
+        var key = $"0x{Guid.CreateVersion7():N}";
+        await Second.RunAsync($"{Sql} \"SET sql_log_bin = 0; INSERT INTO channel VALUES ({key}, 2, {key}, 'kept', 'Kept')\"");
+        Assert.DoesNotContain("Not read", await Second.RunAsync("connect rebuild"), StringComparison.Ordinal);
+        await HealthyAsync();
+        await UntilAsync(async () => (await First.RunAsync($"{Sql} 'SELECT title FROM channel WHERE id = {key}'")).Trim() == "Kept");
+        await AllPostsAreAtAsync(Second);
+    }
+
+    private async Task The_board_service_can_decode_pictures()
+    {
+        using var browser = _machines.BrowserAt(First);
+        browser.DefaultRequestHeaders.Authorization = new("Bearer", _token);
+        using var picture = new StreamContent(File.OpenRead(Path.Combine(Programs.Repository, "docs/images/console.png")));
+        using var answer = await browser.PostAsync("/api/v1/files?name=console.png", picture);
+        Assert.Matches("\"width\":[1-9]", await answer.Content.ReadAsStringAsync());
     }
 
     private async Task Reinstalling_and_removing_keep_the_data()
