@@ -40,6 +40,7 @@ internal sealed record NodeOnDisk(NodeSettings Settings, LocalRing? Ring)
     public async Task<RescueReport> RebuildAsync(IRingProgress progress, CancellationToken cancel)
     {
         var old = $"{Data}.rebuilding";
+        using var rescue = await PrepareAsync(progress, cancel);
         if (!Directory.Exists(old))
         {
             progress.Doing($"Stopping {Name}");
@@ -57,22 +58,32 @@ internal sealed record NodeOnDisk(NodeSettings Settings, LocalRing? Ring)
             await Ring.StartAsync(Name, progress, OwnData.CopyTimeout, cancel);
         if (!Directory.Exists(old))
             return new(Name, 0, ["the old data: its folder is missing"]);
-        var report = await RescueAsync(rescue => rescue.FromFolderAsync(old, cancel), progress, cancel);
+        var report = await ReportAsync(rescue, rescue.FromFolderAsync(old, cancel));
         var kept = $"{Data}.damaged-{DateTime.UtcNow:yyyyMMdd-HHmmss}";
         Directory.Move(old, kept);
         return report with { OldData = kept };
     }
 
     /// <summary>Gives the ring the rows that it has lost and the node's binary logs have.</summary>
-    public Task<RescueReport> RecoverAsync(IRingProgress progress, CancellationToken cancel) =>
-        RescueAsync(rescue => rescue.FromLogsAsync(Data, isOurs: true, cancel), progress, cancel);
-
-    private async Task<RescueReport> RescueAsync(Func<RowRescue, Task> work, IRingProgress progress, CancellationToken cancel)
+    public async Task<RescueReport> RecoverAsync(IRingProgress progress, CancellationToken cancel)
     {
-        using var rescue = new RowRescue(Settings, await ServerPrograms.FindAsync(Settings.Database.Engine, progress, cancel), progress);
+        using var rescue = await PrepareAsync(progress, cancel);
+        return await ReportAsync(rescue, rescue.FromLogsAsync(Data, isOurs: true, cancel));
+    }
+
+    /// <exception cref="BackupException">The program that reads binary logs is missing. The package only suggests it.</exception>
+    private async Task<RowRescue> PrepareAsync(IRingProgress progress, CancellationToken cancel)
+    {
+        var binaries = await ServerPrograms.FindAsync(Settings.Database.Engine, progress, cancel);
+        LogPrinter.Read(binaries.LogReader(), ["--version"], _ => { }, cancel);
+        return new(Settings, binaries, progress);
+    }
+
+    private async Task<RescueReport> ReportAsync(RowRescue rescue, Task work)
+    {
         try
         {
-            await work(rescue);
+            await work;
             return rescue.Report;
         }
         catch (Exception e) when (e is DbException or DatabaseUnavailableException or FormatException)
