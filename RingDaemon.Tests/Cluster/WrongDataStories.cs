@@ -3,6 +3,7 @@ using System.Text;
 using Connect.Cli.Local;
 using Connect.Cli.Output;
 using Connect.Node.Ring;
+using Connect.RingDaemon.Ring;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
@@ -103,6 +104,10 @@ public abstract class WrongDataStories(TestRing ring)
         await ring.RunAsync("start n1 --no-wait");
         await ring.RunAsync("start n2 --no-wait");
         await ring.RingOfAsync("n1", "n2");
+        await ring.UntilAsync(
+            s => s.Warnings.Any(w => w.Reason == NodeLifecycle.ResyncWaits && w.Fix.Contains("maintenance off", StringComparison.Ordinal)),
+            "status says what n3 waits for"
+        );
         Task ending = ring.AskDaemonAsync<OperatorAnswer>(HttpMethod.Post, "n3", "/v1/maintenance", new { on = false });
         await ring.UntilAsync(s => s.Problems.Any(p => p.Reason.Contains("command rebuild", StringComparison.Ordinal)), "n3 keeps its log");
         await ring.RunAsync("rebuild n3");

@@ -2,6 +2,7 @@ using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Health;
+using Connect.RingDaemon.Ring;
 
 namespace Connect.RingDaemon.Api;
 
@@ -66,6 +67,8 @@ public static class RingHealth
     }
 
     private static bool IsOutOnPurpose(this NodeStatus node) => node.State is NodeState.Maintenance or NodeState.Leaving or NodeState.Left;
+
+    private static bool WaitsInMaintenance(this NodeStatus node) => node.Why.Contains(NodeLifecycle.ResyncWaits, StringComparison.Ordinal);
 
     /// <summary>Every member reports the same deleted rows, so <c>repair</c> has no node to copy them from.</summary>
     private static bool IsLostEverywhere(RingProblem problem, RingReport report) =>
@@ -163,6 +166,8 @@ public static class RingHealth
                     ? commands.RestartDatabase(name)
                     : commands.Restart(name, !node.Mysql.Up, !node.Daemon.Up, !node.Web.Up)
             );
+        else if (node.WaitsInMaintenance())
+            yield return new(name, ProblemKind.NotInRing, why, commands.Verb($"maintenance off {name}"));
         else if (node.State != NodeState.Alive)
             yield return new(name, ProblemKind.NotInRing, why, commands.Verb($"explain {name}"));
         else if (node is { Source: { } source, Replication: ReplicationState.Stopped })
@@ -198,6 +203,8 @@ public static class RingHealth
         var (name, explain) = (node.Name, commands.Verb($"explain {node.Name}"));
         if (node.State == NodeState.Maintenance)
             yield return new(name, ProblemKind.InMaintenance, node.Why, commands.Verb($"maintenance off {name}"));
+        else if (node.WaitsInMaintenance())
+            yield return new(name, ProblemKind.InMaintenance, NodeLifecycle.ResyncWaits, commands.Verb($"maintenance off {name}"));
         else if (node.IsOutOnPurpose())
             yield return new(name, node.State == NodeState.Left ? ProblemKind.Left : ProblemKind.Leaving, node.Why, "");
         else if (node is { State: NodeState.Alive, Why: "", WhyNoTraffic: { } said } && balancer is { Stale: false })

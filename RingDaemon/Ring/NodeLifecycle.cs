@@ -42,6 +42,9 @@ public sealed record NodeCondition
 /// </summary>
 public sealed class NodeLifecycle
 {
+    /// <summary>The end of <see cref="Why"/> while maintenance defers a resync.</summary>
+    public const string ResyncWaits = "it is repaired when its maintenance is turned off";
+
     public Phase Phase { get; private set; } = Phase.Joining;
 
     /// <summary>The reason for the phase, as text, for <c>explain</c> and the readiness of the board.</summary>
@@ -70,7 +73,7 @@ public sealed class NodeLifecycle
     private (Phase, string) Next(NodeCondition c)
     {
         if (c is { Damage: { } waiting, DefersResync: true })
-            return (Phase.Resyncing, $"{waiting.Why}; it is repaired when its maintenance is turned off");
+            return (Phase.Resyncing, $"{waiting.Why}; {ResyncWaits}");
         if (c is { Damage: { Kind: DamageKind.ChangedByHand } changed, ResyncFault: null })
             return (
                 Phase.Resyncing,
