@@ -44,7 +44,8 @@ internal static class RecoverVerb
                         DaemonJson.Write(new OperatorAnswer(done, message, node is null ? AcceptSteps : Steps))
                     );
                 var ring = options.Connect(parse);
-                var nodes = (await ring.StatusAsync(cancel)).Value.Nodes;
+                var status = (await ring.StatusAsync(cancel)).Value;
+                var nodes = status.Nodes;
                 if (node is not null && !nodes.Any(n => n.Name == node.Name && n.State == NodeState.Alive))
                     throw new BackupException($"Nothing was changed: {node.Name} does not serve. Use a node that does.");
                 if (parse.GetValue(dryRun))
@@ -59,10 +60,11 @@ internal static class RecoverVerb
                 );
                 if (report is { Rows: > 0, NotRead.Count: 0 })
                     await SettleAsync(ring, nodes, accepted: false, cancel);
-                var summary =
-                    $"Rows recovered: {report.Rows:N0}. Rows that are older than the logs of {node.Name} need the logs of another node, "
-                    + $"or a backup. When the board is complete: {ring.Commands.Verb("recover --accept")}";
-                RebuildVerb.Write(parse, options, report, summary);
+                var advice = status.Healthy
+                    ? "No node had reported a loss."
+                    : $"Rows that are older than the logs of {node.Name} need the logs of another node, or a backup. "
+                        + $"When the board is complete: {ring.Commands.Verb("recover --accept")}";
+                RebuildVerb.Write(parse, options, report, $"Rows recovered: {report.Rows:N0}. {advice}");
                 return report.NotRead.Count == 0 ? ExitCodes.Done : ExitCodes.Failed;
             }
         );
