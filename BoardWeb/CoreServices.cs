@@ -1,0 +1,64 @@
+using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing;
+using Connect.BoardWeb.Reading.Lists;
+using Connect.BoardWeb.Reading.Live;
+using Connect.BoardWeb.Reading.Search;
+using Connect.BoardWeb.Web;
+
+namespace Connect.BoardWeb;
+
+/// <summary>The services that read, write and moderate channels, topics and posts.</summary>
+internal static class CoreServices
+{
+    public static void AddCore(this IServiceCollection services)
+    {
+        BoardSettingsReader.Add(services);
+        services.AddSingleton<ChannelReader>().AddSingleton<TopicReader>().AddSingleton<ReadAccess>();
+        services.AddSingleton<TopicDirectory>().AddHostedService(p => p.GetRequiredService<TopicDirectory>());
+        services.AddSingleton<TopicRenewal>().AddHostedService(p => p.GetRequiredService<TopicRenewal>());
+        services
+            .AddSingleton<TopicActivityReader>()
+            .AddSingleton<TopicRows>()
+            .AddSingleton<WeekActivity>()
+            .AddSingleton<BoardOverviewReader>();
+        services
+            .AddSingleton<DecisionReader>()
+            .AddSingleton<DecisionCounter>()
+            .AddSingleton<DecisionWriter>()
+            .AddSingleton<DecisionNotices>()
+            .AddSingleton<Reports>()
+            .AddSingleton<BoardRules>()
+            .AddSingleton<PostErasure>()
+            .AddSingleton<PostReview>();
+        services
+            .AddSingleton<MarkdownText>()
+            .AddSingleton<PostReader>()
+            .AddSingleton<PostPages>()
+            .AddSingleton<PostPositionReader>()
+            .AddSingleton<PostHistory>()
+            .AddSingleton<VisiblePosts>()
+            .AddSingleton<RepeatedForms>()
+            .AddSingleton<Participants>()
+            .AddSingleton<Posting>()
+            .AddSingleton<TopicEditing>()
+            .AddSingleton<PostMoving>()
+            .AddSingleton<ChannelCreation>()
+            .AddSingleton<ChannelPeople>()
+            .AddSingleton<PostDeletion>()
+            .AddSingleton<ReactionWriter>();
+        services.AddNotifications();
+        services.AddSingleton<LiveStreams>();
+        services.AddSingleton<ArrivalWatch>().AddHostedService(p => p.GetRequiredService<ArrivalWatch>());
+        services.AddPresence();
+        services.AddSingleton<SearchIndexer>().AddHostedService(p => p.GetRequiredService<SearchIndexer>()).AddSingleton<BoardSearch>();
+        services.AddSingleton<UnreadPace>();
+        services.AddSingleton<PostHtml>().AddSingleton<LiveListHtml>().AddSingleton<LastWrite>();
+    }
+}
