@@ -14,6 +14,7 @@ using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Publishing;
 
@@ -405,35 +406,14 @@ public sealed class Posting(
         heldFor is null ? [] : [new NewDecision(next(), subject, DecisionProperty.Review, heldFor, author, "")];
 }
 
-file sealed record NewTopic(Guid Id, Guid Channel, Guid Author, string Title, byte[]? RequestKey) : NewRow(Id)
+file sealed record NewTopic(Guid Id, Guid Channel, Guid Author, string Title, byte[]? RequestKey)
+    : NewRow(Id, CoreTables.Topic, [Channel, Author, Title, RequestKey]);
+
+file sealed record NewPost(Guid Id, Guid Topic, Guid Author, Guid? InReplyTo, string Body, byte[]? RequestKey)
+    : NewRow(Id, CoreTables.Post, [Topic, Author, InReplyTo, Body, RequestKey])
 {
-    private static readonly (string, string[]) TheShape = ("topic", ["channel_id", "author_id", "title", "request_key"]);
-
-    public override (string, string[]) Shape => TheShape;
-
-    public override object?[] Values => [Uuid7.ToBytes(Channel), Uuid7.ToBytes(Author), Title, RequestKey];
-}
-
-file sealed record NewPost(Guid Id, Guid Topic, Guid Author, Guid? InReplyTo, string Body, byte[]? RequestKey) : NewRow(Id)
-{
-    private static readonly (string, string[]) TheShape = ("post", ["topic_id", "author_id", "in_reply_to", "body", "request_key"]);
-
-    public override (string, string[]) Shape => TheShape;
-
-    public override object?[] Values =>
-        [Uuid7.ToBytes(Topic), Uuid7.ToBytes(Author), InReplyTo is { } reply ? Uuid7.ToBytes(reply) : null, Body, RequestKey];
-
     public override Guid? PostedIn => Topic;
-
-    // A character has up to three bytes in UTF-8. Escaping can double them.
-    public override int Size => 300 + Body.Length * 3;
 }
 
-file sealed record NewPostEdit(Guid Id, Guid Post, Guid Author, string Body, string Reason) : NewRow(Id)
-{
-    public override (string, string[]) Shape => NewPostRevision.TheShape;
-
-    public override object?[] Values => [Uuid7.ToBytes(Post), Uuid7.ToBytes(Author), RevisionKind.Edit, Body, Reason];
-
-    public override int Size => 300 + (Body.Length + Reason.Length) * 3;
-}
+file sealed record NewPostEdit(Guid Id, Guid Post, Guid Author, string Body, string Reason)
+    : NewRow(Id, CoreTables.PostRevision, [Post, Author, RevisionKind.Edit, Body, Reason]);

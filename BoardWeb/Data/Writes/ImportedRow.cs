@@ -1,4 +1,4 @@
-using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Data.Writes;
 
@@ -6,7 +6,7 @@ namespace Connect.BoardWeb.Data.Writes;
 /// An imported row. It keeps its original id, which includes its time, and has no origin. So two nodes that import the same object write
 /// identical rows.
 /// </summary>
-public sealed record ImportedRow(Guid Id, string Table, string[] Columns, object?[] Values) : NewRow(Id)
+public sealed record ImportedRow(Guid Id, Table Table, object?[] Values) : NewRow(Id, Table, Values)
 {
     /// <summary>
     /// The value of <c>node</c> in imported rows. No server has this id. Ids of an origin increase, but imported ids do not, so readers
@@ -14,30 +14,11 @@ public sealed record ImportedRow(Guid Id, string Table, string[] Columns, object
     /// </summary>
     public const long Origin = 0;
 
-    public override (string Table, string[] Columns) Shape => (Table, Columns);
+    public ImportedRow(Guid id, string table, string[] columns, object?[] values)
+        : this(id, Named(table), [.. Named(table).Columns.Select(c => values.ElementAtOrDefault(Array.IndexOf(columns, c.Name)))]) { }
 
-    public override object?[] Values { get; } = Values;
-
-    public override bool IsImported => true;
-
-    public override int Size =>
-        300
-        + Values.Sum(v =>
-            v switch
-            {
-                string text => text.Length * 3,
-                byte[] bytes => 40 + (bytes.Length * 2),
-                _ => 40,
-            }
-        );
+    private static Table Named(string name) => CoreTables.All.First(t => t.Name == name);
 }
 
 /// <summary>Records an import into a topic, for indexes that find new rows by their ids.</summary>
-public sealed record NewImportNote(Guid Id, Guid Topic) : NewRow(Id)
-{
-    private static readonly (string, string[]) TheShape = ("import_note", ["topic_id"]);
-
-    public override (string, string[]) Shape => TheShape;
-
-    public override object?[] Values => [Uuid7.ToBytes(Topic)];
-}
+public sealed record NewImportNote(Guid Id, Guid Topic) : NewRow(Id, CoreTables.ImportNote, [Topic]);

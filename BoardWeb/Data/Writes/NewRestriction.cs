@@ -1,22 +1,17 @@
 using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Data.Writes;
 
 /// <summary>Records that the board restricts something which releases before <see cref="BoardSchema.RestrictionStep"/> allow. Then
 /// <c>connect upgrade</c> refuses to go back to them.</summary>
 /// <param name="Kind">One of the constants of this type. Operators read it.</param>
-public sealed record NewRestriction(Guid Id, string Kind) : NewRow(Id)
+public sealed record NewRestriction(Guid Id, string Kind) : NewRow(Id, CoreTables.Restriction, [Kind])
 {
     public const string Bans = "bans",
         ReadOnly = "read-only accounts",
         Versions = "hidden versions of posts",
         Tokens = "tokens for other people";
-
-    private static readonly (string, string[]) TheShape = (BoardSchema.Restriction, ["kind"]);
-
-    public override (string, string[]) Shape => TheShape;
-
-    public override object?[] Values => [Kind];
 
     /// <summary>The row for the transaction that restricts. None while a member still has an earlier release.</summary>
     /// <param name="kind">Null if nothing is restricted.</param>

@@ -23,13 +23,13 @@ public sealed class VisibleChanges
     public void Add(IEnumerable<IReadOnlyList<NewRow>> writes)
     {
         var visible = writes
-            .Where(rows => rows.Any(r => r.Shape.Table is not ("read_mark" or BoardSchema.DrawingEdit or BoardSchema.Document)))
+            .Where(rows => rows.Any(r => r.Table.Name is not ("read_mark" or BoardSchema.DrawingEdit or BoardSchema.Document)))
             .ToList();
         if (visible.Count == 0)
             return;
         var count = Interlocked.Increment(ref _count);
         foreach (var rows in visible)
-            if (rows[0].PostedIn is { } topic && rows.Skip(1).All(r => r.Shape.Table is "read_mark" or "attention" or "mention"))
+            if (rows[0].PostedIn is { } topic && rows.Skip(1).All(r => r.Table.Name is "read_mark" or "attention" or "mention"))
                 Volatile.Write(ref _replies[SlotOf(topic)], count);
             else
                 Volatile.Write(ref _other, count);

@@ -7,6 +7,7 @@ using Connect.BoardWeb.Ring;
 using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Data.Writes;
@@ -83,6 +84,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
 
     /// <summary>Raised after each commit. Handlers must return immediately, because they delay the writer.</summary>
     public event Action? Committed;
+
+    /// <summary>Raised with the rows of each commit, before their writers get an answer. Handlers must return immediately.</summary>
+    public event Action<IReadOnlyList<NewRow>>? Written;
 
     /// <summary>The number of transactions committed through this node since its start.</summary>
     public long Commits => Interlocked.Read(ref _commits);
@@ -320,7 +324,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     }
 
     private static bool Exists(DbConnection connection, NewRow row) =>
-        connection.ExecuteScalar<int>($"SELECT COUNT(*) FROM {row.Shape.Table} WHERE id = @id", new { id = Uuid7.ToBytes(row.Id) }) > 0;
+        connection.ExecuteScalar<int>($"SELECT COUNT(*) FROM {row.Table.Name} WHERE id = @id", new { id = Uuid7.ToBytes(row.Id) }) > 0;
 
     private string ExecutedPosition(DbConnection connection) => LocalServer.Executed(connection, _database.Engine).ToString();
 
@@ -360,7 +364,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             {
                 pending.Existing = taken.TryGetValue(pending.Write.UniqueValue!.Key, out var id) ? id : null;
                 // The unique value is in the row of this table.
-                if (pending.Existing is null && pending.Rows.FirstOrDefault(r => r.Shape.Table == table) is { } row)
+                if (pending.Existing is null && pending.Rows.FirstOrDefault(r => r.Table.Name == table) is { } row)
                     taken[pending.Write.UniqueValue.Key] = row.Id;
             }
         }
@@ -377,12 +381,11 @@ public sealed class WriteBatcher : IHostedService, IDisposable
                 .AppendJoin(',', values.Select(Bind))
                 .Append(")) INTO @absent;");
         sql.Append("START TRANSACTION;");
-        // Copies of posts have more columns than imported ones.
-        foreach (var table in rows.GroupBy(r => (r.Shape.Table, r.IsImported, r.Shape.Columns.Length)))
+        foreach (var table in rows.GroupBy(r => (r.Table, r.IsImported)))
         {
             sql.Append(
                 $"INSERT {(table.Key.IsImported ? "IGNORE " : "")}INTO {table.Key.Table} "
-                    + $"(id,node,{string.Join(',', table.First().Shape.Columns)}) VALUES "
+                    + $"(id,node,{string.Join(',', table.Key.Table.Columns.Select(c => c.Name))}) VALUES "
             );
             var first = true;
             foreach (var row in table)
@@ -431,11 +434,12 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             return;
         _metrics.BatchSize.Observe(batch.Count);
         _metrics.Writes.Inc(batch.Count(p => p.Inserts));
-        _metrics.Posts.Inc(batch.Where(p => p.Inserts).Sum(p => p.Rows.Count(r => !r.IsImported && r.Shape.Table == "post")));
+        _metrics.Posts.Inc(batch.Where(p => p.Inserts).Sum(p => p.Rows.Count(r => !r.IsImported && r.Table == CoreTables.Post)));
         if (batch.Exists(p => p.Inserts && p.Rows.Any(r => r is NewDecision or NewChannel or NewParticipant or ImportedRow)))
             Interlocked.Increment(ref _decisions);
         Visible.Add(batch.Where(p => p.Inserts).Select(p => p.Rows));
         Interlocked.Increment(ref _commits);
+        Written?.Invoke([.. batch.Where(p => p.Inserts).SelectMany(p => p.Rows)]);
         Committed?.Invoke();
     }
 
@@ -461,7 +465,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             return found;
         var rows = members.SelectMany(p => p.Rows).ToList();
         var last = rows.FindLast(row => !row.IsImported) ?? rows.LastOrDefault();
-        return last is null ? [] : [new(last.Shape.Table, last.Id)];
+        return last is null ? [] : [new(last.Table.Name, last.Id)];
     }
 
     private async Task ReportAsync(List<Pending> members, string position, List<RowKey> rows)

@@ -53,7 +53,7 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
                 if (await IsHeaderOrEndAsync(json.RootElement, cancel))
                     continue;
                 var row = Row(json.RootElement);
-                if (!rows.TryAdd((row.Table, row.Id), row))
+                if (!rows.TryAdd((row.Table.Name, row.Id), row))
                     known++;
             }
             catch (JsonException)
@@ -70,7 +70,7 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
             }
         }
         var existing = await FindExistingAsync(rows.Values, cancel);
-        List<ImportedRow> missing = [.. rows.Values.Where(r => !existing.Contains((r.Table, r.Id)))];
+        List<ImportedRow> missing = [.. rows.Values.Where(r => !existing.Contains((r.Table.Name, r.Id)))];
         known += rows.Count - missing.Count;
         if (missing.Count == 0)
             return new(0, known, refused, null);
@@ -81,7 +81,7 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
         var result = await writes.WriteAsync(
             new(next =>
                 [
-                    .. topics.Select(t => new NewImportNote(next(), t)),
+                    .. topics.DefaultIfEmpty().Select(t => new NewImportNote(next(), t)),
                     .. told.Select(account => new NewDecision(next(), account, DecisionProperty.Imported, "", by, "")),
                     .. NewRestriction.Of(writes, next, missing.Exists(HidesVersion) ? NewRestriction.Versions : null),
                     .. missing,
@@ -91,7 +91,7 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
         return new(missing.Count, known, refused, result);
     }
 
-    private static bool HidesVersion(ImportedRow row) => row is { Table: "decision", Values: [_, DecisionProperty.Version, ..] };
+    private static bool HidesVersion(ImportedRow row) => row is { Table.Name: "decision", Values: [_, DecisionProperty.Version, ..] };
 
     private ImportedRow Row(JsonElement item)
     {
@@ -152,7 +152,7 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
     private Task<HashSet<(string, Guid)>> FindExistingAsync(IReadOnlyCollection<ImportedRow> rows, CancellationToken cancel) =>
         database.ReadAsync(
             c =>
-                rows.GroupBy(r => r.Table)
+                rows.GroupBy(r => r.Table.Name)
                     .SelectMany(g =>
                         c.Query<byte[]>($"SELECT id FROM {g.Key} WHERE id IN @ids", new { ids = g.Select(r => Ids.Bytes(r.Id)) })
                             .Select(id => (g.Key, Ids.Of(id)))
@@ -166,11 +166,11 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
     {
         HashSet<Guid> topics =
         [
-            .. rows.Where(r => r.Table == "topic").Select(r => r.Id),
-            .. rows.Where(r => r.Table == "post").Select(r => Ids.Of((byte[])r.Values[0]!)),
+            .. rows.Where(r => r.Table.Name == "topic").Select(r => r.Id),
+            .. rows.Where(r => r.Table.Name == "post").Select(r => Ids.Of((byte[])r.Values[0]!)),
         ];
         // Revisions and reactions refer to posts that can be in an earlier batch.
-        var posts = rows.Where(r => r.Table is "post_revision" or "reaction").Select(r => (byte[])r.Values[0]!).ToList();
+        var posts = rows.Where(r => r.Table.Name is "post_revision" or "reaction").Select(r => (byte[])r.Values[0]!).ToList();
         if (posts.Count > 0)
             topics.UnionWith(
                 await database.ReadAsync(

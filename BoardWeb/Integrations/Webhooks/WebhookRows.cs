@@ -1,5 +1,5 @@
 using Connect.BoardWeb.Data.Writes;
-using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Integrations.Webhooks;
 
@@ -22,20 +22,7 @@ public sealed record NewWebhook(
     long BeforeUntil,
     string State,
     Guid Since
-) : NewRow(Id)
-{
-    private static readonly (string, string[]) TheShape = (
-        "hook",
-        ["hook_id", "author_id", "url", "events", "secret", "secret_before", "before_until", "state", "since_id"]
-    );
-
-    public override (string, string[]) Shape => TheShape;
-
-    public override object?[] Values =>
-        [Uuid7.ToBytes(Webhook), Uuid7.ToBytes(Author), Url, Events, Secret, Before, BeforeUntil, State, Uuid7.ToBytes(Since)];
-
-    public override int Size => 400 + (Url.Length + Events.Length + Secret.Length + Before.Length) * 2;
-}
+) : NewRow(Id, CoreTables.Hook, [Webhook, Author, Url, Events, Secret, Before, BeforeUntil, State, Since]);
 
 /// <param name="Origin">The server id of the row that caused the event; 0 for tests and reports, whose ids do not show the progress of an
 /// origin.</param>
@@ -51,16 +38,4 @@ public sealed record NewWebhookDelivery(
     string Outcome,
     int Status,
     string Note
-) : NewRow(Id)
-{
-    private static readonly (string, string[]) TheShape = (
-        "hook_delivery",
-        ["hook_id", "event_id", "origin", "event", "attempt", "outcome", "status", "note"]
-    );
-
-    public override (string, string[]) Shape => TheShape;
-
-    public override object?[] Values => [Uuid7.ToBytes(Webhook), Uuid7.ToBytes(EventId), Origin, Event, Attempt, Outcome, Status, Note];
-
-    public override int Size => 300 + Note.Length * 3;
-}
+) : NewRow(Id, CoreTables.HookDelivery, [Webhook, EventId, Origin, Event, Attempt, Outcome, Status, Note]);

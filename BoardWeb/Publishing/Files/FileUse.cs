@@ -1,24 +1,19 @@
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Connect.Node.Files;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>A topic or gallery in which somebody used a file (<see cref="FilePlaceReader"/>).</summary>
 /// <param name="Topic">The empty id for a new file. Earlier releases show a file without this row to everybody.</param>
-public sealed record NewFileUse(Guid Id, Guid File, Guid Topic, Guid Author) : NewRow(Id)
+public sealed record NewFileUse(Guid Id, Guid File, Guid Topic, Guid Author) : NewRow(Id, CoreTables.FileUse, [File, Topic, Author])
 {
     /// <summary>The maximum number of files of a text whose use is recorded. <see cref="FileMentions"/> finds others.</summary>
     public const int MaxFiles = 200;
 
     /// <summary>An SQL condition: the row comes from <see cref="OfUpload"/>.</summary>
     internal const string IsOfUpload = "RIGHT(id, 6) = RIGHT(file_id, 6)";
-
-    private static readonly (string, string[]) TheShape = ("file_use", ["file_id", "topic_id", "author_id"]);
-
-    public override (string, string[]) Shape => TheShape;
-
-    public override object?[] Values => [Uuid7.ToBytes(File), Uuid7.ToBytes(Topic), Uuid7.ToBytes(Author)];
 
     /// <summary>The row for a new file. Its id ends like that of the file, which tells it from the rows of releases that showed an unused
     /// file to everybody.</summary>

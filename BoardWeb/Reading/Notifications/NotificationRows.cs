@@ -1,29 +1,17 @@
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
-using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
 /// <param name="Subject">A topic, a channel, or the account itself for its notifications.</param>
 /// <param name="UpTo">The last post or notification that was shown.</param>
-public sealed record NewReadMark(Guid Id, Guid Account, Guid Subject, Guid UpTo) : NewRow(Id)
-{
-    private static readonly (string, string[]) TheShape = ("read_mark", ["account_id", "subject_id", "up_to"]);
-
-    public override (string, string[]) Shape => TheShape;
-
-    public override object?[] Values => [Uuid7.ToBytes(Account), Uuid7.ToBytes(Subject), Uuid7.ToBytes(UpTo)];
-}
+public sealed record NewReadMark(Guid Id, Guid Account, Guid Subject, Guid UpTo)
+    : NewRow(Id, CoreTables.ReadMark, [Account, Subject, UpTo]);
 
 /// <param name="Level">One of <see cref="NotificationLevel.All"/>, or <see cref="NotificationLevel.Joined"/>.</param>
-public sealed record NewNotificationLevel(Guid Id, Guid Account, Guid Topic, string Level) : NewRow(Id)
-{
-    private static readonly (string, string[]) TheShape = ("attention", ["account_id", "topic_id", "level"]);
-
-    public override (string, string[]) Shape => TheShape;
-
-    public override object?[] Values => [Uuid7.ToBytes(Account), Uuid7.ToBytes(Topic), Level];
-}
+public sealed record NewNotificationLevel(Guid Id, Guid Account, Guid Topic, string Level)
+    : NewRow(Id, CoreTables.Attention, [Account, Topic, Level]);
 
 /// <param name="Text">The post or edit that contains the mention; for <see cref="NotificationKind.Decision"/> the decision.</param>
 /// <param name="Account">The account that is mentioned or replied to.</param>
@@ -31,7 +19,7 @@ public sealed record NewNotificationLevel(Guid Id, Guid Account, Guid Topic, str
 /// <param name="Kind">One of <see cref="NotificationKind"/>, except <see cref="NotificationKind.Topic"/>.</param>
 /// <param name="Named">The name in the text, as in <see cref="Mentions.KeyOf"/>; for other kinds empty or <see cref="Closing"/>.</param>
 public sealed record NewMention(Guid Id, Guid Text, Guid Post, Guid Topic, Guid Account, Guid Author, string Kind, string Named)
-    : NewRow(Id)
+    : NewRow(Id, CoreTables.Mention, [Text, Post, Topic, Account, Author, Kind, Named])
 {
     /// <summary>Marks a decision about the readers of a topic that the account could read until then. It is the only notification that is
     /// shown to somebody outside of the audience.</summary>
@@ -48,16 +36,4 @@ public sealed record NewMention(Guid Id, Guid Text, Guid Post, Guid Topic, Guid 
             ? []
             : [new NewMention(next(), decision.Id, post, topic, account, decision.Author, NotificationKind.Decision, mark)];
     }
-
-    private static readonly (string, string[]) TheShape = (
-        "mention",
-        ["text_id", "post_id", "topic_id", "account_id", "author_id", "kind", "named"]
-    );
-
-    public override (string, string[]) Shape => TheShape;
-
-    public override object?[] Values =>
-        [Uuid7.ToBytes(Text), Uuid7.ToBytes(Post), Uuid7.ToBytes(Topic), Uuid7.ToBytes(Account), Uuid7.ToBytes(Author), Kind, Named];
-
-    public override int Size => 300 + Named.Length * 3;
 }

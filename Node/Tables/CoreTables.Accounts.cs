@@ -1,0 +1,171 @@
+using static Connect.Node.Tables.Column;
+
+namespace Connect.Node.Tables;
+
+// Accounts, and how people sign in.
+public static partial class CoreTables
+{
+    public static readonly Table Account = new()
+    {
+        Name = "account",
+        Step = 1,
+        Columns = [Text("name", 40, TextForm.Name), Text("name_key", 160).NotExported()],
+        Owner = "id",
+        Place = Place.Board,
+        Export = new("account"),
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["name_key"],
+    };
+
+    public static readonly Table LoginKey = new()
+    {
+        Name = "login_key",
+        Step = 1,
+        Columns = [Id("account_id"), Text("password_hash", 200)],
+        Owner = "account_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["account_id"],
+    };
+
+    public static readonly Table ApiToken = new()
+    {
+        Name = "api_token",
+        Step = 1,
+        Columns = [Id("account_id"), Bytes("token_hash", HashBytes), Text("label", 80), Flag("unlimited")],
+        Owner = "account_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["account_id"],
+    };
+
+    public static readonly Table ApiTokenGrant = new()
+    {
+        Name = "api_token_grant",
+        Step = 1,
+        Columns = [Id("token_id"), Text("scopes", 60)],
+        Owner = null,
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["token_id"],
+    };
+
+    public static readonly Table ExternalLogin = new()
+    {
+        Name = "external_login",
+        Step = 1,
+        Columns = [Id("account_id"), Text("provider", 32), Bytes("subject_hash", HashBytes), Flag("linked")],
+        Owner = "account_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["account_id"],
+    };
+
+    public static readonly Table Passkey = new()
+    {
+        Name = "passkey",
+        Step = 1,
+        Columns =
+        [
+            Id("account_id"),
+            Bytes("credential_hash", HashBytes),
+            Bytes("credential", 1023),
+            Bytes("public_key", 1100),
+            Text("label", 80),
+            Flag("usable"),
+        ],
+        Owner = "account_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["account_id"],
+    };
+
+    public static readonly Table PasskeyUse = new()
+    {
+        Name = "passkey_use",
+        Step = 1,
+        Columns = [Id("account_id"), Bytes("credential_hash", HashBytes), Number("counter", uint.MaxValue)],
+        Owner = "account_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+
+    public static readonly Table BegunSession = new()
+    {
+        Name = "begun_session",
+        Step = 8,
+        Columns = [Id("account_id"), Number("began_at", long.MaxValue), Text("user_agent", 200)],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["account_id"],
+    };
+
+    public static readonly Table EndedSession = new()
+    {
+        Name = "ended_session",
+        Step = 5,
+        Columns = [Id("account_id"), Number("began_at", long.MaxValue)],
+        Owner = "account_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["account_id"],
+    };
+
+    public static readonly Table WrongPassword = new()
+    {
+        Name = "wrong_password",
+        Step = 6,
+        Columns = [Id("subject")],
+        Owner = null,
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+
+    public static readonly Table SecondFactor = new()
+    {
+        Name = "second_factor",
+        Step = 8,
+        Columns = [Id("account_id"), Text("secret", 400), Text("recovery_hashes", 700)],
+        Owner = "account_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+
+    public static readonly Table UsedCode = new()
+    {
+        Name = "used_code",
+        Step = 8,
+        Columns = [Text("code_hash", 64)],
+        Owner = null,
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+}

@@ -1,0 +1,83 @@
+using Connect.Node.Files;
+using static Connect.Node.Tables.Column;
+
+namespace Connect.Node.Tables;
+
+// Pictures and other files.
+public static partial class CoreTables
+{
+    /// <summary>An erased name keeps an ending, because a name without one is not valid.</summary>
+    public static readonly Table File = new()
+    {
+        Name = "file",
+        Step = 1,
+        Columns =
+        [
+            Id("author_id"),
+            Text("name", 120),
+            Text("type", 80).ExportedAs("mediaType"),
+            Bytes("source_hash", HashBytes),
+            Id("content_id"),
+            Number("size", FileRules.MaxBytes),
+            Number("width", ushort.MaxValue),
+            Number("height", ushort.MaxValue),
+            Id("shown_id").OrNull(),
+            Number("shown_size", FileRules.MaxBytes),
+            Number("shown_width", ushort.MaxValue),
+            Number("shown_height", ushort.MaxValue),
+        ],
+        Owner = "author_id",
+        Place = Place.File("id"),
+        Export = new("file") { OmitsErased = true },
+        Erasure = [new(Erasure.File, "id", ("name", "'erased.bin'"), ("source_hash", "REPEAT(CHAR(0), 32)"))],
+        Move = Move.Stays,
+        Followed = null,
+    };
+
+    /// <summary>Parts are exported with their file.</summary>
+    public static readonly Table FilePart = new()
+    {
+        Name = "file_part",
+        Step = 1,
+        Columns = [Id("content_id"), Number("number", FileRules.PartsOf(FileRules.MaxBytes) - 1), Bytes("bytes", FileRules.PartBytes)],
+        Owner = null,
+        Place = Place.File("content_id"),
+        Export = new("file-part"),
+        Erasure =
+        [
+            new(Erasure.File, "content_id", ("bytes", "''")) { Through = FileContents },
+            new(Erasure.File, "content_id", ("bytes", "''")) { Through = GalleryContents },
+        ],
+        Move = Move.Stays,
+        Followed = null,
+    };
+
+    public static readonly Table FileUse = new()
+    {
+        Name = "file_use",
+        Step = 3,
+        Columns = [Id("file_id"), Id("topic_id"), Id("author_id")],
+        Owner = "author_id",
+        Place = Place.Topic("topic_id"),
+        Export = new("file-use"),
+        Erasure = [],
+        Move = Move.WithText,
+        Followed = ["file_id"],
+    };
+
+    private const string FileContents =
+        "SELECT content_id FROM file WHERE id IN @subjects UNION SELECT shown_id FROM file WHERE id IN @subjects";
+
+    /// <summary>The thumbnails and originals of pictures. Only the documents of their galleries name them.</summary>
+    private static string GalleryContents =>
+        $"""
+            SELECT DISTINCT {IdInDocument("v.path")}
+            FROM (SELECT DISTINCT file_id, topic_id FROM file_use WHERE file_id IN @subjects) u
+              JOIN document d ON d.collection = CONVERT(CONCAT('gallery:', LOWER(HEX(u.topic_id))) USING utf8mb4) COLLATE utf8mb4_bin
+              CROSS JOIN (SELECT '$.thumbnail.id' AS path UNION SELECT '$.original.id') v
+            WHERE {IdInDocument("'$.file'")} = u.file_id
+            """;
+
+    private static string IdInDocument(string path) =>
+        $"IF(JSON_VALID(d.body), UNHEX(REPLACE(JSON_UNQUOTE(JSON_EXTRACT(d.body, {path})), '-', '')), NULL)";
+}

@@ -1,0 +1,119 @@
+using static Connect.Node.Tables.Column;
+
+namespace Connect.Node.Tables;
+
+// The ring, its keys and records, and webhooks.
+public static partial class CoreTables
+{
+    public static readonly Table Ring = new()
+    {
+        Name = "ring",
+        Step = 1,
+        Columns = [Text("name", 64)],
+        Owner = null,
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+
+    public static readonly Table DataProtectionKey = new()
+    {
+        Name = "data_protection_key",
+        Step = 1,
+        Columns = [Text("name", 200), Text("xml", MaxBody)],
+        Owner = null,
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = [],
+    };
+
+    public static readonly Table ImportNote = new()
+    {
+        Name = "import_note",
+        Step = 1,
+        Columns = [Id("topic_id")],
+        Owner = null,
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["topic_id"],
+    };
+
+    public static readonly Table Restriction = new()
+    {
+        Name = "restriction",
+        Step = 12,
+        Columns = [Text("kind", 40)],
+        Owner = null,
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+
+    public static readonly Table RemovedRow = new()
+    {
+        Name = "removed_row",
+        Step = 12,
+        Columns = [Text("table_name", 64), Id("row_id")],
+        Owner = null,
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+
+    public static readonly Table Hook = new()
+    {
+        Name = "hook",
+        Step = 1,
+        Columns =
+        [
+            Id("hook_id"),
+            Id("author_id"),
+            Text("url", 500),
+            Text("events", 100),
+            Text("secret", 600),
+            Text("secret_before", 600),
+            Number("before_until", long.MaxValue),
+            Text("state", 10),
+            Id("since_id"),
+        ],
+        Owner = "author_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = [],
+    };
+
+    public static readonly Table HookDelivery = new()
+    {
+        Name = "hook_delivery",
+        Step = 1,
+        Columns =
+        [
+            Id("hook_id"),
+            Id("event_id"),
+            Number("origin", uint.MaxValue),
+            Text("event", 20),
+            Number("attempt", ushort.MaxValue),
+            Text("outcome", 10),
+            Number("status", ushort.MaxValue),
+            Text("note", 200),
+        ],
+        Owner = null,
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+}

@@ -1,0 +1,85 @@
+using static Connect.Node.Tables.Column;
+
+namespace Connect.Node.Tables;
+
+// What people have read, and how they want to be notified.
+public static partial class CoreTables
+{
+    public static readonly Table ReadMark = new()
+    {
+        Name = "read_mark",
+        Step = 1,
+        Columns = [Id("account_id"), Id("subject_id"), Id("up_to")],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["account_id", "subject_id", "up_to"],
+    };
+
+    public static readonly Table Attention = new()
+    {
+        Name = "attention",
+        Step = 1,
+        Columns = [Id("account_id"), Id("topic_id"), Text("level", 10)],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["account_id", "topic_id", "level"],
+    };
+
+    public static readonly Table HereChoice = new()
+    {
+        Name = "here_choice",
+        Step = 1,
+        Columns = [Id("account_id"), Flag("shown")],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["account_id"],
+    };
+
+    public static readonly Table MailAddress = new()
+    {
+        Name = "mail_address",
+        Step = 1,
+        Columns = [Id("account_id"), Text("address", 254), Flag("confirmed")],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = [],
+    };
+
+    public static readonly Table DigestChoice = new()
+    {
+        Name = "digest_choice",
+        Step = 1,
+        Columns = [Id("account_id"), Text("frequency", 10)],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = [],
+    };
+
+    public static readonly Table DigestSent = new()
+    {
+        Name = "digest_sent",
+        Step = 1,
+        Columns = [Id("account_id"), Number("period", uint.MaxValue), Text("outcome", 10)],
+        Owner = "account_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+}

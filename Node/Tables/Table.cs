@@ -1,0 +1,50 @@
+namespace Connect.Node.Tables;
+
+/// <summary>The declaration of a replicated table. Writing, following, export, import, erasure and moving work from it (docs/tables.md).
+/// Each table has one instance. All names and all SQL in it are constants, never input.</summary>
+public sealed class Table
+{
+    public required string Name { get; init; }
+
+    /// <summary>The schema step that creates it. Nothing is written before all members have run that step.</summary>
+    public required int Step { get; init; }
+
+    /// <summary>The columns after <c>id</c> and <c>node</c>, in the order of the schema.</summary>
+    public required IReadOnlyList<Column> Columns { get; init; }
+
+    /// <summary>The column with the account whose data a row is; null if no column names one.</summary>
+    public required string? Owner { get; init; }
+
+    /// <summary>Whose audience can read a row.</summary>
+    public required Place Place { get; init; }
+
+    /// <summary>How rows appear in exports; null if they are neither exported nor imported.</summary>
+    public required Export? Export { get; init; }
+
+    /// <summary>What erasures remove; empty if rows have no content that can be erased. Daemons do this work, so a table with such
+    /// content must be one of <see cref="CoreTables.All"/>.</summary>
+    public required IReadOnlyList<Erasure> Erasure { get; init; }
+
+    /// <summary>What happens to a row when posts are moved to another topic.</summary>
+    public required Move Move { get; init; }
+
+    /// <summary>The short columns that the change feed hands on; null if the board keeps nothing of the table in memory. A followed table
+    /// needs the index <c>by_origin (node, id)</c>, and costs every page a little.</summary>
+    public required IReadOnlyList<string>? Followed { get; init; }
+
+    /// <summary>If rows change: the column with the time by which they are followed, instead of <c>id</c>.</summary>
+    public string? ChangedAt { get; init; }
+
+    /// <summary>The position of a column in <see cref="Columns"/>.</summary>
+    /// <exception cref="ArgumentException">There is no such column.</exception>
+    public int IndexOf(string column)
+    {
+        for (var i = 0; i < Columns.Count; i++)
+            if (Columns[i].Name == column)
+                return i;
+        throw new ArgumentException($"The table {Name} has no column {column}.", nameof(column));
+    }
+
+    /// <summary>The name, for SQL.</summary>
+    public override string ToString() => Name;
+}
