@@ -4,32 +4,22 @@ using Connect.BoardWeb.Accounts.External;
 using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Api.Feeds;
 using Connect.BoardWeb.Api.Health;
-using Connect.BoardWeb.Applications;
-using Connect.BoardWeb.Applications.Documents;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.KeyRing;
-using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Features;
 using Connect.BoardWeb.Forum;
-using Connect.BoardWeb.Forum.Access;
-using Connect.BoardWeb.Forum.Channels;
-using Connect.BoardWeb.Forum.Posts;
-using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations;
 using Connect.BoardWeb.Integrations.Alerts;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Metrics;
-using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Accounts;
 using Connect.BoardWeb.Pages.Forum;
-using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Drafts;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Live;
-using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Ring;
 using Connect.BoardWeb.Web;
 using Connect.BoardWeb.Web.Fragments;
@@ -103,53 +93,13 @@ public static class Board
         services.AddKeyRing();
         services.AddIdentity();
         services.AddSingleton<PasswordConfirmation>();
-        BoardSettingsReader.Add(services);
         SignInProviders.Add(services, settings);
-        services.AddSingleton<ChannelReader>().AddSingleton<TopicReader>().AddSingleton<ReadAccess>();
-        services.AddSingleton<TopicDirectory>().AddHostedService(p => p.GetRequiredService<TopicDirectory>());
-        services.AddSingleton<TopicRenewal>().AddHostedService(p => p.GetRequiredService<TopicRenewal>());
-        services
-            .AddSingleton<TopicActivityReader>()
-            .AddSingleton<TopicRows>()
-            .AddSingleton<WeekActivity>()
-            .AddSingleton<BoardOverviewReader>();
-        services
-            .AddSingleton<DecisionReader>()
-            .AddSingleton<DecisionCounter>()
-            .AddSingleton<DecisionWriter>()
-            .AddSingleton<DecisionNotices>()
-            .AddSingleton<Reports>()
-            .AddSingleton<BoardRules>()
-            .AddSingleton<PostErasure>()
-            .AddSingleton<PostReview>();
-        services
-            .AddSingleton<MarkdownText>()
-            .AddSingleton<PostReader>()
-            .AddSingleton<PostPages>()
-            .AddSingleton<PostPositionReader>()
-            .AddSingleton<PostHistory>()
-            .AddSingleton<VisiblePosts>()
-            .AddSingleton<RepeatedForms>()
-            .AddSingleton<Participants>()
-            .AddSingleton<Posting>()
-            .AddSingleton<TopicEditing>()
-            .AddSingleton<PostMoving>()
-            .AddSingleton<ChannelCreation>()
-            .AddSingleton<ChannelPeople>()
-            .AddSingleton<PostDeletion>()
-            .AddSingleton<ReactionWriter>();
-        services.AddNotifications();
+        services.AddCore();
         services.AddArchive();
-        services.AddSingleton<LiveStreams>();
-        services.AddSingleton<ArrivalWatch>().AddHostedService(p => p.GetRequiredService<ArrivalWatch>());
-        services.AddPresence();
-        services.AddSingleton<SearchIndexer>().AddHostedService(p => p.GetRequiredService<SearchIndexer>()).AddSingleton<BoardSearch>();
-        services.AddSingleton<UnreadPace>();
-        services.AddSingleton<PostHtml>().AddSingleton<LiveListHtml>().AddSingleton<LastWrite>();
         services.AddFiles();
         services.AddDrafts();
-        services.AddDrawings();
-        services.AddApplications();
+        foreach (var feature in FeatureList.All)
+            feature.AddServices(services);
         services.AddReview();
         services.AddSingleton<SenderSelection>();
         services.AddMail();
@@ -174,7 +124,12 @@ public static class Board
         // Form fields have plain names. The jQuery syntax for nested names makes the framework fail with a 500 on an unclosed bracket
         // (HttpFuzzTests).
         services
-            .AddRazorPages(o => o.Conventions.AddPageRoute("/Forum/NewTopic", NewTopicModel.Address))
+            .AddRazorPages(o =>
+            {
+                o.RootDirectory = "/"; // for the pages of features; so each page must state its address
+                o.Conventions.AddPageRoute("/Pages/Index", "Index").AddPageRoute("/Pages/Forum/NewTopic", NewTopicModel.Address);
+            })
+            .AddRazorOptions(o => o.PageViewLocationFormats.Add("/Pages/Shared/{0}.cshtml"))
             .AddMvcOptions(o =>
             {
                 o.ValueProviderFactories.RemoveType<JQueryFormValueProviderFactory>();
@@ -218,7 +173,8 @@ public static class Board
         app.UseRouting();
         app.UseAuthentication();
         app.UseBearerBeforeLimits();
-        CollectionTokens.Use(app);
+        foreach (var feature in FeatureList.All)
+            feature.Use(app);
         app.UseRateLimiter();
         app.UseAuthorization();
         GuestPageCache.Use(app);
@@ -227,14 +183,13 @@ public static class Board
         Uploads.Use(app);
         app.MapHealth(settings.Name);
         app.MapOpenApi();
-        app.MapApi();
-        app.MapDocuments();
-        app.MapGallery();
+        var (api, write) = (app.MapApi(), app.MapWriting());
+        foreach (var feature in FeatureList.All)
+            feature.Map(app, api, write);
         app.MapOwnExport();
         app.MapSignIn();
         app.MapLive();
         app.MapLiveList();
-        app.MapWriting();
         app.MapFeeds();
         app.MapApp();
         app.MapSitemaps();

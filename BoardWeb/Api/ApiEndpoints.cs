@@ -18,7 +18,7 @@ namespace Connect.BoardWeb.Api;
 /// <summary>The API for programs: <c>/api/v1</c> with a bearer token. Errors are problem documents.</summary>
 public static class ApiEndpoints
 {
-    public static void MapApi(this WebApplication app)
+    public static RouteGroupBuilder MapApi(this WebApplication app)
     {
         var api = app.MapGroup("/api/v1")
             .RequireAuthorization(Identity.Bearer)
@@ -44,9 +44,6 @@ public static class ApiEndpoints
         api.MapWebhooks();
         api.MapTopicLists();
         api.MapConversations();
-        api.MapDrawingCalls();
-        api.MapCollections();
-        api.MapRides();
         api.MapGet("/channels", ListChannels).Produces<Listing<ChannelItem>>().WithSummary("List all channels");
         api.MapPost("/channels", CreateChannel)
             .Produces<ChannelCreated>(201)
@@ -161,6 +158,7 @@ public static class ApiEndpoints
             .ProducesValidationProblem(422)
             .WithSummary("Hide an earlier version of a post, or undo it; the original has the id of the post (its author and moderators)");
         api.MapOwnAccess();
+        return api;
     }
 
     private static async Task<IResult> ListChannels(

@@ -19,7 +19,10 @@ public sealed record NewChannelBody(string? Slug, string? Title, string? Audienc
 
 /// <param name="Audience">Who can see the topic, if not everybody who can see its channel: <c>members</c> or <c>moderators</c>.</param>
 /// <param name="Drawing">A whiteboard or a canvas for the topic.</param>
-public sealed record NewTopicBody(string? Title, string? Body, string? Audience, DrawingFormat? Drawing = null);
+public sealed record NewTopicBody(string? Title, string? Body, string? Audience, DrawingFormat? Drawing = null)
+{
+    internal object? Content { get; set; }
+}
 
 public sealed record NewPostBody(string? Body, Guid? InReplyTo);
 

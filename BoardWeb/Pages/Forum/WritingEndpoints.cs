@@ -24,7 +24,7 @@ internal static class WritingEndpoints
     /// <summary>The maximum number of people in one answer.</summary>
     private const int MaxPeople = 8;
 
-    public static void MapWriting(this WebApplication app)
+    public static RouteGroupBuilder MapWriting(this WebApplication app)
     {
         var writing = app.MapGroup("/write").ExcludeFromDescription().DisableAntiforgery().AddEndpointFilter(CheckAsync);
         writing.MapPost("/draft", SaveDraftAsync);
@@ -34,7 +34,7 @@ internal static class WritingEndpoints
         writing.MapGet("/people", PeopleAsync);
         writing.MapGet("/channels", ChannelsAsync);
         writing.MapGet("/quote", QuoteAsync);
-        app.MapDrawingPages(writing);
+        return writing;
     }
 
     private static async ValueTask<object?> CheckAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)

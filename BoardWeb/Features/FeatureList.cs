@@ -1,0 +1,13 @@
+namespace Connect.BoardWeb.Features;
+
+/// <summary>The only place that names all features. Their parts appear on pages in this order.</summary>
+internal static class FeatureList
+{
+    public static readonly IReadOnlyList<Feature> All =
+    [
+        new Drawings.DrawingsFeature(),
+        new Documents.DocumentsFeature(),
+        new Galleries.GalleriesFeature(),
+        new Rides.RidesFeature(),
+    ];
+}

@@ -1,0 +1,35 @@
+using Microsoft.AspNetCore.Html;
+using Microsoft.AspNetCore.Mvc.Rendering;
+
+namespace Connect.BoardWeb.Pages;
+
+/// <summary>The places on pages where features can add something.</summary>
+public enum PageSlot
+{
+    /// <summary>Members share rendered pages, so the menu must be the same for all of them.</summary>
+    Menu,
+
+    /// <summary>The model is a <see cref="Forum.TopicPage"/>.</summary>
+    AboveThePosts,
+
+    /// <summary>On the page of one post, for members. The model is a <c>PostView</c>.</summary>
+    BelowThePost,
+    NewTopic,
+    Pools,
+}
+
+/// <summary>A partial view of a feature, registered as a service.</summary>
+/// <param name="View">Its path, such as <c>/Features/Name/_Part.cshtml</c>.</param>
+public sealed record PagePart(PageSlot Slot, string View);
+
+public static class PageParts
+{
+    /// <summary>Renders the parts of all features for a slot.</summary>
+    public static async Task<IHtmlContent> PartsAsync(this IHtmlHelper html, PageSlot slot, object? model = null)
+    {
+        var content = new HtmlContentBuilder();
+        foreach (var part in html.ViewContext.HttpContext.RequestServices.GetServices<PagePart>().Where(p => p.Slot == slot))
+            content.AppendHtml(await html.PartialAsync(part.View, model));
+        return content;
+    }
+}
