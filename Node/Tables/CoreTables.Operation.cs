@@ -18,6 +18,20 @@ public static partial class CoreTables
         Followed = null,
     };
 
+    /// <summary>The only table without <c>id</c>: each node updates its one row.</summary>
+    public static readonly Table Heartbeat = new()
+    {
+        Name = "heartbeat",
+        Step = 2,
+        Columns = [Text("name", 32), Number("counter", uint.MaxValue), Number("written_at", long.MaxValue)],
+        Owner = null,
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+
     public static readonly Table DataProtectionKey = new()
     {
         Name = "data_protection_key",

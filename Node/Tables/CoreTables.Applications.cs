@@ -1,0 +1,40 @@
+using static Connect.Node.Tables.Column;
+
+namespace Connect.Node.Tables;
+
+// Tables of features that daemons must know, because they erase their content.
+public static partial class CoreTables
+{
+    public static readonly Table DrawingEdit = new()
+    {
+        Name = "drawing_edit",
+        Step = 10,
+        Columns = [Id("topic_id"), Id("author_id"), Text("body", MaxDrawingEdit)],
+        Owner = "author_id",
+        Place = Place.Topic("topic_id"),
+        Export = new("drawing-edit") { Where = $"CHAR_LENGTH(x.body) <= {MaxDrawingEdit}", OmitsErased = true },
+        Erasure = [new(Erasure.Drawing, "topic_id", ("body", "''"))],
+        Move = Move.Stays,
+        Followed = ["topic_id"],
+    };
+
+    /// <summary>Also galleries and rides. An erased document reads as a deleted one.</summary>
+    public static readonly Table Document = new()
+    {
+        Name = "document",
+        Step = 11,
+        Columns = [Text("collection", 80), Text("doc_key", 200).ExportedAs("key"), Id("author_id"), Text("body", MaxBody).OrNull()],
+        Owner = "author_id",
+        Place = Place.Collection("collection"),
+        Export = new("document") { Where = $"x.collection NOT LIKE 'tokens:%' AND COALESCE(LENGTH(x.body), 0) <= {MaxBody}" },
+        Erasure =
+        [
+            new(Erasure.Document, "id", ("body", "NULL"))
+            {
+                Through = "SELECT d.id FROM document e JOIN document d USING (collection, doc_key) WHERE e.id IN @subjects",
+            },
+        ],
+        Move = Move.Stays,
+        Followed = ["collection", "doc_key"],
+    };
+}
