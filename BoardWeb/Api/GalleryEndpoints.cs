@@ -56,7 +56,7 @@ internal static class GalleryEndpoints
     /// <summary>Also reads the form, so that the calls find it in memory.</summary>
     private static async Task<IResult?> WhyNotAsync(HttpContext context)
     {
-        var (request, writes) = (context.Request, Of(context)!.Writes);
+        var (request, writes) = (context.Request, ForeignCallAttribute.Of(context)!.Writes);
         if (request.QueryString.HasValue)
             return Failure(400, "Parameters in the address are not allowed. Send them as fields of a form.");
         if (Identity.AccountOf(context.User) is null && (writes || Identity.TokenOf(request) is not null))

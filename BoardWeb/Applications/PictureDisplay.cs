@@ -27,7 +27,7 @@ public sealed class PictureDisplay(
         if (!file.IsPicture || places.Count == 0)
             return false;
         foreach (var topic in await topics.FindAsync(places, user, cancel))
-            if (topic.Drawing is { IsCanvas: false } format && IsOn(await drawings.OpenAsync(topic.Id, format, cancel), file))
+            if (DrawingFormat.Of(topic) is { IsCanvas: false } format && IsOn(await drawings.OpenAsync(topic.Id, format, cancel), file))
                 return true;
         foreach (var gallery in await channels.OfKindAsync(ChannelKind.Gallery, user, cancel))
             if (places.Contains(gallery.Id) && await IsInAsync(gallery, file, cancel))

@@ -11,7 +11,12 @@ using Connect.Node.Database;
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>Creates channels. The settings of the board say who can do this.</summary>
-public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader settings, ChannelPeople channelPeople)
+public sealed class ChannelCreation(
+    WriteBatcher writes,
+    BoardSettingsReader settings,
+    ChannelPeople channelPeople,
+    IEnumerable<ChannelKind> kinds
+)
 {
     public bool MayCreate(ClaimsPrincipal user) =>
         Identity.MayModerate(user)
@@ -19,7 +24,7 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
 
     /// <param name="audience">One of <see cref="Audiences.NameOf"/>; null for everybody.</param>
     /// <param name="names">The people for <see cref="Audience.People"/>.</param>
-    /// <param name="kind">One of <see cref="ChannelKind.All"/>; null or empty for only topics.</param>
+    /// <param name="kind">The name of a <see cref="ChannelKind"/>; null or empty for only topics.</param>
     /// <returns>The result of the write, or why the channel was not created.</returns>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<(WriteResult? Result, Refusal? Refusal)> CreateAsync(
@@ -34,6 +39,7 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
     {
         if (!MayCreate(user))
             return (null, new(StatusCodes.Status403Forbidden, T["ChannelsByModerators"]));
+        var extra = kinds.FirstOrDefault(k => k.Name == kind);
         var readers = Audiences.Named(audience) ?? Audience.Everybody;
         var (people, fault) = await channelPeople.FindAsync(names, readers, cancel);
         if (
@@ -43,7 +49,7 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
                 ("title", PostRules.Title(title)),
                 ("audience", Audiences.Fault(audience, user, ofChannel: true)),
                 ("people", fault),
-                ("kind", ChannelKind.Fault(kind))
+                ("kind", (extra?.Name ?? "") == (kind ?? "") ? null : T["ChannelKindUnknown", string.Join(", ", kinds.Select(k => k.Name))])
             ) is
             { } refusal
         )
@@ -53,11 +59,11 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
             return (null, new(StatusCodes.Status503ServiceUnavailable, T["PrivateNotYet"]));
         List<(string Property, string Value)> decisions =
             value.Length == 0 ? [] : [(DecisionProperty.ChannelAudience, value), .. NamedPeople.Changes([], people ?? [])];
-        if (!string.IsNullOrEmpty(kind))
+        if (extra is not null)
         {
-            if (writes.WhyNotWritable(BoardSchema.DocumentStep) is { } why)
+            if (writes.WhyNotWritable(extra.Step) is { } why)
                 return (null, new(StatusCodes.Status503ServiceUnavailable, why));
-            decisions.Add((DecisionProperty.Kind, kind));
+            decisions.Add((DecisionProperty.Kind, extra.Name));
         }
         var result = await writes.WriteAsync(
             new(
@@ -69,7 +75,7 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
                 new UniqueValue("channel", "slug", slug!)
             )
             {
-                Everywhere = !string.IsNullOrEmpty(kind),
+                Everywhere = extra is not null,
             }
         );
         return result.Existing is null ? (result, null) : (null, new(StatusCodes.Status409Conflict, [("slug", T["SlugTaken"])]));

@@ -3,13 +3,8 @@ namespace Connect.BoardWeb.Web;
 /// <summary>Marks the three calls for existing gallery clients (docs/gallery.md). They use POST also to read, can send their token as a
 /// password, and get errors in a format of their own.</summary>
 [AttributeUsage(AttributeTargets.Method)]
-public sealed class GalleryCallAttribute : Attribute
+public sealed class GalleryCallAttribute : ForeignCallAttribute
 {
-    public bool Writes { get; init; }
-
-    /// <summary>Null for other requests.</summary>
-    public static GalleryCallAttribute? Of(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<GalleryCallAttribute>();
-
     /// <summary>Also true after an error, or for a wrong method, when the request has no endpoint.</summary>
     public static bool HasPath(HttpRequest request) =>
         request.Path.StartsWithSegments("/api/upload")

@@ -29,11 +29,14 @@ public sealed class DrawingWriter(
     /// <summary>The maximum number of edits in one request.</summary>
     public const int MaxEdits = 200;
 
+    /// <summary>The property of decisions that name the edits of moderators. Only for the log.</summary>
+    public const string Logged = "drawing-edit";
+
     /// <summary>The drawing of a topic, if the user can change it.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<(OpenDrawing? Drawing, Refusal? Refusal)> OpenAsync(ClaimsPrincipal user, Guid id, CancellationToken cancel)
     {
-        if (await topics.FindToWriteAsync(id, user, cancel) is not { Drawing: { } format } topic)
+        if (await topics.FindToWriteAsync(id, user, cancel) is not { } topic || DrawingFormat.Of(topic) is not { } format)
             return (null, new(StatusCodes.Status404NotFound, T["Drawing.NotFound"]));
         var closed = Identity.ReadOnlyReason(user)
             ?? TopicRules.ClosedReason(topic, await channels.FindToWriteAsync(topic.Channel, user, cancel), user)
@@ -171,9 +174,7 @@ public sealed class DrawingWriter(
                     .. edits
                         .Where(e => e.Op == EditOp.Picture)
                         .Select(e => new NewFileUse(next(), FileAddress.Of(e.Text)!.Id, topic, author)),
-                    .. edits
-                        .Where(e => e.IsForModerators)
-                        .Select(e => new NewDecision(next(), topic, DecisionProperty.DrawingEdit, e.Op!, author, "")),
+                    .. edits.Where(e => e.IsForModerators).Select(e => new NewDecision(next(), topic, Logged, e.Op!, author, "")),
                 ]
             )
         );

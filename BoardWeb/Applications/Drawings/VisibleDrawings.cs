@@ -11,7 +11,7 @@ public sealed class VisibleDrawings(TopicReader topics, TopicDirectory directory
     /// <summary>Null if the topic has no drawing, or if the user cannot see it.</summary>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<OpenDrawing?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel) =>
-        await topics.FindToWriteAsync(id, user, cancel) is { Drawing: { } format } topic
+        await topics.FindToWriteAsync(id, user, cancel) is { } topic && DrawingFormat.Of(topic) is { } format
             ? await watch.OpenAsync(topic.Id, format, cancel)
             : null;
 

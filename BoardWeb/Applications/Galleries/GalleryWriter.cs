@@ -27,6 +27,9 @@ public sealed class GalleryWriter(
     TimeProvider time
 )
 {
+    /// <summary>The property of the decision to delete all pictures of a gallery. Only for the log.</summary>
+    public const string Cleared = "gallery-cleared";
+
     /// <summary>The side of a thumbnail in pixels. The grid shows half of it, for screens with a high resolution.</summary>
     private const int ThumbnailSide = 400;
 
@@ -116,7 +119,7 @@ public sealed class GalleryWriter(
             await store.ClearAsync(
                 PictureEntry.CollectionOf(gallery),
                 by,
-                next => [new NewDecision(next(), gallery.Id, DecisionProperty.GalleryCleared, "", by, "")],
+                next => [new NewDecision(next(), gallery.Id, Cleared, "", by, "")],
                 CancellationToken.None
             );
         await Task.Delay(DocumentWatch.Lease, time, CancellationToken.None);

@@ -24,6 +24,15 @@ public sealed class RideNotices(
     ILogger<RideNotices> log
 ) : BackgroundService
 {
+    public static readonly NoticeKind SeatLost = new(
+        "seat-lost",
+        () => T["ChannelTab.rides"],
+        () => T["NotifiedSeatLost"],
+        (channel, ride) => $"/c/{channel:N}/rides/{Uri.EscapeDataString(ride)}"
+    );
+
+    public static readonly NoticeKind Cancelled = SeatLost with { Name = "ride-off", Text = () => T["NotifiedRideCancelled"] };
+
     /// <summary>How often all coming rides are checked, for rows that a repair brought and for changes while this board was down. Ten
     /// minutes.</summary>
     private static readonly TimeSpan SweepEvery = TimeSpan.FromMinutes(10);
@@ -113,8 +122,8 @@ public sealed class RideNotices(
     {
         List<(SeatRequest Request, string Kind)> due =
         [
-            .. ride.Refused.Select(request => (request, NotificationKind.SeatLost)),
-            .. ride.Passengers.Where(_ => ride.IsCancelled).Select(request => (request, NotificationKind.RideCancelled)),
+            .. ride.Refused.Select(request => (request, SeatLost.Name)),
+            .. ride.Passengers.Where(_ => ride.IsCancelled).Select(request => (request, Cancelled.Name)),
         ];
         if (due.Count == 0)
             return;

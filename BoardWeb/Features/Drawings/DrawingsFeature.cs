@@ -1,11 +1,31 @@
+using System.Text.Json.Serialization.Metadata;
 using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Applications.Drawings;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Moderation;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
 /// <summary>Whiteboards and pixel canvases (docs/drawings.md).</summary>
 internal sealed class DrawingsFeature : Feature
 {
-    public override void AddServices(IServiceCollection services) => services.AddDrawings();
+    public override void AddServices(IServiceCollection services)
+    {
+        services.AddDrawings();
+        services.AddSingleton<ITopicKind, DrawingTopics>();
+        services.ConfigureHttpJsonOptions(json =>
+        {
+            var resolvers = json.SerializerOptions.TypeInfoResolverChain;
+            resolvers[^1] = resolvers[^1].WithAddedModifier(DrawingTopics.AddField);
+        });
+        services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Drawings/_NewDrawing.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Pages/Forum/_Drawing.cshtml"));
+        services.AddSingleton(new LogText(DrawingFormat.Property, null, about => T.Html("Log.Drawing", about)));
+        services.AddSingleton(new LogText(DrawingWriter.Logged, EditOp.Clear, about => T.Html("Log.DrawingCleared", about)));
+        services.AddSingleton(new LogText(DrawingWriter.Logged, EditOp.Restore, about => T.Html("Log.DrawingRestored", about)));
+        services.AddSingleton(new LogText(DrawingWriter.Logged, null, about => T.Html("Log.DrawingProtected", about)));
+    }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write)
     {

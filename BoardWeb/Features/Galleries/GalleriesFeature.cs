@@ -1,11 +1,25 @@
 using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Applications.Galleries;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Moderation;
+using Connect.BoardWeb.Web;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Galleries;
 
 /// <summary>Channels of pictures (docs/gallery.md).</summary>
 internal sealed class GalleriesFeature : Feature
 {
-    public override void AddServices(IServiceCollection services) { }
+    public const string Kind = "gallery";
+
+    public override void AddServices(IServiceCollection services)
+    {
+        services.AddSingleton(new ChannelKind(Kind, "pictures", CoreTables.Document.Step));
+        services.AddSingleton(new ErrorFormat(["/api/upload", "/api/list_keys", "/api/key"], GalleryCallAttribute.Failure));
+        services.AddSingleton(new PagePart(PageSlot.Pools, "/Features/Galleries/_DeleteLink.cshtml"));
+        services.AddSingleton(new LogText(GalleryWriter.Cleared, null, about => T.Html("Log.GalleryCleared", about)));
+    }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => app.MapGallery();
 }

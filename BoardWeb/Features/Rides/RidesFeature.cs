@@ -1,11 +1,20 @@
 using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Applications.Rides;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Rides;
 
 /// <summary>Channels of shared rides (docs/rides.md).</summary>
 internal sealed class RidesFeature : Feature
 {
-    public override void AddServices(IServiceCollection services) { }
+    public const string Kind = "rides";
+
+    public override void AddServices(IServiceCollection services)
+    {
+        services.AddSingleton(new ChannelKind(Kind, "rides", CoreTables.Document.Step));
+        services.AddSingleton(RideNotices.SeatLost).AddSingleton(RideNotices.Cancelled);
+    }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => api.MapRides();
 }

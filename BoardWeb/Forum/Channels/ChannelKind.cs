@@ -1,15 +1,13 @@
 namespace Connect.BoardWeb.Forum.Channels;
 
-/// <summary>What a channel can have besides its topics.</summary>
-public static class ChannelKind
+/// <summary>What a channel can have besides its topics. A feature registers it as a service.</summary>
+/// <param name="Name">As it is stored. It needs the texts <c>ChannelKind.NAME</c> and <c>ChannelTab.NAME</c>.</param>
+/// <param name="Page">The channel opens with <c>/c/SLUG/PAGE</c>.</param>
+/// <param name="Step">The schema step that all members need.</param>
+public sealed record ChannelKind(string Name, string Page, int Step)
 {
-    /// <summary>Pictures by key (docs/gallery.md); shared rides (docs/rides.md).</summary>
     public const string Gallery = "gallery",
         Rides = "rides";
 
     public static readonly IReadOnlyList<string> All = [Gallery, Rides];
-
-    /// <summary>The error in a kind that a user chose, or null. Null and the empty text mean a channel with only topics.</summary>
-    public static string? Fault(string? kind) =>
-        string.IsNullOrEmpty(kind) || All.Contains(kind) ? null : T["ChannelKindUnknown", string.Join(", ", All)];
 }

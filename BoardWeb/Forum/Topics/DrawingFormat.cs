@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Forum.Topics;
 
@@ -15,8 +16,11 @@ public sealed partial record DrawingFormat(
     int Height = 1000,
     int WaitSeconds = 10,
     IReadOnlyList<string>? Palette = null
-)
+) : ITopicContent
 {
+    /// <summary>The decision with the format. It is written with the topic, and never changes.</summary>
+    public const string Property = "drawing";
+
     public const string Whiteboard = "whiteboard",
         Canvas = "canvas";
 
@@ -37,6 +41,17 @@ public sealed partial record DrawingFormat(
 
     internal bool IsCanvas => Kind == Canvas;
 
+    internal string Badge => IsCanvas ? T["Drawing.BadgeCanvas"] : T["Drawing.BadgeWhiteboard"];
+
+    string ITopicContent.Property => Property;
+
+    string ITopicContent.Value => ToString();
+
+    int ITopicContent.Step => CoreTables.DrawingEdit.Step;
+
+    /// <summary>Null if there is no topic, or if it has no drawing.</summary>
+    public static DrawingFormat? Of(TopicView? topic) => Parse(topic?.State.Text(Property));
+
     /// <summary>Reads <see cref="ToString"/>; null if the text is not valid.</summary>
     public static DrawingFormat? Parse(string? text) =>
         text?.Split(' ') switch
@@ -48,7 +63,6 @@ public sealed partial record DrawingFormat(
             _ => null,
         };
 
-    /// <summary>What is wrong, as a message for the user; null if it is valid.</summary>
     public string? Fault() =>
         this switch
         {

@@ -25,7 +25,7 @@ public sealed class NewChannelModel(ChannelCreation creation, LastWrite lastWrit
     [BindProperty]
     public string? People { get; set; }
 
-    /// <summary>One of <c>ChannelKind.All</c>; empty for only topics.</summary>
+    /// <summary>The name of a <c>ChannelKind</c>; empty for only topics.</summary>
     [BindProperty]
     public string? Kind { get; set; }
 

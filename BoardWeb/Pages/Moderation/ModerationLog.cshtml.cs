@@ -1,4 +1,3 @@
-using Connect.BoardWeb.Applications.Drawings;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
@@ -12,9 +11,14 @@ using Microsoft.AspNetCore.Html;
 
 namespace Connect.BoardWeb.Pages.Moderation;
 
+/// <summary>How the log describes a decision of a feature, which registers it as a service. The first one that fits counts.</summary>
+/// <param name="Value">Null for any value.</param>
+/// <param name="Words">Gets the link to the subject.</param>
+public sealed record LogText(string Property, string? Value, Func<object, IHtmlContent> Words);
+
 /// <summary>The moderation log, for moderators.</summary>
 [Authorize(Roles = $"{Roles.Moderator},{Roles.Administrator}")]
-public sealed class ModerationLogModel(DecisionReader decisions, LastWrite lastWrite) : BoardPage(lastWrite)
+public sealed class ModerationLogModel(DecisionReader decisions, IEnumerable<LogText> texts, LastWrite lastWrite) : BoardPage(lastWrite)
 {
     public IReadOnlyList<LoggedDecision> Log { get; private set; } = [];
 
@@ -28,7 +32,7 @@ public sealed class ModerationLogModel(DecisionReader decisions, LastWrite lastW
     }
 
     /// <summary>Describes a decision, with a link to its subject.</summary>
-    public static IHtmlContent Words(LoggedDecision entry)
+    public IHtmlContent Words(LoggedDecision entry)
     {
         object about = entry switch
         {
@@ -36,6 +40,11 @@ public sealed class ModerationLogModel(DecisionReader decisions, LastWrite lastW
             { IsUserText: true } => new HtmlFormattableString("<a href=\"{0}\" dir=\"auto\">{1}</a>", entry.Address, entry.About),
             _ => new HtmlFormattableString("<a href=\"{0}\">{1}</a>", entry.Address, entry.About),
         };
+        if (
+            texts.FirstOrDefault(t => t.Property == entry.Decision.Property && (t.Value is null || t.Value == entry.Decision.Value)) is
+            { } own
+        )
+            return own.Words(about);
         return (entry.Decision.Property, entry.Decision.Value) switch
         {
             (DecisionProperty.Role, var role) => T.Html("Log.Role", about, T["Role." + role]),
@@ -95,12 +104,7 @@ public sealed class ModerationLogModel(DecisionReader decisions, LastWrite lastW
             (DecisionProperty.MergedInto, var target) => T.Html("Log.Merged", about, target),
             (DecisionProperty.InvitationsRevoked, _) => T.Html("Log.InvitationsRevoked"),
             (DecisionProperty.Kind, var kind) => T.Html("Log.Kind", about, T["ChannelTab." + kind]),
-            (DecisionProperty.GalleryCleared, _) => T.Html("Log.GalleryCleared", about),
             (DecisionProperty.Removed, var key) => T.Html("Log.Removed", about, key),
-            (DecisionProperty.Drawing, _) => T.Html("Log.Drawing", about),
-            (DecisionProperty.DrawingEdit, EditOp.Clear) => T.Html("Log.DrawingCleared", about),
-            (DecisionProperty.DrawingEdit, EditOp.Restore) => T.Html("Log.DrawingRestored", about),
-            (DecisionProperty.DrawingEdit, _) => T.Html("Log.DrawingProtected", about),
             (DecisionProperty.Handled, _) => T.Html("Log.Handled", about),
             (DecisionProperty.Word, var value) => WordList.Read(value) switch
             {
