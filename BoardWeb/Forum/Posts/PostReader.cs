@@ -330,16 +330,19 @@ public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uu
         IReadOnlyCollection<Guid> wanted,
         ClaimsPrincipal user,
         CancellationToken cancel
-    )
-    {
-        if (wanted.Count == 0)
-            return [];
-        var found = await database.ReadAsync(
-            c => Query(c, "p.id IN @ids", false, wanted.Count, new { ids = wanted.Select(Ids.Bytes) }, user),
-            cancel
-        );
-        return (await access.VisibleAsync(found, user, cancel)).ToDictionary(p => p.Id);
-    }
+    ) => (await access.VisibleAsync(await ReadAsync(wanted, user, cancel), user, cancel)).ToDictionary(p => p.Id);
+
+    /// <summary>The posts with these ids, also those that are held for review. The caller must check who can see them.</summary>
+    public async Task<Dictionary<Guid, PostView>> UncheckedAsync(IReadOnlyCollection<Guid> wanted, CancellationToken cancel) =>
+        (await ReadAsync(wanted, null, cancel)).ToDictionary(p => p.Id);
+
+    private async Task<List<PostView>> ReadAsync(IReadOnlyCollection<Guid> wanted, ClaimsPrincipal? user, CancellationToken cancel) =>
+        wanted.Count == 0
+            ? []
+            : await database.ReadAsync(
+                c => Query(c, "p.id IN @ids", false, wanted.Count, new { ids = wanted.Select(Ids.Bytes) }, user),
+                cancel
+            );
 
     private static Guid? Preceding(DbConnection connection, Guid topic, Guid post) =>
         Ids.OrNull(
