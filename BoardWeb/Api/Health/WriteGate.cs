@@ -16,6 +16,9 @@ public sealed class WriteGate(DaemonProbe daemon, Heartbeats heartbeats) : IWrit
     public int SchemaStep => daemon.SchemaStep;
 
     /// <inheritdoc/>
+    public int LastSchemaStep => daemon.LastSchemaStep;
+
+    /// <inheritdoc/>
     /// <remarks>It must not change while a post is saved. The post could lose the rows that say who can read its files.</remarks>
     public bool HidesPrivatePlaces => daemon.LastSchemaStep >= BoardSchema.PrivatePlacesStep;
 }

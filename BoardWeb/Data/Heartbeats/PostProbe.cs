@@ -48,16 +48,16 @@ public sealed class PostProbe
         (_engine, _ids, _written) = (engine, ids, written);
         _insertNothing = string.Concat(
             written.Select(row =>
-                $"INSERT INTO {row.Shape.Table} ({Columns(row)}) "
-                + $"SELECT NULL,NULL{string.Concat(row.Shape.Columns.Select(_ => ",NULL"))} FROM DUAL WHERE FALSE;"
+                $"INSERT INTO {row.Table.Name} ({Columns(row)}) "
+                + $"SELECT NULL,NULL{string.Concat(row.Table.Columns.Select(_ => ",NULL"))} FROM DUAL WHERE FALSE;"
             )
         );
         // In one packet, because each round trip wakes a thread of the server and one of this program.
         _lockNewest =
             "SELECT MAX(id) INTO @newest FROM post; SELECT 1 FROM post WHERE id = @newest "
             + (engine == Engine.MariaDB ? "LOCK IN SHARE MODE NOWAIT" : "FOR SHARE NOWAIT");
-        _readNoRows = $"SELECT * FROM {string.Join(',', written.Select(row => row.Shape.Table))} LIMIT 0";
-        _knownColumns = [.. written.SelectMany(row => Columns(row).Split(',').Select(column => $"{row.Shape.Table}.{column}"))];
+        _readNoRows = $"SELECT * FROM {string.Join(',', written.Select(row => row.Table.Name))} LIMIT 0";
+        _knownColumns = [.. written.SelectMany(row => Columns(row).Split(',').Select(column => $"{row.Table.Name}.{column}"))];
         // The tables and columns that every page needs.
         NewRow[] read =
         [
@@ -66,7 +66,7 @@ public sealed class PostProbe
             new NewDecision(Guid.Empty, Guid.Empty, "", "", Guid.Empty, ""),
             .. written,
         ];
-        ReadPages = string.Join(',', read.Select(row => $"EXISTS (SELECT {Columns(row)} FROM {row.Shape.Table})"));
+        ReadPages = string.Join(',', read.Select(row => $"EXISTS (SELECT {Columns(row)} FROM {row.Table.Name})"));
     }
 
     /// <summary>Columns of a query that reads each table that every page needs.</summary>
@@ -125,7 +125,7 @@ public sealed class PostProbe
             WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME IN @tables AND IS_NULLABLE = 'NO' AND COLUMN_DEFAULT IS NULL
               AND CONCAT(TABLE_NAME, '.', COLUMN_NAME) NOT IN @known
             """,
-            new { tables = _written.Select(row => row.Shape.Table), known = _knownColumns }
+            new { tables = _written.Select(row => row.Table.Name), known = _knownColumns }
         ) > 0;
 
     /// <summary>The header of an empty result names all columns. On MySQL, this costs a fraction of a query of the
@@ -149,7 +149,7 @@ public sealed class PostProbe
                 for (var i = 0; i < row.Values.Length; i++)
                     values.Add($"v{i}", row.Values[i]);
                 var names = string.Concat(row.Values.Select((_, i) => $",@v{i}"));
-                connection.Execute($"INSERT INTO {row.Shape.Table} ({Columns(row)}) VALUES (@id,@@server_id{names})", values);
+                connection.Execute($"INSERT INTO {row.Table.Name} ({Columns(row)}) VALUES (@id,@@server_id{names})", values);
             }
         }
         finally
@@ -159,5 +159,5 @@ public sealed class PostProbe
         }
     }
 
-    private static string Columns(NewRow row) => $"id,node,{string.Join(',', row.Shape.Columns)}";
+    private static string Columns(NewRow row) => $"id,node,{string.Join(',', row.Table.Columns.Select(c => c.Name))}";
 }
