@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
@@ -11,6 +12,7 @@ using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Live;
 using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Web;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb;
 
@@ -19,9 +21,13 @@ internal static class CoreServices
 {
     public static void AddCore(this IServiceCollection services)
     {
+        foreach (var table in CoreTables.All)
+            services.AddSingleton(table);
+        services.AddSingleton<Versions>().AddSingleton<ChangeFeed>();
+        services.AddSingleton<FeedPace>().AddHostedService(p => p.GetRequiredService<FeedPace>());
         BoardSettingsReader.Add(services);
         services.AddSingleton<ChannelReader>().AddSingleton<TopicReader>().AddSingleton<ReadAccess>();
-        services.AddSingleton<TopicDirectory>().AddHostedService(p => p.GetRequiredService<TopicDirectory>());
+        services.AddProjection<TopicDirectory>();
         services.AddSingleton<TopicRenewal>().AddHostedService(p => p.GetRequiredService<TopicRenewal>());
         services
             .AddSingleton<TopicActivityReader>()
@@ -30,7 +36,7 @@ internal static class CoreServices
             .AddSingleton<BoardOverviewReader>();
         services
             .AddSingleton<DecisionReader>()
-            .AddSingleton<DecisionCounter>()
+            .AddSingleton(p => new DecisionCounter(p.GetRequiredService<ChangeFeed>()))
             .AddSingleton<DecisionWriter>()
             .AddSingleton<DecisionNotices>()
             .AddSingleton<Reports>()
@@ -55,7 +61,7 @@ internal static class CoreServices
             .AddSingleton<ReactionWriter>();
         services.AddNotifications();
         services.AddSingleton<LiveStreams>();
-        services.AddSingleton<ArrivalWatch>().AddHostedService(p => p.GetRequiredService<ArrivalWatch>());
+        services.AddProjection<ArrivalWatch>();
         services.AddPresence();
         services.AddSingleton<SearchIndexer>().AddHostedService(p => p.GetRequiredService<SearchIndexer>()).AddSingleton<BoardSearch>();
         services.AddSingleton<UnreadPace>();

@@ -27,7 +27,7 @@ public sealed class LongTopicTests
     public void Positions_are_counted_from_one_and_numbers_outside_the_topic_lead_to_its_ends()
     {
         var ids = Enumerable.Range(0, 5).Select(i => Uuid7.LowestAt(Begin.AddMinutes(i))).ToArray();
-        var positions = new PostPositions(ids[..4]).With(ids[4..]);
+        var positions = new PostPositions(ids[..4]).With(ids[3], ids[3..]);
         Assert.Equal([1, 5, null], [positions.NumberOf(ids[0]), positions.NumberOf(ids[4]), positions.NumberOf(Guid.NewGuid())]);
         Assert.Equal([ids[0], ids[0], ids[4], ids[4]], [positions[-3], positions[1], positions[5], positions[9999]]);
         Assert.Equal([2, 6], [positions.NumberFrom(Uuid7.LowestAt(Begin.AddSeconds(1))), positions.NumberFrom(Guid.AllBitsSet)]);

@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
@@ -73,7 +74,7 @@ public sealed class StatementCountTests(MariaDbStage ring)
         const int Requests = 200;
         var (channels, words) = (ring.A.Service<ChannelReader>(), ring.A.Service<WordList>());
         var general = (await channels.FindAsync("general", Identity.Guest, CancellationToken.None))!.Id;
-        ring.A.Service<DecisionCounter>().AddAll();
+        ring.A.Service<Versions>().AddAll();
         using var trace = new SqlTrace();
         await Task.WhenAll(
             Enumerable

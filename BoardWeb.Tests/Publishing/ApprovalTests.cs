@@ -207,7 +207,7 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
         foreach (var address in new[] { $"/t/{topic2}", $"/p/{post2}", $"/api/v1/topics/{topic2}", $"/api/v1/posts/{post2}" })
             Assert.Equal(HttpStatusCode.NotFound, (await bob.GetAsync(address)).StatusCode);
         Assert.Equal(1, await DecidedAsync(admin, post, "reject", "after all not"));
-        await Task.Delay(TopicDirectory.Pace); // the other node may use cached guest pages until then
+        await stage.B.StepAsync(); // the other node may use cached guest pages until then
         await AssertInvisibleAsync();
         Assert.Empty(await SearchAsync(bob, word));
         Assert.Equal(("rejected", "after all not"), Held(await ann.GetFromJsonAsync<JsonElement>($"/api/v1/posts/{post}")));
@@ -637,9 +637,9 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
         table.Set(new(two, channel, two, false, Hidden: true, false, author));
         Assert.Equal([one], Topics(false, author));
         table.Set(new(two, channel, two, false, false, false));
-        Assert.True(table.AddPost(one, post));
+        table.AddPost(one, post);
         Assert.Equal([one, two], Topics(false, null));
-        table.Set(new(one, channel, one, false, false, false), replaceLatest: true);
+        table.Set(new(one, channel, one, false, false, false));
         Assert.Equal([two, one], Topics(false, null));
 
         IEnumerable<Guid> Topics(bool withHidden, Guid? reader) =>

@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
@@ -179,7 +180,7 @@ public sealed class TopicListTests(MariaDbStage mariaDb, MySqlStage mysql)
 
         async Task<(TopicView, ChannelView)> OnPageAsync(Guid topic)
         {
-            stage.B.Service<TopicDirectory>().BeginPage();
+            stage.B.Service<ChangeFeed>().BeginPage();
             var found = await stage.B.Service<TopicReader>().FindAsync(topic, Identity.Guest, CancellationToken.None);
             return (found!, (await stage.B.Service<ChannelReader>().FindAsync(found!.Channel, Identity.Guest, CancellationToken.None))!);
         }

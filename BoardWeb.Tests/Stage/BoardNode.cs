@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Web;
 using Connect.Node.Database;
@@ -134,6 +135,9 @@ public sealed class BoardNode : IAsyncDisposable
         var wanted = new TokenRequest("test", unlimited, TokenScopes.Of(TokenScopes.All));
         return (await Service<TokenCreation>().CreateAsync(user, person.Id, wanted, CancellationToken.None)).Token;
     }
+
+    /// <summary>Afterwards the board shows everything that its server has. Search and webhooks follow later.</summary>
+    public Task StepAsync() => Service<ChangeFeed>().StepAsync(CancellationToken.None);
 
     /// <summary>The metrics, read without a load balancer.</summary>
     public async Task<string> MetricsAsync()

@@ -107,6 +107,9 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
         );
 
     /// <summary>A client with the administrator's token.</summary>
+    /// <inheritdoc cref="BoardNode.StepAsync"/>
+    public Task StepAsync() => Task.WhenAll(A.StepAsync(), B.StepAsync());
+
     public HttpClient Admin(BoardNode node) => node.Client(Token);
 
     /// <summary>Creates a topic and returns its id.</summary>

@@ -45,7 +45,7 @@ public sealed class FragmentTests
     [Fact]
     public async Task Only_the_same_fragments_in_the_same_order_share_their_compressed_part()
     {
-        var compressed = new CompressedFragments(TimeProvider.System);
+        var compressed = new CompressedFragments();
         HtmlFragment a = new("a"),
             b = new("b");
         var part = await compressed.OfAsync([a, b], default);

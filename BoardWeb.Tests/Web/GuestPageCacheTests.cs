@@ -90,7 +90,7 @@ public sealed class GuestPageCacheTests(MariaDbStage ring)
         {
             var status = check is null ? HttpStatusCode.NotFound : HttpStatusCode.OK;
             var own = (await ReadAsync(here, $"/t/{topic}", status: status)).Text;
-            await Task.Delay(TopicDirectory.Pace);
+            await ring.StepAsync();
             var others = (await ReadAsync(there, $"/t/{topic}", status: status)).Text;
             check?.Invoke(own);
             check?.Invoke(others);

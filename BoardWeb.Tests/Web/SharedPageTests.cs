@@ -202,7 +202,7 @@ public sealed class SharedPageTests
         /// <param name="renderings">How many can end. By default more than any test has.</param>
         public void Finish(int renderings = 1000) => _finished.Release(renderings);
 
-        public ValueTask<object> NowAsync(HttpContext context, GuestPageAttribute page)
+        public ValueTask<object> NowAsync(HttpContext context)
         {
             Interlocked.Increment(ref _requests);
             return new(Version);

@@ -54,7 +54,7 @@ public sealed record NotificationItem(
 )
 {
     public static NotificationItem Of(Notification n) =>
-        new(n.Id, n.Kind, n.Topic, n.Title, n.Post, n.By, n.At, n.Posts, n.IsNew, n.Text, n.Ride);
+        new(n.Id, n.Kind, n.Topic, n.Title, n.Post, n.By, n.At, n.Posts, n.IsNew, n.Text, n.Item);
 }
 
 /// <summary>API endpoints for unread posts, notifications and notification levels. They always refer to the user's own account.</summary>

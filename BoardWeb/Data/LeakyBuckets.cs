@@ -1,3 +1,5 @@
+using Connect.BoardWeb.Data.Changes;
+
 namespace Connect.BoardWeb.Data;
 
 /// <summary>Counts how much each client has used of something. What was used is forgotten at a constant rate. Thread-safe.</summary>
@@ -6,10 +8,10 @@ namespace Connect.BoardWeb.Data;
 public sealed class LeakyBuckets<TKey>(double size, TimeSpan emptyAfter, TimeProvider time)
     where TKey : notnull
 {
-    /// <summary>With more clients, counting begins again. About 10 MB.</summary>
+    /// <summary>With more clients, those that were quiet longest are forgotten. About 30 MB.</summary>
     private const int MaxClients = 100_000;
 
-    private readonly BoundedCache<TKey, double> _levels = new(MaxClients, time);
+    private readonly Cache<TKey, (double Level, long At)> _levels = new(MaxClients);
     private readonly Lock _adding = new();
 
     /// <summary>How long it takes until this amount fits into the client's bucket; null if it fits now.</summary>
@@ -20,9 +22,9 @@ public sealed class LeakyBuckets<TKey>(double size, TimeSpan emptyAfter, TimePro
     public void Add(TKey client, double amount)
     {
         lock (_adding)
-            _levels.Put(client, Math.Min(2 * size, LevelOf(client) + amount));
+            _levels.Put(client, (Math.Min(2 * size, LevelOf(client) + amount), time.GetTimestamp()));
     }
 
     private double LevelOf(TKey client) =>
-        _levels.Find(client) is { } earlier ? Math.Max(0, earlier.Value - (earlier.Age / emptyAfter * size)) : 0;
+        _levels.TryGet(client, out var earlier) ? Math.Max(0, earlier.Level - (time.GetElapsedTime(earlier.At) / emptyAfter * size)) : 0;
 }

@@ -9,6 +9,7 @@ using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation;
 
@@ -21,13 +22,7 @@ public sealed record Change(Guid Subject, string Property, string Value, Guid? T
 }
 
 /// <summary>Saves decisions of moderators and administrators. Each decision is a row with its author and reason.</summary>
-public sealed class DecisionWriter(
-    WriteBatcher writes,
-    Sessions sessions,
-    TopicDirectory directory,
-    DecisionNotices notices,
-    BoardDatabase database
-)
+public sealed class DecisionWriter(WriteBatcher writes, DecisionNotices notices, BoardDatabase database)
 {
     /// <summary>The maximum length of a ban. 10 years.</summary>
     public static readonly TimeSpan LongestBan = TimeSpan.FromDays(3653);
@@ -126,12 +121,12 @@ public sealed class DecisionWriter(
             throw new NodeBusyException(T["PrivateNotYet"]);
         if (
             changes.Any(c => c.Property is DecisionProperty.ReadOnly or DecisionProperty.Version)
-            && writes.WhyNotWritable(BoardSchema.RestrictionStep) is { } why
+            && writes.WhyNotWritable(CoreTables.Restriction.Step) is { } why
         )
             throw new NodeBusyException(why);
         changes = [.. changes, .. await SignOutsAsync(changes)];
         var told = await notices.OfAsync(changes, CancellationToken.None);
-        var result = await writes.WriteAsync(
+        return await writes.WriteAsync(
             new(next =>
                 [
                     .. changes.SelectMany(c => Rows(next, c, author, reason ?? "", told[c])),
@@ -139,11 +134,6 @@ public sealed class DecisionWriter(
                 ]
             )
         );
-        foreach (var change in changes.Where(c => IsOfAccount(c.Property)))
-            sessions.Forget(change.Subject);
-        if (changes.Any(c => IsAudience(c.Property) || c.Property is DecisionProperty.Channel or DecisionProperty.Hidden))
-            await RefreshAsync();
-        return result;
     }
 
     /// <summary>A ban also ends the sessions that tokens from the banned person have opened.</summary>
@@ -153,26 +143,6 @@ public sealed class DecisionWriter(
         foreach (var ban in changes.Where(c => c is { Property: DecisionProperty.Banned, Value.Length: > 0 }))
             accounts.AddRange(await database.ReadAsync(c => Delegation.SignedInThrough(database, c, ban.Subject)));
         return accounts.Select(account => new Change(account, DecisionProperty.SignedOut, ""));
-    }
-
-    private static bool IsOfAccount(string property) =>
-        property
-            is DecisionProperty.Role
-                or DecisionProperty.Banned
-                or DecisionProperty.ReadOnly
-                or DecisionProperty.Refused
-                or DecisionProperty.SignedOut;
-
-    private async Task RefreshAsync()
-    {
-        try
-        {
-            await directory.CurrentAsync(CancellationToken.None);
-        }
-        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
-        {
-            // The change is saved, and soon nobody can read topics without asking the database again.
-        }
     }
 
     private static bool IsAudience(string property) =>

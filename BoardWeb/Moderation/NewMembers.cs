@@ -3,12 +3,14 @@ using System.Text.RegularExpressions;
 using System.Threading.RateLimiting;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Reading.Search;
 using Connect.Node.Database;
 using Connect.Node.Settings;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation;
 
@@ -29,15 +31,16 @@ public sealed partial class NewMembers : IDisposable
     private readonly NewMemberSettings _node;
     private readonly SearchIndexer _search;
     private readonly TimeProvider _time;
-    private readonly BoardDatabase _database;
+    private readonly Versions _versions;
     private readonly PartitionedRateLimiter<(Guid Account, int Limit)> _hourly;
-    private readonly BoundedCache<Guid, bool> _settled,
-        _approved;
 
-    public NewMembers(NodeSettings settings, BoardSettingsReader board, SearchIndexer search, TimeProvider time, BoardDatabase database)
+    /// <summary>Accounts with at least so many published posts. The search index is behind the feed, so only this answer is kept.</summary>
+    private readonly Cache<(Guid Account, int Posts), bool> _reached;
+
+    public NewMembers(NodeSettings settings, BoardSettingsReader board, SearchIndexer search, TimeProvider time, Versions versions)
     {
-        (_node, _board, _search, _time, _database) = (settings.Posts.NewMembers, board, search, time, database);
-        (_settled, _approved) = (new(MaxSettled, time), new(MaxSettled, time));
+        (_node, _board, _search, _time, _versions) = (settings.Posts.NewMembers, board, search, time, versions);
+        _reached = new(MaxSettled, versions, (_, _) => versions.Of(CoreTables.PostRevision, CoreTables.Decision));
         _hourly = PartitionedRateLimiter.Create<(Guid Account, int Limit), (Guid, int)>(of =>
             RateLimitPartition.GetFixedWindowLimiter(of, _ => new() { PermitLimit = of.Limit, Window = TimeSpan.FromHours(1) })
         );
@@ -79,20 +82,15 @@ public sealed partial class NewMembers : IDisposable
     /// </summary>
     public async Task<bool> IsHeldAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
-        var (limits, rows) = (Limits, _database.Rows.Number);
+        var limits = Limits;
         if (
             limits.Wait == 0
             || Identity.AccountOf(user) is not { } account
             || Identity.MayModerate(user)
             || user.HasClaim(Identity.Unlimited, "1")
-            || _approved.Find(account, rows) is not null
+            || await PublishedAsync(account, limits.Wait, cancel) >= limits.Wait
         )
             return false;
-        if (_search.Index is { } index && await index.CountOfAsync(account, limits.Wait, cancel) >= limits.Wait)
-        {
-            _approved.Put(account, true, rows);
-            return false;
-        }
         return _search.IsComplete || Uuid7.TimeOf(account) + FallbackAge > _time.GetUtcNow();
     }
 
@@ -118,33 +116,36 @@ public sealed partial class NewMembers : IDisposable
     /// <summary>A sentence that says until when the user is new; null if they are not.</summary>
     private async Task<string?> UntilAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
-        var (limits, rows) = (Limits, _database.Rows.Number);
+        var limits = Limits;
         if (
             limits is { Days: 0, Posts: 0 }
             || Identity.AccountOf(user) is not { } account
             || Identity.MayModerate(user)
             || user.HasClaim(Identity.Unlimited, "1")
-            || _settled.Find(account, rows) is not null
         )
             return null;
         var settles = Uuid7.TimeOf(account) + TimeSpan.FromDays(limits.Days);
         var young = settles > _time.GetUtcNow();
         // While the search index cannot be used, posts cannot be counted, so only the age of the account matters.
-        var written =
-            limits.Posts > 0 && _search is { IsComplete: true, Index: { } index }
-                ? await index.CountOfAsync(account, limits.Posts, cancel)
-                : limits.Posts;
+        var written = limits.Posts > 0 && _search.IsComplete ? await PublishedAsync(account, limits.Posts, cancel) : limits.Posts;
         var few = written < limits.Posts;
         if (!young && !few)
-        {
-            if (_search.IsComplete || limits.Posts == 0)
-                _settled.Put(account, true, rows);
             return null;
-        }
         if (!few)
             return T["NewUntilDay", Times.Format(settles)];
         var (wanted, there) = (T.Count("PublishedNeeded", limits.Posts), T.Count("PublishedSoFar", written));
         return young ? T["NewUntilBoth", Times.Format(settles), wanted, there] : T["NewUntilPosts", wanted, there];
+    }
+
+    private async Task<int> PublishedAsync(Guid account, int limit, CancellationToken cancel)
+    {
+        if (_reached.TryGet((account, limit), out _))
+            return limit;
+        var since = _versions.Now;
+        var posts = _search.Index is { } index ? await index.CountOfAsync(account, limit, cancel) : 0;
+        if (posts == limit)
+            _reached.Put((account, limit), true, since);
+        return posts;
     }
 
     private static string AtMost(string what, int number) =>

@@ -3,8 +3,10 @@ using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation;
 
@@ -32,13 +34,7 @@ public sealed record ListedWord(string Text, string Effect, Decision Decision);
 /// the latest decision on a word wins, also after a partition. Only whole words match, compared as <see cref="FoldedText"/>. Patterns are
 /// not supported.
 /// </summary>
-public sealed class WordList(
-    BoardDatabase database,
-    DecisionReader decisions,
-    DecisionWriter decisionWriter,
-    DecisionCounter counter,
-    TimeProvider time
-)
+public sealed class WordList(BoardDatabase database, DecisionReader decisions, DecisionWriter decisionWriter, Versions versions)
 {
     /// <summary>The maximum number of entries. After a partition there can be up to twice as many. Further entries are ignored.</summary>
     public const int MaxWords = 500;
@@ -46,21 +42,12 @@ public sealed class WordList(
     /// <summary>The maximum length of a word or phrase in characters.</summary>
     public const int MaxLength = 80;
 
-    /// <summary>How long the list is cached if no decision arrives. 5 s.</summary>
-    public static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(5);
-
     /// <summary>The prefix of the word in the value of a decision: its effect, or that it was removed.</summary>
     private const string Refused = WordEffect.Refuse + ":",
         Held = WordEffect.Wait + ":",
         Dropped = "drop:";
 
-    /// <summary>When the cached list expires, hundreds of posts can be waiting for it.</summary>
-    private readonly SharedWork<long, Snapshot> _reading = new();
-    private volatile Snapshot? _snapshot;
-    private int _changes;
-
-    /// <summary>Grows with each decision that arrives, and at once when this node changes the list.</summary>
-    private long Version => counter.Count + Volatile.Read(ref _changes);
+    private readonly Cache<int, Snapshot> _known = new(1, versions, (_, _) => versions.Of(DecisionProperty.Word, CoreTables.Decision));
 
     /// <summary>The error in a word or phrase, or null.</summary>
     public static string? Fault(string? word) =>
@@ -84,10 +71,7 @@ public sealed class WordList(
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<IReadOnlyList<ListedWord>> InAsync(CancellationToken cancel, params string?[] texts)
     {
-        var list =
-            _snapshot is { } known && known.Version == Version && time.GetElapsedTime(known.At) < CacheDuration
-                ? known
-                : await _reading.RunAsync(Version, () => ReadAsync(CancellationToken.None), cancel);
+        var list = await _known.GetAsync(0, () => ReadAsync(CancellationToken.None), cancel);
         return list.Folded.Count == 0 ? [] : [.. texts.OfType<string>().SelectMany(list.In).Distinct()];
     }
 
@@ -104,13 +88,11 @@ public sealed class WordList(
             return null;
         if (before is null && list.Words.Count >= MaxWords)
             throw new InvalidOperationException(T["WordListFull", MaxWords]);
-        var result = await decisionWriter.DecideAsync(
+        return await decisionWriter.DecideAsync(
             by,
             reason,
             [new(SubjectOf(word), DecisionProperty.Word, (effect is null ? Dropped : effect + ":") + word.Trim())]
         );
-        Interlocked.Increment(ref _changes);
-        return result;
     }
 
     /// <summary>Different spellings of a word have the same subject id.</summary>
@@ -119,7 +101,6 @@ public sealed class WordList(
 
     private async Task<Snapshot> ReadAsync(CancellationToken cancel)
     {
-        var (at, version) = (time.GetTimestamp(), Version);
         var found = await database.ReadAsync(
             c =>
                 decisions
@@ -135,17 +116,13 @@ public sealed class WordList(
                 .Select(w => new ListedWord(w.Read.Word, w.Read.Effect!, w.Decision))
                 .OrderBy(w => FoldedText.Of(w.Text), StringComparer.Ordinal),
         ];
-        return _snapshot = new(at, version, words);
+        return new(words);
     }
 
     /// <summary>The cached list, prepared for a search of all words at once.</summary>
-    private sealed class Snapshot(long at, long version, IReadOnlyList<ListedWord> words)
+    private sealed class Snapshot(IReadOnlyList<ListedWord> words)
     {
         private SearchValues<string>? _all;
-
-        public long At => at;
-
-        public long Version => version;
 
         public IReadOnlyList<ListedWord> Words => words;
 

@@ -1,9 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
-using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.Filters;
@@ -45,7 +45,7 @@ public abstract class BoardPage(LastWrite lastWrite) : PageModel
     /// From now on, this handler and the methods that it calls get topics and channels from memory, as they are at this moment. A handler
     /// that writes must not read them afterwards.
     /// </summary>
-    protected void BeginReading() => HttpContext.RequestServices.GetRequiredService<TopicDirectory>().BeginPage();
+    protected void BeginReading() => HttpContext.RequestServices.GetRequiredService<ChangeFeed>().BeginPage();
 
     /// <summary>Redirects after a write, and stores its position for read-your-writes consistency.</summary>
     protected IActionResult Written(string path, WriteResult result)

@@ -6,8 +6,7 @@ namespace Connect.BoardWeb.Pages;
 
 /// <summary>The user's notifications. Opening the first page marks them as seen.</summary>
 [Authorize]
-public sealed class NotificationsModel(NotificationReader notifications, NotificationCount count, ReadMarks marks, LastWrite lastWrite)
-    : BoardPage(lastWrite)
+public sealed class NotificationsModel(NotificationReader notifications, ReadMarks marks, LastWrite lastWrite) : BoardPage(lastWrite)
 {
     public NotificationPage Shown { get; private set; } = null!;
 
@@ -19,8 +18,7 @@ public sealed class NotificationsModel(NotificationReader notifications, Notific
         Shown = await notifications.PageAsync(User, after, NotificationReader.PageSize, cancel);
         if (IsLaterPage || Me is not { } me || !HttpMethods.IsGet(Request.Method) || Request.Headers.ContainsKey("Sec-Purpose"))
             return;
-        count.Seen(me);
         if (Shown.Latest is { } latest)
-            marks.Add(me, me, latest);
+            await marks.AddAsync(me, me, latest, cancel);
     }
 }

@@ -29,19 +29,16 @@ public sealed record Recipients(Guid Author, IReadOnlyDictionary<string, Guid> P
     }
 }
 
-/// <summary>Finds the recipients of notifications, and updates caches when the text is saved.</summary>
-public sealed class RecipientFinder(BoardDatabase database, NotificationLevels attention, ReadMarks marks, NotificationCount counts)
+/// <summary>Finds the recipients of notifications.</summary>
+public sealed class RecipientFinder(BoardDatabase database, NotificationLevels attention)
 {
     private static readonly IReadOnlyDictionary<string, Guid> Nobody = new Dictionary<string, Guid>();
-
-    /// <summary>A program can send hundreds of posts to one topic at the same time.</summary>
-    private readonly SharedWork<(Guid Author, Guid Topic), bool> _joining = new();
 
     /// <param name="topic">Null for a new topic.</param>
     public async Task<Recipients> OfPostAsync(Guid? topic, Guid author, string body, Guid? inReplyTo, CancellationToken cancel)
     {
         var keys = MarkdownText.MentionsIn(body);
-        var joins = topic is not { } there || await JoinsAsync(author, there, cancel);
+        var joins = topic is not { } there || await attention.OfAsync(author, there, cancel) == NotificationLevel.Normal;
         if (keys.Count == 0 && inReplyTo is null)
             return new(author, Nobody, null, joins);
         return await database.ReadAsync(
@@ -57,10 +54,6 @@ public sealed class RecipientFinder(BoardDatabase database, NotificationLevels a
         );
     }
 
-    private async ValueTask<bool> JoinsAsync(Guid author, Guid topic, CancellationToken cancel) =>
-        !attention.HasChosen(author, topic)
-        && await _joining.RunAsync((author, topic), () => database.ReadAsync(c => attention.Joins(c, author, topic)), cancel);
-
     public async Task<Recipients> OfEditAsync(Guid author, string body, CancellationToken cancel) =>
         new(author, await PeopleAsync(body, cancel), null, false);
 
@@ -71,16 +64,6 @@ public sealed class RecipientFinder(BoardDatabase database, NotificationLevels a
         return keys.Count == 0 ? Nobody : await database.ReadAsync(c => Mentions.Find(c, keys), cancel);
     }
 
-    /// <summary>
-    /// Call this when the text is saved, together with the read mark of its author. It refreshes the notification counts of the author and
-    /// the recipients.
-    /// </summary>
-    public void OnSaved(Recipients to, Guid topic, Guid post)
-    {
-        marks.OnSaved(to.Author, topic, post);
-        foreach (var account in to.People.Values)
-            counts.Forget(account);
-        if (to.RepliedTo is { } replied)
-            counts.Forget(replied);
-    }
+    // SHIM
+    public void OnSaved(Recipients to, Guid topic, Guid post) { }
 }

@@ -103,8 +103,8 @@ public static class ErrorResponses
     {
         PrepareRetry(context, status);
         context.Response.StatusCode = status;
-        var answer = GalleryCallAttribute.HasPath(context.Request)
-            ? GalleryCallAttribute.Failure(status, detail ?? ReasonPhrases.GetReasonPhrase(status))
+        var answer = ErrorFormat.Of(context) is { } format
+            ? format.Failure(status, detail ?? ReasonPhrases.GetReasonPhrase(status))
             : Results.Problem(detail, statusCode: status, instance: context.Request.Path);
         return answer.ExecuteAsync(context);
     }

@@ -4,7 +4,7 @@ namespace Connect.BoardWeb.Web;
 [AttributeUsage(AttributeTargets.Class)]
 public sealed class GuestPageAttribute : Attribute
 {
-    /// <summary>The page lists new accounts.</summary>
+    // SHIM
     public bool ShowsAccounts { get; init; }
 }
 
@@ -14,5 +14,5 @@ public interface IGuestPageVersions
     /// <summary>The version of the requested page. It equals an earlier one if nothing on the page has changed since. Changes through this
     /// node count at once, those from other nodes after at most a second.</summary>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
-    ValueTask<object> NowAsync(HttpContext context, GuestPageAttribute page);
+    ValueTask<object> NowAsync(HttpContext context);
 }

@@ -2,11 +2,11 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.IO.Compression;
 using System.Net.Mime;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Languages;
 using Connect.Node.Database;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.ResponseCompression;
-using Microsoft.Extensions.Caching.Memory;
 using Microsoft.Extensions.Primitives;
 
 namespace Connect.BoardWeb.Web;
@@ -16,14 +16,10 @@ namespace Connect.BoardWeb.Web;
 /// outdated page, the first request renders it, and the others wait for the result. They also share redirects and 404 responses, which are
 /// not kept. Users who have signed in or just posted always get a new page (docs/adr/0027).
 /// </summary>
-public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider time) : IDisposable
+public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider time)
 {
-    /// <summary>How long an unchanged page is used. 5 s, because a repair can copy rows with old ids, which change no version, and because
-    /// pages show how long ago something happened.</summary>
+    /// <summary>How long an unchanged page is used. 5 s, because pages show how long ago something happened.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
-
-    /// <summary>How long an outdated page can stay in memory. Each request checks its age. One minute.</summary>
-    private static readonly TimeSpan StorageTime = TimeSpan.FromMinutes(1);
 
     /// <summary>How long a page can take, and how long other requests wait for it. 5 s.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
@@ -49,7 +45,7 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
         MediaTypeNames.Image.Svg,
     ];
 
-    private readonly MemoryCache _pages = new(new MemoryCacheOptions { SizeLimit = MaxBytes });
+    private readonly Cache<string, Page> _pages = new(MaxBytes) { SizeOf = page => EntryBytes + (2 * page.Key.Length) + page.Body.Length };
 
     /// <summary>The pages that a request is rendering now. The result is null if it cannot be shared. Then the next request renders the
     /// page.</summary>
@@ -80,15 +76,13 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
         app.UseResponseCompression();
     }
 
-    public void Dispose() => _pages.Dispose();
-
     private async Task SendKnownAsync(HttpContext context, RequestDelegate next)
     {
         WantedPage? wanted = null;
-        if (context.GetEndpoint()?.Metadata.GetMetadata<GuestPageAttribute>() is { } kind && IsForAllGuests(context))
+        if (context.GetEndpoint()?.Metadata.GetMetadata<GuestPageAttribute>() is not null && IsForAllGuests(context))
         {
-            wanted = new(KeyOf(context.Request), time.GetTimestamp(), await versions.NowAsync(context, kind));
-            if (_pages.Get<Page>(wanted.Key) is { } page && IsCurrent(page, wanted))
+            wanted = new(KeyOf(context.Request), time.GetTimestamp(), await versions.NowAsync(context));
+            if (_pages.Last(wanted.Key) is { } page && IsCurrent(page, wanted))
             {
                 await page.SendAsync(context, time.GetElapsedTime(page.Begun));
                 return;
@@ -106,7 +100,7 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
             return;
         }
         var (key, asked, version) = wanted;
-        var (page, hasFailed) = (_pages.Get<Page>(key), false);
+        var (page, hasFailed) = (_pages.Last(key), false);
         while (page is null || !IsCurrent(page, wanted))
         {
             var result = new TaskCompletionSource<Page?>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -114,7 +108,7 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
             if (rendering == result.Task)
             {
                 // Another request may have finished the page since the first look.
-                page = _pages.Get<Page>(key);
+                page = _pages.Last(key);
                 if (page is null || !IsCurrent(page, wanted))
                 {
                     await RenderAsync(context, next, key, version, result);
@@ -180,17 +174,9 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
             await RenderAsync(context, next, body);
             var response = context.Response;
             if (IsShared(response.StatusCode) && StringValues.IsNullOrEmpty(response.Headers.SetCookie))
-                page = new(response.StatusCode, body.ToArray(), [.. response.Headers], version, begun);
+                page = new(key, response.StatusCode, body.ToArray(), [.. response.Headers], version, begun);
             if (page is { Status: StatusCodes.Status200OK, Body.Length: <= MaxPageBytes })
-                _pages.Set(
-                    key,
-                    page,
-                    new MemoryCacheEntryOptions
-                    {
-                        Size = EntryBytes + (key.Length * 2) + page.Body.Length,
-                        AbsoluteExpirationRelativeToNow = StorageTime,
-                    }
-                );
+                _pages.Put(key, page);
         }
         catch (Exception e)
         {
@@ -262,7 +248,14 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
     /// <summary>A rendered page, or a response without a body.</summary>
     /// <param name="Version">As of <see cref="IGuestPageVersions"/>, before the page was begun.</param>
     /// <param name="Begun">When rendering began, as a timestamp.</param>
-    private sealed record Page(int Status, byte[] Body, KeyValuePair<string, StringValues>[] Headers, object Version, long Begun)
+    private sealed record Page(
+        string Key,
+        int Status,
+        byte[] Body,
+        KeyValuePair<string, StringValues>[] Headers,
+        object Version,
+        long Begun
+    )
     {
         /// <param name="age">Null if the page was rendered for this request.</param>
         public async Task SendAsync(HttpContext context, TimeSpan? age)

@@ -47,7 +47,7 @@ public sealed class TrafficMeter(BoardMetrics metrics, TimeProvider time)
         // Requests that were refused must not start nodes, and their bodies may never have been sent.
         if (context.Response.StatusCode < StatusCodes.Status400BadRequest)
         {
-            if (HttpMethods.IsGet(request.Method) || GalleryCallAttribute.Of(context) is { Writes: false })
+            if (HttpMethods.IsGet(request.Method) || ForeignCallAttribute.Of(context) is { Writes: false })
                 Interlocked.Increment(ref _allReads);
             else
                 Interlocked.Add(ref _receivedBytes, request.ContentLength ?? 0);

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 
 namespace Connect.BoardWeb.Web;
 
@@ -17,11 +18,11 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
 
     private static readonly TimeSpan DefaultBurst = TimeSpan.FromSeconds(2);
 
-    /// <summary>The maximum number of addresses with a pause. With more, all pauses end.</summary>
+    /// <summary>The maximum number of addresses with a pause.</summary>
     private const int MaxPauses = 10_000;
 
     private readonly LeakyBuckets<string> _seconds = new((burst ?? DefaultBurst).TotalSeconds, (burst ?? DefaultBurst) * OneSecondIn, time);
-    private readonly BoundedCache<string, TimeSpan> _pauses = new(MaxPauses, time);
+    private readonly Cache<string, (TimeSpan Length, long Since)> _pauses = new(MaxPauses);
 
     /// <summary>The latest requests of two different addresses that were within their budgets.</summary>
     private volatile Request? _latest,
@@ -42,7 +43,9 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
 
     /// <summary>The rest of the pause after the last request of an address that exceeds its budget; zero if it is over.</summary>
     public TimeSpan PauseOf(string address) =>
-        _pauses.Find(address) is { } pause && pause.Value > pause.Age ? pause.Value - pause.Age : TimeSpan.Zero;
+        _pauses.TryGet(address, out var pause) && pause.Length - time.GetElapsedTime(pause.Since) is { Ticks: > 0 } rest
+            ? rest
+            : TimeSpan.Zero;
 
     /// <summary>Counts the time until the result is disposed.</summary>
     public IDisposable Measure(string address) => new Work(this, new(address, time.GetTimestamp()));
@@ -52,7 +55,7 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
     {
         _seconds.Add(address, work.TotalSeconds);
         if (IsExceeded(address))
-            _pauses.Put(address, TimeSpan.FromTicks(Math.Min(MaxPause.Ticks, PauseOf(address).Ticks + (work.Ticks * (OneSecondIn - 1)))));
+            _pauses.Put(address, (new[] { MaxPause, PauseOf(address) + (work * (OneSecondIn - 1)) }.Min(), time.GetTimestamp()));
     }
 
     /// <summary>True while an address has used more than its budget.</summary>

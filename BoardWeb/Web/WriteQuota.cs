@@ -62,9 +62,9 @@ public sealed class WriteQuota(Func<HttpContext, LimitedClient?> clientOf, TimeP
         }
     }
 
-    /// <summary>A photo counts like the largest file, because it is stored smaller. Only calls of galleries keep the original.</summary>
+    /// <summary>A photo counts like the largest file, because it is stored smaller. Only foreign calls keep the original.</summary>
     private static long MaxStoredBytes(HttpContext context) =>
-        context.GetEndpoint() is not null && GalleryCallAttribute.Of(context) is null
+        context.GetEndpoint() is not null && ForeignCallAttribute.Of(context) is null
             ? (long)FileRules.MaxBytes * Math.Max(1, context.Features.Get<IFormFeature>()?.Form?.Files.Count ?? 0)
             : long.MaxValue;
 }

@@ -7,6 +7,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Archive;
 using Connect.BoardWeb.Reading.Live;
@@ -500,7 +501,7 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
         (await admin.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "posted after it" })).EnsureSuccessStatusCode();
         var post = await stream.NextPostAsync();
         Assert.Contains("posted after it", post.Data, StringComparison.Ordinal);
-        Assert.Equal(0L, (await mariaDb.SqlAsync(ArrivalWatch.Read)).Origins.Count(o => o.Key == ImportedRow.Origin));
+        Assert.Equal(0L, mariaDb.B.Service<ChangeFeed>().Seen.Origins.Count(o => o.Key == ImportedRow.Origin));
         var items = (await admin.GetFromJsonAsync<JsonElement>($"/api/v1/topics/{topic}/posts"))
             .GetProperty("items")
             .EnumerateArray()

@@ -64,14 +64,10 @@ public static class DecisionProperty
     /// <summary>Channel, <see cref="Yes"/> or empty: it is read-only.</summary>
     public const string Archived = "archived";
 
-    /// <summary>Channel: one of <c>ChannelKind.All</c>. It is written with the channel, and never changes.</summary>
+    /// <summary>Channel: the name of a <c>ChannelKind</c>. It is written with the channel, and never changes.</summary>
     public const string Kind = "kind";
 
-    /// <summary>Channel: all pictures of its gallery were deleted. Only for the log. The value is empty.</summary>
-    public const string GalleryCleared = "gallery-cleared";
-
-    /// <summary>Channel: the key of somebody else's picture that was deleted or replaced, or the id of somebody else's ride that was
-    /// cancelled. Only for the log.</summary>
+    /// <summary>Channel: the key of an item of somebody else that was deleted or replaced. Only for the log.</summary>
     public const string Removed = "removed";
 
     /// <summary>Channel: it was deleted. The value is its audience before, as <c>Audiences.NameOf</c>; empty if it was restored.</summary>
@@ -101,10 +97,6 @@ public static class DecisionProperty
 
     /// <summary>Topic: it has a whiteboard or a canvas, as <c>DrawingFormat</c>. It is written with the topic, and never changes.</summary>
     public const string Drawing = "drawing";
-
-    /// <summary>Topic: the operation with which a moderator changed its drawing. Only for the log; the edit itself has the
-    /// effect.</summary>
-    public const string DrawingEdit = "drawing-edit";
 
     /// <summary>Word: its entry in the word list (<c>WordList</c>).</summary>
     public const string Word = "word";

@@ -1,36 +1,40 @@
 using System.Data.Common;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.Node;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Microsoft.AspNetCore.Localization;
 
 namespace Connect.BoardWeb.Data.Settings;
 
 /// <summary>
-/// Keeps the current settings of the board in memory. Changes from other nodes apply after <see cref="Pace"/>. Pages inject <see
+/// Keeps the current settings of the board in memory. Pages inject <see
 /// cref="BoardSettings"/>, which stay the same during a request, so that no page shows some old and some new ones.
 /// </summary>
-public sealed class BoardSettingsReader(
-    BoardDatabase database,
-    DecisionReader decisions,
-    TimeProvider time,
-    ILogger<BoardSettingsReader> log
-) : BackgroundService
+public sealed class BoardSettingsReader(DecisionReader decisions, ChangeFeed feed) : IProjection
 {
-    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(2);
-
     private volatile BoardSettings _current = BoardSettings.Default;
 
     public BoardSettings Current => _current;
 
     /// <summary>Reads the settings now, for example after a change on this node.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
-    public async Task ReadAsync(CancellationToken cancel) =>
+    public Task ReadAsync(CancellationToken cancel) => feed.LatestAsync(cancel);
+
+    public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel) =>
+        changes.Any(c =>
+            c.Table == CoreTables.ImportNote || (c.Table == CoreTables.Decision && c.IdIn("subject_id") == BoardSettings.Subject)
+        )
+            ? ResetAsync(cancel)
+            : Task.CompletedTask;
+
+    public async Task ResetAsync(CancellationToken cancel) =>
         _current = BoardSettings.Of(await decisions.OfAsync(BoardSettings.Subject, cancel));
 
     public static void Add(IServiceCollection services)
     {
-        services.AddSingleton<BoardSettingsReader>().AddHostedService(p => p.GetRequiredService<BoardSettingsReader>());
+        services.AddProjection<BoardSettingsReader>();
         services.AddScoped(p => p.GetRequiredService<BoardSettingsReader>().Current);
         services.PostConfigure<RequestLocalizationOptions>(o =>
             o.RequestCultureProviders.Add(
@@ -43,29 +47,5 @@ public sealed class BoardSettingsReader(
                 )
             )
         );
-    }
-
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        try
-        {
-            while (true)
-            {
-                var rows = database.Rows;
-                try
-                {
-                    await ReadAsync(stoppingToken);
-                }
-                catch (Exception e) when (e is DatabaseUnavailableException or DbException)
-                {
-                    log.LogDebug("The settings of the board cannot be read: {Reason}", e.Message);
-                }
-                await rows.WaitAsync(time.UntilTick(Pace), stoppingToken);
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
-        }
     }
 }

@@ -2,10 +2,12 @@ using System.Data.Common;
 using System.Globalization;
 using System.Security.Claims;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Forum.Channels;
@@ -24,11 +26,13 @@ public sealed record ChannelView(Guid Id, string Slug, string Title, long Origin
     /// <summary>The position on the front page. Channels without one come last.</summary>
     public int? Place => int.TryParse(State.Text(DecisionProperty.Place), CultureInfo.InvariantCulture, out var place) ? place : null;
 
-    /// <summary>One of <see cref="ChannelKind.All"/>; null if the channel has only topics.</summary>
-    public string? Kind => State.Text(DecisionProperty.Kind) is { } kind && ChannelKind.All.Contains(kind) ? kind : null;
+    /// <summary>Null if the channel has only topics.</summary>
+    public ChannelKind? Extra { get; init; }
 
-    /// <summary>The page with its pictures or rides; null if it has only topics.</summary>
-    public string? KindAddress => Kind is null ? null : $"/c/{Slug}/{(Kind == ChannelKind.Gallery ? "pictures" : "rides")}";
+    public string? Kind => Extra?.Name;
+
+    /// <summary>The page of its kind; null if it has only topics.</summary>
+    public string? KindAddress => Extra is null ? null : $"/c/{Slug}/{Extra.Page}";
 
     /// <summary>The channel is read-only.</summary>
     public bool IsArchived => State.Is(DecisionProperty.Archived);
@@ -49,22 +53,13 @@ public sealed record ChannelView(Guid Id, string Slug, string Title, long Origin
 }
 
 /// <summary>
-/// Reads the channels that a user can see. If two channels have the same slug, the earlier one keeps it. For pages, the first <see
+/// Reads the channels that a user can see. If two channels have the same slug, the earlier one keeps it. The first <see
 /// cref="MaxShown"/> channels are kept in memory until a channel or a decision arrives.
 /// </summary>
-public sealed class ChannelReader(
-    BoardDatabase database,
-    TopicDirectory directory,
-    DecisionReader decisions,
-    DecisionCounter changes,
-    TimeProvider time
-)
+public sealed class ChannelReader(IEnumerable<ChannelKind> kinds, BoardDatabase database, ChangeFeed feed, DecisionReader decisions)
 {
     /// <summary>The maximum number of listed channels.</summary>
     public const int MaxShown = 500;
-
-    /// <summary>How long the channels are kept. Imported and repaired rows have old ids, which are not noticed otherwise. 10 s.</summary>
-    private static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(10);
 
     private static readonly string Columns = $"""
         SELECT c.id, c.slug, c.title, c.node,
@@ -72,14 +67,14 @@ public sealed class ChannelReader(
         FROM channel c WHERE {ValidId.Is("c.id")}
         """;
 
-    /// <summary>When the channels expire, hundreds of requests can be waiting for them.</summary>
-    private readonly SharedWork<long, IReadOnlyList<ChannelView>> _reading = new();
-    private volatile Known? _known;
+    private readonly Cache<int, List<ChannelView>> _first = new(1, feed.Versions, (_, _) =>
+        feed.Versions.Of(CoreTables.Channel, CoreTables.Decision, CoreTables.Account)
+    );
 
     /// <summary>All channels by position, then by creation; archived and deleted channels last.</summary>
     public async Task<List<ChannelView>> AllAsync(ClaimsPrincipal user, CancellationToken cancel) =>
         [
-            .. (await FirstAsync(cancel))
+            .. (await FirstAsync(feed.CurrentAsync(cancel), cancel))
                 .Where(v => v.IsOpenTo(Viewer.Of(user)))
                 .OrderBy(v => v.IsDeleted)
                 .ThenBy(v => v.IsArchived)
@@ -109,8 +104,7 @@ public sealed class ChannelReader(
     /// after about a second, at most three.</summary>
     public async Task<ChannelView?> FindToWriteAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel)
     {
-        await directory.DecidedAsync(cancel);
-        return (await FirstAsync(useKnown: true, cancel)).FirstOrDefault(v => v.Id == id) is { } found
+        return (await FirstAsync(feed.RecentAsync(cancel), cancel)).FirstOrDefault(v => v.Id == id) is { } found
             ? found.IsOpenTo(Viewer.Of(user))
                 ? found
                 : null
@@ -118,11 +112,10 @@ public sealed class ChannelReader(
     }
 
     /// <summary>The channels of a kind, oldest first. They are as current as in <see cref="FindToWriteAsync"/>.</summary>
-    /// <param name="kind">One of <see cref="ChannelKind.All"/>.</param>
+    /// <param name="kind">The name of a <see cref="ChannelKind"/>.</param>
     public async Task<List<ChannelView>> OfKindAsync(string kind, ClaimsPrincipal user, CancellationToken cancel)
     {
-        await directory.DecidedAsync(cancel);
-        return [.. (await FirstAsync(useKnown: true, cancel)).Where(v => v.Kind == kind && v.IsOpenTo(Viewer.Of(user)))];
+        return [.. (await FirstAsync(feed.RecentAsync(cancel), cancel)).Where(v => v.Kind == kind && v.IsOpenTo(Viewer.Of(user)))];
     }
 
     /// <summary>The channel of this kind with this slug or id. Most calls need no query.</summary>
@@ -138,37 +131,21 @@ public sealed class ChannelReader(
         CancellationToken cancel
     )
     {
-        var first = await directory.OfPageAsync(cancel) is null ? null : await FirstAsync(cancel);
-        var found = first?.FirstOrDefault(isWanted);
-        if (found is null && first is not { Count: < MaxShown })
+        var first = await FirstAsync(feed.CurrentAsync(cancel), cancel);
+        var found = first.FirstOrDefault(isWanted);
+        if (found is null && first.Count == MaxShown)
             found = await database.ReadAsync(c => query(c) is { } other ? other with { Earlier = CountBefore(c, other.Id) } : null, cancel);
         return found?.IsOpenTo(Viewer.Of(user)) == true ? found : null;
     }
 
-    private async Task<IReadOnlyList<ChannelView>> FirstAsync(CancellationToken cancel) =>
-        await FirstAsync(await directory.OfPageAsync(cancel) is not null, cancel);
-
-    /// <summary>The first channels of the board, in the order of their creation.</summary>
-    private async Task<IReadOnlyList<ChannelView>> FirstAsync(bool useKnown, CancellationToken cancel)
+    /// <summary>The first channels of the board, in the order of their creation, after a step of the feed.</summary>
+    private async Task<List<ChannelView>> FirstAsync(Task step, CancellationToken cancel)
     {
-        // The version is read first. So a change during the query makes the result outdated, never the other way round.
-        var version = changes.Count;
-        if (!useKnown)
-            return await ReadFirstAsync(version, cancel);
-        return _known is { } known && known.Version == version && time.GetElapsedTime(known.Since) < CacheDuration
-            ? known.Channels
-            : await _reading.RunAsync(version, () => ReadFirstAsync(version, CancellationToken.None), cancel);
-    }
+        await step;
+        return await _first.GetAsync(0, () => database.ReadAsync(First), cancel);
 
-    private async Task<IReadOnlyList<ChannelView>> ReadFirstAsync(long version, CancellationToken cancel)
-    {
-        var since = time.GetTimestamp();
-        var channels = await database.ReadAsync(
-            c => Views(c, $"ORDER BY c.id LIMIT {MaxShown}", new { }).Select((v, i) => v with { Earlier = i }).ToList(),
-            cancel
-        );
-        _known = new(channels, version, since);
-        return channels;
+        List<ChannelView> First(DbConnection c) =>
+            [.. Views(c, $"ORDER BY c.id LIMIT {MaxShown}", new { }).Select((v, i) => v with { Earlier = i })];
     }
 
     private static int CountBefore(DbConnection connection, Guid channel) =>
@@ -184,13 +161,14 @@ public sealed class ChannelReader(
         return [.. rows.Select(r => View(r, states))];
     }
 
-    private static ChannelView View(dynamic row, IReadOnlyDictionary<Guid, SubjectState> states)
+    private ChannelView View(dynamic row, IReadOnlyDictionary<Guid, SubjectState> states)
     {
         var id = Ids.Of((byte[])row.id);
         var slug = (long)row.taken != 0 ? $"{row.slug}-{Ids.SuffixOf(id)}" : (string)row.slug;
         var state = states.GetValueOrDefault(id, SubjectState.Empty);
-        return new(id, slug, state.Text(DecisionProperty.Title) ?? (string)row.title, (long)row.node, 0, state);
+        return new(id, slug, state.Text(DecisionProperty.Title) ?? (string)row.title, (long)row.node, 0, state)
+        {
+            Extra = kinds.FirstOrDefault(kind => kind.Name == state.Text(DecisionProperty.Kind)),
+        };
     }
-
-    private sealed record Known(IReadOnlyList<ChannelView> Channels, long Version, long Since);
 }

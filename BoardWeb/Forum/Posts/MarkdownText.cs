@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Languages;
 using Connect.Node.Files;
 using Markdig;
@@ -17,7 +18,7 @@ namespace Connect.BoardWeb.Forum.Posts;
 /// Converts Markdown to safe HTML. HTML in the text is escaped. Links can lead only to the addresses that <see cref="LinkAddress"/> allows;
 /// others are shown as they were written. Images from other sites are shown as links, so that those sites do not learn who reads a post.
 /// </summary>
-public sealed partial class MarkdownText(TimeProvider time)
+public sealed partial class MarkdownText
 {
     /// <summary>The maximum size of all cached texts. They never become invalid, because a text never changes. 32 MiB.</summary>
     private const int MaxCachedBytes = 32 << 20;
@@ -55,18 +56,21 @@ public sealed partial class MarkdownText(TimeProvider time)
     private static readonly (int, int) DrawingSize = (800, 500);
 
     private static readonly MarkdownPipeline Pipeline = Build();
-    private readonly BoundedCache<Guid, string> _rendered = new(MaxCachedBytes, time);
+    private readonly Cache<Guid, (int Hash, string Html)> _rendered = new(MaxCachedBytes)
+    {
+        SizeOf = text => EntryBytes + (sizeof(char) * text.Html.Length),
+    };
 
     /// <summary>Renders the text of a post, with a cache.</summary>
     /// <param name="id">The id of the post, or of the edit that contains the text.</param>
     /// <param name="people">The mentioned accounts.</param>
     public string ToHtml(Guid id, string body, IReadOnlyDictionary<string, Guid>? people = null)
     {
-        var version = HashCode.Combine(body, HashOf(people)); // a repair can replace the text or bring its mentions
-        if (_rendered.Find(id, version) is { } known)
-            return known.Value;
+        var hash = HashCode.Combine(body, HashOf(people)); // a repair can replace the text or bring its mentions
+        if (_rendered.TryGet(id, out var known) && known.Hash == hash)
+            return known.Html;
         var html = ToHtml(body, people);
-        _rendered.Put(id, html, version, size: EntryBytes + (sizeof(char) * html.Length));
+        _rendered.Put(id, (hash, html));
         return html;
     }
 
@@ -75,7 +79,7 @@ public sealed partial class MarkdownText(TimeProvider time)
         people?.Aggregate(0, (hash, person) => hash ^ HashCode.Combine(person.Key, person.Value)) ?? 0;
 
     /// <summary>Removes an erased text from the cache.</summary>
-    public void Forget(Guid id) => _rendered.Forget(id);
+    public void Forget(Guid id) => _rendered.Remove(id);
 
     /// <summary>Renders a text without the cache, for example a preview.</summary>
     /// <param name="people">The mentioned accounts by <see cref="Mentions.KeyOf"/>. Other mentions stay plain text.</param>

@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 
@@ -13,7 +14,7 @@ public sealed record HistoryStep(PostChange Change, string? Changes)
 }
 
 /// <summary>Reads the history of a post and compares its versions. Comparisons are kept, because texts never change.</summary>
-public sealed class PostHistory(PostReader posts, BoardDatabase database, DecisionReader decisions, TimeProvider time)
+public sealed class PostHistory(PostReader posts, BoardDatabase database, DecisionReader decisions)
 {
     /// <summary>The number of latest entries whose changes are shown at once. Comparing texts takes time.</summary>
     private const int OpenSteps = 3;
@@ -25,7 +26,10 @@ public sealed class PostHistory(PostReader posts, BoardDatabase database, Decisi
     private const int EntryBytes = 150;
 
     /// <summary>By the ids of both texts, because an edit from the other side of a partition can arrive between them.</summary>
-    private readonly BoundedCache<(Guid Before, Guid After), string> _compared = new(MaxBytes, time);
+    private readonly Cache<(Guid Before, Guid After, int Hash), string> _compared = new(MaxBytes)
+    {
+        SizeOf = html => EntryBytes + (sizeof(char) * html.Length),
+    };
 
     /// <summary>The original and its changes as the user can see them (<see cref="VersionAccess"/>), oldest first. The caller must check
     /// that the user can see the post.</summary>
@@ -73,11 +77,9 @@ public sealed class PostHistory(PostReader posts, BoardDatabase database, Decisi
 
     private string Compare((Guid Id, string Text) before, (Guid Id, string Text) after)
     {
-        var version = HashCode.Combine(before.Text, after.Text); // a repair can replace a text
-        if (_compared.Find((before.Id, after.Id), version) is { } known)
-            return known.Value;
-        var html = TextDiff.ToHtml(before.Text, after.Text);
-        _compared.Put((before.Id, after.Id), html, version, size: EntryBytes + (sizeof(char) * html.Length));
+        var key = (before.Id, after.Id, HashCode.Combine(before.Text, after.Text)); // a repair can replace a text
+        if (!_compared.TryGet(key, out var html))
+            _compared.Put(key, html = TextDiff.ToHtml(before.Text, after.Text));
         return html;
     }
 }

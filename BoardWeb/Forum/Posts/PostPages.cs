@@ -1,39 +1,35 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 
 namespace Connect.BoardWeb.Forum.Posts;
 
 /// <summary>Keeps pages of posts in memory until their topic changes, so that the readers of a topic share its queries.</summary>
-public sealed class PostPages(PostReader posts, TopicDirectory directory, ReadAccess access, TimeProvider time)
+public sealed class PostPages(PostReader posts, TopicDirectory directory, ReadAccess access, Versions versions)
 {
     /// <summary>16 MiB: about 200 usual pages.</summary>
     private const int MaxBytes = 16 << 20;
 
-    /// <summary>Rows that a repair copies and accounts that arrive late change no version. 2 s.</summary>
-    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(2);
+    /// <summary>The size of a page without its posts.</summary>
+    private const int EntryBytes = 500;
 
-    private readonly BoundedCache<(Guid Topic, PageFrom From, Guid? Post), PostPage> _known = new(MaxBytes, time);
-    private readonly SharedWork<(Guid Topic, PageFrom From, Guid? Post, long Version), PostPage> _reading = new();
+    private readonly Cache<(Guid Topic, PageFrom From, Guid? Post), PostPage> _known = new(MaxBytes, versions, (key, _) =>
+        directory.VersionOf(key.Topic)
+    )
+    {
+        SizeOf = page => EntryBytes + page.Posts.Sum(p => p.Bytes),
+    };
 
     /// <inheritdoc cref="PostReader.PageAsync"/>
     public async Task<PostPage> ReadAsync(Guid topic, PageFrom from, Guid? post, ClaimsPrincipal user, CancellationToken cancel)
     {
-        var version = (await directory.CurrentAsync(cancel)).VersionOf(topic);
-        if (_known.Find((topic, from, post), version) is not ({ } page, var age) || age > MaxAge)
-            page = await _reading.RunAsync((topic, from, post, version), () => ReadNewAsync(topic, from, post, version), cancel);
+        await directory.CurrentAsync(cancel);
+        var page = await _known.GetAsync((topic, from, post), () => posts.UncheckedPageAsync(topic, from, post, null, default), cancel);
         if (page.DependsOnReader && !Identity.MayModerate(user))
             return await posts.PageAsync(topic, from, post, user, cancel);
         return await access.VisibleAsync(page, user, cancel);
-    }
-
-    private async Task<PostPage> ReadNewAsync(Guid topic, PageFrom from, Guid? post, long version)
-    {
-        var page = await posts.UncheckedPageAsync(topic, from, post, null, CancellationToken.None);
-        if (page.Posts.Count > 0)
-            _known.Put((topic, from, post), page, version, page.Posts.Sum(p => p.Bytes));
-        return page;
     }
 }

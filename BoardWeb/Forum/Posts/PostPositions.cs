@@ -1,7 +1,9 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
-using Microsoft.Extensions.Caching.Memory;
 
 namespace Connect.BoardWeb.Forum.Posts;
 
@@ -22,16 +24,15 @@ public sealed class PostPositions(Guid[] posts)
     /// <summary>The number of the first post with this id or a later one; <see cref="Count"/> + 1 if there is none.</summary>
     public int NumberFrom(Guid id) => Array.BinarySearch(posts, id) is var index && index >= 0 ? index + 1 : ~index + 1;
 
-    /// <summary>Adds later posts.</summary>
-    public PostPositions With(IEnumerable<Guid> later) => new([.. posts, .. later]);
+    /// <summary>Replaces the posts from this id on.</summary>
+    public PostPositions With(Guid from, Guid[] later) => new([.. posts.AsSpan(0, NumberFrom(from) - 1), .. later]);
 }
 
 /// <summary>
-/// Counts the posts of long topics. The ids of a topic are cached, and only later posts are read again. So a post that arrives late, or
-/// that a moderator approves, is counted after at most <see cref="MaxAge"/>. Duplicates from repeated requests are rare, and are counted,
-/// because finding them takes too long.
+/// Counts the posts of long topics. After a reply, only the end of the topic is read again. Duplicates from repeated requests are rare,
+/// and are counted, because finding them takes too long.
 /// </summary>
-public sealed class PostPositionReader(BoardDatabase database) : IDisposable
+public sealed class PostPositionReader(BoardDatabase database, TopicDirectory directory, Versions versions)
 {
     /// <summary>The maximum number of posts in a topic with numbers. Longer topics have only links to other pages.</summary>
     public const int MaxPosts = 50_000;
@@ -42,55 +43,36 @@ public sealed class PostPositionReader(BoardDatabase database) : IDisposable
     /// <summary>The size of a cached topic without its posts.</summary>
     private const int EntryBytes = 300;
 
-    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
+    private readonly Cache<Guid, Counted> _known = new(CacheBytes, versions, (topic, _) => directory.VersionOf(topic))
+    {
+        SizeOf = counted => EntryBytes + (16 * (counted.Posts?.Count ?? 0)),
+    };
 
-    private readonly MemoryCache _known = new(new MemoryCacheOptions { SizeLimit = CacheBytes });
-
-    /// <param name="topic">The id of the topic.</param>
-    /// <param name="latest">The latest public post.</param>
     /// <returns>Null if the topic has more than <see cref="MaxPosts"/> posts.</returns>
-    public async Task<PostPositions?> OfAsync(Guid topic, Guid latest, CancellationToken cancel)
+    public async Task<PostPositions?> OfAsync(Guid topic, CancellationToken cancel) =>
+        (await _known.GetAsync(topic, () => CountAsync(topic), cancel)).Posts;
+
+    private async Task<Counted> CountAsync(Guid topic)
     {
-        var key = (topic, database.Rows.Number);
-        var known = _known.Get<(PostPositions? Posts, DateTimeOffset Until)?>(key);
-        if (known is { Posts: null })
-            return null;
-        if (known is { Posts: { Count: > 0 } posts, Until: var until })
-        {
-            if (posts.NumberOf(latest) is not null)
-                return posts;
-            var last = posts[posts.Count];
-            if (last.CompareTo(latest) < 0 && await ReadAsync(topic, last, cancel) is { Length: > 0 } later)
-                return Keep(key, posts.With(later), until);
-        }
-        return Keep(key, new(await ReadAsync(topic, ValidId.First, cancel)), DateTimeOffset.UtcNow + MaxAge);
+        var (state, end) = (versions.Of(topic, CoreTables.Topic), Uuid7.LowestAt(DateTimeOffset.UtcNow - (2 * TopicDirectory.LateAfter)));
+        var before = _known.Last(topic) is { } last && last.State == state ? last : new(new([]), ValidId.First, state);
+        var posts = before.Posts?.With(before.End, await ReadAsync(topic, before.End));
+        return new(posts?.Count > MaxPosts ? null : posts, end, state);
     }
 
-    public void Dispose() => _known.Dispose();
-
-    private PostPositions? Keep((Guid Topic, long Rows) key, PostPositions posts, DateTimeOffset until)
-    {
-        var kept = posts.Count > MaxPosts ? null : posts;
-        _known.Set<(PostPositions?, DateTimeOffset)?>(
-            key,
-            (kept, until),
-            new MemoryCacheEntryOptions { AbsoluteExpiration = until, Size = EntryBytes + (16 * (kept?.Count ?? 0)) }
+    private Task<Guid[]> ReadAsync(Guid topic, Guid after) =>
+        database.ReadAsync(c =>
+            c.Query<byte[]>(
+                    $"""
+                    SELECT p.id FROM {PostReader.ReviewTable} WHERE p.topic_id = @topic AND p.id > @after AND {PostReader.IsApproved}
+                    ORDER BY p.id LIMIT {MaxPosts + 1}
+                    """,
+                    new { topic = Ids.Bytes(topic), after = Ids.Bytes(after) }
+                )
+                .Select(Ids.Of)
+                .ToArray()
         );
-        return kept;
-    }
 
-    private Task<Guid[]> ReadAsync(Guid topic, Guid after, CancellationToken cancel) =>
-        database.ReadAsync(
-            c =>
-                c.Query<byte[]>(
-                        $"""
-                        SELECT p.id FROM {PostReader.ReviewTable} WHERE p.topic_id = @topic AND p.id > @after AND {PostReader.IsApproved}
-                        ORDER BY p.id LIMIT {MaxPosts + 1}
-                        """,
-                        new { topic = Ids.Bytes(topic), after = Ids.Bytes(after) }
-                    )
-                    .Select(Ids.Of)
-                    .ToArray(),
-            cancel
-        );
+    /// <param name="End">An earlier post that arrives changes <paramref name="State"/>.</param>
+    private sealed record Counted(PostPositions? Posts, Guid End, long State);
 }

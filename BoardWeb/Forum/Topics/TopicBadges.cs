@@ -12,8 +12,8 @@ public static class TopicBadges
             yield return T["Badge.Private"];
         if (Audiences.BadgeOf(topic.Audience > channel ? topic.Audience : channel) is { } audience)
             yield return audience;
-        if (topic.Drawing is { } drawing)
-            yield return drawing.IsCanvas ? T["Drawing.BadgeCanvas"] : T["Drawing.BadgeWhiteboard"];
+        if (topic.Kind?.BadgeOf(topic) is { } kind)
+            yield return kind;
         if (topic.IsPinned)
             yield return T["BadgePinned"];
         if (topic.IsLocked)

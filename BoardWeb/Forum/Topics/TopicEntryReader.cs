@@ -1,29 +1,34 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Forum.Topics;
 
 /// <summary>The result of <see cref="TopicEntryReader"/>.</summary>
 /// <param name="Duplicates">Later topics with the request key of one of <paramref name="Topics"/>.</param>
-internal sealed record TopicEntries(List<TopicEntry> Topics, List<Guid> Duplicates)
+/// <param name="Audiences">They are read last and set first, so that a topic in a new private channel is never public.</param>
+internal sealed record TopicEntries(List<TopicEntry> Topics, List<Guid> Duplicates, Dictionary<Guid, ChannelAudience> Audiences)
 {
-    /// <param name="replaceLatest">As in <see cref="TopicTable.Set"/>.</param>
-    public void AddTo(TopicTable table, bool replaceLatest)
+    /// <summary>Replaces the topics that were asked for. Returns those that can have changed.</summary>
+    public List<Guid> Replace(IEnumerable<Guid> asked, TopicTable table)
     {
-        foreach (var topic in Topics)
-            table.Set(topic, replaceLatest);
-        foreach (var duplicate in Duplicates)
-            table.MarkDuplicate(duplicate);
+        List<Guid> gone = [.. asked.Except(Topics.Select(t => t.Id)).Where(table.Contains)];
+        table.SetAudiences(Audiences);
+        Topics.ForEach(table.Set);
+        Duplicates.ForEach(table.MarkDuplicate);
+        gone.ForEach(table.Remove);
+        return [.. Topics.Select(t => t.Id), .. Duplicates, .. gone];
     }
 }
 
 /// <summary>Reads the current state of topics for a <see cref="TopicTable"/>. Topics that have not arrived are left out.</summary>
-internal sealed class TopicEntryReader(BoardDatabase database)
+internal sealed class TopicEntryReader(ChangeFeed feed)
 {
     /// <summary>The decisions that a <see cref="TopicEntry"/> depends on.</summary>
     public static readonly string[] Properties =
@@ -41,6 +46,25 @@ internal sealed class TopicEntryReader(BoardDatabase database)
     /// <summary>All topics from <paramref name="first"/> to <paramref name="last"/>. This is faster than a list of their ids.</summary>
     public TopicEntries Between(DbConnection connection, Guid first, Guid last) =>
         Read(connection, "BETWEEN @first AND @last", new(new { first = Ids.Bytes(first), last = Ids.Bytes(last) }));
+
+    /// <summary>The audiences of the channels that not everybody can see.</summary>
+    public static Dictionary<Guid, ChannelAudience> ReadAudiences(DbConnection connection) =>
+        connection
+            .Query<(byte[] Channel, string Property, string Value)>(
+                $"""
+                SELECT d.subject_id, d.property, d.value FROM decision d
+                WHERE (d.property = '{DecisionProperty.ChannelAudience}' OR d.property LIKE '{NamedPeople.Prefix}%') AND d.value <> ''
+                  AND {Folding.IsLatest("decision", "d", "subject_id", "property")}
+                """
+            )
+            .GroupBy(d => Ids.Of(d.Channel))
+            .ToDictionary(
+                g => g.Key,
+                g => new ChannelAudience(
+                    Audiences.Of(g.FirstOrDefault(d => !NamedPeople.IsProperty(d.Property)).Value),
+                    NamedPeople.Of(g.Where(d => NamedPeople.IsProperty(d.Property)).Select(d => d.Value))
+                )
+            );
 
     /// <param name="isWanted">The SQL that follows the id of a topic in a condition.</param>
     private TopicEntries Read(DbConnection connection, string isWanted, DynamicParameters parameters)
@@ -102,7 +126,7 @@ internal sealed class TopicEntryReader(BoardDatabase database)
             )
             .Select(Ids.Of)
             .ToList();
-        return new(found, duplicates);
+        return new(found, duplicates, ReadAudiences(connection));
 
         bool Is(Guid topic, string property) => decided.GetValueOrDefault((topic, property)) == DecisionProperty.Yes;
     }
@@ -110,7 +134,7 @@ internal sealed class TopicEntryReader(BoardDatabase database)
     /// <summary>The accounts that take part in these private conversations.</summary>
     private ILookup<Guid, Guid> Participants(DbConnection connection, IReadOnlyCollection<byte[]> topics) =>
         (
-            topics.Count == 0 || !database.HasPrivatePlaces(connection)
+            topics.Count == 0 || !feed.Has(CoreTables.Participant)
                 ? []
                 : connection.Query<(byte[] Topic, byte[] Account)>(
                     $"""

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
@@ -46,6 +47,9 @@ public sealed record TopicView(
     /// <summary>Its whiteboard or canvas; null if it has none.</summary>
     public DrawingFormat? Drawing => DrawingFormat.Parse(State.Text(DecisionProperty.Drawing));
 
+    /// <summary>Null if it has only posts.</summary>
+    public ITopicKind? Kind { get; init; }
+
     /// <summary>The address of its page.</summary>
     public string Address => TopicAddress.Of(Id, Title);
 
@@ -58,12 +62,13 @@ public sealed record TopicView(
 /// Reads topics. If two topics have the same request key, because a request was repeated during a partition, only the earlier one is valid.
 /// </summary>
 public sealed class TopicReader(
+    IEnumerable<ITopicKind> kinds,
     BoardDatabase database,
     TopicDirectory directory,
     ReadAccess access,
     DecisionReader decisions,
     Uuid7 ids,
-    TimeProvider time
+    ChangeFeed feed
 )
 {
     public const int PageSize = 50;
@@ -81,14 +86,12 @@ public sealed class TopicReader(
 
     private const string Tables = "FROM topic t LEFT JOIN account a ON a.id = t.author_id";
 
-    /// <summary>How long a topic is served from memory. 10 s, because repairs can copy older decisions to this node, which change no
-    /// version.</summary>
-    private static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(10);
+    private readonly Cache<TopicPlace, TopicView> _listed = new(MaxKnown, feed.Versions, (place, _) =>
+        directory.StateVersionOf(place.Topic)
+    );
 
-    /// <summary>Topics as they were at a version of <see cref="TopicTable.StateVersionOf"/>.</summary>
-    private readonly BoundedCache<Guid, TopicView> _known = new(MaxKnown, time);
-
-    private readonly SharedWork<SequenceKey<(Guid Topic, Guid Latest, long Version)>, List<TopicView>> _reading = new();
+    /// <summary>These stay valid when replies arrive.</summary>
+    private readonly Cache<Guid, TopicView?> _toWrite = new(MaxKnown, feed.Versions, (id, _) => directory.StateVersionOf(id));
 
     /// <summary>
     /// The topics of a channel that the user can see, latest activity first. <paramref name="before"/> is the <see
@@ -126,46 +129,12 @@ public sealed class TopicReader(
     /// <summary>
     /// The topics in the order of the list. They use the newest post from the list, because that is the cursor of the page.
     /// </summary>
-    private async Task<List<TopicView>> ViewsAsync(
-        Func<TopicTable, List<TopicPlace>> list,
-        ClaimsPrincipal user,
-        CancellationToken cancel
-    ) => await ViewsAsync(await directory.CurrentAsync(cancel), list, user, cancel);
-
-    private async Task<List<TopicView>> ViewsAsync(
-        TopicTable table,
-        Func<TopicTable, List<TopicPlace>> list,
-        ClaimsPrincipal user,
-        CancellationToken cancel
-    )
+    private async Task<List<TopicView>> ViewsAsync(Func<TopicTable, List<TopicPlace>> list, ClaimsPrincipal user, CancellationToken cancel)
     {
-        var places = list(table);
-        // The versions are read first. So a change during the query makes the result outdated, never the other way round.
-        var versions = places.ToDictionary(p => p.Topic, p => table.StateVersionOf(p.Topic));
-        var views = new Dictionary<Guid, TopicView>();
-        foreach (var place in places)
-            if (
-                _known.Find(place.Topic, versions[place.Topic]) is { } known
-                && known.Age < CacheDuration
-                && known.Value.LastPost == place.Latest
-            )
-                views[place.Topic] = known.Value;
-        var missing = places.Where(p => !views.ContainsKey(p.Topic)).ToDictionary(p => p.Topic, p => p.Latest);
-        if (missing.Count > 0)
-            foreach (var view in await ReadAsync(missing, versions, cancel))
-            {
-                views[view.Id] = view;
-                _known.Put(view.Id, view, versions[view.Id]);
-            }
-        return [.. places.Select(p => views.GetValueOrDefault(p.Topic)).OfType<TopicView>().Where(v => IsSeenBy(v, user))];
+        var places = list(await directory.CurrentAsync(cancel));
+        var views = await _listed.GetAllAsync(places, missing => database.ReadAsync(c => Views(c, missing)), cancel);
+        return [.. places.Select(p => views.GetValueOrDefault(p)).OfType<TopicView>().Where(v => IsSeenBy(v, user))];
     }
-
-    private Task<List<TopicView>> ReadAsync(Dictionary<Guid, Guid> latest, Dictionary<Guid, long> versions, CancellationToken cancel) =>
-        _reading.RunAsync(
-            new([.. latest.Select(t => (t.Key, t.Value, versions[t.Key]))]),
-            () => database.ReadAsync(c => Views(c, latest)),
-            cancel
-        );
 
     /// <summary>Hidden topics are visible to moderators only; topics that are held for review also to their authors.</summary>
     private static bool IsSeenBy(TopicView topic, ClaimsPrincipal user) =>
@@ -178,10 +147,7 @@ public sealed class TopicReader(
     public async Task<TopicView?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel)
     {
         // Duplicates and topics without posts are in no list.
-        if (
-            await directory.OfPageAsync(cancel) is { } table
-            && await ViewsAsync(table, t => t.Places([id], Viewer.Of(user)), user, cancel) is [var listed]
-        )
+        if (feed.IsInPage && await FindAsync([id], user, cancel) is [var listed])
             return listed;
         return await FindAsync(id, cancel) is { } topic && IsSeenBy(topic, user) && await access.MaySeeAsync(topic.Id, user, cancel)
             ? topic
@@ -195,12 +161,10 @@ public sealed class TopicReader(
     public async Task<TopicView?> FindToWriteAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel)
     {
         var table = await directory.DecidedAsync(cancel);
-        if (!table.IsSeenBy(Viewer.Of(user), id))
+        if (table.Places([id], Viewer.Of(user)) is not [var place])
             return await FindAsync(id, user, cancel);
-        return _known.Find(id, table.StateVersionOf(id)) is { } known && known.Age < CacheDuration && IsSeenBy(known.Value, user)
-            ? known.Value
-            : (await ViewsAsync(table, t => t.Places([id], Viewer.Of(user)), user, cancel)).FirstOrDefault()
-                ?? await FindAsync(id, user, cancel);
+        var topic = await _toWrite.GetAsync(id, () => database.ReadAsync(c => Views(c, [place]).GetValueOrDefault(place)), cancel);
+        return topic is not null && IsSeenBy(topic, user) ? topic : null;
     }
 
     /// <summary>The topics with these ids that exist on this node and that the user can see.</summary>
@@ -248,13 +212,12 @@ public sealed class TopicReader(
             cancel
         );
 
-    /// <param name="latest">The newest post of each topic.</param>
-    private List<TopicView> Views(DbConnection connection, Dictionary<Guid, Guid> latest) =>
-        Views(
-            connection,
-            connection.Query($"SELECT {Columns} {Tables} WHERE t.id IN @ids", new { ids = latest.Keys.Select(Ids.Bytes) }),
-            id => latest[id]
-        );
+    private Dictionary<TopicPlace, TopicView> Views(DbConnection connection, List<TopicPlace> places)
+    {
+        var latest = places.ToDictionary(p => p.Topic, p => p.Latest);
+        var rows = connection.Query($"SELECT {Columns} {Tables} WHERE t.id IN @ids", new { ids = latest.Keys.Select(Ids.Bytes) });
+        return Views(connection, rows, id => latest[id]).ToDictionary(view => new TopicPlace(view.Id, view.LastPost));
+    }
 
     private List<TopicView> Views(DbConnection connection, IEnumerable<dynamic> found, Func<Guid, Guid> latest)
     {
@@ -277,7 +240,7 @@ public sealed class TopicReader(
         return [.. rows.Select(r => View(r.Row, r.Id, latest(r.Id), authors, states))];
     }
 
-    private static TopicView View(
+    private TopicView View(
         dynamic row,
         Guid id,
         Guid latest,
@@ -298,7 +261,10 @@ public sealed class TopicReader(
             latest,
             authors.GetValueOrDefault(latest, author),
             state
-        );
+        )
+        {
+            Kind = kinds.FirstOrDefault(kind => state[kind.Property] is not null),
+        };
     }
 
     private static string Name(string? name, byte[] id, long shared) => AccountName.DisplayName(name, Ids.Of(id), shared != 0);

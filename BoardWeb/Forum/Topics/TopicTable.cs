@@ -33,9 +33,6 @@ public readonly record struct TopicPlace(Guid Topic, Guid Latest);
 /// </summary>
 public sealed class TopicTable
 {
-    /// <summary>The last version of any topic in any table. So a table never repeats a version of the table that it replaces.</summary>
-    private static long _lastVersion;
-
     private static readonly Comparer<TopicPlace> NewestFirst = Comparer<TopicPlace>.Create(
         (a, b) => b.Latest.CompareTo(a.Latest) is not 0 and var order ? order : b.Topic.CompareTo(a.Topic)
     );
@@ -45,7 +42,6 @@ public sealed class TopicTable
     private readonly Lock _gate = new();
     private readonly Dictionary<Guid, TopicEntry> _topics = [];
     private readonly Dictionary<Guid, Lists> _channels = [];
-    private readonly Dictionary<Guid, (long Topic, long State)> _versions = [];
 
     /// <summary>The private conversations by participant. They are in no other list.</summary>
     private readonly Dictionary<Guid, SortedSet<TopicPlace>> _conversations = [];
@@ -59,8 +55,6 @@ public sealed class TopicTable
     /// <summary>The pinned topics of all channels.</summary>
     private readonly SortedSet<TopicPlace> _pinned = new(NewestFirst);
 
-    private long _decisions = NextVersion();
-
     public int Count
     {
         get
@@ -70,19 +64,10 @@ public sealed class TopicTable
         }
     }
 
-    /// <summary>The number of channels that have or had a topic. It never decreases.</summary>
-    public int ChannelCount
-    {
-        get
-        {
-            lock (_gate)
-                return _channels.Count;
-        }
-    }
+    // SHIM
+    public long Decisions => System.Diagnostics.Stopwatch.GetTimestamp();
 
-    /// <summary>A number that changes with each decision of moderators and administrators, also about channels, people and the
-    /// board.</summary>
-    public long Decisions => Interlocked.Read(ref _decisions);
+    public long VersionOf(Guid topic) => Decisions;
 
     public bool Contains(Guid topic)
     {
@@ -90,49 +75,19 @@ public sealed class TopicTable
             return _topics.ContainsKey(topic);
     }
 
-    /// <summary>Adds or updates a topic. A newer post that is already known stays the newest one.</summary>
-    /// <param name="replaceLatest">Use the newest post from <paramref name="topic"/> in any case, because the known one may not be public
-    /// any more.</param>
-    public void Set(TopicEntry topic, bool replaceLatest = false)
+    /// <summary>Adds or replaces a topic.</summary>
+    public void Set(TopicEntry topic)
     {
         lock (_gate)
-        {
-            var known = _topics.GetValueOrDefault(topic.Id);
-            Replace(
-                known,
-                !replaceLatest && known?.Latest is { } seen && (topic.Latest is not { } latest || seen.CompareTo(latest) > 0)
-                    ? topic with
-                    {
-                        Latest = seen,
-                    }
-                    : topic
-            );
-            _versions[topic.Id] = NewState();
-        }
+            Replace(_topics.GetValueOrDefault(topic.Id), topic);
     }
 
-    /// <summary>Updates the newest post of a topic. Returns false if the topic is unknown.</summary>
-    public bool AddPost(Guid topic, Guid post)
+    /// <summary>Updates the newest post of a known topic.</summary>
+    public void AddPost(Guid topic, Guid post)
     {
         lock (_gate)
-        {
-            if (!_topics.TryGetValue(topic, out var known))
-                return false;
-            if (known.Latest is not { } latest || post.CompareTo(latest) > 0)
+            if (_topics.TryGetValue(topic, out var known) && post > known.Latest.GetValueOrDefault())
                 Replace(known, known with { Latest = post });
-            _versions[topic] = _versions[topic] with { Topic = NextVersion() };
-            return true;
-        }
-    }
-
-    /// <summary>A post of the topic was changed, for example edited.</summary>
-    public void Touch(Guid topic)
-    {
-        lock (_gate)
-        {
-            if (_versions.TryGetValue(topic, out var known))
-                _versions[topic] = known with { Topic = NextVersion() };
-        }
     }
 
     /// <summary>Removes a topic whose row is gone.</summary>
@@ -144,7 +99,6 @@ public sealed class TopicTable
                 return;
             Replace(known, known with { Latest = null });
             _topics.Remove(topic);
-            _versions.Remove(topic);
         }
     }
 
@@ -155,42 +109,12 @@ public sealed class TopicTable
             return [.. _topics.Keys];
     }
 
-    /// <summary>Changes the versions of all topics, and <see cref="Decisions"/>.</summary>
-    public void TouchAll()
-    {
-        lock (_gate)
-            foreach (var topic in _topics.Keys)
-                _versions[topic] = NewState();
-        AddDecision();
-    }
-
-    /// <summary>Changes <see cref="Decisions"/>.</summary>
-    public void AddDecision() => Interlocked.Exchange(ref _decisions, NextVersion());
-
-    /// <summary>A number that changes with each change of the topic or its posts. Zero for an unknown topic.</summary>
-    public long VersionOf(Guid topic)
-    {
-        lock (_gate)
-            return _versions.GetValueOrDefault(topic).Topic;
-    }
-
-    /// <summary>As <see cref="VersionOf"/>, but posts and their changes do not count, only decisions about the topic.</summary>
-    public long StateVersionOf(Guid topic)
-    {
-        lock (_gate)
-            return _versions.GetValueOrDefault(topic).State;
-    }
-
     /// <summary>Marks a topic as a duplicate of an earlier one.</summary>
     public void MarkDuplicate(Guid topic)
     {
         lock (_gate)
-        {
-            if (!_topics.TryGetValue(topic, out var known))
-                return;
-            Replace(known, known with { IsDuplicate = true });
-            _versions[topic] = NewState();
-        }
+            if (_topics.TryGetValue(topic, out var known))
+                Replace(known, known with { IsDuplicate = true });
     }
 
     /// <summary>Sets who can see channels. Everybody can see those that are left out.</summary>
@@ -324,10 +248,6 @@ public sealed class TopicTable
         lock (_gate)
             return _topics.TryGetValue(topic, out var known) && IsSeenBy(viewer, known);
     }
-
-    private static long NextVersion() => Interlocked.Increment(ref _lastVersion);
-
-    private static (long, long) NewState() => (NextVersion(), NextVersion());
 
     private static TopicPlace Last => new(Guid.Empty, Guid.Empty);
 

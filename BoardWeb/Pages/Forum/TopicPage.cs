@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -40,7 +41,7 @@ public sealed record TopicPage(
 
 /// <summary>Reads everything that the page of a topic shows.</summary>
 public sealed class TopicPageReader(
-    TopicDirectory directory,
+    ChangeFeed feed,
     ChannelReader channels,
     PostReader posts,
     PostPages pages,
@@ -63,7 +64,7 @@ public sealed class TopicPageReader(
     {
         var channel = await channels.FindAsync(topic.Channel, user, cancel);
         var readsOnly = Identity.ReadOnlyReason(user);
-        var seen = await directory.SeenAsync(cancel);
+        var seen = feed.Seen;
         var me = Identity.AccountOf(user);
         var page = await pages.ReadAsync(topic.Id, from, key, user, cancel);
         var level = me is null ? null : (await unread.StateAsync(me.Value, topic, cancel)).Level;
@@ -74,7 +75,7 @@ public sealed class TopicPageReader(
             channel,
             page,
             page.HasEarlier || page.HasLater
-                ? await positions.OfAsync(topic.Id, topic.LastPost, cancel)
+                ? await positions.OfAsync(topic.Id, cancel)
                 : new([.. page.Posts.Where(p => !p.IsHeld).Select(p => p.Id)]),
             some,
             seen,
@@ -90,7 +91,7 @@ public sealed class TopicPageReader(
 
     /// <summary>The post with this number, or the nearest one; null if the topic has too many posts.</summary>
     public async Task<Guid?> FindAsync(TopicView topic, int number, CancellationToken cancel) =>
-        await positions.OfAsync(topic.Id, topic.LastPost, cancel) is { Count: > 0 } all ? all[number] : null;
+        await positions.OfAsync(topic.Id, cancel) is { Count: > 0 } all ? all[number] : null;
 
     /// <summary>Why this user cannot reply to the topic; null if they can.</summary>
     public async Task<string?> FindWhyClosedAsync(TopicView topic, ClaimsPrincipal user, CancellationToken cancel) =>

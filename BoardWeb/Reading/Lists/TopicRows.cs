@@ -9,13 +9,7 @@ namespace Connect.BoardWeb.Reading.Lists;
 /// <summary>A topic in a list.</summary>
 /// <param name="Channel">Null if it has not arrived on this node yet.</param>
 /// <param name="Unread">Null for guests, and if there are no unread posts.</param>
-public sealed record TopicRow(TopicView Topic, ChannelView? Channel, TopicActivity Activity, UnreadPosts? Unread)
-{
-    /// <summary>True if both have the same values.</summary>
-    public bool LooksLike(TopicRow other) =>
-        other with { Activity = other.Activity with { Participants = Activity.Participants } } == this
-        && Activity.Participants.SequenceEqual(other.Activity.Participants);
-}
+public sealed record TopicRow(TopicView Topic, ChannelView? Channel, TopicActivity Activity, UnreadPosts? Unread);
 
 /// <summary>Adds to topics what lists show about them.</summary>
 public sealed class TopicRows(ChannelReader channels, TopicActivityReader activity, Unread unread)

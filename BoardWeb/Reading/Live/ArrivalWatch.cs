@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Threading.Channels;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -15,27 +16,25 @@ namespace Connect.BoardWeb.Reading.Live;
 /// <param name="Arrived">The post.</param>
 public sealed record Arrival(ArrivedPost Arrived, Watermarks Seen);
 
-/// <summary>
-/// Finds new and changed posts on this node's server, from all nodes, and sends them to the subscribers of their topics. One query serves
-/// all subscribers; without subscribers it does not run. <para>The query reads the highest id of each origin, which is fast on a board of
-/// any size. It does not use the replication position, because both engines can report a position before its rows are visible. Origins are
-/// checked separately, because posts from another side of a partition arrive with older ids.</para>
-/// </summary>
-public sealed class ArrivalWatch : BackgroundService
+/// <summary>Sends the posts that the feed reports as new or changed to the subscribers of their topics. One query serves all subscribers.
+/// It runs beside the feed, so that pages do not wait for streams.</summary>
+public sealed class ArrivalWatch(
+    ChangeFeed feed,
+    FeedPace pace,
+    PostReader posts,
+    TopicRenewal renewal,
+    BoardMetrics metrics,
+    ILogger<ArrivalWatch> log
+) : BackgroundService, IProjection
 {
     /// <summary>Stands for all topics in a subscription.</summary>
     public static readonly Guid AllTopics = Guid.Empty;
 
-    /// <summary>The time between two polls. 25 ms.</summary>
-    public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
-
-    /// <summary>The time after a failed poll. 250 ms.</summary>
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
 
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(1);
-
-    /// <summary>The maximum number of changes from one origin in a poll. The next poll continues.</summary>
-    private const int MaxPerPoll = 500;
+    /// <summary>The maximum number of changes in one query, and of those that wait for it. With more, pages reload.</summary>
+    private const int ReadAtOnce = 500,
+        MaxQueued = 20_000;
 
     /// <summary>The maximum number of live streams on this node: 5,000 of its own, and as many of a node that has failed.</summary>
     public const int MaxSubscribers = 10_000;
@@ -43,43 +42,19 @@ public sealed class ArrivalWatch : BackgroundService
     /// <summary>After a repair, the open pages of this node load themselves again at this rate.</summary>
     private const int RefreshesPerSecond = 100;
 
-    private readonly BoardDatabase _database;
-    private readonly PostReader _posts;
-    private readonly TopicDirectory _directory;
-    private readonly BoardMetrics _metrics;
-    private readonly ILogger<ArrivalWatch> _log;
-    private readonly SemaphoreSlim _wake = new(0, 1);
+    private readonly Channel<(RowChange Row, Watermarks Seen)> _queue = Channel.CreateBounded<(RowChange, Watermarks)>(MaxQueued);
     private readonly Lock _gate = new();
     private readonly Dictionary<Guid, HashSet<Subscription>> _topics = [];
     private int _subscribers;
-    private TaskCompletionSource<Watermarks> _started = NewStart();
-    private volatile Watermarks? _marks;
 
-    public ArrivalWatch(
-        BoardDatabase database,
-        PostReader posts,
-        TopicDirectory directory,
-        TopicRenewal renewal,
-        WriteBatcher writes,
-        BoardMetrics metrics,
-        ILogger<ArrivalWatch> log
-    )
-    {
-        (_database, _posts, _directory, _metrics, _log) = (database, posts, directory, metrics, log);
-        writes.Committed += Wake; // posts of this node are sent immediately
-        renewal.Renewed += OutdateAll;
-    }
-
-    /// <summary>
-    /// Subscribes to a topic, or to <see cref="AllTopics"/>. It returns when polling has started, so that no post is missed between a
-    /// database query afterwards and the first event.
-    /// </summary>
+    /// <summary>Subscribes to a topic, or to <see cref="AllTopics"/>. No post is missed between a query afterwards and the first
+    /// event.</summary>
     /// <exception cref="DatabaseUnavailableException">There are too many live streams on this node, or its database server does not
     /// answer.</exception>
     public async Task<Subscription> SubscribeAsync(Guid topic, CancellationToken cancel)
     {
-        var subscription = new Subscription(this, topic);
-        Task<Watermarks> started;
+        // While others are subscribed, the feed is current anyway.
+        await (_subscribers == 0 ? feed.LatestAsync(cancel) : feed.RecentAsync(cancel));
         lock (_gate)
         {
             if (_subscribers >= MaxSubscribers)
@@ -87,146 +62,75 @@ public sealed class ArrivalWatch : BackgroundService
                     $"This server has reached its limit of {MaxSubscribers} live connections. Try again in a few seconds."
                 );
             _subscribers++;
+            metrics.Subscribers.Inc();
             if (!_topics.TryGetValue(topic, out var others))
                 _topics[topic] = others = [];
+            var subscription = new Subscription(this, topic) { Begin = feed.Seen, Hurry = pace.Hurry() };
             others.Add(subscription);
-            started = _started.Task;
-        }
-        _metrics.Subscribers.Inc();
-        // Only if polling is paused. Otherwise each new stream would cause a query.
-        if (!started.IsCompleted)
-            Wake();
-        try
-        {
-            var begin = await started.WaitAsync(BoardDatabase.PageDeadline, cancel);
-            subscription.Begin = _marks ?? begin;
             return subscription;
         }
-        catch (Exception e)
-        {
-            subscription.Dispose();
-            if (e is TimeoutException)
-                throw new DatabaseUnavailableException($"{_database.Server} does not answer.", e);
-            throw;
-        }
     }
+
+    public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
+    {
+        var (seen, shown) = (feed.Seen, changes.Where(c => ChangedPosts.PostOf(c) is not null));
+        if (_subscribers > 0 && !shown.All(c => _queue.Writer.TryWrite((c, seen = seen.WithPast(c.Origin, c.Id)))))
+            OutdateAll();
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Pages load themselves again only when the topics have been read (<see cref="TopicRenewal.Renewed"/>).</summary>
+    public Task ResetAsync(CancellationToken cancel) => Task.CompletedTask;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        try
+        renewal.Renewed += OutdateAll;
+        var changes = new List<(RowChange Row, Watermarks Seen)>();
+        while (changes.Count > 0 || await _queue.Reader.WaitToReadAsync(stoppingToken))
         {
-            while (true)
+            while (changes.Count < ReadAtOnce && _queue.Reader.TryRead(out var change))
+                changes.Add(change);
+            try
             {
-                if (Rest())
-                {
-                    await _wake.WaitAsync(stoppingToken);
-                    continue;
-                }
-                var pace = await PollAsync(stoppingToken) ? PollInterval : RetryInterval;
-                await _wake.WaitAsync(pace, stoppingToken);
+                await SendAsync(changes, stoppingToken);
             }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // The streams end too, because they use the same cancellation.
-        }
-    }
-
-    /// <summary>
-    /// True if there are no subscribers. Then it resets the watermarks, because the next subscriber starts with the current state.
-    /// </summary>
-    private bool Rest()
-    {
-        lock (_gate)
-        {
-            if (_subscribers > 0)
-                return false;
-            _marks = null;
-            if (_started.Task.IsCompleted)
-                _started = NewStart();
-            return true;
-        }
-    }
-
-    private async Task<bool> PollAsync(CancellationToken cancel)
-    {
-        try
-        {
-            var before = _marks;
-            var (after, posts) = await _database.Watch.RunAsync(c => Look(c, before), Deadline, cancel);
-            // So that streams know who can see these posts.
-            if (posts.Count > 0)
-                await _directory.CurrentAsync(cancel);
-            var seen = before ?? after;
-            foreach (var arrived in posts)
+            catch (Exception e) when (e is DatabaseUnavailableException or DbException or OperationCanceledException)
             {
-                seen = seen.With(arrived.Origin, arrived.Id);
-                _metrics.Arrivals.Inc();
-                _metrics.ArrivalDelay.Observe(Math.Max(0, (DateTimeOffset.UtcNow - Uuid7.TimeOf(arrived.Id)).TotalSeconds));
-                var arrival = new Arrival(arrived, seen);
-                foreach (var subscription in SubscribersOf(arrived.Post.Topic))
-                    subscription.Push(arrival, _metrics);
+                await Task.Delay(RetryInterval, stoppingToken);
+                continue;
             }
-            _marks = after;
-            _started.TrySetResult(after);
-            return true;
-        }
-        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
-        {
-            _log.LogDebug("New posts cannot be read: {Reason}", e.Message);
-            return false;
-        }
-        catch (Exception e) when (e is not OperationCanceledException || !cancel.IsCancellationRequested)
-        {
-            // Skip these changes after an unexpected error, because it would probably repeat. Subscribers are told to reload the page.
-            _log.LogError(e, "New posts are skipped after an unexpected error");
-            _marks = null;
-            lock (_gate)
-                foreach (var subscription in _topics.Values.SelectMany(t => t))
-                    subscription.Miss();
-            return false;
+            catch (Exception e)
+            {
+                log.LogError(e, "New posts are skipped after an unexpected error");
+                OutdateAll();
+            }
+            changes.Clear();
         }
     }
 
-    private (Watermarks, List<ArrivedPost>) Look(DbConnection connection, Watermarks? before)
+    private async Task SendAsync(List<(RowChange Row, Watermarks Seen)> changes, CancellationToken cancel)
     {
-        var now = Read(connection);
-        if (before is null)
-            return (now, []);
-        var (marks, posts) = (before, new List<ArrivedPost>());
-        foreach (var (origin, id) in now.Origins.Where(o => o.Value.CompareTo(before[o.Key]) > 0))
+        var found = await posts.UncheckedAsync([.. changes.Select(c => ChangedPosts.PostOf(c.Row)!.Value).Distinct()], cancel);
+        // A post can have been edited since the step, after its topic was closed. Streams must know who can see it now.
+        var isEdited = found.Values.Any(post => post.Version != post.Id);
+        await (isEdited ? feed.LatestAsync(cancel) : feed.InTurnAsync(() => Task.CompletedTask, cancel));
+        foreach (var (row, seen) in changes)
         {
-            posts.AddRange(_posts.Arrived(connection, origin, before[origin], MaxPerPoll, out var full, out var last));
-            // Everything up to the highest id has been read, unless there are more changes than one poll returns.
-            marks = marks.With(origin, full || last.CompareTo(id) > 0 ? last : id);
+            if (!found.TryGetValue(ChangedPosts.PostOf(row)!.Value, out var post))
+                continue;
+            metrics.Arrivals.Inc();
+            metrics.ArrivalDelay.Observe(Math.Max(0, (DateTimeOffset.UtcNow - Uuid7.TimeOf(row.Id)).TotalSeconds));
+            var arrival = new Arrival(new(row.Origin, row.Id, post), seen);
+            foreach (var subscription in SubscribersOf(post.Topic))
+                subscription.Push(arrival, metrics);
         }
-        return (marks, posts);
     }
-
-    /// <summary>
-    /// The current watermarks. Read them before the posts of a page, so that no post is missed in between. Decisions are included because
-    /// an approval makes a post visible.
-    /// </summary>
-    public static Watermarks Read(DbConnection connection) =>
-        Watermarks.Newest(connection, "post", "post_revision", "reaction", "decision");
 
     private void OutdateAll()
     {
         lock (_gate)
             foreach (var subscription in _topics.Values.SelectMany(t => t))
                 subscription.Outdate($"repaired {_subscribers * 1000 / RefreshesPerSecond}");
-    }
-
-    private void Wake()
-    {
-        if (Volatile.Read(ref _subscribers) > 0)
-            _wake.Wake();
-    }
-
-    public override void Dispose()
-    {
-        _wake.Dispose();
-        base.Dispose();
     }
 
     private Subscription[] SubscribersOf(Guid topic)
@@ -245,10 +149,9 @@ public sealed class ArrivalWatch : BackgroundService
                 _topics.Remove(subscription.TopicId);
             _subscribers--;
         }
-        _metrics.Subscribers.Dec();
+        metrics.Subscribers.Dec();
+        subscription.Hurry.Dispose();
     }
-
-    private static TaskCompletionSource<Watermarks> NewStart() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>
     /// The live stream of one reader. If a reader is too slow, the oldest events are dropped, and the reader is told to reload the page.
@@ -282,7 +185,10 @@ public sealed class ArrivalWatch : BackgroundService
         public Guid TopicId { get; }
 
         /// <summary>The watermarks at the start of the subscription.</summary>
-        public Watermarks Begin { get; internal set; } = Watermarks.None;
+        public required Watermarks Begin { get; init; }
+
+        /// <summary>The lease of <see cref="FeedPace.Hurry"/>.</summary>
+        public required IDisposable Hurry { get; init; }
 
         public ChannelReader<Arrival> Arrivals => _channel.Reader;
 
@@ -298,9 +204,6 @@ public sealed class ArrivalWatch : BackgroundService
             Volatile.Write(ref _outdated, reason);
             Outdated?.Invoke();
         }
-
-        /// <summary>Counts an event that could not be sent.</summary>
-        internal void Miss() => Interlocked.Increment(ref _dropped);
 
         internal void Push(Arrival arrival, BoardMetrics metrics)
         {

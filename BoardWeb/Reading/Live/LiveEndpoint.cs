@@ -70,9 +70,9 @@ public static class LiveEndpoint
 
         async ValueTask<ClaimsPrincipal?> ReaderAsync()
         {
-            // From memory, because it runs for every event. ArrivalWatch has updated it before the event.
+            // From memory, because it runs for every event. The feed has updated it before the event.
             var reader = guest is null ? await sessions.RefreshAsync(context.User, cancel) : Identity.Guest;
-            return directory.Known?.IsSeenBy(guest ?? Viewer.Of(reader), found.Id) == true ? reader : null;
+            return directory.Known.IsSeenBy(guest ?? Viewer.Of(reader), found.Id) ? reader : null;
         }
     }
 
@@ -100,7 +100,7 @@ public static class LiveEndpoint
         }
         foreach (var arrived in missed)
         {
-            marks = marks.With(arrived.Origin, arrived.Id);
+            marks = marks.WithPast(arrived.Origin, arrived.Id);
             if (arrived.Post.IsSeenBy(user))
                 yield return new(await html.RenderAsync(arrived.Post, null, cancel), "post") { EventId = marks.ToString() };
         }
@@ -130,9 +130,8 @@ public static class LiveEndpoint
             if (!subscription.Arrivals.TryRead(out var arrival))
                 continue;
             // Skip events that the reader already has: from the database query after the subscription, or from another node.
-            if (arrival.Arrived.Id.CompareTo(marks[arrival.Arrived.Origin]) <= 0)
+            if (arrival.Arrived.Id <= marks[arrival.Arrived.Origin] || missed.Exists(m => m.Id == arrival.Arrived.Id))
                 continue;
-            marks = marks.With(arrival.Arrived.Origin, arrival.Arrived.Id);
             if (arrival.Arrived.Post.IsSeenBy(reader))
                 yield return new(await html.RenderAsync(arrival.Arrived.Post, null, cancel), "post") { EventId = arrival.Seen.ToString() };
         }

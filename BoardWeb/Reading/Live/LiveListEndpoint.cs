@@ -5,6 +5,8 @@ using System.Runtime.CompilerServices;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Languages;
@@ -14,6 +16,7 @@ using Connect.BoardWeb.Reading.Presence;
 using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Connect.Node.Presence;
+using Connect.Node.Tables;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;
 
@@ -128,81 +131,48 @@ public static class LiveListEndpoint
 }
 
 /// <summary>Renders the events of lists with the same components as pages. Each is rendered once per language for all readers.</summary>
-public sealed class LiveListHtml(
-    TopicDirectory directory,
-    TopicReader topics,
-    TopicRows rows,
-    IServiceProvider services,
-    ILoggerFactory log,
-    TimeProvider time
-)
+public sealed class LiveListHtml(TopicDirectory directory, TopicReader topics, TopicRows rows, ComponentHtml components, Versions versions)
 {
     /// <summary>The maximum number of cached rows, about 3 KB each.</summary>
     private const int MaxRows = 1000;
 
-    private readonly BoundedCache<(Guid Topic, string Language), (long Version, Task<LiveRow?> Row)> _rows = new(MaxRows, time);
-    private readonly ConcurrentDictionary<string, (TopicPresence Here, Task<string> Html)> _here = new();
+    private readonly Cache<(Guid Topic, string Language), LiveRow?> _rows = new(MaxRows, versions, (key, _) =>
+        directory.VersionOf(key.Topic)
+    );
+    private readonly Cache<(TopicPresence Here, string Language, long Avatars), string> _here = new(Language.All.Count);
 
     /// <summary>The row of a topic without unread posts. Null if the reader cannot see the topic, if it is hidden or held for review, or if
     /// the database does not answer.</summary>
     public async Task<LiveRow?> RenderAsync(Guid topic, Viewer viewer, CancellationToken cancel)
     {
-        var key = (topic, Language.Current);
         try
         {
             var table = await directory.CurrentAsync(cancel);
             if (!table.IsOpenTo(viewer, topic) || table.ChannelOf(topic) == Conversations.Channel)
                 return null;
-            var version = table.VersionOf(topic);
-            if (_rows.Find(key) is { } known && known.Value.Version == version)
-                return await known.Value.Row;
-            // Other readers wait for the same task, so it does not end with this request.
-            var row = RenderNewAsync(topic);
-            _rows.Put(key, (version, row));
-            return await row;
+            return await _rows.GetAsync((topic, Language.Current), () => RenderNewAsync(topic), cancel);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException or OperationCanceledException)
         {
-            _rows.Forget(key);
             return null;
         }
     }
 
-    public Task<string> RenderAsync(TopicPresence here)
-    {
-        if (_here.TryGetValue(Language.Current, out var known) && known.Here.Equals(here))
-            return known.Html;
-        var html = RenderAsync<HereList>(nameof(HereList.Here), here);
-        _here[Language.Current] = (here, html);
-        return html;
-    }
+    public ValueTask<string> RenderAsync(TopicPresence here) =>
+        _here.GetAsync(
+            (here, Language.Current, versions.Of(CoreTables.Decision)),
+            () => components.RenderAsync<HereList>((nameof(HereList.Here), here)),
+            CancellationToken.None
+        );
 
     private async Task<LiveRow?> RenderNewAsync(Guid topic)
     {
         // The caller has checked who can see the topic. The row is the same for all of them.
         var found = await topics.FindAsync([topic], Identity.Staff, CancellationToken.None);
-        return found is not [{ IsHidden: false, IsHeld: false }]
-            ? null
-            : new(
-                found[0].Channel,
-                await RenderAsync<TopicRowItem>(
-                    nameof(TopicRowItem.Row),
-                    (await rows.OfAsync(found, Identity.Staff, CancellationToken.None))[0]
-                )
-            );
-    }
-
-    private async Task<string> RenderAsync<TComponent>(string parameter, object value)
-        where TComponent : IComponent
-    {
-        await using var renderer = new HtmlRenderer(services, log);
-        return await renderer.Dispatcher.InvokeAsync(async () =>
-            (
-                await renderer.RenderComponentAsync<TComponent>(
-                    ParameterView.FromDictionary(new Dictionary<string, object?> { [parameter] = value })
-                )
-            ).ToHtmlString()
-        );
+        if (found is not [{ IsHidden: false, IsHeld: false }])
+            return null;
+        var row = (await rows.OfAsync(found, Identity.Staff, CancellationToken.None))[0];
+        return new(row.Topic.Channel, await components.RenderAsync<TopicRowItem>((nameof(TopicRowItem.Row), row)));
     }
 }
 

@@ -2,28 +2,24 @@ using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
 /// <summary>
 /// The number of entries on the page for moderators: reported posts, posts that are held for review, and people who wait for approval. All
-/// moderators share one query, which runs again after a write on this node or after <see cref="CacheDuration"/>.
+/// moderators share one query.
 /// </summary>
-public sealed class ModerationCount(BoardDatabase database, WriteBatcher writes, TimeProvider time)
+public sealed class ModerationCount(BoardDatabase database, Versions versions)
 {
     /// <summary>The maximum number of counted entries of each kind, and of listed posts.</summary>
     public const int MaxCounted = 100;
-
-    /// <summary>How long the number is valid if this node writes nothing. 2 s.</summary>
-    public static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(2);
-
-    /// <summary>How long a page waits for the number. 300 ms.</summary>
-    private static readonly TimeSpan QueryTimeout = TimeSpan.FromMilliseconds(300);
 
     /// <summary>An SQL condition: the report <c>r</c> is open.</summary>
     public static readonly string IsOpenReport =
@@ -49,31 +45,13 @@ public sealed class ModerationCount(BoardDatabase database, WriteBatcher writes,
           + (SELECT COUNT(*) FROM (SELECT d.id FROM decision d WHERE {DecisionReader.IsReaderByChoice} LIMIT {MaxCounted}) c)
         """;
 
-    private volatile Known? _known;
+    private readonly Cache<int, int> _known = new(1, versions, (_, _) =>
+        versions.Of(CoreTables.Report, CoreTables.Decision, CoreTables.Post, CoreTables.PostRevision)
+    );
 
     /// <summary>Null for users who cannot moderate, and if the database does not answer quickly.</summary>
-    public async Task<int?> OfAsync(ClaimsPrincipal user, CancellationToken cancel)
-    {
-        if (!Identity.MayModerate(user))
-            return null;
-        var (known, commits) = (_known, writes.Commits);
-        if (known is null || known.Commits != commits || time.GetElapsedTime(known.Since) > CacheDuration)
-            // Others wait for the same task, so it does not end with this request.
-            _known = known = new(
-                database.ReadAsync(c => (int)c.ExecuteScalar<long>(Count), CancellationToken.None),
-                commits,
-                time.GetTimestamp()
-            );
-        try
-        {
-            return await known.Count.WaitAsync(QueryTimeout, time, cancel);
-        }
-        catch (Exception e) when (e is DatabaseUnavailableException or TimeoutException or DbException or OperationCanceledException)
-        {
-            return null; // do not delay pages because of this number
-        }
-    }
-
-    /// <param name="Commits">The number of writes of this node when the query began.</param>
-    private sealed record Known(Task<int> Count, long Commits, long Since);
+    public async Task<int?> OfAsync(ClaimsPrincipal user, CancellationToken cancel) =>
+        Identity.MayModerate(user)
+            ? await NotificationCount.QuicklyAsync(_known.GetAsync(0, () => database.ReadAsync(c => c.ExecuteScalar<int>(Count)), cancel))
+            : null;
 }

@@ -2,71 +2,63 @@ using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
 /// <summary>
 /// The number of new notifications in the page header. It is cached for each user, and left out if the database does not answer quickly.
 /// </summary>
-public sealed class NotificationCount(NotificationReader notifications, TopicDirectory directory, TimeProvider time)
+public sealed class NotificationCount(NotificationReader notifications, Versions versions)
 {
-    /// <summary>How long the number is cached. 10 s.</summary>
-    public static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(10);
+    /// <summary>The maximum number of accounts and their topics, 16 bytes each.</summary>
+    private const int MaxIds = 500_000;
 
-    /// <summary>How long it is cached if it is 0 and nothing has arrived on this node since. One minute, because imported rows have old
-    /// ids, which are not noticed.</summary>
-    private static readonly TimeSpan QuietCacheDuration = TimeSpan.FromMinutes(1);
+    /// <summary>The size of an entry without its topics, in ids.</summary>
+    private const int EntryIds = 25;
 
-    /// <summary>How long a page waits for the number, 300 ms, and how long it is left out after a failure, 2 s.</summary>
-    private static readonly TimeSpan QueryTimeout = TimeSpan.FromMilliseconds(300),
-        RetryInterval = TimeSpan.FromSeconds(2);
+    /// <summary>How long a page waits for a number. 300 ms.</summary>
+    private static readonly TimeSpan QueryTimeout = TimeSpan.FromMilliseconds(300);
 
-    private const int MaxKnown = 10_000;
-
-    /// <summary>The numbers, and what this node had received before they were counted.</summary>
-    private readonly BoundedCache<Guid, (int? Count, Watermarks? Seen)> _known = new(MaxKnown, time);
+    private readonly Cache<Viewer, (int Count, List<Guid> Topics)> _known = new(MaxIds, versions, (viewer, known) =>
+        known
+            .Topics.Select(topic => versions.Of(topic, CoreTables.Post, CoreTables.Topic))
+            .Append(versions.Of(CoreTables.Decision))
+            .Append(versions.Of(viewer.Account!.Value, CoreTables.Mention, CoreTables.Attention))
+            .Append(known.Count > 0 ? versions.Of(viewer.Account.Value, CoreTables.ReadMark) : 0)
+            .Max()
+    )
+    {
+        SizeOf = known => EntryIds + known.Topics.Count,
+    };
 
     /// <summary>Null for guests, and if the number is not available.</summary>
-    public async Task<int?> OfAsync(ClaimsPrincipal user, CancellationToken cancel)
+    public async Task<int?> OfAsync(ClaimsPrincipal user, CancellationToken cancel) =>
+        Viewer.Of(user) is { Account: not null } viewer
+            ? (await QuicklyAsync(_known.GetAsync(viewer, () => ReadAsync(user), cancel)))?.Count
+            : null;
+
+    /// <summary>Null if the number takes long or fails. No page is delayed because of it.</summary>
+    internal static async ValueTask<T?> QuicklyAsync<T>(ValueTask<T> number)
+        where T : struct
     {
-        if (Identity.AccountOf(user) is not { } account)
-            return null;
-        if (_known.Find(account, directory.Generation) is { } known && known.Age < CacheDurationOf(known.Value))
-            return known.Value.Count;
-        var (generation, seen) = (directory.Generation, directory.KnownSeen);
         try
         {
-            return Cache(account, generation, await notifications.CountAsync(user, cancel).WaitAsync(QueryTimeout, time, cancel), seen);
+            return number.IsCompleted ? await number : await number.AsTask().WaitAsync(QueryTimeout);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or TimeoutException or DbException or OperationCanceledException)
         {
-            return Cache(account, generation, null); // do not delay pages because of this number
+            return null;
         }
     }
 
-    /// <summary>Removes the number from the cache after a change on this node.</summary>
-    public void Forget(Guid account) => _known.Forget(account);
+    private async Task<(int Count, List<Guid> Topics)> ReadAsync(ClaimsPrincipal user) =>
+        (await notifications.CountAsync(user, CancellationToken.None), await notifications.TopicsAsync(user));
 
-    /// <summary>The user has read something. This can only make the number lower.</summary>
-    public void Lower(Guid account)
-    {
-        if (_known.Find(account, directory.Generation) is { Value.Count: > 0 })
-            Forget(account);
-    }
-
-    /// <summary>The user has opened the list, so there are no new notifications.</summary>
-    public void Seen(Guid account) => Cache(account, directory.Generation, 0);
-
-    private TimeSpan CacheDurationOf((int? Count, Watermarks? Seen) known) =>
-        known.Count is null ? RetryInterval
-        : known.Count == 0 && known.Seen is not null && known.Seen == directory.KnownSeen ? QuietCacheDuration
-        : CacheDuration;
-
-    private int? Cache(Guid account, long generation, int? count, Watermarks? seen = null)
-    {
-        _known.Put(account, (count, seen), generation);
-        return count;
-    }
+    // SHIM
+    public void Forget(Guid account) { }
 }

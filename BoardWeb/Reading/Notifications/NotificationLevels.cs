@@ -1,7 +1,9 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Reading.Notifications;
@@ -34,69 +36,26 @@ public static class NotificationLevel
 }
 
 /// <summary>The notification levels that users chose for topics. Each choice is a row.</summary>
-public sealed class NotificationLevels(BoardDatabase database, WriteBatcher writes, Uuid7 ids, NotificationCount counts, TimeProvider time)
+public sealed class NotificationLevels(ReaderTopics reader, WriteBatcher writes, ChangeFeed feed)
 {
-    /// <summary>How long it is remembered that a user need not start to follow a topic. One minute.</summary>
-    private static readonly TimeSpan CacheDuration = TimeSpan.FromMinutes(1);
-
     private const int MaxKnown = 10_000;
 
-    private readonly BoundedCache<(Guid Account, Guid Topic), bool> _chosen = new(MaxKnown, time);
+    /// <summary>Each post adds a read mark, so <see cref="ReaderTopics"/> alone would need a query for each post.</summary>
+    private readonly Cache<(Guid Account, Guid Topic), string> _levels = new(MaxKnown, feed.Versions, (key, _) =>
+        Math.Min(feed.Versions.Of(key.Account, CoreTables.Attention), feed.Versions.Of(key.Topic, CoreTables.Attention))
+    );
 
-    /// <summary>The levels of these topics. Topics where the user neither chose a level nor posted are left out.</summary>
-    public IReadOnlyDictionary<Guid, string> Of(DbConnection connection, Guid account, IReadOnlyCollection<Guid> topics)
-    {
-        if (topics.Count == 0)
-            return new Dictionary<Guid, string>();
-        var rows = connection
-            .Query<(byte[] Topic, string Level, byte[] Id)>(
-                """
-                SELECT topic_id, level, MAX(id)
-                FROM attention
-                WHERE account_id = @account AND topic_id IN @topics AND id <= @last
-                GROUP BY topic_id, level
-                """,
-                new
-                {
-                    account = Ids.Bytes(account),
-                    topics = topics.Select(Ids.Bytes),
-                    last = ValidId.Last,
-                }
-            )
-            .Select(r => (Topic: Ids.Of(r.Topic), r.Level, Id: Ids.Of(r.Id)))
-            .ToList();
-        // New ids must be higher than all ids that this node has read. Otherwise an older choice would win.
-        if (rows.Count > 0)
-            ids.Observe(rows.Max(r => r.Id));
-        return rows.GroupBy(r => r.Topic).ToDictionary(g => g.Key, g => NotificationLevel.Of(g.Select(r => (r.Id, r.Level))));
-    }
+    /// <summary>The level as of the feed's last step.</summary>
+    public ValueTask<string> OfAsync(Guid account, Guid topic, CancellationToken cancel) =>
+        _levels.GetAsync((account, topic), async () => (await reader.OfAsync([(account, topic)], default)).Values.Single().Level, cancel);
 
     /// <summary>Sets a level. Nothing is written if this changes nothing.</summary>
     /// <param name="level">One of <see cref="NotificationLevel.All"/>.</param>
     public async Task<WriteResult> ChooseAsync(Guid account, Guid topic, string level, CancellationToken cancel)
     {
-        if (await database.ReadAsync(c => Level(c, account, topic), cancel) == level)
+        await feed.CurrentAsync(cancel);
+        if (await OfAsync(account, topic, cancel) == level)
             return new([], topic, "", 0, true);
-        var result = await writes.WriteAsync(new(next => [new NewNotificationLevel(next(), account, topic, level)]));
-        _chosen.Forget((account, topic));
-        counts.Forget(account);
-        return result;
+        return await writes.WriteAsync(new(next => [new NewNotificationLevel(next(), account, topic, level)]));
     }
-
-    /// <summary>True if it is known that the account does not start to follow the topic when it posts.</summary>
-    internal bool HasChosen(Guid account, Guid topic) =>
-        _chosen.Find((account, topic), database.Rows.Number) is { } chosen && chosen.Age < CacheDuration;
-
-    /// <summary>True if the account starts to follow the topic when it posts.</summary>
-    internal bool Joins(DbConnection connection, Guid account, Guid topic)
-    {
-        var version = database.Rows.Number;
-        if (Level(connection, account, topic) == NotificationLevel.Normal)
-            return true;
-        _chosen.Put((account, topic), true, version);
-        return false;
-    }
-
-    private string Level(DbConnection connection, Guid account, Guid topic) =>
-        Of(connection, account, [topic]).GetValueOrDefault(topic, NotificationLevel.Normal);
 }

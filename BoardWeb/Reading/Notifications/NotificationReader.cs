@@ -29,11 +29,6 @@ public static class NotificationKind
 
     /// <summary>See <see cref="AccountNotices"/>. The topic and the post of such a notification are the empty id.</summary>
     public const string Account = "account";
-
-    /// <summary>An earlier request got the user's seat of a ride; the ride was cancelled. The topic of such a notification is the channel,
-    /// and its post is the request.</summary>
-    public const string SeatLost = "seat-lost",
-        RideCancelled = "ride-off";
 }
 
 /// <summary>A notification.</summary>
@@ -69,12 +64,15 @@ public sealed record Notification(
         this switch
         {
             { Kind: NotificationKind.Account } => AccountNotices.AddressOf(Decision!),
-            { Ride: { } ride } => $"/c/{Topic:N}/rides/{Uri.EscapeDataString(ride)}",
+            { Notice: { } notice } => notice.AddressOf(Topic, Item!),
             _ => PostAddress,
         };
 
-    /// <summary>The id of the ride that it is about; null for other kinds.</summary>
-    public string? Ride { get; init; }
+    /// <summary>Null unless a feature wrote it.</summary>
+    public NoticeKind? Notice { get; init; }
+
+    /// <summary>What a <see cref="Notice"/> is about.</summary>
+    public string? Item { get; init; }
 
     private string PostAddress =>
         Decision?.Property == DecisionProperty.PostsMoved ? $"/p/{Post}" // leads to the new place
@@ -87,8 +85,7 @@ public sealed record Notification(
         {
             NotificationKind.Reply => T["NotifiedReply", By],
             NotificationKind.Account => AccountNotices.TextOf(Decision!.Property, By),
-            NotificationKind.SeatLost => T["NotifiedSeatLost"],
-            NotificationKind.RideCancelled => T["NotifiedRideCancelled"],
+            _ when Notice is not null => Notice.Text(),
             NotificationKind.Mention => T["NotifiedMention", By],
             NotificationKind.Decision => Decision!.Reason.Length > 0 ? T["NotifiedBecause", Decided, Decision.Reason] : Decided,
             NotificationKind.Conversation => T["NotifiedConversation", By],
@@ -134,6 +131,7 @@ public sealed record NotificationPage(IReadOnlyList<Notification> Items, Guid? N
 /// they hide them. Outside of the audience of a topic, only <see cref="NewMention.Closing"/> decisions are.
 /// </summary>
 public sealed class NotificationReader(
+    IEnumerable<NoticeKind> notices,
     BoardDatabase database,
     TopicReader topics,
     PostReader posts,
@@ -175,8 +173,8 @@ public sealed class NotificationReader(
             AND e.kind NOT IN ('{NotificationKind.Decision}', '{NotificationKind.Reaction}') AND e.id < m.id))
         """;
 
-    /// <summary>It names only the ride, so it is shown also to somebody who cannot see the channel any more.</summary>
-    private const string IsAboutRide = $"m.kind IN ('{NotificationKind.SeatLost}', '{NotificationKind.RideCancelled}')";
+    /// <summary>The row has a <see cref="NoticeKind"/>.</summary>
+    private const string IsNotice = "m.kind IN @notices";
 
     /// <summary>The decision gives a topic a title. The author of a hidden topic must not learn it.</summary>
     private const string IsNewTitle =
@@ -195,10 +193,10 @@ public sealed class NotificationReader(
     /// <param name="before">A further condition, or an empty string.</param>
     private static string Addressed(string before, int limit) =>
         $"""
-            SELECT m.id, m.text_id, m.post_id, m.topic_id, m.author_id, m.kind, IF({IsAboutRide}, m.named, NULL) AS ride,
-              (m.kind = '{NotificationKind.Decision}' AND m.named = '{NewMention.Closing}' OR {IsAboutRide}) AS closing,
+            SELECT m.id, m.text_id, m.post_id, m.topic_id, m.author_id, m.kind, IF({IsNotice}, m.named, NULL) AS item,
+              (m.kind = '{NotificationKind.Decision}' AND m.named = '{NewMention.Closing}' OR {IsNotice}) AS closing,
               IF(m.kind = '{NotificationKind.Decision}', {Visible("m.topic_id")} OR NOT {IsNewTitle},
-                (({IsAboutRide} OR m.author_id <> @me AND {Exists("m.post_id")} AND {Unmuted("m.topic_id")}
+                (({IsNotice} OR m.author_id <> @me AND {Exists("m.post_id")} AND {Unmuted("m.topic_id")}
                 AND {Visible("m.topic_id")}) AND {IsOnlyOne})) AS shown,
               {IsSeen} AS seen
             FROM (
@@ -251,6 +249,12 @@ public sealed class NotificationReader(
         UNION ALL (SELECT NULL {NewOfAccount} LIMIT {MaxNew})
         """;
 
+    private static readonly string Sources = $"""
+        (SELECT topic_id FROM attention WHERE account_id = @me AND {ValidId.Is("id")} ORDER BY id DESC LIMIT {MaxFollowed})
+        UNION (SELECT topic_id FROM mention a WHERE account_id = @me AND node <> {ImportedRow.Origin} AND {ValidId.Is("id")}
+          AND NOT {IsReplaced} ORDER BY id DESC LIMIT {MaxNew})
+        """;
+
     /// <summary>True if a user has a new notification of reactions to their post. It includes later reactions.</summary>
     public static bool HasNewReactions(DbConnection connection, Guid author, Guid post) =>
         connection.ExecuteScalar<int>(
@@ -275,6 +279,10 @@ public sealed class NotificationReader(
         var maySee = await access.CheckAsync(user, cancel);
         return Math.Min(found.Count(topic => topic is null || maySee(topic.Value)), MaxNew);
     }
+
+    /// <summary>The topics whose posts can change the result of <see cref="CountAsync"/>.</summary>
+    internal Task<List<Guid>> TopicsAsync(ClaimsPrincipal user) =>
+        database.ReadAsync(c => c.Query<byte[]>(Sources, Parameters(user)).Select(Ids.Of).ToList());
 
     /// <summary>Reads a page of at most <paramref name="limit"/> notifications.</summary>
     /// <param name="user">Whose notifications.</param>
@@ -324,8 +332,14 @@ public sealed class NotificationReader(
         foreach (var found in page.Where(p => p.IsClosing || isStillOpen(p.Topic)))
         {
             var topic = visible.GetValueOrDefault(found.Topic);
-            if (found.Ride is { } ride)
-                items.Add(new(found.Id, found.Kind, found.Topic, T["ChannelTab.rides"], found.Post, null, 1, !found.Seen) { Ride = ride });
+            if (notices.FirstOrDefault(n => n.Name == found.Kind) is { } kind)
+                items.Add(
+                    new(found.Id, found.Kind, found.Topic, kind.Title(), found.Post, null, 1, !found.Seen)
+                    {
+                        Notice = kind,
+                        Item = found.Item,
+                    }
+                );
             else if (found.Kind == NotificationKind.Account)
             {
                 if (decided.TryGetValue(found.Id, out var notice))
@@ -393,7 +407,7 @@ public sealed class NotificationReader(
                     .ToDictionary(t => Ids.Of(t.Id), t => t.Title)
             );
 
-    private static (List<Candidate> Page, Guid? Next, Guid? Latest) Candidates(
+    private (List<Candidate> Page, Guid? Next, Guid? Latest) Candidates(
         DbConnection connection,
         ClaimsPrincipal user,
         Func<Guid, bool> maySee,
@@ -421,7 +435,7 @@ public sealed class NotificationReader(
                 Convert.ToBoolean(r.shown),
                 Convert.ToBoolean(r.seen),
                 Convert.ToBoolean(r.closing),
-                (string?)r.ride
+                (string?)r.item
             ))
             .Concat(
                 connection
@@ -480,8 +494,13 @@ public sealed class NotificationReader(
             .Select(p => p.Kind == NotificationKind.Topic ? p with { Post = counts[p.Id].First, Posts = counts[p.Id].Posts } : p);
     }
 
-    private static object Parameters(ClaimsPrincipal user) =>
-        new { me = Ids.Bytes(Identity.AccountOf(user)!.Value), moderator = Identity.MayModerate(user) ? 1 : 0 };
+    private object Parameters(ClaimsPrincipal user) =>
+        new
+        {
+            me = Ids.Bytes(Identity.AccountOf(user)!.Value),
+            moderator = Identity.MayModerate(user) ? 1 : 0,
+            notices = notices.Select(n => n.Name).ToList(),
+        };
 
     /// <summary>The post is not deleted and not held for review.</summary>
     /// <param name="post">The column with its id.</param>
@@ -509,6 +528,6 @@ public sealed class NotificationReader(
         bool Shown,
         bool Seen,
         bool IsClosing = false,
-        string? Ride = null
+        string? Item = null
     );
 }

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Threading.Channels;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Metrics;
 using Connect.Node.Database;
@@ -14,12 +15,11 @@ namespace Connect.BoardWeb.Reading.Notifications;
 /// sets it again.
 /// </summary>
 public sealed class ReadMarks(
-    BoardDatabase database,
+    ReaderTopics reader,
+    ChangeFeed feed,
     WriteBatcher writes,
     IWriteGate gate,
-    NotificationCount counts,
     BoardMetrics metrics,
-    TimeProvider time,
     ILogger<ReadMarks> log
 ) : BackgroundService
 {
@@ -29,30 +29,24 @@ public sealed class ReadMarks(
     /// <summary>The maximum number of rows in one write.</summary>
     private const int MaxBatch = 256;
 
-    private const int MaxKnown = 10_000;
-
     /// <summary>The time between two writes, so that fast reading of several pages needs only one row. 100 ms.</summary>
     private static readonly TimeSpan BatchPause = TimeSpan.FromMilliseconds(100);
 
-    private readonly BoundedCache<(Guid Account, Guid Subject), Guid> _known = new(MaxKnown, time);
     private readonly Channel<Mark> _queue = Channel.CreateBounded<Mark>(new BoundedChannelOptions(MaxWaiting) { SingleReader = true });
 
     /// <summary>Queues a read mark and returns immediately.</summary>
     /// <param name="subject">A topic, a channel, or the account itself for its notifications.</param>
     public void Add(Guid account, Guid subject, Guid upTo)
     {
-        if (IsKnown(new(account, subject, upTo)))
+        if (reader.HasRead(account, subject, upTo))
             return;
         if (!_queue.Writer.TryWrite(new(account, subject, upTo)))
             metrics.ReadMarksDropped.Inc();
     }
 
-    /// <summary>Call this when a read mark was saved together with something else.</summary>
-    public void OnSaved(Guid account, Guid subject, Guid upTo)
-    {
-        Remember(new(account, subject, upTo));
-        counts.Lower(account);
-    }
+    /// <summary>As <see cref="Add"/>, but waits until the mark is saved or dropped.</summary>
+    public Task AddAsync(Guid account, Guid subject, Guid upTo, CancellationToken cancel) =>
+        SaveAsync([new(account, subject, upTo)], cancel);
 
     /// <summary>Saves a read mark. <see cref="WriteResult.Existing"/> is set if the user has already read this far.</summary>
     public Task<WriteResult> MarkAsync(Guid account, Guid subject, Guid upTo, CancellationToken cancel) =>
@@ -110,56 +104,13 @@ public sealed class ReadMarks(
     /// <summary>The marks that are higher than the saved ones.</summary>
     private async Task<List<Mark>> ForwardAsync(IReadOnlyCollection<Mark> marks, CancellationToken cancel)
     {
-        var wanted = marks.Where(m => !IsKnown(m)).ToList();
-        if (wanted.Count == 0)
-            return wanted;
-        var parameters = new DynamicParameters(new { last = ValidId.Last });
-        var which = string.Join(
-            " OR ",
-            wanted.Select(
-                (mark, i) =>
-                {
-                    parameters.Add($"a{i}", Ids.Bytes(mark.Account));
-                    parameters.Add($"s{i}", Ids.Bytes(mark.Subject));
-                    return $"(account_id = @a{i} AND subject_id = @s{i})";
-                }
-            )
-        );
-        var saved = await database.ReadAsync(
-            c =>
-                c.Query<(byte[] Account, byte[] Subject, byte[] UpTo)>(
-                        $"""
-                        SELECT account_id, subject_id, MAX(up_to)
-                        FROM read_mark
-                        WHERE ({which}) AND up_to <= @last
-                        GROUP BY account_id, subject_id
-                        """,
-                        parameters
-                    )
-                    .ToList(),
-            cancel
-        );
-        foreach (var (account, subject, upTo) in saved)
-            Remember(new(Ids.Of(account), Ids.Of(subject), Ids.Of(upTo)));
-        return [.. wanted.Where(m => !IsKnown(m))];
+        await feed.CurrentAsync(cancel);
+        var saved = await reader.OfAsync(marks.Select(m => m.Key), cancel);
+        return [.. marks.Where(m => m.UpTo > saved[m.Key].Mark)];
     }
 
-    private async Task<WriteResult> WriteAsync(List<Mark> marks)
-    {
-        var result = await writes.WriteAsync(new(next => [.. marks.Select(m => new NewReadMark(next(), m.Account, m.Subject, m.UpTo))]));
-        foreach (var mark in marks)
-            OnSaved(mark.Account, mark.Subject, mark.UpTo);
-        return result;
-    }
-
-    private bool IsKnown(Mark mark) => _known.Find(mark.Key, database.Rows.Number) is { } known && known.Value.CompareTo(mark.UpTo) >= 0;
-
-    private void Remember(Mark mark)
-    {
-        // With concurrent calls the lower mark can stay in the cache. That only costs a query.
-        if (!IsKnown(mark))
-            _known.Put(mark.Key, mark.UpTo, database.Rows.Number);
-    }
+    private Task<WriteResult> WriteAsync(List<Mark> marks) =>
+        writes.WriteAsync(new(next => [.. marks.Select(m => new NewReadMark(next(), m.Account, m.Subject, m.UpTo))]));
 
     private readonly record struct Mark(Guid Account, Guid Subject, Guid UpTo)
     {

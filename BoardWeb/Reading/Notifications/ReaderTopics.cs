@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Reading.Notifications;
@@ -16,26 +18,18 @@ public readonly record struct TopicInChannel(Guid Topic, Guid Channel);
 /// <param name="Level">One of <see cref="NotificationLevel.All"/>.</param>
 public readonly record struct ReaderTopic(Guid Mark, string Level);
 
-/// <summary>
-/// How far readers have read topics, and their notification levels. What a reader has needed once stays in memory, and rows that arrive
-/// later are added to it. So most pages need no query, and still show everything that this node's server has.
-/// </summary>
-public sealed class ReaderTopics(BoardDatabase database, TopicDirectory directory, Uuid7 ids, TimeProvider time)
+/// <summary>How far readers have read topics, and their notification levels. Most pages need no query for them.</summary>
+public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, Uuid7 ids)
 {
-    /// <summary>When the entries need more memory, all are removed. 32 MiB.</summary>
-    private const int MaxBytes = 32 << 20;
+    /// <summary>The maximum number of pairs of a reader and a topic or channel, about 350 bytes each.</summary>
+    private const int MaxKnown = 100_000;
 
-    /// <summary>The approximate size of an entry with its key.</summary>
-    private const int EntryBytes = 160;
+    private static readonly Table[] Tables = [CoreTables.ReadMark, CoreTables.Attention];
 
-    /// <summary>If more rows have arrived from one origin, it is cheaper to remove all entries.</summary>
-    private const int MaxArrived = 2000;
-
-    /// <summary>After this time all entries are removed. Imported rows have old ids, which are not noticed. Ten minutes.</summary>
-    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
-
-    private readonly SharedWork<(long Origin, Guid After, Guid Newest), List<Row>> _arriving = new();
-    private volatile Table? _table;
+    /// <summary>A row about a pair changes the versions of both its parts, so the lower one is enough.</summary>
+    private readonly Cache<(Guid Account, Guid Subject), ReaderTopic> _known = new(MaxKnown, versions, (key, _) =>
+        Math.Min(feed.Versions.Of(key.Account, Tables), feed.Versions.Of(key.Subject, Tables))
+    );
 
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<IReadOnlyDictionary<TopicInChannel, ReaderTopic>> OfAsync(
@@ -44,135 +38,50 @@ public sealed class ReaderTopics(BoardDatabase database, TopicDirectory director
         CancellationToken cancel
     )
     {
-        var table = await CurrentAsync(cancel);
-        // The entries exist before the query, so they also get the rows that arrive during it.
-        var subjects = new Dictionary<Guid, ReaderSubject>();
-        foreach (var (topic, channel) in topics)
-            (subjects[topic], subjects[channel]) = (table.Entry(account, topic), table.Entry(account, channel));
-        if (subjects.Where(s => !s.Value.IsComplete).Select(s => s.Key).ToList() is { Count: > 0 } missing)
-        {
-            Add(table, await database.ReadAsync(c => Read(c, account, missing), cancel));
-            missing.ForEach(subject => subjects[subject].IsComplete = true);
-        }
-        var found = new Dictionary<TopicInChannel, ReaderTopic>(topics.Count);
-        foreach (var place in topics)
-        {
-            var (topic, channel) = (subjects[place.Topic], subjects[place.Channel]);
-            found[place] = new(new[] { account, topic.Mark, channel.Mark }.Max(), topic.Level);
-        }
-        return found;
+        await feed.CurrentAsync(cancel);
+        var subjects = await OfAsync(topics.SelectMany(t => new[] { (account, t.Topic), (account, t.Channel) }), cancel);
+        return topics.Distinct().ToDictionary(t => t, t => Both(subjects[(account, t.Topic)], subjects[(account, t.Channel)]));
+
+        ReaderTopic Both(ReaderTopic topic, ReaderTopic channel) => new(new[] { account, topic.Mark, channel.Mark }.Max(), topic.Level);
     }
 
-    /// <summary>The table, with all rows that have arrived. Concurrent calls can add the same rows, which changes nothing.</summary>
-    private async Task<Table> CurrentAsync(CancellationToken cancel)
+    /// <summary>The marks and levels of just these subjects, as of the feed's last step.</summary>
+    internal Task<Dictionary<(Guid Account, Guid Subject), ReaderTopic>> OfAsync(
+        IEnumerable<(Guid, Guid)> pairs,
+        CancellationToken cancel
+    ) => _known.GetAllAsync(pairs, missing => database.ReadAsync(c => Read(c, missing)), cancel);
+
+    /// <summary>True if it is known without a query that the reader has read this far.</summary>
+    internal bool HasRead(Guid account, Guid subject, Guid upTo) => _known.TryGet((account, subject), out var known) && known.Mark >= upTo;
+
+    private Dictionary<(Guid Account, Guid Subject), ReaderTopic> Read(DbConnection connection, List<(Guid Account, Guid Subject)> pairs)
     {
-        var version = database.Rows;
-        if (await directory.ReadMarksSeenAsync(cancel) is not { } newest)
-            return new(Watermarks.None, time.GetTimestamp(), version);
-        if (_table is not { IsFull: false, Rows.HasEnded: false } table || time.GetElapsedTime(table.Since) > MaxAge)
-            return _table = new(newest, time.GetTimestamp(), version);
-        foreach (var (origin, last) in newest.Origins)
-        {
-            var after = table.Seen[origin];
-            if (after >= last)
-                continue;
-            var rows = await _arriving.RunAsync(
-                (origin, after, last),
-                () => database.ReadAsync(c => Arrived(c, origin, after, last)),
-                cancel
+        var last = Ids.Of(ValidId.Last);
+        var rows = connection
+            .QueryOnce<(byte[] Account, byte[] Subject, string? Level, byte[] Id)>(
+                $"""
+                SELECT account_id, subject_id, NULL, MAX(up_to) FROM read_mark
+                WHERE ({Which("subject_id")}) AND up_to <= 0x{last:N} GROUP BY account_id, subject_id
+                UNION ALL
+                SELECT account_id, topic_id, level, MAX(id) FROM attention
+                WHERE ({Which("topic_id")}) AND id <= 0x{last:N} GROUP BY account_id, topic_id, level
+                """
+            )
+            .ToLookup(r => ((Ids.Of(r.Account), Ids.Of(r.Subject)), IsLevel: r.Level is not null), r => (Id: Ids.Of(r.Id), r.Level!));
+        // New ids must be higher than all ids that this node has read. Otherwise an older choice would win.
+        foreach (var levels in rows.Where(r => r.Key.IsLevel))
+            ids.Observe(levels.Max(level => level.Id));
+        return pairs.ToDictionary(
+            p => p,
+            p => new ReaderTopic(rows[(p, false)].FirstOrDefault().Id, NotificationLevel.Of(rows[(p, true)]))
+        );
+
+        string Which(string subject) =>
+            string.Join(
+                " OR ",
+                pairs
+                    .GroupBy(p => p.Account, p => $"0x{p.Subject:N}")
+                    .Select(g => $"account_id = 0x{g.Key:N} AND {subject} IN ({string.Join(',', g)})")
             );
-            if (rows.Count >= MaxArrived)
-                return _table = new(newest, time.GetTimestamp(), version);
-            Add(table, rows);
-            table.Seen = table.Seen.With(origin, last);
-        }
-        return table;
-    }
-
-    private void Add(Table table, List<Row> rows)
-    {
-        foreach (var row in rows)
-        {
-            // New ids must be higher than all ids that this node has read. Otherwise an older choice would win.
-            if (row.Level is not null)
-                ids.Observe(row.Id);
-            table.Find(row.Account, row.Subject)?.Add(row.Level, row.Id);
-        }
-    }
-
-    private static List<Row> Read(DbConnection connection, Guid account, List<Guid> subjects) =>
-        Query(
-            connection,
-            """
-            SELECT account_id, subject_id, NULL, MAX(up_to)
-            FROM read_mark
-            WHERE account_id = @account AND subject_id IN @subjects AND up_to <= @last
-            GROUP BY account_id, subject_id
-            UNION ALL
-            SELECT account_id, topic_id, level, MAX(id)
-            FROM attention
-            WHERE account_id = @account AND topic_id IN @subjects AND id <= @last
-            GROUP BY account_id, topic_id, level
-            """,
-            new
-            {
-                account = Ids.Bytes(account),
-                subjects = subjects.Select(Ids.Bytes),
-                last = ValidId.Last,
-            }
-        );
-
-    private static List<Row> Arrived(DbConnection connection, long origin, Guid after, Guid newest) =>
-        Query(
-            connection,
-            $"""
-            (SELECT account_id, subject_id, NULL, up_to FROM read_mark
-              WHERE node = @origin AND id > @after AND id <= @newest AND up_to <= @last LIMIT {MaxArrived})
-            UNION ALL
-            (SELECT account_id, topic_id, level, id FROM attention
-              WHERE node = @origin AND id > @after AND id <= @newest LIMIT {MaxArrived})
-            """,
-            new
-            {
-                origin,
-                after = Ids.Bytes(after),
-                newest = Ids.Bytes(newest),
-                last = ValidId.Last,
-            }
-        );
-
-    private static List<Row> Query(DbConnection connection, string sql, object parameters) =>
-        [
-            .. connection
-                .Query<(byte[] Account, byte[] Subject, string? Level, byte[] Id)>(sql, parameters)
-                .Select(r => new Row(Ids.Of(r.Account), Ids.Of(r.Subject), r.Level, Ids.Of(r.Id))),
-        ];
-
-    /// <summary>A read mark or a level, as in <see cref="ReaderSubject.Add"/>.</summary>
-    private readonly record struct Row(Guid Account, Guid Subject, string? Level, Guid Id);
-
-    private sealed class Table(Watermarks seen, long since, RowsVersion rows)
-    {
-        private readonly ConcurrentDictionary<(Guid Account, Guid Subject), ReaderSubject> _entries = new();
-        private int _count;
-
-        /// <summary>The rows up to here have been added to all entries that existed then.</summary>
-        public Watermarks Seen { get; set; } = seen;
-
-        public long Since => since;
-
-        public RowsVersion Rows => rows;
-
-        public bool IsFull => _count > MaxBytes / EntryBytes;
-
-        public ReaderSubject? Find(Guid account, Guid subject) => _entries.GetValueOrDefault((account, subject));
-
-        public ReaderSubject Entry(Guid account, Guid subject)
-        {
-            if (Find(account, subject) is { } known)
-                return known;
-            Interlocked.Increment(ref _count);
-            return _entries.GetOrAdd((account, subject), new ReaderSubject());
-        }
     }
 }

@@ -2,11 +2,13 @@ using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Reading.Notifications;
@@ -36,9 +38,7 @@ public sealed class Unread(
     TopicDirectory directory,
     ReaderTopics reader,
     TopicActivityReader activity,
-    DecisionReader decisions,
-    ReadAccess access,
-    TimeProvider time
+    Versions versions
 )
 {
     /// <summary>The number of latest posts that <see cref="SummaryAsync"/> counts.</summary>
@@ -65,28 +65,16 @@ public sealed class Unread(
     /// <summary>The number of latest topics that are compared first for each wanted one.</summary>
     private const int LatestPerTopic = 10;
 
-    /// <summary>Posts of other nodes can arrive later than newer ones. One minute.</summary>
-    private static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(1);
-
-    /// <summary>How long the latest posts are cached for all readers. 2 s.</summary>
-    private static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(2);
-
-    /// <summary>How long they are cached if nothing arrives. One minute, because imported rows have old ids, which are not
-    /// noticed.</summary>
-    private static readonly TimeSpan MaxLatestAge = TimeSpan.FromMinutes(1);
-
-    /// <summary>How long <see cref="_allRead"/> is valid, because posts can arrive late, and muted topics can be followed. One
-    /// minute.</summary>
-    private static readonly TimeSpan MaxAllReadAge = TimeSpan.FromMinutes(1);
-
-    /// <summary>The newest post when a reader had read everything. Older topics need not be compared again.</summary>
-    private readonly BoundedCache<Guid, Guid> _allRead = new(10_000, time);
+    /// <summary>Up to <see cref="OfferedTopics"/> unread topics of each reader.</summary>
+    private readonly Cache<Viewer, List<(TopicPlace Topic, UnreadPosts Posts)>> _offered = new(10_000, versions, (viewer, _) =>
+        Math.Max(
+            versions.Of(CoreTables.Post, CoreTables.Topic, CoreTables.Decision),
+            versions.Of(viewer.Account!.Value, CoreTables.ReadMark, CoreTables.Attention)
+        )
+    );
 
     /// <summary>The unread posts after a reader's mark, if there are more than <see cref="TopicActivity.MaxRecent"/>. About 8 MB.</summary>
-    private readonly BoundedCache<(Guid Account, Guid Topic, Guid Mark), UnreadPosts> _counted = new(50_000, time);
-
-    private readonly SharedWork<Watermarks, Latest> _reading = new();
-    private volatile Latest? _latest;
+    private readonly Cache<AfterMark, UnreadPosts> _counted = new(25_000, versions, (key, _) => directory.VersionOf(key.Topic));
 
     /// <summary>The unread posts of each of these topics. Topics without unread posts are left out.</summary>
     public Task<Dictionary<Guid, UnreadPosts>> OfAsync(Guid account, IReadOnlyCollection<TopicView> topics, CancellationToken cancel) =>
@@ -97,12 +85,14 @@ public sealed class Unread(
     {
         if (Identity.AccountOf(user) is not { } account)
             return UnreadSummary.Empty;
-        var latest = await LatestAsync(cancel);
-        var visible = await access.VisibleAsync([.. latest.Topics.Select(t => t.Id)], user, cancel);
+        var (table, viewer) = (await directory.CurrentAsync(cancel), Viewer.Of(user));
         var conversations = await ConversationsAsync(user, cancel);
-        var topics = latest.Topics.Where(t => visible.Contains(t.Id) && (!t.Hidden || Identity.MayModerate(user))).ToDictionary(t => t.Id);
-        var unread = (await NotReadAsync(account, [.. topics.Values.Select(t => new Candidate(t.Id, t.Channel, t.Posts[0].Id))], cancel))
-            .Select(t => (topics[t.Id].Channel, Posts: topics[t.Id].Posts.Count(p => p.Author != account && p.Id.CompareTo(t.Mark) > 0)))
+        var posts = directory.Posts.Public(MaxRecent).Where(p => p.Author != account).ToLookup(p => p.Topic, p => p.Id);
+        var topics = table
+            .Places([.. posts.Select(t => t.Key)], viewer)
+            .Select(t => new Candidate(t.Topic, table.ChannelOf(t.Topic), t.Latest));
+        var unread = (await NotReadAsync(account, [.. topics.Where(t => t.Channel != Conversations.Channel)], cancel))
+            .Select(t => (Channel: table.ChannelOf(t.Id), Posts: posts[t.Id].Count(post => post > t.Mark)))
             .Where(t => t.Posts > 0)
             .ToList();
         return new UnreadSummary(
@@ -140,15 +130,13 @@ public sealed class Unread(
 
     private async Task<bool> AnyInChannelsAsync(ClaimsPrincipal user, Guid? except, CancellationToken cancel)
     {
-        if (Identity.AccountOf(user) is not { } account)
+        if (Viewer.Of(user) is not { Account: not null } viewer)
             return false;
-        var table = await directory.CurrentAsync(cancel);
-        var generation = directory.Generation;
-        var newest = table.Recent(Viewer.Of(user), null, 1).Select(t => t.Latest).FirstOrDefault();
-        var read = _allRead.Find(account, generation) is { } known && known.Age < MaxAllReadAge ? known.Value : account;
-        var found = await TopicsAsync(user, null, OfferedTopics, read, MaxOffered, countsAll: false, cancel);
-        if (found.Count == 0 && read == account && newest != Guid.Empty)
-            _allRead.Put(account, Uuid7.LowestAt(Uuid7.TimeOf(newest) - MaxDelay), generation);
+        var found = await _offered.GetAsync(
+            viewer,
+            () => TopicsAsync(user, null, OfferedTopics, MaxOffered, countsAll: false, default),
+            cancel
+        );
         return found.Exists(t => t.Topic.Topic != except);
     }
 
@@ -159,21 +147,14 @@ public sealed class Unread(
         Guid? before,
         int limit,
         CancellationToken cancel
-    ) =>
-        // Everything older than the account counts as read.
-        Identity.AccountOf(user)
-            is not { } account
-            ? []
-            : await TopicsAsync(user, before, limit, account, MaxCompared, countsAll: true, cancel);
+    ) => Identity.AccountOf(user) is null ? [] : await TopicsAsync(user, before, limit, MaxCompared, countsAll: true, cancel);
 
-    /// <param name="read">Topics without later posts are left out.</param>
     /// <param name="most">The maximum number of topics that are compared.</param>
     /// <param name="countsAll">False if it only matters which topics have unread posts.</param>
     private async Task<List<(TopicPlace Topic, UnreadPosts Posts)>> TopicsAsync(
         ClaimsPrincipal user,
         Guid? before,
         int limit,
-        Guid read,
         int most,
         bool countsAll,
         CancellationToken cancel
@@ -187,7 +168,7 @@ public sealed class Unread(
         for (var compared = 0; compared < most; (compared, size) = (compared + size, TopicsAtOnce))
         {
             var some = table.Recent(Viewer.Of(user), before, size);
-            var newer = some.TakeWhile(t => t.Latest.CompareTo(read) > 0).ToList();
+            var newer = some.TakeWhile(t => t.Latest > account).ToList(); // everything older counts as read
             if (newer.Count > 0)
             {
                 var posts = await OfAsync(
@@ -223,19 +204,18 @@ public sealed class Unread(
             if (found.Count >= limit)
                 break;
             var recent = await activity.RecentAsync(some.Select(t => t.Id), cancel);
-            var longer = new List<(Guid Id, Guid Mark)>();
+            var longer = new List<AfterMark>();
             foreach (var topic in some)
             {
                 var later = recent[topic.Id].TakeWhile(p => p.Id.CompareTo(topic.Mark) > 0).ToList();
                 var unread = later.FindAll(p => p.Author != account);
                 if (later.Count == TopicActivity.MaxRecent && (countsAll || unread.Count == 0))
-                    longer.Add(topic);
+                    longer.Add(new(account, topic.Id, topic.Mark));
                 else if (unread.Count > 0)
                     found[topic.Id] = new(unread[^1].Id, unread.Count);
             }
-            if (longer.Count > 0)
-                foreach (var (topic, unread) in await CountAsync(account, longer, cancel))
-                    found[topic] = unread;
+            foreach (var (key, unread) in await _counted.GetAllAsync(longer, missing => database.ReadAsync(c => Count(c, missing)), cancel))
+                found[key.Topic] = unread;
         }
         return found;
     }
@@ -261,112 +241,28 @@ public sealed class Unread(
         return found;
     }
 
-    /// <summary>Counts the posts after the marks. The numbers stay in memory until a topic or its mark changes.</summary>
-    private async Task<List<(Guid Topic, UnreadPosts Posts)>> CountAsync(
-        Guid account,
-        List<(Guid Id, Guid Mark)> topics,
-        CancellationToken cancel
-    )
+    /// <param name="topics">Of one account.</param>
+    private static Dictionary<AfterMark, UnreadPosts> Count(DbConnection connection, List<AfterMark> topics)
     {
-        var table = await directory.CurrentAsync(cancel);
-        var (found, missing) = (new List<(Guid, UnreadPosts)>(), new Dictionary<Guid, (Guid Mark, long Version)>());
-        foreach (var (topic, mark) in topics)
-            if (_counted.Find((account, topic, mark), table.VersionOf(topic)) is { } known)
-                found.Add((topic, known.Value));
-            else
-                missing[topic] = (mark, table.VersionOf(topic));
-        if (missing.Count == 0)
-            return found;
-        var counted = await database.ReadAsync(c => Count(c, account, topics.FindAll(t => missing.ContainsKey(t.Id))), cancel);
-        foreach (var (topic, posts) in counted)
-            _counted.Put((account, topic, missing[topic].Mark), posts, missing[topic].Version);
-        return [.. found, .. counted];
-    }
-
-    private static List<(Guid Topic, UnreadPosts Posts)> Count(
-        DbConnection connection,
-        Guid account,
-        IReadOnlyCollection<(Guid Id, Guid Mark)> topics
-    )
-    {
-        var parameters = new DynamicParameters(new { account = Ids.Bytes(account) });
+        var parameters = new DynamicParameters(new { account = Ids.Bytes(topics[0].Account) });
         var each = topics.Select(
             (topic, i) =>
             {
-                parameters.Add($"t{i}", Ids.Bytes(topic.Id));
+                parameters.Add($"t{i}", Ids.Bytes(topic.Topic));
                 parameters.Add($"m{i}", Ids.Bytes(topic.Mark));
                 return $"""
-                    (SELECT u.topic_id, MIN(u.id), COUNT(*) FROM (
+                    (SELECT {i}, MIN(u.id), COUNT(*) FROM (
                       SELECT p.topic_id, p.id FROM {PostReader.Table} WHERE p.topic_id = @t{i} AND p.id > @m{i} AND p.author_id <> @account
                         AND {PostReader.IsPublic} ORDER BY p.id LIMIT {MaxCounted}) u GROUP BY u.topic_id)
                     """;
             }
         );
-        return
-        [
-            .. connection
-                .Query<(byte[] Topic, byte[] First, long Count)>(string.Join(" UNION ALL ", each), parameters)
-                .Select(r => (Ids.Of(r.Topic), new UnreadPosts(Ids.Of(r.First), (int)r.Count))),
-        ];
-    }
-
-    /// <summary>The latest posts as of at most two seconds ago, or as long as nothing has arrived since.</summary>
-    private async Task<Latest> LatestAsync(CancellationToken cancel)
-    {
-        var seen = await directory.SeenAsync(cancel);
-        return
-            _latest is { Rows.HasEnded: false } known
-            && time.GetElapsedTime(known.Since) < (ReferenceEquals(known.Seen, seen) ? MaxLatestAge : CacheDuration)
-            ? known
-            : await _reading.RunAsync(seen, () => database.ReadAsync(c => LatestOf(c, seen)), cancel);
-    }
-
-    /// <param name="seen">What this node had received before the query.</param>
-    private Latest LatestOf(DbConnection connection, Watermarks seen)
-    {
-        var version = database.Rows;
-        var posts = connection
-            .Query<(byte[] Id, byte[] Topic, byte[] Author)>(
-                $"""
-                SELECT p.id, p.topic_id, p.author_id
-                FROM {PostReader.Table}
-                WHERE {PostReader.IsPublic}
-                ORDER BY p.id DESC LIMIT {MaxRecent}
-                """
-            )
-            .Select(p => (Id: Ids.Of(p.Id), Topic: Ids.Of(p.Topic), Author: Ids.Of(p.Author)))
-            .ToLookup(p => p.Topic, p => (p.Id, p.Author));
-        var ids = posts.Select(g => g.Key).ToList();
-        var states = decisions.Of(connection, ids);
-        List<LatestTopic> topics =
-            ids.Count == 0
-                ? []
-                :
-                [
-                    .. connection
-                        .Query<(byte[] Id, byte[] Channel)>(
-                            "SELECT id, channel_id FROM topic WHERE id IN @ids",
-                            new { ids = ids.Select(Ids.Bytes) }
-                        )
-                        .Where(t => Ids.Of(t.Channel) != Conversations.Channel)
-                        .Select(t =>
-                        {
-                            var id = Ids.Of(t.Id);
-                            var state = states.GetValueOrDefault(id, SubjectState.Empty);
-                            return new LatestTopic(
-                                id,
-                                DecisionProperty.ChannelOf(state.Text(DecisionProperty.Channel), Ids.Of(t.Channel)),
-                                state.Is(DecisionProperty.Hidden) || state.Text(DecisionProperty.Review) is not null,
-                                [.. posts[id]]
-                            );
-                        }),
-                ];
-        return _latest = new(topics, seen, time.GetTimestamp(), version);
+        return connection
+            .Query<(int Index, byte[] First, long Count)>(string.Join(" UNION ALL ", each), parameters)
+            .ToDictionary(r => topics[r.Index], r => new UnreadPosts(Ids.Of(r.First), (int)r.Count));
     }
 
     private readonly record struct Candidate(Guid Id, Guid Channel, Guid Latest);
 
-    private sealed record LatestTopic(Guid Id, Guid Channel, bool Hidden, List<(Guid Id, Guid Author)> Posts);
-
-    private sealed record Latest(List<LatestTopic> Topics, Watermarks Seen, long Since, RowsVersion Rows);
+    private readonly record struct AfterMark(Guid Account, Guid Topic, Guid Mark);
 }

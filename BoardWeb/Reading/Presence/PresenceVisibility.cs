@@ -1,56 +1,42 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Reading.Presence;
 
-/// <param name="Shown">False if other users cannot see which topics the account has open.</param>
-public sealed record NewPresenceVisibility(Guid Id, Guid Account, bool Shown) : NewRow(Id)
-{
-    private static readonly (string, string[]) TheShape = ("here_choice", ["account_id", "shown"]);
-
-    public override (string, string[]) Shape => TheShape;
-
-    public override object?[] Values => [Uuid7.ToBytes(Account), Shown];
-}
-
 /// <summary>
 /// Whether other users can see which topics an account has open. The default is yes. The latest row of an account is valid.
 /// </summary>
-public sealed class PresenceVisibility(BoardDatabase database, WriteBatcher writes, Uuid7 ids)
+public sealed class PresenceVisibility(BoardDatabase database, WriteBatcher writes, Uuid7 ids, ChangeFeed feed)
 {
-    /// <summary>The maximum number of accounts in one query.</summary>
-    private const int AtOnce = 500;
+    /// <summary>More than a node has live streams.</summary>
+    private const int MaxKnown = 20_000;
 
-    private long _changes;
+    private readonly Cache<Guid, bool> _shown = new(MaxKnown, feed.Versions, (id, _) => feed.Versions.Of(id, CoreTables.HereChoice));
 
-    /// <summary>The number of changes on this node. A cached setting is outdated if this number has changed.</summary>
-    public long Changes => Interlocked.Read(ref _changes) + database.Rows.Number;
-
-    public async Task<bool> IsShownAsync(Guid account, CancellationToken cancel) => (await HiddenAsync([account], cancel)).Count == 0;
-
-    /// <summary>The accounts that do not want to be shown.</summary>
-    public async Task<HashSet<Guid>> HiddenAsync(IEnumerable<Guid> accounts, CancellationToken cancel)
+    public async Task<bool> IsShownAsync(Guid account, CancellationToken cancel)
     {
-        var hidden = new HashSet<Guid>();
-        foreach (var some in accounts.Chunk(AtOnce))
-            hidden.UnionWith(await database.ReadAsync(c => Hidden(c, some), cancel));
-        return hidden;
+        await feed.CurrentAsync(cancel);
+        return (await OfAsync([account], cancel))[account];
     }
+
+    /// <summary>Whether each of these accounts is shown, as of the feed's last step.</summary>
+    public Task<Dictionary<Guid, bool>> OfAsync(IEnumerable<Guid> accounts, CancellationToken cancel) =>
+        _shown.GetAllAsync(accounts, missing => database.ReadAsync(c => Shown(c, missing)), cancel);
 
     /// <summary>Changes the setting. Nothing is written if this changes nothing.</summary>
     public async Task<WriteResult> ChooseAsync(Guid account, bool shown, CancellationToken cancel)
     {
         if (await IsShownAsync(account, cancel) == shown)
             return new([], account, "", 0, true);
-        var result = await writes.WriteAsync(new(next => [new NewPresenceVisibility(next(), account, shown)]));
-        Interlocked.Increment(ref _changes);
-        return result;
+        return await writes.WriteAsync(new(next => [new NewRow(next(), CoreTables.HereChoice, [account, shown])]));
     }
 
-    private List<Guid> Hidden(DbConnection connection, Guid[] accounts)
+    private Dictionary<Guid, bool> Shown(DbConnection connection, List<Guid> accounts)
     {
         var latest = connection
             .Query<(byte[] Account, byte[] Id, bool Shown)>(
@@ -64,6 +50,7 @@ public sealed class PresenceVisibility(BoardDatabase database, WriteBatcher writ
         // New ids must be higher than all ids that this node has read. Otherwise an older setting would win.
         if (latest.Count > 0)
             ids.Observe(latest.Max(r => Ids.Of(r.Id)));
-        return [.. latest.Where(r => !r.Shown).Select(r => Ids.Of(r.Account))];
+        var hidden = latest.Where(r => !r.Shown).Select(r => Ids.Of(r.Account)).ToHashSet();
+        return accounts.ToDictionary(account => account, account => !hidden.Contains(account));
     }
 }

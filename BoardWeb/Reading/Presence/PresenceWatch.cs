@@ -30,16 +30,11 @@ public sealed class PresenceWatch(
     /// <summary>The time between two updates. 2 s.</summary>
     public static readonly TimeSpan UpdateInterval = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long the users' visibility settings are cached. 10 s. Changes on this node take effect with the next update.</summary>
-    private static readonly TimeSpan SettingsCacheDuration = TimeSpan.FromSeconds(10);
-
     private readonly ConcurrentDictionary<Subscription, byte> _subscriptions = new();
     private readonly SemaphoreSlim _wake = new(0, 1);
 
     /// <summary>The visibility settings by account. Accounts without an entry are not shown.</summary>
     private IReadOnlyDictionary<Guid, bool> _visible = new Dictionary<Guid, bool>();
-    private long? _settingsReadAt;
-    private long _settingsVersion;
     private volatile List<TopicPresence> _sent = [];
     private volatile IReadOnlyDictionary<Guid, TopicPresence> _lines = new Dictionary<Guid, TopicPresence>();
 
@@ -139,30 +134,12 @@ public sealed class PresenceWatch(
             subscription.Push(lines[subscription.TopicId]);
     }
 
-    /// <summary>
-    /// Updates the visibility settings of the readers if there are new readers, if a setting has changed on this node, or if the cache is
-    /// too old. If the server does not answer, unknown accounts are not shown.
-    /// </summary>
+    /// <summary>If the server does not answer, unknown accounts are not shown.</summary>
     private async Task UpdateSettingsAsync(IReadOnlyList<Guid> accounts, CancellationToken cancel)
     {
-        var version = visibility.Changes;
-        if (
-            accounts.All(_visible.ContainsKey)
-            && version == _settingsVersion
-            && _settingsReadAt is { } at
-            && time.GetElapsedTime(at) < SettingsCacheDuration
-        )
-            return;
-        if (accounts.Count == 0)
-            return;
         try
         {
-            var hidden = await visibility.HiddenAsync(accounts, cancel);
-            (_visible, _settingsReadAt, _settingsVersion) = (
-                accounts.ToDictionary(a => a, a => !hidden.Contains(a)),
-                time.GetTimestamp(),
-                version
-            );
+            _visible = await visibility.OfAsync(accounts, cancel);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {

@@ -1,5 +1,6 @@
 using System.Text;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 
 namespace Connect.BoardWeb.Web.Fragments;
 
@@ -7,31 +8,25 @@ namespace Connect.BoardWeb.Web.Fragments;
 /// Compresses a sequence of fragments once for all pages that contain it. The key is the fragments themselves. So a page only gets the text
 /// that it has passed, and nothing has to be removed when a post or a permission changes.
 /// </summary>
-public sealed class CompressedFragments(TimeProvider time)
+public sealed class CompressedFragments
 {
     /// <summary>16 MiB: about 1,000 usual pages of posts.</summary>
     private const int MaxBytes = 16 << 20;
 
-    /// <summary>The size of an entry without its text and the numbers of its fragments.</summary>
-    private const int EntryBytes = 200;
+    /// <summary>The size of an entry without its text, with the numbers of a page of fragments.</summary>
+    private const int EntryBytes = 800;
 
-    private readonly BoundedCache<SequenceKey<long>, GzipPart> _known = new(MaxBytes, time);
-    private readonly SharedWork<SequenceKey<long>, GzipPart> _compressing = new();
+    private readonly Cache<SequenceKey<long>, GzipPart> _known = new(MaxBytes) { SizeOf = part => EntryBytes + part.Bytes };
 
-    public async ValueTask<GzipPart> OfAsync(HtmlFragment[] fragments, CancellationToken cancel)
-    {
-        var key = new SequenceKey<long>(Array.ConvertAll(fragments, f => f.Number));
-        return _known.Find(key)?.Value ?? await _compressing.RunAsync(key, () => Task.FromResult(Compress(key, fragments)), cancel);
-    }
+    public ValueTask<GzipPart> OfAsync(HtmlFragment[] fragments, CancellationToken cancel) =>
+        _known.GetAsync(new(Array.ConvertAll(fragments, f => f.Number)), () => Task.FromResult(Compress(fragments)), cancel);
 
-    private GzipPart Compress(SequenceKey<long> key, HtmlFragment[] fragments)
+    private static GzipPart Compress(HtmlFragment[] fragments)
     {
         var text = new byte[fragments.Sum(f => Encoding.UTF8.GetByteCount(f.Html))];
         var at = 0;
         foreach (var fragment in fragments)
             at += Encoding.UTF8.GetBytes(fragment.Html, text.AsSpan(at));
-        var part = GzipPart.Compress(text);
-        _known.Put(key, part, size: EntryBytes + (sizeof(long) * fragments.Length) + part.Bytes);
-        return part;
+        return GzipPart.Compress(text);
     }
 }

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 
 namespace Connect.BoardWeb.Web.Fragments;
 
@@ -14,7 +15,7 @@ public sealed class PageTemplates(TimeProvider time)
     /// <summary>Pages show how long ago something happened, which is not in their keys. 5 s.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
 
-    private readonly BoundedCache<object, PageTemplate> _known = new(MaxBytes, time);
+    private readonly Cache<object, (PageTemplate Page, long At)> _known = new(MaxBytes) { SizeOf = known => KeyBytes + known.Page.Bytes };
     private long _used;
 
     /// <summary>The number of pages that needed no views.</summary>
@@ -22,16 +23,16 @@ public sealed class PageTemplates(TimeProvider time)
 
     public PageTemplate? Find(PageShape shape)
     {
-        if (_known.Find(shape.Key) is not { } known || known.Age > MaxAge)
+        if (!_known.TryGet(shape.Key, out var known) || time.GetElapsedTime(known.At) > MaxAge)
             return null;
         Interlocked.Increment(ref _used);
-        return known.Value;
+        return known.Page;
     }
 
     /// <param name="template">Must not be changed afterwards.</param>
     public void Keep(PageShape shape, PageTemplate template)
     {
         if (template.IsAnonymous)
-            _known.Put(shape.Key, template, size: KeyBytes + template.Bytes);
+            _known.Put(shape.Key, (template, time.GetTimestamp()));
     }
 }

@@ -1,0 +1,87 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.Node.Tables;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Data;
+
+public sealed class CacheTests
+{
+    private readonly Versions _versions = new();
+    private readonly Cache<string, string> _cache;
+    private readonly TaskCompletionSource<string> _result = new();
+    private int _loads;
+
+    public CacheTests() => _cache = new(10, _versions, (_, _) => _versions.Of(CoreTables.Post)) { SizeOf = text => text.Length };
+
+    [Fact]
+    public async Task Callers_share_one_load_even_if_the_first_one_leaves()
+    {
+        using var leaves = new CancellationTokenSource();
+        var (first, others) = (GetAsync(leaves.Token), Enumerable.Range(0, 20).Select(_ => GetAsync()).ToList());
+        await leaves.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+        _result.SetResult("shared");
+        Assert.All([.. await Task.WhenAll(others), await GetAsync()], text => Assert.Equal("shared", text));
+        Assert.Equal(1, _loads);
+    }
+
+    [Fact]
+    public async Task A_caller_after_a_change_does_not_get_a_load_that_began_before_it()
+    {
+        var before = GetAsync();
+        _versions.Add(CoreTables.Post);
+        var after = GetAsync();
+        _result.SetResult("old");
+        Assert.Equal(("old", "load 2"), (await before, await after));
+    }
+
+    [Fact]
+    public async Task A_failure_reaches_all_callers_and_is_not_kept()
+    {
+        var callers = new[] { GetAsync(), GetAsync() };
+        _result.SetException(new TimeoutException());
+        foreach (var caller in callers)
+            await Assert.ThrowsAsync<TimeoutException>(() => caller);
+        Assert.Equal("load 2", await GetAsync());
+    }
+
+    [Fact]
+    public async Task Only_its_own_rows_an_import_and_a_reset_outdate_a_value()
+    {
+        _result.SetResult("first");
+        await GetAsync();
+        _versions.Add(CoreTables.ReadMark);
+        Assert.Equal("first", await GetAsync());
+        _versions.Add(CoreTables.ImportNote);
+        Assert.Equal("load 2", await GetAsync());
+        _versions.AddAll();
+        Assert.Equal("load 3", await GetAsync());
+    }
+
+    [Fact]
+    public void A_full_cache_makes_room_by_the_least_recently_used_values()
+    {
+        _cache.Put("used", "1234");
+        _cache.Put("unused", "1234");
+        _cache.TryGet("used", out _);
+        _cache.Put("too large", "12345678901");
+        _cache.Put("new", "1234");
+        Assert.Equal(["used", "new"], "used,unused,too large,new".Split(',').Where(key => _cache.TryGet(key, out _)));
+    }
+
+    [Fact]
+    public void A_flood_of_clients_does_not_renew_the_quota_of_an_active_one()
+    {
+        var buckets = new LeakyBuckets<int>(1, TimeSpan.FromDays(1), TimeProvider.System);
+        buckets.Add(0, 2);
+        for (var client = 1; client < 110_000; client++)
+        {
+            buckets.Add(client, 1);
+            Assert.NotNull(buckets.WaitFor(0, 0));
+        }
+    }
+
+    private Task<string> GetAsync(CancellationToken cancel = default) =>
+        _cache.GetAsync("key", () => ++_loads == 1 ? _result.Task : Task.FromResult($"load {_loads}"), cancel).AsTask();
+}

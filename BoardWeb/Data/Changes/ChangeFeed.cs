@@ -1,0 +1,219 @@
+using System.Data.Common;
+using System.Diagnostics;
+using Connect.BoardWeb.Data.Writes;
+using Connect.Node.Database;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Data.Changes;
+
+/// <summary>
+/// Finds the new rows of all followed tables, hands them to the projections, and counts them in <see cref="Versions"/> for the caches
+/// (docs/change-feed.md). One step runs at a time, and callers share it. Methods that wait for a step throw <see
+/// cref="DatabaseUnavailableException"/> if the server does not answer in time. Thread-safe.
+/// </summary>
+public sealed class ChangeFeed : IDisposable
+{
+    /// <summary>What is in memory is not used without a step if the last one is older. Two regular steps can fail in this time.</summary>
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(3);
+
+    private readonly BoardDatabase _database;
+    private readonly ChangeQueries _queries;
+    private readonly ChangeCursor _cursor;
+    private readonly IReadOnlyList<Table> _tables;
+    private readonly Lazy<IEnumerable<IProjection>> _projections;
+    private readonly ILogger<ChangeFeed> _log;
+    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly TaskCompletionSource _started = NewSignal();
+
+    /// <summary>Within a page, the number of the step that the page needs.</summary>
+    private readonly AsyncLocal<long?> _ofPage = new();
+
+    private volatile Step _last = new(0, 0, 0, null);
+    private volatile TaskCompletionSource _changed = NewSignal();
+    private long _begun;
+
+    public ChangeFeed(
+        BoardDatabase database,
+        Versions versions,
+        IEnumerable<Table> tables,
+        IServiceProvider services,
+        ILogger<ChangeFeed> log
+    )
+    {
+        (_database, Versions, _tables, _log, _queries) = (database, versions, [.. tables], log, new(database));
+        Followed = [.. _tables.Where(t => t.Followed is not null)];
+        _cursor = CursorAt(Watermarks.None, Followed);
+        _projections = new(services.GetServices<IProjection>); // they need the feed
+    }
+
+    public IReadOnlyList<Table> Followed { get; }
+
+    /// <summary>When rows last changed. Commits of this node count at once, and again when the projections have them.</summary>
+    public Versions Versions { get; }
+
+    /// <summary>Only the commits of this node, for <see cref="IncludeAsync"/>.</summary>
+    public Versions Own { get; } = new();
+
+    /// <summary>The time of <see cref="Versions"/> after the last <see cref="StepAsync"/>, so it changes once a second.</summary>
+    public long SteppedAt { get; private set; }
+
+    /// <summary>Completes when all projections have been filled.</summary>
+    public Task Started => _started.Task;
+
+    /// <summary>The version of the rows for which the projections were last reset; null before <see cref="Started"/>.</summary>
+    public RowsVersion? Rows { get; private set; }
+
+    /// <inheritdoc cref="ChangeCursor.Seen"/>
+    public Watermarks Seen => _cursor.Seen;
+
+    /// <inheritdoc cref="ChangeCursor.Settled"/>
+    public Watermarks Settled => _cursor.Settled;
+
+    /// <inheritdoc cref="ChangeCursor.Clocks"/>
+    public IReadOnlyDictionary<long, DateTimeOffset> Clocks => _cursor.Clocks;
+
+    /// <summary>False if what is in memory is too old to be used without a step.</summary>
+    public bool IsRecent => Started.IsCompleted && Stopwatch.GetElapsedTime(_last.Began) < MaxAge;
+
+    /// <summary>True after <see cref="BeginPage"/>.</summary>
+    public bool IsInPage => _ofPage.Value is not null;
+
+    /// <summary>A step that has begun already may have missed the latest rows.</summary>
+    private long NextStep => Interlocked.Read(ref _begun) + 1;
+
+    /// <summary>False if the server has not run the schema step of this table yet, as during an upgrade.</summary>
+    public bool Has(Table table) => _queries.Has(table) || !_queries.Has(CoreTables.Post);
+
+    /// <summary>A cursor for a consumer that stores its position. Use it after <see cref="Started"/>.</summary>
+    public ChangeCursor CursorAt(Watermarks stored, params IEnumerable<Table> tables) => new(_database, _queries, tables, stored);
+
+    /// <summary>A full step. Afterwards, projections and caches have everything that the server had before.</summary>
+    public Task StepAsync(CancellationToken cancel) => InTurnAsync(() => RunAsync(quick: false, CancellationToken.None), cancel);
+
+    /// <summary>Begins a page that only reads. In the calling method and those that it calls, <see cref="CurrentAsync"/> refers to this
+    /// moment. So a page needs one step, not one for each of its lists.</summary>
+    public void BeginPage() => _ofPage.Value = NextStep;
+
+    /// <summary>As <see cref="StepAsync"/>, but shared and cheap. Rows that are minutes ahead wait for the next full step.</summary>
+    public Task CurrentAsync(CancellationToken cancel) => ReachAsync(_ofPage.Value ?? NextStep, cancel);
+
+    /// <summary>As <see cref="CurrentAsync"/>, but it refers to this call also within a page.</summary>
+    public Task LatestAsync(CancellationToken cancel) => ReachAsync(NextStep, cancel);
+
+    /// <summary>For checks of permissions, mostly without a query. Decisions of this node count at once, those of other nodes about a
+    /// second after they have arrived, and never later than <see cref="MaxAge"/>.</summary>
+    public Task RecentAsync(CancellationToken cancel) => IncludeAsync(Own.Of(CoreTables.Decision, CoreTables.Participant), cancel);
+
+    /// <summary>As <see cref="LatestAsync"/>, unless a step began within this time.</summary>
+    public Task RecentAsync(TimeSpan maxAge, CancellationToken cancel) =>
+        IsRecent && Stopwatch.GetElapsedTime(_last.Began) < maxAge ? Task.CompletedTask : LatestAsync(cancel);
+
+    /// <summary>As <see cref="RecentAsync(CancellationToken)"/>, with the commits up to this version of <see cref="Own"/>.</summary>
+    public Task IncludeAsync(long own, CancellationToken cancel) => IsRecent && _last.Own >= own ? Task.CompletedTask : LatestAsync(cancel);
+
+    /// <summary>Waits until rows of these tables have changed after a time of <see cref="Versions"/>, or until the limit.</summary>
+    public async Task WaitAsync(long since, Table[] tables, TimeSpan limit, CancellationToken cancel)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        end.CancelAfter(limit);
+        while (_changed.Task is var next && Versions.Of(tables) <= since && !end.IsCancellationRequested)
+            await next.WaitAsync(end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancel.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>Changes a projection between two steps.</summary>
+    /// <param name="change">It must not end with a request, or its query could replace newer state with older one.</param>
+    /// <param name="cancel">Ends the wait for the turn.</param>
+    public async Task InTurnAsync(Func<Task> change, CancellationToken cancel)
+    {
+        await Started.WaitAsync(BoardDatabase.PageDeadline, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!Started.IsCompleted)
+            throw new DatabaseUnavailableException("This server is still loading its topics. Try again in a few seconds.");
+        if (!await _turn.WaitAsync(BoardDatabase.PageDeadline, cancel))
+            throw new DatabaseUnavailableException($"{_database.Server} does not answer.");
+        try
+        {
+            await change();
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    public void Dispose() => _turn.Dispose();
+
+    /// <summary>The first step, which reads all topics. It can take much longer than a page.</summary>
+    internal async Task StartAsync(CancellationToken cancel)
+    {
+        await RunAsync(quick: false, cancel);
+        _started.SetResult();
+    }
+
+    internal void AddOwn(IEnumerable<NewRow> rows)
+    {
+        foreach (var row in rows.Where(r => r.Table.Followed is not null))
+        {
+            object?[] subjects = [row.Id, .. row.Table.Followed!.Select(column => row[column])];
+            Own.Add(row.Table, subjects);
+            Versions.Add(row.Table, subjects);
+        }
+    }
+
+    private Task ReachAsync(long step, CancellationToken cancel) =>
+        _last.Number >= step
+            ? Task.CompletedTask
+            : InTurnAsync(() => _last.Number >= step ? Task.CompletedTask : RunAsync(quick: true, CancellationToken.None), cancel);
+
+    private async Task RunAsync(bool quick, CancellationToken cancel)
+    {
+        var (rows, before) = (_database.Rows, Versions.Now);
+        var step = new Step(Interlocked.Increment(ref _begun), Stopwatch.GetTimestamp(), Own.Now, _last.Position);
+        quick &= rows == Rows;
+        if (quick)
+            step = step with { Position = await _queries.PositionAsync(Followed, cancel) };
+        else
+            await _queries.ReadSchemaAsync(_tables, cancel);
+        if (rows != Rows)
+        {
+            await _cursor.SeekAsync(onlyBack: Rows is not null, cancel);
+            await CallAsync(p => p.ResetAsync(cancel), Versions.AddAll);
+            Rows = rows;
+        }
+        if (!quick || step.Position != _last.Position || step.Own != _last.Own)
+            await _cursor.ReadAsync(changes => CallAsync(p => p.ApplyAsync(changes, cancel), () => Count(changes)), quick, cancel);
+        (_last, SteppedAt) = (step, quick ? SteppedAt : Versions.Now);
+        if (!quick || Versions.Now != before)
+            Interlocked.Exchange(ref _changed, NewSignal()).SetResult();
+    }
+
+    /// <param name="count">Runs before the projections, which can use caches, and after them, because caches can use projections.</param>
+    private async Task CallAsync(Func<IProjection, Task> call, Action count)
+    {
+        count();
+        foreach (var projection in _projections.Value)
+            try
+            {
+                await call(projection);
+            }
+            catch (Exception e)
+                when (e is not (DatabaseUnavailableException or DbException or TimeoutException or OperationCanceledException))
+            {
+                // It would fail again, and no row may stop the feed.
+                _log.LogError(e, "{Projection} has failed and reads its rows again", projection.GetType().Name);
+                await projection.ResetAsync(CancellationToken.None);
+            }
+        count();
+    }
+
+    private void Count(IReadOnlyList<RowChange> changes)
+    {
+        foreach (var change in changes)
+            Versions.Add(change.Table, [change.Id, .. change.Values]);
+    }
+
+    private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>A step, with what was known before it read rows.</summary>
+    private sealed record Step(long Number, long Began, long Own, string? Position);
+}

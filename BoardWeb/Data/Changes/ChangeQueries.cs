@@ -1,0 +1,101 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data.Writes;
+using Connect.Node.Database;
+using Connect.Node.Settings;
+using Connect.Node.Tables;
+using Dapper;
+
+namespace Connect.BoardWeb.Data.Changes;
+
+/// <summary>The statements that find new rows. Each is one statement for all tables, so it sees whole transactions.</summary>
+public sealed class ChangeQueries(BoardDatabase database)
+{
+    /// <summary>The maximum number of <see cref="Table.Followed"/>.</summary>
+    private const int MaxColumns = 3;
+
+    /// <summary>The tables of the server, and whether each has its index by origin.</summary>
+    private volatile Dictionary<string, bool> _tables = [];
+
+    /// <inheritdoc cref="ChangeFeed.Has"/>
+    public bool Has(Table table) => _tables.ContainsKey(table.Name);
+
+    /// <summary>Reads which schema steps the server has run, unless it has all that these tables need.</summary>
+    public async Task ReadSchemaAsync(IEnumerable<Table> tables, CancellationToken cancel)
+    {
+        if (tables.All(t => _tables.TryGetValue(t.Name, out var isIndexed) && (isIndexed || t.Followed is null)))
+            return;
+        const string Sql =
+            "SELECT table_name, MAX(index_name = 'by_origin') FROM information_schema.statistics "
+            + "WHERE table_schema = DATABASE() GROUP BY 1";
+        var found = await database.ReadAsync(c => c.Query<(string, long)>(Sql).ToDictionary(t => t.Item1, t => t.Item2 != 0), cancel);
+        // A table that is gone must cause errors. Without it, private things would look public.
+        _tables = found.UnionBy(_tables, t => t.Key).ToDictionary();
+    }
+
+    /// <summary>A text that changes when rows arrive. It costs about a sixth of <see cref="BeyondAsync"/>.</summary>
+    /// <remarks>The position alone is not enough: for a transaction of its own, MariaDB changes it before the rows are visible.</remarks>
+    public Task<string?> PositionAsync(IEnumerable<Table> tables, CancellationToken cancel)
+    {
+        var position = database.Engine == Engine.MariaDB ? "@@gtid_slave_pos, @@gtid_binlog_pos" : "@@global.gtid_executed";
+        var ends = string.Concat(tables.Where(Has).Select(t => $", (SELECT MAX(id) FROM {t.Name})"));
+        return database.ReadAsync(c => c.ExecuteScalar<string>($"SELECT HEX(CONCAT_WS(_binary ' ', {position}{ends}))"), cancel);
+    }
+
+    /// <summary>The highest id of each origin in a table, up to <paramref name="last"/>. It only reads the ends of an index.</summary>
+    public static Watermarks Newest(DbConnection connection, Table table, Guid last)
+    {
+        var newest = table.ChangedAt is { } time ? IdAt($"MAX({time})", "''") : "MAX(id)";
+        var rows = connection.QueryOnce<(long Node, byte[] Id)>(
+            $"SELECT node, {newest} FROM {table.Name} WHERE {UpTo(table, last)} GROUP BY node"
+        );
+        return rows.Where(r => r.Node != ImportedRow.Origin).Aggregate(Watermarks.None, (marks, r) => marks.With(r.Node, Ids.Of(r.Id)));
+    }
+
+    /// <summary>The first rows after the watermarks of each table, by origin and id, and the times of the last heartbeats.</summary>
+    /// <param name="last">The highest id to read.</param>
+    public async Task<(List<RowChange> Rows, Dictionary<long, DateTimeOffset> Clocks)> BeyondAsync(
+        IReadOnlyDictionary<Table, Watermarks> after,
+        Guid last,
+        int limit,
+        CancellationToken cancel
+    )
+    {
+        var tables = after.Keys.Where(Has).ToList();
+        var parts = tables.Select((table, i) => $"(SELECT {i}, {Beyond(table, after[table], last)} LIMIT {limit})").ToList();
+        if (Has(CoreTables.Heartbeat))
+            parts.Add($"(SELECT -1, node, {IdAt("written_at", "''")}, {Columns([])} FROM heartbeat)");
+        var sql = string.Join(" UNION ALL ", parts);
+        var rows = await database.ReadAsync(
+            c => c.QueryOnce<(int Table, long Node, byte[] Id, byte[]? A, byte[]? B, byte[]? C)>(sql),
+            cancel
+        );
+        var changes = rows.Where(r => r.Table >= 0)
+            .Select(r => new RowChange(tables[r.Table], r.Node, Ids.Of(r.Id), [r.A ?? [], r.B ?? [], r.C ?? []]));
+        return (
+            [.. changes.OrderBy(c => (c.Origin, c.Id)).Take(limit)],
+            rows.Where(r => r.Table < 0).ToDictionary(r => r.Node, r => Uuid7.TimeOf(Ids.Of(r.Id)))
+        );
+    }
+
+    private string Beyond(Table table, Watermarks after, Guid last)
+    {
+        var id = table.ChangedAt is null ? "id" : IdAt(table.ChangedAt, "SUBSTRING(id, 5, 10)");
+        var ranges = after.Origins.Select(o => $" OR node = {o.Key} AND {id} > 0x{o.Value:N}{Since(o.Value)}");
+        var known = string.Join(',', after.Origins.Select(o => o.Key).Append(ImportedRow.Origin));
+        return $"node, {id}, {Columns(table.Followed!)} FROM {table.Name} {(_tables[table.Name] ? "FORCE INDEX (by_origin)" : "")} "
+            + $"WHERE (node NOT IN ({known}){string.Concat(ranges)}) AND {UpTo(table, last)} ORDER BY node, {table.ChangedAt ?? "id"}";
+
+        string Since(Guid mark) => table.ChangedAt is null ? "" : $" AND {table.ChangedAt} >= {Milliseconds(mark)}";
+    }
+
+    private static string Columns(IReadOnlyList<string> followed) =>
+        string.Join(", ", followed.Select(c => $"CAST({c} AS BINARY)").Concat(Enumerable.Repeat("NULL", MaxColumns - followed.Count)));
+
+    private static string UpTo(Table table, Guid last) =>
+        table.ChangedAt is { } time ? $"{time} BETWEEN 0 AND {Milliseconds(last)}" : $"id BETWEEN {ValidId.FirstSql} AND 0x{last:N}";
+
+    private static long Milliseconds(Guid id) => Uuid7.TimeOf(id).ToUnixTimeMilliseconds();
+
+    private static string IdAt(string milliseconds, string rest) =>
+        $"RPAD(CONCAT(UNHEX(LPAD(HEX({milliseconds}), 12, '0')), {rest}), 16, 0x00)";
+}

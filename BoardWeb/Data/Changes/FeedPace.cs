@@ -1,0 +1,90 @@
+using System.Data.Common;
+using System.Diagnostics;
+using Connect.BoardWeb.Data.Writes;
+using Connect.Node;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Data.Changes;
+
+/// <summary>Starts the <see cref="ChangeFeed"/> and steps it: once a second, and more often while live streams wait for rows.</summary>
+public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, WriteBatcher writes, ILogger<FeedPace> log) : BackgroundService
+{
+    /// <summary>The time between two steps: without streams; with streams; with streams while rows are arriving.</summary>
+    public static readonly TimeSpan Regular = TimeSpan.FromSeconds(1),
+        Waiting = TimeSpan.FromMilliseconds(200),
+        Busy = TimeSpan.FromMilliseconds(25);
+
+    /// <summary>How long further rows are expected after one has arrived.</summary>
+    private static readonly TimeSpan BusyFor = TimeSpan.FromSeconds(5);
+
+    private readonly WakeSignal _wake = new();
+    private int _streams;
+
+    /// <summary>Why the last step failed; null if it succeeded, or if the server only did not answer.</summary>
+    public string? Fault { get; private set; }
+
+    /// <summary>Makes the feed step quickly until the result is disposed, once.</summary>
+    public IDisposable Hurry()
+    {
+        if (Interlocked.Increment(ref _streams) == 1)
+            _wake.Wake();
+        return new Lease(this);
+    }
+
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        writes.Written += rows =>
+        {
+            feed.AddOwn(rows);
+            if (_streams > 0)
+                _wake.Wake();
+        };
+        return base.StartAsync(cancellationToken);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        // What is read before the daemon's first answer has to be read again.
+        if (database.Rows is { Name: null } unknown)
+            await unknown.WaitAsync(Regular, stoppingToken);
+        var (sinceFull, sinceChange, version) = (Stopwatch.StartNew(), Stopwatch.StartNew(), 0L);
+        for (var pause = Regular; !stoppingToken.IsCancellationRequested; )
+        {
+            var full = pause != Busy || sinceFull.Elapsed >= Regular;
+            if (full)
+                sinceFull.Restart();
+            var succeeded = await StepAsync(full, stoppingToken);
+            if (version != (version = feed.Versions.Now))
+                sinceChange.Restart();
+            var quick = succeeded && sinceChange.Elapsed < BusyFor ? Busy : Waiting;
+            pause = _streams == 0 && succeeded ? Regular : quick;
+            await _wake.WaitAsync(TimeProvider.System.UntilTick(pause), TimeProvider.System, stoppingToken);
+        }
+    }
+
+    private async Task<bool> StepAsync(bool full, CancellationToken cancel)
+    {
+        try
+        {
+            if (!feed.Started.IsCompleted)
+                await feed.StartAsync(cancel);
+            else
+                await (full ? feed.StepAsync(cancel) : feed.LatestAsync(cancel));
+            Fault = null;
+            return true;
+        }
+        catch (Exception e)
+        {
+            var fault = e is DatabaseUnavailableException or TimeoutException or OperationCanceledException ? null : e.Message;
+            if (fault is not null && fault != Fault)
+                log.Log(e is DbException ? LogLevel.Warning : LogLevel.Error, e, "New rows cannot be read");
+            Fault = fault;
+            return false;
+        }
+    }
+
+    private sealed class Lease(FeedPace pace) : IDisposable
+    {
+        public void Dispose() => Interlocked.Decrement(ref pace._streams);
+    }
+}

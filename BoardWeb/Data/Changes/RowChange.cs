@@ -1,0 +1,18 @@
+using System.Text;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Data.Changes;
+
+/// <summary>A row that has arrived on this node, from any node.</summary>
+/// <param name="Origin">The server id of the node that wrote it.</param>
+/// <param name="Id">Its id. In a table with <see cref="Table.ChangedAt"/>, an id with the time of the change.</param>
+/// <param name="Values">Those of <see cref="Table.Followed"/>. NULL is empty.</param>
+public sealed record RowChange(Table Table, long Origin, Guid Id, byte[][] Values)
+{
+    /// <summary>The id in a followed column; the empty id if there is none.</summary>
+    public Guid IdIn(string column) => ValueIn(column) is { Length: 16 } bytes ? Ids.Of(bytes) : Guid.Empty;
+
+    public string TextIn(string column) => Encoding.UTF8.GetString(ValueIn(column));
+
+    private byte[] ValueIn(string column) => Values[Table.Followed!.Index().First(followed => followed.Item == column).Index];
+}

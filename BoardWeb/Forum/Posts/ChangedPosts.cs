@@ -1,0 +1,29 @@
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Forum.Posts;
+
+/// <summary>Which rows change how a post looks: its own, its review, and those of each table whose place is the post.</summary>
+public static class ChangedPosts
+{
+    /// <summary>The column of a followed table that can name a changed post; null if there is none.</summary>
+    public static string? ColumnOf(Table table) =>
+        table switch
+        {
+            _ when table == CoreTables.Post => "id",
+            _ when table == CoreTables.Decision => "subject_id",
+            { Place: { Kind: PlaceKind.Post, Column: { } column } } when table.Followed!.Contains(column) => column,
+            _ => null,
+        };
+
+    /// <summary>Null if the row changes no post.</summary>
+    public static Guid? PostOf(RowChange change) =>
+        ColumnOf(change.Table) switch
+        {
+            null => null,
+            "id" => change.Id,
+            _ when change.Table == CoreTables.Decision && change.TextIn("property") != DecisionProperty.Review => null,
+            var column => change.IdIn(column),
+        };
+}
