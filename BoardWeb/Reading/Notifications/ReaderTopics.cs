@@ -27,7 +27,7 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, Uuid7 
     private static readonly Table[] Tables = [CoreTables.ReadMark, CoreTables.Attention];
 
     /// <summary>A row about a pair changes the versions of both its parts, so the lower one is enough.</summary>
-    private readonly Cache<(Guid Account, Guid Subject), ReaderTopic> _known = new(MaxKnown, versions, (key, _) =>
+    private readonly Cache<(Guid Account, Guid Subject), ReaderTopic> _known = new(MaxKnown, feed.Versions, (key, _) =>
         Math.Min(feed.Versions.Of(key.Account, Tables), feed.Versions.Of(key.Subject, Tables))
     );
 
