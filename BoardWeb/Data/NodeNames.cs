@@ -14,9 +14,14 @@ public sealed class NodeNames
         : _names.TryGetValue(serverId, out var name) ? name
         : $"#{serverId}";
 
+    /// <summary>The server ids of the other members that may be accepting posts, also behind a partition.</summary>
+    public IReadOnlyList<long> OtherWriters { get; private set; } = [];
+
     /// <summary>Adds the members of a report. Other names are kept.</summary>
     public void Update(NodeReport report)
     {
+        var writers = report.Members.Where(m => m.State is not (NodeState.Joining or NodeState.Maintenance or NodeState.Left));
+        OtherWriters = [.. writers.Where(m => m.Name != report.Name).Select(m => (long)m.ServerId)];
         if (report.Members.All(m => _names.TryGetValue(m.ServerId, out var name) && name == m.Name))
             return;
         var names = new Dictionary<long, string>(_names);

@@ -26,12 +26,17 @@ public abstract class BoardPage(LastWrite lastWrite) : PageModel
     /// <summary>True if users who cannot write on the board can use the forms of this page.</summary>
     protected virtual bool AllowsReadOnlyUsers => false;
 
+    private ChangeFeed Feed => HttpContext.RequestServices.GetRequiredService<ChangeFeed>();
+
     public override async Task OnPageHandlerExecutionAsync(PageHandlerExecutingContext context, PageHandlerExecutionDelegate next)
     {
         if (HttpMethods.IsGet(Request.Method))
         {
             ViewData["Behind"] = !await lastWrite.HasArrivedAsync(HttpContext);
             BeginReading();
+            // Also for the layout, which uses only what is in memory.
+            if (Request.Cookies.ContainsKey(LastWrite.Cookie))
+                await Feed.CurrentAsync(HttpContext.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         ViewData["Pending"] = Request.Query.ContainsKey(PendingQuery);
         FormKey ??= Guid.NewGuid().ToString("N");
@@ -45,7 +50,7 @@ public abstract class BoardPage(LastWrite lastWrite) : PageModel
     /// From now on, this handler and the methods that it calls get topics and channels from memory, as they are at this moment. A handler
     /// that writes must not read them afterwards.
     /// </summary>
-    protected void BeginReading() => HttpContext.RequestServices.GetRequiredService<ChangeFeed>().BeginPage();
+    protected void BeginReading() => Feed.BeginPage();
 
     /// <summary>Redirects after a write, and stores its position for read-your-writes consistency.</summary>
     protected IActionResult Written(string path, WriteResult result)

@@ -27,6 +27,9 @@ public sealed class ChangeCursor(BoardDatabase database, ChangeQueries queries, 
 
     private Dictionary<Table, Watermarks> _seen = [];
 
+    /// <summary>For each origin, the time of the last heartbeat that has arrived, by its own clock.</summary>
+    private volatile Dictionary<long, DateTimeOffset> _clocks = [];
+
     /// <summary>All rows up to here were handed on, and no further ones will come. It is about two seconds behind, and stays so
     /// for a node that has failed.</summary>
     public Watermarks Settled { get; private set; } = start;
@@ -34,8 +37,11 @@ public sealed class ChangeCursor(BoardDatabase database, ChangeQueries queries, 
     /// <summary>The latest rows that were handed on, without those that are ahead of the clock.</summary>
     public Watermarks Seen { get; private set; } = start;
 
-    /// <summary>For each origin, the time of the last heartbeat that has arrived, by its own clock.</summary>
-    public IReadOnlyDictionary<long, DateTimeOffset> Clocks { get; private set; } = new Dictionary<long, DateTimeOffset>();
+    /// <summary>True if one of these origins can have written this id after its last heartbeat that has arrived.</summary>
+    public bool MayArrive(Guid id, IEnumerable<long> origins) =>
+        id.Version == 7
+        && id <= Ids.Of(ValidId.LastArrived)
+        && origins.Any(origin => _clocks.TryGetValue(origin, out var clock) && Uuid7.TimeOf(id) >= clock - CommitTime);
 
     /// <summary>Goes to the latest settled rows.</summary>
     /// <param name="onlyBack">Skips no row. After a repair, rows that the server has lost can arrive again.</param>
@@ -60,6 +66,11 @@ public sealed class ChangeCursor(BoardDatabase database, ChangeQueries queries, 
         {
             var (now, arrived) = (DateTimeOffset.UtcNow, Ids.Of(ValidId.LastArrived));
             var (rows, clocks) = await queries.BeyondAsync(after, quick ? arrived : Ids.Of(ValidId.Last), RowsAtOnce, cancel);
+            if (NoteClocks(clocks))
+            {
+                after = new(_settled);
+                continue;
+            }
             isFull = rows.Count == RowsAtOnce;
             // An early row comes again when its time has come, because lists count a post only from then on.
             if (rows.FindAll(r => !_recent.Contains((r.Table, r.Origin, r.Id, r.Id > arrived))) is { Count: > 0 } fresh)
@@ -74,9 +85,6 @@ public sealed class ChangeCursor(BoardDatabase database, ChangeQueries queries, 
                 if (!quick && IsSettled(id, clocks.GetValueOrDefault(origin, now), now, unsettled.GetValueOrDefault(origin)))
                     _settled[table] = _settled[table].With(origin, id);
             }
-            foreach (var (origin, clock) in clocks.Where(c => c.Value < Clocks.GetValueOrDefault(c.Key, now)))
-                GoBack(origin, Uuid7.LowestAt(clock - CommitTime));
-            Clocks = clocks;
             Publish();
         }
     }
@@ -87,11 +95,18 @@ public sealed class ChangeCursor(BoardDatabase database, ChangeQueries queries, 
         Uuid7.TimeOf(id)
         < (unsettled == RowsAtOnce ? new[] { clock, now }.Max() + Uuid7.MaxDrift : new[] { clock, now }.Min() - CommitTime);
 
-    /// <summary>The clock of an origin was set back, or is behind the one that was assumed.</summary>
-    private void GoBack(long origin, Guid to)
+    /// <summary>True if watermarks had to go back, because the clock of an origin was set back, or is behind the assumed one.</summary>
+    private bool NoteClocks(Dictionary<long, DateTimeOffset> clocks)
     {
-        foreach (var (table, marks) in _settled.Where(s => s.Value[origin] > to).ToList())
-            _settled[table] = Watermarks.Of(marks.Origins.Where(o => o.Key != origin)).With(origin, to);
+        var wentBack = false;
+        foreach (var (origin, clock) in clocks.Where(c => c.Value + CommitTime < _clocks.GetValueOrDefault(c.Key, DateTimeOffset.MaxValue)))
+        {
+            var to = Uuid7.LowestAt(clock - (_clocks.ContainsKey(origin) ? Uuid7.MaxDrift : CommitTime));
+            foreach (var (table, marks) in _settled.Where(s => s.Value[origin] > to).ToList())
+                (_settled[table], wentBack) = (Watermarks.Of(marks.Origins.Where(o => o.Key != origin)).With(origin, to), true);
+        }
+        _clocks = clocks;
+        return wentBack;
     }
 
     private void Publish()

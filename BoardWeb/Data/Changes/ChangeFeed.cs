@@ -69,9 +69,6 @@ public sealed class ChangeFeed : IDisposable
     /// <inheritdoc cref="ChangeCursor.Settled"/>
     public Watermarks Settled => _cursor.Settled;
 
-    /// <inheritdoc cref="ChangeCursor.Clocks"/>
-    public IReadOnlyDictionary<long, DateTimeOffset> Clocks => _cursor.Clocks;
-
     /// <summary>False if what is in memory is too old to be used without a step.</summary>
     public bool IsRecent => Started.IsCompleted && Stopwatch.GetElapsedTime(_last.Began) < MaxAge;
 
@@ -83,6 +80,9 @@ public sealed class ChangeFeed : IDisposable
 
     /// <summary>False if the server has not run the schema step of this table yet, as during an upgrade.</summary>
     public bool Has(Table table) => _queries.Has(table) || !_queries.Has(CoreTables.Post);
+
+    /// <inheritdoc cref="ChangeCursor.MayArrive"/>
+    public bool MayArrive(Guid id, IEnumerable<long> origins) => _cursor.MayArrive(id, origins);
 
     /// <summary>A cursor for a consumer that stores its position. Use it after <see cref="Started"/>.</summary>
     public ChangeCursor CursorAt(Watermarks stored, params IEnumerable<Table> tables) => new(_database, _queries, tables, stored);

@@ -1,0 +1,133 @@
+using System.Net;
+using System.Net.Http.Json;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Database;
+using Connect.Node.Tables;
+using Dapper;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Data;
+
+/// <summary>Rows with odd ids and late rows, on a server of their own.</summary>
+public sealed class ChangeFeedTests
+{
+    private const long Other = 77;
+
+    [Theory]
+    [InlineData("MariaDB")]
+    [InlineData("MySQL", Traits = ["Run", "all"])]
+    public async Task A_row_with_an_id_ahead_of_the_clock_hides_no_later_row_of_its_origin(string engine)
+    {
+        await using var stage = await SendingStage.StartAsync(engine);
+        using var admin = stage.Admin();
+        using var guest = stage.B.Client();
+        foreach (var seconds in new[] { 5, 110, 3600 })
+        {
+            var (closed, post) = await stage.TopicAsync("Soon private");
+            await stage.B.StepAsync();
+            await guest.GetStringAsync($"/t/{closed}");
+            await stage.SqlAsync(c =>
+                c.Execute(
+                    """
+                    INSERT INTO reaction VALUES (@id, @@server_id, @post, @post, 'like', 1);
+                    INSERT INTO decision VALUES (@id, @@server_id, @post, 'post', '', @post, '');
+                    INSERT INTO post VALUES (@id, @@server_id, @id, @post, NULL, 'stray', NULL)
+                    """,
+                    new { id = Ids.Bytes(IdAt(seconds)), post = Ids.Bytes(post) }
+                )
+            );
+            await stage.B.StepAsync();
+            var (added, _) = await stage.TopicAsync("Added");
+            (await admin.PatchAsJsonAsync($"/api/v1/topics/{closed}", new { audience = "moderators" })).EnsureSuccessStatusCode();
+            await stage.B.StepAsync();
+            Assert.Contains($"{added}", await guest.GetStringAsync("/"), StringComparison.Ordinal);
+            Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync($"/t/{closed}")).StatusCode);
+        }
+    }
+
+    [Theory]
+    [InlineData("MariaDB")]
+    [InlineData("MySQL", Traits = ["Run", "all"])]
+    public async Task A_cursor_that_catches_up_hands_on_every_row_once_whatever_the_clock_of_its_origin_did(string engine)
+    {
+        await using var stage = await SendingStage.StartAsync(engine);
+        var cursor = stage.A.Service<ChangeFeed>().CursorAt(Watermarks.None, CoreTables.Report);
+
+        // More than one query returns, and a row that was ahead then, but is not now.
+        await ArrivesAsync(-600, [.. Enumerable.Range(0, ChangeCursor.RowsAtOnce + 5).Select(_ => IdAt(-700)), IdAt(-490)]);
+        await ArrivesAsync(-590, IdAt(-595));
+        await ArrivesAsync(-400);
+        Assert.InRange(cursor.Settled[Other], IdAt(-590), IdAt(-400));
+
+        await InsertAsync(-390, [IdAt(-395)]);
+        await Assert.ThrowsAsync<TimeoutException>(() => cursor.ReadAsync(_ => throw new TimeoutException(), quick: false, default));
+        Assert.Single(await ReadAsync());
+
+        var afterSetBack = IdAt(-450);
+        await InsertAsync(-450, [afterSetBack]);
+        Assert.Contains(afterSetBack, await ReadAsync());
+
+        async Task ArrivesAsync(int heartbeat, params Guid[] ids)
+        {
+            await InsertAsync(heartbeat, ids);
+            Assert.Equal(ids.Order(), await ReadAsync());
+        }
+
+        async Task InsertAsync(int heartbeat, Guid[] ids)
+        {
+            if (ids.Length > 0)
+                await stage.SqlAsync(c =>
+                    c.Execute($"INSERT INTO report VALUES {string.Join(',', ids.Select(id => $"(0x{id:N}, {Other}, '', '', '')"))}")
+                );
+            await BeatAsync(stage, Other, heartbeat);
+        }
+
+        async Task<List<Guid>> ReadAsync()
+        {
+            var read = new List<Guid>();
+            await cursor.ReadAsync(rows => Task.Run(() => read.AddRange(rows.Select(r => r.Id))), quick: false, default);
+            return read;
+        }
+    }
+
+    [Fact]
+    public async Task A_node_says_that_a_topic_does_not_exist_only_if_it_cannot_be_on_its_way()
+    {
+        await using var stage = await SendingStage.StartAsync("MariaDB");
+        using var guest = stage.A.Client(retries: false);
+        var (coming, missing) = (IdAt(-10), IdAt(-10));
+        await BeatAsync(stage, 8, -60);
+        await stage.A.StepAsync();
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync($"/t/{IdAt(-600)}")).StatusCode);
+        string[] addresses = [$"/t/{coming}", $"/api/v1/topics/{missing}/posts", $"/p/{missing}"];
+        foreach (var answer in await Task.WhenAll(addresses.Select(address => guest.GetAsync(address))))
+        {
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
+            Assert.NotNull(answer.Headers.RetryAfter);
+            Assert.Contains("not reached this server", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        }
+
+        await stage.SqlAsync(c =>
+            c.Execute(
+                "INSERT INTO topic SELECT @id, 8, id, author_id, 'Late', NULL FROM channel LIMIT 1; "
+                    + "INSERT INTO post VALUES (@id, 8, @id, @id, NULL, 'It came', NULL)",
+                new { id = Ids.Bytes(coming) }
+            )
+        );
+        Assert.Contains("It came", await guest.GetStringAsync($"/t/{coming}"), StringComparison.Ordinal);
+        await BeatAsync(stage, 8, 0);
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync($"/t/{missing}")).StatusCode);
+    }
+
+    private static Guid IdAt(int seconds) => Guid.CreateVersion7(DateTimeOffset.UtcNow.AddSeconds(seconds));
+
+    private static Task<int> BeatAsync(SendingStage stage, long node, int seconds) =>
+        stage.SqlAsync(c =>
+            c.Execute(
+                "REPLACE INTO heartbeat VALUES (@node, 'other', 1, @at)",
+                new { node, at = DateTimeOffset.UtcNow.AddSeconds(seconds).ToUnixTimeMilliseconds() }
+            )
+        );
+}
