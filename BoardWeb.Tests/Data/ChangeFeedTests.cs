@@ -106,7 +106,7 @@ public sealed class ChangeFeedTests
         {
             Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
             Assert.NotNull(answer.Headers.RetryAfter);
-            Assert.Contains("not reached this server", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+            Assert.Contains("reached this server yet", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         }
 
         await stage.SqlAsync(c =>
