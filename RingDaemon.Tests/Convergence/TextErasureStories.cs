@@ -101,6 +101,37 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
     }
 
     [Fact]
+    public async Task An_erased_drawing_and_all_revisions_of_an_erased_document_lose_their_content_on_both_nodes()
+    {
+        var pair = await PairAsync();
+        using var left = new ReplicaOf(pair[0]);
+        using var right = new ReplicaOf(pair[1]);
+        var (topic, offer) = (Uuid7.ToBytes(_ids.Next()), Uuid7.ToBytes(_ids.Next()));
+        await WriteAsync(pair[0], "INSERT INTO drawing_edit VALUES (@id, 1, @post, @id, @secret), (@id2, 1, @id2, @id, 'stays')", topic);
+        await WriteAsync(
+            pair[0],
+            """
+            INSERT INTO document VALUES (@post, 1, 'rides:1', 'a', @id, @secret), (@id, 2, 'rides:1', 'a', @id, @secret),
+              (@id2, 1, 'rides:1', 'b', @id, 'stays'), (@id3, 1, 'rides:2', 'a', @id, 'stays')
+            """,
+            offer
+        );
+        await EraseAsync(pair[0], topic);
+        await EraseAsync(pair[0], offer);
+        await ArrivedAsync(pair[1], 2);
+
+        var changed = await left.TextErasure.RunAsync(Cancel);
+
+        Assert.Equal((1, 2), (changed["drawing_edit"], changed["document"]));
+        Assert.True((await ReplicaOf.CompareAsync(left, right)).Equal);
+        foreach (var server in pair)
+        {
+            await AssertSecretIsGoneAsync(server);
+            server.Dispose();
+        }
+    }
+
+    [Fact]
     public async Task An_erased_row_restored_by_a_repair_a_backup_or_an_old_transaction_is_erased_again()
     {
         var pair = await PairAsync();
