@@ -45,14 +45,14 @@ public sealed class Posting(
         string? audience,
         string? key,
         CancellationToken cancel,
-        DrawingFormat? drawing = null
+        ITopicContent? content = null
     ) =>
-        // A topic for fewer readers, or with a drawing, is never the same as an earlier one without that.
-        drawing is null
+        // A topic for fewer readers, or with further content, is never the same as an earlier one without that.
+        content is null
         && (Audiences.Named(audience) ?? Audience.Everybody) == Audience.Everybody
         && await repeated.FindTopicAsync(channel.Id, AuthorOf(user), title, body, cancel) is { } earlier
             ? new Posted(earlier, earlier, earlier, await AcknowledgeAsync("topic", earlier))
-            : await CreateTopicAsync(user, channel.Slug, title, body, audience, key, cancel, drawing);
+            : await CreateTopicAsync(user, channel.Slug, title, body, audience, key, cancel, content);
 
     /// <summary>As <see cref="ReplyAsync"/>, for a form that people can send again (<see cref="RepeatedForms"/>).</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
@@ -72,7 +72,7 @@ public sealed class Posting(
     /// <param name="audience">One of <see cref="Audiences.NameOf"/>, if the topic should have fewer readers than the channel; else
     /// null.</param>
     /// <param name="key">Makes a retry safe: a second request with this key saves nothing. Null if the client sent none.</param>
-    /// <param name="drawing">The whiteboard or canvas of the topic; null for none.</param>
+    /// <param name="content">What the topic has besides posts; null for nothing.</param>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<PostingResult> CreateTopicAsync(
         ClaimsPrincipal user,
@@ -82,7 +82,7 @@ public sealed class Posting(
         string? audience,
         string? key,
         CancellationToken cancel,
-        DrawingFormat? drawing = null
+        ITopicContent? content = null
     )
     {
         if (
@@ -91,7 +91,7 @@ public sealed class Posting(
                 body,
                 ("title", PostRules.Title(title)),
                 ("audience", Audiences.Fault(audience, user)),
-                ("drawing", drawing?.Fault()),
+                (content?.Property ?? "", content?.Fault()),
                 (KeyField, PostRules.Key(key))
             ) is
             { } refusal
@@ -104,21 +104,21 @@ public sealed class Posting(
         var readers = Audiences.Named(audience) is { } wanted && wanted > target.Audience ? wanted : Audience.Everybody;
         if (readers != Audience.Everybody && !writes.HidesPrivatePlaces)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, T["PrivateNotYet"]);
-        if (drawing is not null && writes.WhyNotWritable(BoardSchema.DrawingStep) is { } why)
+        if (content is not null && writes.WhyNotWritable(content.Step) is { } why)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, why);
         var reviewed = await review.ReviewPostAsync(user, title, body!, cancel);
         var author = AuthorOf(user);
         List<(string Property, string Value)> decisions = [];
-        // The same text for other readers, or with another drawing, is another topic.
+        // The same text for other readers, or with other content, is another topic.
         if (readers != Audience.Everybody)
         {
             decisions.Add((DecisionProperty.TopicAudience, Audiences.ValueOf(readers)));
             key = key is null ? null : $"{key} {readers}";
         }
-        if (drawing is not null)
+        if (content is not null)
         {
-            decisions.Add((DecisionProperty.Drawing, drawing.ToString()));
-            key = key is null ? null : $"{key} {drawing}";
+            decisions.Add((content.Property, content.Value));
+            key = key is null ? null : $"{key} {content.Value}";
         }
         return reviewed.Refusal
             ?? await SaveTopicAsync(
@@ -316,10 +316,7 @@ public sealed class Posting(
             )
         );
         if (result.Existing is not { } existing)
-        {
-            recipientFinder.OnSaved(to, result.Ids[0], result.Ids[1]);
             return new Posted(result.Ids[1], result.Ids[0], result.Ids[1], result);
-        }
         var earlier = await topics.OpeningAsync(existing, cancel);
         if (earlier is { } e && (e.Channel != channel || e.Title != title || e.Body != body))
             return KeyUsed();
@@ -357,10 +354,7 @@ public sealed class Posting(
             )
         );
         if (result.Existing is not { } existing)
-        {
-            recipientFinder.OnSaved(to, topic, result.Ids[0]);
             return new Posted(result.Ids[0], topic, result.Ids[0], result);
-        }
         var earlier = await posts.OriginalAsync(existing, cancel);
         return earlier is { } e && (e.Topic != topic || e.Body != body) ? KeyUsed() : new Posted(existing, topic, existing, result);
     }
@@ -374,7 +368,7 @@ public sealed class Posting(
                 var edit = next();
                 return
                 [
-                    new NewPostEdit(edit, post.Id, author, body, reason),
+                    new NewPostRevision(edit, post.Id, author, RevisionKind.Edit, reason, body),
                     .. PostPermissions.Logged(next, post, author, RevisionKind.Edit, reason),
                     .. Files(next, body, post.Topic, author),
                     .. to.Rows(next, edit, post.Id, post.Topic),
@@ -414,6 +408,3 @@ file sealed record NewPost(Guid Id, Guid Topic, Guid Author, Guid? InReplyTo, st
 {
     public override Guid? PostedIn => Topic;
 }
-
-file sealed record NewPostEdit(Guid Id, Guid Post, Guid Author, string Body, string Reason)
-    : NewRow(Id, CoreTables.PostRevision, [Post, Author, RevisionKind.Edit, Body, Reason]);
