@@ -88,7 +88,7 @@ internal sealed partial class RouteValues(AccessBoard board, Person person, Pers
             "picture" or "newPicture" => await PictureAsync(),
             "image" => await ImageAsync(),
             "newCollection" => await CollectionAsync(),
-            "canvas" => await IdAsync(
+            "canvas" or "newCanvas" => await IdAsync(
                 "POST channels/general/topics",
                 new
                 {
@@ -138,12 +138,7 @@ internal sealed partial class RouteValues(AccessBoard board, Person person, Pers
     private async Task<Guid> OwnPostAsync()
     {
         var (topic, post) = await board.TopicAsync("general", "Hello");
-        await board.WriteAsync(id => new ImportedRow(
-            post = id,
-            "post",
-            ["topic_id", "author_id", "body"],
-            [Ids.Bytes(topic), Ids.Bytes(person.Id), "Mine"]
-        ));
+        await board.WriteAsync(id => new NewRow(post = id, Node.Tables.CoreTables.Post, [topic, person.Id, null, "Mine", null]));
         return post;
     }
 

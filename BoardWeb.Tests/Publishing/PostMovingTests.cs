@@ -66,12 +66,14 @@ public sealed class PostMovingTests(MariaDbStage mariaDb, MySqlStage mysql)
             Text(n, "kind") == "decision" && Text(n, "text").EndsWith("to another topic: tidy up", StringComparison.Ordinal)
         );
 
-        // Back again, with an edit that was made in the meantime.
+        // Back again, with an edit and without a reaction that was taken back in the meantime.
+        (await admin.DeleteAsync($"/api/v1/posts/{Id(there[0])}/reactions/like")).EnsureSuccessStatusCode();
         (await ann.PutAsJsonAsync($"/api/v1/posts/{Id(there[0])}", new { body = "changed there" })).EnsureSuccessStatusCode();
         Assert.Equal(HttpStatusCode.OK, (await MoveAsync(admin, split, null, topic, null)).StatusCode);
         var back = await PostsAsync(ann, topic);
         Assert.Equal(["Its first post", "changed there", "an answer", "it stays"], back.Select(p => Text(p, "body")));
         Assert.Equal([first, second, stays], back.Skip(1).Select(Id));
+        Assert.DoesNotContain("\"like\"", back[1].GetRawText(), StringComparison.Ordinal);
         // All posts have left the new topic, so it leads back too.
         await reader.GoAsync($"/t/{split}");
         Assert.Equal($"/t/{topic}", reader.Path);

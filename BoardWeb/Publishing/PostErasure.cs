@@ -9,6 +9,7 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Database;
 using Connect.Node.Files;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Publishing;
@@ -44,11 +45,16 @@ public sealed partial class PostErasure(BoardDatabase database, FileReader files
     /// <summary>Only administrators can erase a post.</summary>
     public static bool MayErase(PostView post, ClaimsPrincipal user) => Identity.MayAdminister(user) && !post.IsErased;
 
+    /// <summary>The decision that erases a drawing or a document.</summary>
+    /// <param name="kind">One of the constants of <see cref="Erasure"/>.</param>
+    public static IEnumerable<NewRow> Of(Func<Guid> next, string kind, Guid subject, Guid by, string reason) =>
+        [new NewDecision(next(), subject, DecisionProperty.Erased, kind, by, reason)];
+
     /// <summary>The decisions that erase a file.</summary>
     public static NewRow[] OfFile(Func<Guid> next, Guid file, Guid by, string reason) =>
         [
             new NewDecision(next(), file, DecisionProperty.Hidden, DecisionProperty.Yes, by, reason),
-            new NewDecision(next(), file, DecisionProperty.Erased, "file", by, reason),
+            new NewDecision(next(), file, DecisionProperty.Erased, Erasure.File, by, reason),
         ];
 
     /// <summary>The error in the reason, or null. The reason stays visible for moderators.</summary>
@@ -99,12 +105,12 @@ public sealed partial class PostErasure(BoardDatabase database, FileReader files
                 [
                     // The revision hides the post on pages, in feeds and in the search. The decision is for the log and the daemons.
                     new NewPostRevision(next(), post.Id, author, RevisionKind.Erase, reason),
-                    .. PostPermissions.Decided(next, post, DecisionProperty.Erased, "post", author, reason),
+                    .. PostPermissions.Decided(next, post, DecisionProperty.Erased, Erasure.Post, author, reason),
                     .. plan.Copies.SelectMany(copy =>
                         new NewRow[]
                         {
                             new NewPostRevision(next(), copy, author, RevisionKind.Erase, reason),
-                            new NewDecision(next(), copy, DecisionProperty.Erased, "post", author, reason),
+                            new NewDecision(next(), copy, DecisionProperty.Erased, Erasure.Post, author, reason),
                         }
                     ),
                     .. plan.Files.SelectMany(f => OfFile(next, f.Id, author, reason)),

@@ -3,6 +3,7 @@ using System.Security.Claims;
 using System.Security.Cryptography;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
@@ -13,6 +14,7 @@ using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
 using Connect.Node.Files;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Publishing;
@@ -41,7 +43,9 @@ public sealed class PostMoving(
     TopicReader topics,
     ChannelReader channels,
     DecisionReader decisions,
-    WriteBatcher writes
+    WriteBatcher writes,
+    ChangeFeed feed,
+    IEnumerable<Table> tables
 )
 {
     /// <summary>The maximum number of posts in one move.</summary>
@@ -51,7 +55,7 @@ public sealed class PostMoving(
     private const int AtOnce = 50,
         MaxBytes = 1 << 20;
 
-    /// <summary>The maximum number of reactions and mentions that are copied with a post.</summary>
+    /// <summary>The maximum number of rows of one table that are copied with a post.</summary>
     private const int MaxAttached = 500;
 
     /// <summary>How often a post can have been moved. Earlier places are ignored.</summary>
@@ -107,7 +111,7 @@ public sealed class PostMoving(
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveNothing"]));
         if (moved.Count > MaxPosts)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooMany", MaxPosts]));
-        var work = new Move(from, target, to.Title ?? "", channel?.Id ?? Guid.Empty, Identity.AccountOf(user)!.Value, reason ?? "");
+        var work = new MoveRows(from, target, to.Title ?? "", channel?.Id ?? Guid.Empty, Identity.AccountOf(user)!.Value, reason ?? "");
         if (target is not null)
             work.Earlier = await database.ReadAsync(c => EarlierPlaces(c, [.. moved.Select(p => p.Id)], target.Id), cancel);
         work.EarlierTexts = await database.ReadAsync(c => TextsOf(c, [.. work.Earlier.Values]), cancel);
@@ -126,7 +130,10 @@ public sealed class PostMoving(
             var last = WriteResult.Unchanged;
             foreach (var some in Batches(all))
             {
-                var attached = await database.ReadAsync(c => Attached.Of(c, some, writes.HidesPrivatePlaces), cancel);
+                var attached = await database.ReadAsync(
+                    c => Attached.Of(c, some, tables.Where(feed.Has), writes.HidesPrivatePlaces),
+                    cancel
+                );
                 last = await writes.WriteAsync(new(next => work.Rows(next, some, attached)));
             }
             return last;
@@ -292,14 +299,11 @@ public sealed class PostMoving(
     }
 
     /// <summary>What belongs to posts and is copied with them.</summary>
+    /// <param name="Rows">By post, the rows of tables with <see cref="Move.WithPost"/>.</param>
     /// <param name="Files">By author, the files that they used in the old topic. Not those that others edited into their posts.</param>
-    private sealed record Attached(
-        ILookup<Guid, (Guid Author, string Kind)> Reactions,
-        ILookup<Guid, Mention> Mentions,
-        ILookup<Guid, Guid> Files
-    )
+    private sealed record Attached(ILookup<Guid, NewRow> Rows, ILookup<Guid, NewRow> Mentions, ILookup<Guid, Guid> Files)
     {
-        public static Attached Of(DbConnection connection, List<PostView> posts, bool recordsFiles)
+        public static Attached Of(DbConnection connection, List<PostView> posts, IEnumerable<Table> tables, bool recordsFiles)
         {
             var files = posts.SelectMany(p => FileAddress.In(p.Body, NewFileUse.MaxFiles)).Distinct().Select(Ids.Bytes).ToList();
             var uses =
@@ -309,38 +313,29 @@ public sealed class PostMoving(
                         new { files, topic = Ids.Bytes(posts[0].Topic) }
                     )
                     : [];
-            var ids = posts.Select(p => Ids.Bytes(p.Id)).ToList();
+            var (ids, texts) = (posts.Select(p => p.Id), posts.Select(p => p.State.Edit?.Id ?? p.Id));
             return new(
-                connection
-                    .Query<(byte[] Post, byte[] Author, string Kind)>(
-                        $"""
-                        SELECT r.post_id, r.author_id, r.kind
-                        FROM reaction r
-                        WHERE r.post_id IN @ids AND r.given AND {Folding.IsLatest("reaction", "r", "post_id", "author_id", "kind")}
-                        ORDER BY r.id LIMIT {AtOnce * MaxAttached}
-                        """,
-                        new { ids }
-                    )
-                    .ToLookup(r => Ids.Of(r.Post), r => (Ids.Of(r.Author), r.Kind)),
-                connection
-                    .Query<(byte[] Text, byte[] Account, byte[] Author, string Named)>(
-                        $"""
-                        SELECT text_id, account_id, author_id, named
-                        FROM mention
-                        WHERE text_id IN @ids AND kind = '{NotificationKind.Mention}' ORDER BY id LIMIT {AtOnce * MaxAttached}
-                        """,
-                        new { ids = posts.Select(p => Ids.Bytes(p.State.Edit?.Id ?? p.Id)) }
-                    )
-                    .ToLookup(m => Ids.Of(m.Text), m => new Mention(Ids.Of(m.Account), Ids.Of(m.Author), m.Named)),
+                tables
+                    .Where(t => t.Move.Post is not null)
+                    .SelectMany(t => Read(t, $"x.{t.Move.Post} IN @of AND {Folding.IsLatest(t.Name, "x", [.. t.Move.Key])}", ids))
+                    .ToLookup(row => row.IdIn(row.Table.Move.Post!)),
+                Read(CoreTables.Mention, $"text_id IN @of AND kind = '{NotificationKind.Mention}'", texts).ToLookup(m => m.IdIn("text_id")),
                 uses.ToLookup(u => Ids.Of(u.Author), u => Ids.Of(u.File))
             );
+
+            IEnumerable<NewRow> Read(Table table, string which, IEnumerable<Guid> of) =>
+                connection
+                    .Query(
+                        $"SELECT * FROM {table} x WHERE {which} ORDER BY id LIMIT {AtOnce * MaxAttached}",
+                        new { of = of.Select(Ids.Bytes) }
+                    )
+                    .Cast<IDictionary<string, object?>>()
+                    .Select(row => new NewRow(Ids.Of((byte[])row["id"]!), table, [.. table.Columns.Select(c => row[c.Name])]));
         }
     }
 
-    private sealed record Mention(Guid Account, Guid Author, string Named);
-
     /// <summary>Creates the rows of one move.</summary>
-    private sealed class Move(TopicView from, TopicView? to, string title, Guid channel, Guid by, string reason)
+    private sealed class MoveRows(TopicView from, TopicView? to, string title, Guid channel, Guid by, string reason)
     {
         /// <summary>If somebody else moves the same posts at the same time, one of the moves is valid for all of them.</summary>
         private readonly byte[] _prefix = RandomNumberGenerator.GetBytes(4);
@@ -384,35 +379,10 @@ public sealed class PostMoving(
                 rows.Add(new NewPostRevision(next(), post.Id, by, RevisionKind.Delete, reason, place.ToString("N")));
                 foreach (var file in FileAddress.In(post.Body, NewFileUse.MaxFiles).Intersect(attached.Files[post.AuthorId]))
                     rows.Add(new NewFileUse(next(), file, Target, post.AuthorId));
-                // As in an import, these rows notify nobody.
-                rows.AddRange(
-                    attached
-                        .Reactions[post.Id]
-                        .Select(r => new ImportedRow(
-                            Uuid7.WithTimeOf(post.Id),
-                            "reaction",
-                            ["post_id", "author_id", "kind", "given"],
-                            [Uuid7.ToBytes(place), Uuid7.ToBytes(r.Author), r.Kind, true]
-                        ))
-                );
-                rows.AddRange(
-                    attached
-                        .Mentions[post.State.Edit?.Id ?? post.Id]
-                        .Select(m => new ImportedRow(
-                            Uuid7.WithTimeOf(post.Id),
-                            "mention",
-                            ["text_id", "post_id", "topic_id", "account_id", "author_id", "kind", "named"],
-                            [
-                                Uuid7.ToBytes(text),
-                                Uuid7.ToBytes(place),
-                                Uuid7.ToBytes(Target),
-                                Uuid7.ToBytes(m.Account),
-                                Uuid7.ToBytes(m.Author),
-                                NotificationKind.Mention,
-                                m.Named,
-                            ]
-                        ))
-                );
+                foreach (var row in attached.Rows[post.Id])
+                    rows.Add(Copy(row, (row.Table.Move.Post!, place)));
+                foreach (var mention in attached.Mentions[post.State.Edit?.Id ?? post.Id])
+                    rows.Add(Copy(mention, ("text_id", text), ("post_id", place), ("topic_id", Target)));
             }
             rows.Add(new NewImportNote(next(), Target));
             var decision = new NewDecision(next(), from.Id, DecisionProperty.PostsMoved, $"{Target:N} {posts.Count}", by, reason);
@@ -434,12 +404,7 @@ public sealed class PostMoving(
             if (to is null)
             {
                 Target = next();
-                yield return new ImportedRow(
-                    Target,
-                    "topic",
-                    ["channel_id", "author_id", "title"],
-                    [Uuid7.ToBytes(channel), Uuid7.ToBytes(first.AuthorId), title]
-                );
+                yield return new ImportedRow(Target, CoreTables.Topic, [channel, first.AuthorId, title, null]);
                 yield return new NewDecision(next(), Target, DecisionProperty.SplitFrom, DecisionProperty.IdText(from.Id), by, reason);
                 if (Audience != Audience.Everybody)
                     yield return new NewDecision(next(), Target, DecisionProperty.TopicAudience, Audiences.ValueOf(Audience), by, reason);
@@ -452,18 +417,20 @@ public sealed class PostMoving(
             }
         }
 
-        private ImportedRow Copy(PostView post, Guid place) =>
-            new(
-                place,
-                "post",
-                ["topic_id", "author_id", "in_reply_to", "body", "request_key"],
-                [
-                    Uuid7.ToBytes(Target),
-                    Uuid7.ToBytes(post.AuthorId),
-                    post.RepliesTo is { } reply && _placed.TryGetValue(reply.Post, out var replied) ? Uuid7.ToBytes(replied) : null,
-                    post.Body,
-                    SHA256.HashData([.. "moved"u8, .. Uuid7.ToBytes(post.Id), .. Uuid7.ToBytes(post.State.Restoration?.Id ?? Guid.Empty)]),
-                ]
-            );
+        private ImportedRow Copy(PostView post, Guid place)
+        {
+            Guid? inReplyTo = post.RepliesTo is { } reply && _placed.TryGetValue(reply.Post, out var replied) ? replied : null;
+            var key = SHA256.HashData([.. "moved"u8, .. Ids.Bytes(post.Id), .. Ids.Bytes(post.State.Restoration?.Id ?? Guid.Empty)]);
+            return new(place, CoreTables.Post, [Target, post.AuthorId, inReplyTo, post.Body, key]);
+        }
+
+        /// <summary>The copy notifies nobody. With its own time it replaces earlier rows if the post returns.</summary>
+        private static ImportedRow Copy(NewRow row, params (string Column, Guid Id)[] changed)
+        {
+            object?[] values = [.. row.Values];
+            foreach (var (column, id) in changed)
+                values[row.Table.IndexOf(column)] = id;
+            return new(Uuid7.WithTimeOf(row.Id), row.Table, values);
+        }
     }
 }

@@ -22,7 +22,11 @@ public enum TextForm
 
     /// <summary>Lower-case letters and hyphens.</summary>
     Word,
+
+    /// <summary>As in the address of a channel.</summary>
     Slug,
+
+    /// <summary>Not blank. Older releases accepted control characters.</summary>
     Title,
 
     /// <summary>The text of a post. It is empty if the post was erased.</summary>

@@ -42,7 +42,7 @@ public static partial class CoreTables
         Columns = [Id("content_id"), Number("number", FileRules.PartsOf(FileRules.MaxBytes) - 1), Bytes("bytes", FileRules.PartBytes)],
         Owner = null,
         Place = Place.File("content_id"),
-        Export = new("file-part"),
+        Export = new("file-part") { OmitsErased = true },
         Erasure =
         [
             new(Erasure.File, "content_id", ("bytes", "''")) { Through = FileContents },
@@ -58,7 +58,7 @@ public static partial class CoreTables
         Step = 3,
         Columns = [Id("file_id"), Id("topic_id"), Id("author_id")],
         Owner = "author_id",
-        Place = Place.Topic("topic_id"),
+        Place = Place.Subject("topic_id"),
         Export = new("file-use"),
         Erasure = [],
         Move = Move.WithText,

@@ -122,7 +122,7 @@ public static partial class CoreTables
             Text("named", 45, TextForm.Line),
         ],
         Owner = "author_id",
-        Place = Place.Topic("topic_id"),
+        Place = Place.Subject("topic_id"),
         Export = new("mention") { OmitsErased = true },
         Erasure = [new(Erasure.Post, "post_id", ("named", "''"))],
         Move = Move.WithText,

@@ -22,7 +22,7 @@ public static partial class CoreTables
     {
         Name = "attention",
         Step = 1,
-        Columns = [Id("account_id"), Id("topic_id"), Text("level", 10)],
+        Columns = [Id("account_id"), Id("topic_id"), Text("level", 10, TextForm.Word)],
         Owner = "account_id",
         Place = Place.Owner,
         Export = null,

@@ -42,7 +42,7 @@ public sealed record NewPasskeyUse(Guid Id, Guid Account, byte[] CredentialHash,
 public sealed record NewChannel(Guid Id, Guid Author, string Slug, string Title) : NewRow(Id, CoreTables.Channel, [Author, Slug, Title]);
 
 /// <param name="Kind">One of <see cref="RevisionKind"/>. New texts are checked and written by <c>Posting</c>.</param>
-/// <param name="Body">If the post was moved, the id of the other post; for an edit a text that was published before; or null.</param>
+/// <param name="Body">If the post was moved, the id of the other post; for an edit the text; or null.</param>
 public sealed record NewPostRevision(Guid Id, Guid Post, Guid Author, string Kind, string Reason, string? Body = null)
     : NewRow(Id, CoreTables.PostRevision, [Post, Author, Kind, Body, Reason]);
 

@@ -21,6 +21,10 @@ public interface IWriteGate
     /// one.</summary>
     int SchemaStep => 1;
 
+    /// <summary>As <see cref="SchemaStep"/>, but from the last time when writes were allowed. So a write that has begun loses no rows when
+    /// the daemon falls silent.</summary>
+    int LastSchemaStep => SchemaStep;
+
     /// <summary>All members hide private places. If not, nothing can be made private, because the others would show it.</summary>
-    bool HidesPrivatePlaces => SchemaStep >= BoardSchema.PrivatePlacesStep;
+    bool HidesPrivatePlaces => LastSchemaStep >= BoardSchema.PrivatePlacesStep;
 }

@@ -13,12 +13,8 @@ public sealed record ImportedRow(Guid Id, Table Table, object?[] Values) : NewRo
     /// that follow origins skip these rows.
     /// </summary>
     public const long Origin = 0;
-
-    public ImportedRow(Guid id, string table, string[] columns, object?[] values)
-        : this(id, Named(table), [.. Named(table).Columns.Select(c => values.ElementAtOrDefault(Array.IndexOf(columns, c.Name)))]) { }
-
-    private static Table Named(string name) => CoreTables.All.First(t => t.Name == name);
 }
 
-/// <summary>Records an import into a topic, for indexes that find new rows by their ids.</summary>
+/// <summary>Tells all boards about imported rows, which the change feed does not find.</summary>
+/// <param name="Topic">A topic that they change; the empty id if there is none.</param>
 public sealed record NewImportNote(Guid Id, Guid Topic) : NewRow(Id, CoreTables.ImportNote, [Topic]);

@@ -1,20 +1,20 @@
-using Connect.Node.Database;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Data.Writes;
 
-/// <summary>Records that the board restricts something which releases before <see cref="BoardSchema.RestrictionStep"/> allow. Then
-/// <c>connect upgrade</c> refuses to go back to them.</summary>
+/// <summary>Records that the board restricts something which releases without this table allow. Then <c>connect upgrade</c> refuses to go
+/// back to them.</summary>
 /// <param name="Kind">One of the constants of this type. Operators read it.</param>
 public sealed record NewRestriction(Guid Id, string Kind) : NewRow(Id, CoreTables.Restriction, [Kind])
 {
     public const string Bans = "bans",
         ReadOnly = "read-only accounts",
         Versions = "hidden versions of posts",
+        Erasures = "erased drawings and documents",
         Tokens = "tokens for other people";
 
     /// <summary>The row for the transaction that restricts. None while a member still has an earlier release.</summary>
     /// <param name="kind">Null if nothing is restricted.</param>
     public static IEnumerable<NewRow> Of(WriteBatcher writes, Func<Guid> next, string? kind) =>
-        kind is not null && writes.WhyNotWritable(BoardSchema.RestrictionStep) is null ? [new NewRestriction(next(), kind)] : [];
+        kind is not null && writes.AllHave(CoreTables.Restriction.Step) ? [new NewRestriction(next(), kind)] : [];
 }

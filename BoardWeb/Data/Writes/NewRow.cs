@@ -30,6 +30,10 @@ public record NewRow
     /// <summary>The row has its original id and may already exist.</summary>
     public bool IsImported => this is ImportedRow;
 
+    /// <summary>The schema step that all members need before the row is written.</summary>
+    public int Step =>
+        Table == CoreTables.Decision && this["property"] is Erasure.Property ? Erasure.StepOf((string)this["value"]!) : Table.Step;
+
     /// <summary>The size in the network packet at most, in bytes. A character has up to three, and escaping can double bytes.</summary>
     public virtual int Size => 100 + Values.Sum(v => 20 + (3 * (v as string)?.Length ?? 2 * (v as byte[])?.Length ?? 0));
 

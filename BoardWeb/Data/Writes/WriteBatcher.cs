@@ -54,6 +54,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
 
     private Task _loop = Task.CompletedTask;
     private Pending? _leftOver;
+    private bool _idsResumed;
     private long _commits,
         _decisions,
         _spreading;
@@ -100,8 +101,11 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <inheritdoc cref="IWriteGate.HidesPrivatePlaces"/>
     public bool HidesPrivatePlaces => _gate.HidesPrivatePlaces;
 
+    /// <summary>All members have run this schema step. Rows that need a later one are refused.</summary>
+    public bool AllHave(int step) => _gate.LastSchemaStep >= step;
+
     /// <summary>Why the tables of a schema step cannot be written, as a message for the user; null if they can.</summary>
-    public string? WhyNotWritable(int step) => _gate.Closed ?? (_gate.SchemaStep < step ? T["NeedsUpgrade"] : null);
+    public string? WhyNotWritable(int step) => _gate.Closed ?? (AllHave(step) ? null : T["NeedsUpgrade"]);
 
     /// <summary>The number of waiting writes.</summary>
     public int Queued => _queue.Reader.Count;
@@ -192,7 +196,10 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             }
             try
             {
+                await ResumeIdsAsync();
                 next.MakeRows(_ids.Next);
+                if (!next.Rows.All(row => AllHave(row.Step)))
+                    throw new NodeBusyException(T["NeedsUpgrade"]);
             }
             catch (Exception e)
             {
@@ -209,6 +216,22 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             batch.Add(next);
         }
         return batch;
+    }
+
+    /// <summary>After a restart, new ids must be higher than the earlier ones, which can be ahead of the clock.</summary>
+    private async Task ResumeIdsAsync()
+    {
+        if (_idsResumed)
+            return;
+        try
+        {
+            (await _database.Writer.RunAsync(c => LocalServer.IdsAhead(c, Origin, _ids.Next()), TotalTimeout)).ForEach(_ids.Observe);
+            _idsResumed = true;
+        }
+        catch (Exception e) when (e is DbException or TimeoutException)
+        {
+            throw new WriteRefusedException(e.Message, e);
+        }
     }
 
     /// <summary>
@@ -316,10 +339,6 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         if (_database.Engine == Engine.MariaDB)
             connection.Execute("SET SESSION skip_parallel_replication = OFF");
         _server = LocalServer.Ask(connection, _database.Engine);
-        // After a restart with a clock that was set back, new ids must still be higher than the old ones.
-        var newest = Watermarks.Newest(connection, "post", "post_revision", "reaction", "decision")[Origin ?? _server.ServerId];
-        if (newest != Guid.Empty)
-            _ids.Observe(newest);
         _connection = connection;
     }
 
@@ -456,15 +475,14 @@ public sealed class WriteBatcher : IHostedService, IDisposable
 
     /// <summary>
     /// The rows that a node must have to count as a copy. New rows are in one transaction, so the last one is enough. Imported rows may
-    /// have arrived separately, so they are used only if there is no other.
+    /// have arrived separately, so they prove nothing.
     /// </summary>
     private static List<RowKey> Proof(List<Pending> members)
     {
         var found = members.Where(p => !p.Inserts).Select(p => new RowKey(p.Write.UniqueValue!.Table, p.Existing!.Value)).ToList();
         if (found.Count > 0)
             return found;
-        var rows = members.SelectMany(p => p.Rows).ToList();
-        var last = rows.FindLast(row => !row.IsImported) ?? rows.LastOrDefault();
+        var last = members.SelectMany(p => p.Rows).LastOrDefault(row => !row.IsImported);
         return last is null ? [] : [new(last.Table.Name, last.Id)];
     }
 
@@ -555,6 +573,11 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             if (Rows.Count > 0)
                 return;
             Rows = write.Rows(next);
+            if (Rows.Any(r => r.IsImported) && !Rows.Any(r => r is NewImportNote))
+                Rows = [.. Rows, new NewImportNote(next(), Guid.Empty)];
+            // Releases that do not know this kind of erasure would bring the content back.
+            if (Rows.Any(r => r.Step > r.Table.Step))
+                Rows = [.. Rows, new NewRestriction(next(), NewRestriction.Erasures)];
             Size = Rows.Sum(r => r.Size);
         }
 

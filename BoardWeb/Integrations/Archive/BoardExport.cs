@@ -1,19 +1,29 @@
 using System.Buffers;
 using System.Data.Common;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Archive;
 
 /// <summary>
 /// Exports the board as JSON, one object per line: a header, all objects by type and id, and an end line that proves that the export is
-/// complete. An export of the whole board contains no private conversations. It reads pages by key and is not a snapshot: changes during
-/// the export may be missing.
+/// complete. An export of the whole board contains no private rows and conversations. It reads pages by key and is not a snapshot:
+/// changes during the export may be missing.
 /// </summary>
-public sealed class BoardExport(BoardDatabase database, BoardImport boardImport, TimeProvider time)
+public sealed class BoardExport(
+    BoardDatabase database,
+    BoardImport boardImport,
+    ChangeFeed feed,
+    IEnumerable<Table> tables,
+    TimeProvider time
+)
 {
     /// <summary>The number of rows in a page.</summary>
     private const int PageRows = 200;
@@ -26,144 +36,109 @@ public sealed class BoardExport(BoardDatabase database, BoardImport boardImport,
 
     private static readonly JsonWriterOptions Written = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
+    /// <summary>Referenced objects come first. Decisions and uses of files come before what they hide, so that it is never visible during
+    /// an import.</summary>
+    private static readonly Table[] First =
+    [
+        CoreTables.Account,
+        CoreTables.Decision,
+        CoreTables.FileUse,
+        CoreTables.File,
+        CoreTables.Channel,
+        CoreTables.Topic,
+        CoreTables.Post,
+        CoreTables.PostRevision,
+    ];
+
     /// <param name="author">Exports only the data of this account; null exports everything.</param>
     /// <param name="begin">Called after the first query succeeded and before the first output.</param>
-    /// <param name="onlyShared">Leaves out private conversations also for one account.</param>
+    /// <param name="onlyShared">Leaves out private rows and conversations also for one account.</param>
     /// <exception cref="DatabaseUnavailableException">The server did not answer after several attempts.</exception>
     public async Task WriteAsync(Stream output, Guid? author, Action begin, CancellationToken cancel, bool onlyShared = false)
     {
         var ring = await ExportRetry.ReadAsync(() => boardImport.RingAsync(cancel), cancel);
         begin();
-        var buffer = new ArrayBufferWriter<byte>();
-        await using var json = new Utf8JsonWriter(buffer, Written);
-        json.WriteStartObject();
-        json.WriteString("type", BoardImport.Header);
-        json.WriteNumber("version", 1);
-        json.WriteString("ring", ring);
-        json.WriteString("at", time.GetUtcNow());
-        if (author is { } whose)
-            json.WriteString("account", whose);
-        json.WriteEndObject();
-        await NextLineAsync();
+        var header = new JsonObject
+        {
+            ["type"] = BoardImport.Header,
+            ["version"] = 1,
+            ["ring"] = ring,
+            ["at"] = time.GetUtcNow(),
+        };
+        if (author is not null)
+            header["account"] = author;
+        await LineAsync(header);
         var objects = 0L;
-        var hasPrivatePlaces = await ExportRetry.ReadAsync(() => database.ReadAsync(database.HasPrivatePlaces, cancel), cancel);
-        foreach (var kind in ArchivedKind.All.Where(k => k != ArchivedKind.FilePart))
+        foreach (var table in First.Union(tables.OrderBy(t => (t.Step, t.Name))))
         {
-            if (!await ExportRetry.ReadAsync(() => database.ReadAsync(c => database.HasTable(c, kind.Table), cancel), cancel))
+            if (table.Export is null || table == CoreTables.FilePart || !feed.Has(table) || (author is not null && table.Owner is null))
                 continue;
-            for (var after = Guid.Empty; ; )
-            {
-                // Write a page only after it was read completely, because reading can be repeated.
-                var page = await ExportRetry.ReadAsync(
-                    () => database.ReadAsync(c => Page(c, kind, after, author, (author is null || onlyShared) && hasPrivatePlaces), cancel),
-                    cancel
-                );
-                foreach (var content in page.Contents)
-                    await PartsAsync(content);
-                await output.WriteAsync(page.Text, cancel);
-                objects += page.Rows;
-                if (page.Next is not { } next)
-                    break;
-                after = next;
-            }
+            // Before the schema step of private places, everything is shared.
+            var which = ExportQuery.Where(table, author is not null, (author is null || onlyShared) && feed.Has(CoreTables.FileUse));
+            for (Guid? next = Guid.Empty; next is { } after; )
+                next = (await CopyAsync(c => Page(c, table, which, after, author))).Next;
         }
-        json.WriteStartObject();
-        json.WriteString("type", BoardImport.End);
-        json.WriteNumber("objects", objects);
-        json.WriteEndObject();
-        await NextLineAsync();
+        await LineAsync(new() { ["type"] = BoardImport.End, ["objects"] = objects });
 
-        // The content of a file comes before the file.
-        async Task PartsAsync(byte[] content)
+        // A page is written only after it was read completely, because reading can be repeated. Contents come before their files.
+        async Task<Exported> CopyAsync(Func<DbConnection, Exported> read)
         {
-            for (var first = 0; ; first += PageParts)
-            {
-                var parts = await ExportRetry.ReadAsync(
-                    () =>
-                        database.ReadAsync(
-                            c =>
-                                Rows(
-                                    c,
-                                    ArchivedKind.FilePart,
-                                    "x.content_id = @content AND x.number >= @first AND x.number < @end ORDER BY x.number",
-                                    new
-                                    {
-                                        content,
-                                        first,
-                                        end = first + PageParts,
-                                    }
-                                ),
-                            cancel
-                        ),
-                    cancel
-                );
-                await output.WriteAsync(parts.Text, cancel);
-                objects += parts.Rows;
-                if (parts.Rows < PageParts)
-                    return;
-            }
+            var page = await ExportRetry.ReadAsync(() => database.ReadAsync(read, cancel), cancel);
+            foreach (var content in page.Contents)
+                for (var (first, rows) = (0, PageParts); rows >= PageParts; first += PageParts)
+                    rows = (await CopyAsync(c => Parts(c, content, first))).Rows;
+            await output.WriteAsync(page.Text, cancel);
+            objects += page.Rows;
+            return page;
         }
 
-        async Task NextLineAsync()
-        {
-            await json.FlushAsync(cancel);
-            json.Reset();
-            buffer.Write("\n"u8);
-            await output.WriteAsync(buffer.WrittenMemory, cancel);
-            buffer.ResetWrittenCount();
-        }
+        ValueTask LineAsync(JsonObject line) => output.WriteAsync(Encoding.UTF8.GetBytes(line.ToJsonString() + "\n"), cancel);
     }
 
-    private static Exported Page(DbConnection connection, ArchivedKind kind, Guid after, Guid? author, bool withoutConversations)
+    private static Exported Parts(DbConnection connection, byte[] content, int first) =>
+        Rows(
+            connection,
+            CoreTables.FilePart,
+            $"x.content_id = @content AND x.number >= {first} AND x.number < {first + PageParts} ORDER BY x.number",
+            new { content }
+        );
+
+    private static Exported Page(DbConnection connection, Table table, string which, Guid after, Guid? author)
     {
         var until =
-            author is null || kind.Author == "id"
+            author is null || table.Owner == "id"
                 ? null
                 : connection.QueryFirstOrDefault<byte[]>(
-                    $"SELECT id FROM {kind.Table} WHERE id > @after ORDER BY id LIMIT 1 OFFSET {MaxSearched - 1}",
+                    $"SELECT id FROM {table} WHERE id > @after ORDER BY id LIMIT 1 OFFSET {MaxSearched - 1}",
                     new { after = Ids.Bytes(after) }
                 );
         var page = Rows(
             connection,
-            kind,
-            $"""
-            x.id > @after {(until is null ? "" : "AND x.id <= @until")} {(
-                author is null ? "" : $"AND {kind.IsOwn}"
-            )} AND {kind.Counts} {(withoutConversations ? $"AND {kind.IsShared}" : "")} ORDER BY x.id LIMIT {PageRows}
-            """,
+            table,
+            $"x.id > @after {(until is null ? "" : "AND x.id <= @until")} AND {which} ORDER BY x.id LIMIT {PageRows}",
             new
             {
                 after = Ids.Bytes(after),
                 until,
-                author = author is { } a ? Ids.Bytes(a) : null,
+                owner = Ids.Bytes(author ?? Guid.Empty),
             }
         );
-        return page with
-        {
-            Next =
-                page.Rows == PageRows ? page.Next
-                : until is null ? null
-                : Ids.Of(until),
-        };
+        return page.Rows == PageRows ? page : page with { Next = Ids.OrNull(until) };
     }
 
-    private static Exported Rows(DbConnection connection, ArchivedKind kind, string which, object parameters)
+    private static Exported Rows(DbConnection connection, Table table, string which, object parameters)
     {
         var (text, contents) = (new ArrayBufferWriter<byte>(), new List<byte[]>());
         using var json = new Utf8JsonWriter(text, Written);
         var (rows, last) = (0, (Guid?)null);
-        using var found = (DbDataReader)
-            connection.ExecuteReader(
-                $"SELECT x.id, {string.Join(", ", kind.Fields.Select(f => f.Value))} FROM {kind.Table} x WHERE {which}",
-                parameters
-            );
+        using var found = connection.ExecuteReader($"{ExportQuery.Select(table)} WHERE {which}", parameters);
         while (found.Read())
         {
-            kind.Write(json, found);
+            ArchivedObject.Write(json, table, found);
             json.Flush();
             json.Reset();
             text.Write("\n"u8);
-            if (kind == ArchivedKind.File)
+            if (table == CoreTables.File)
                 contents.AddRange(new[] { found["content_id"], found["shown_id"] }.OfType<byte[]>());
             last = Ids.Of((byte[])found[0]);
             rows++;

@@ -1,8 +1,10 @@
+using System.Data.Common;
 using System.Text.Json;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Archive;
@@ -19,7 +21,7 @@ public sealed record Imported(int Written, int Known, IReadOnlyList<RefusedObjec
 
 /// <summary>Imports objects as they were exported. Objects that exist already are not changed, so importing again does nothing. Imported
 /// posts do not pass the checks of <c>Posting</c>, because they were published before.</summary>
-public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uuid7 ids, TimeProvider time)
+public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, IEnumerable<Table> tables, Uuid7 ids, TimeProvider time)
 {
     /// <summary>The maximum number of objects in a request.</summary>
     public const int MaxItems = 250;
@@ -38,7 +40,7 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
     /// <exception cref="FormatException">The whole request was refused. The message is shown to the user.</exception>
     public async Task<Imported> ImportAsync(ReadOnlyMemory<byte> text, Guid by, CancellationToken cancel)
     {
-        var (rows, refused) = (new Dictionary<(string, Guid), ImportedRow>(), new List<RefusedObject>());
+        var (rows, refused) = (new Dictionary<(Table, Guid), ImportedRow>(), new List<RefusedObject>());
         var (line, known) = (0, 0);
         foreach (var range in Lines(text))
         {
@@ -53,7 +55,7 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
                 if (await IsHeaderOrEndAsync(json.RootElement, cancel))
                     continue;
                 var row = Row(json.RootElement);
-                if (!rows.TryAdd((row.Table.Name, row.Id), row))
+                if (!rows.TryAdd((row.Table, row.Id), row))
                     known++;
             }
             catch (JsonException)
@@ -70,18 +72,18 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
             }
         }
         var existing = await FindExistingAsync(rows.Values, cancel);
-        List<ImportedRow> missing = [.. rows.Values.Where(r => !existing.Contains((r.Table.Name, r.Id)))];
+        List<ImportedRow> missing = [.. rows.Values.Where(r => !existing.Contains((r.Table, r.Id)))];
         known += rows.Count - missing.Count;
         if (missing.Count == 0)
             return new(0, known, refused, null);
-        var topics = await TopicsAsync(missing, cancel);
+        var topics = await database.ReadAsync(c => TopicsOf(c, missing), cancel);
         var told = await database.ReadAsync(c => ImportedAuthors.ToTell(database, c, missing, by, time.GetUtcNow()), cancel);
         // New ids must be higher than all imported ids. Otherwise an imported change would win.
         ids.Observe(missing.Max(r => r.Id));
         var result = await writes.WriteAsync(
             new(next =>
                 [
-                    .. topics.DefaultIfEmpty().Select(t => new NewImportNote(next(), t)),
+                    .. topics.Select(t => new NewImportNote(next(), t)),
                     .. told.Select(account => new NewDecision(next(), account, DecisionProperty.Imported, "", by, "")),
                     .. NewRestriction.Of(writes, next, missing.Exists(HidesVersion) ? NewRestriction.Versions : null),
                     .. missing,
@@ -91,15 +93,26 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
         return new(missing.Count, known, refused, result);
     }
 
-    private static bool HidesVersion(ImportedRow row) => row is { Table.Name: "decision", Values: [_, DecisionProperty.Version, ..] };
+    private static string? PropertyOf(NewRow row) => row.Table == CoreTables.Decision ? (string?)row["property"] : null;
+
+    private static bool HidesVersion(NewRow row) => PropertyOf(row) == DecisionProperty.Version;
+
+    /// <summary>Members without this schema step would show what the row hides.</summary>
+    private static int StepOf(NewRow row) =>
+        PropertyOf(row) switch
+        {
+            DecisionProperty.Version => CoreTables.Restriction.Step,
+            DecisionProperty.ChannelAudience or DecisionProperty.TopicAudience => BoardSchema.PrivatePlacesStep,
+            _ => row.Step,
+        };
 
     private ImportedRow Row(JsonElement item)
     {
         if (item.ValueKind != JsonValueKind.Object)
             throw new RefusedException("This line is not a JSON object.");
         var type = item.TryGetProperty("type", out var t) && t.ValueKind == JsonValueKind.String ? t.GetString() : null;
-        if (ArchivedKind.Named(type) is not { } kind)
-            throw new RefusedException($"'type' must be one of {string.Join(", ", ArchivedKind.All.Select(k => k.Name))}.");
+        if (type is null || tables.FirstOrDefault(k => k.Export?.Type == type) is not { } table)
+            throw new RefusedException($"'type' must be one of {string.Join(", ", tables.Select(k => k.Export?.Type).OfType<string>())}.");
         if (!(item.TryGetProperty("id", out var i) && i.ValueKind == JsonValueKind.String && i.TryGetGuid(out var id) && id.Version == 7))
             throw new RefusedException("'id' is not a UUID of version 7.");
         // A row with a time in the future would win over all later changes.
@@ -107,12 +120,8 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
             throw new RefusedException("The time in 'id' is in the future.");
         try
         {
-            var row = kind.Row(id, item);
-            if (kind.SchemaStep > 1 && writes.WhyNotWritable(kind.SchemaStep) is { } why)
-                throw new RefusedException(why);
-            if (HidesVersion(row) && writes.WhyNotWritable(BoardSchema.RestrictionStep) is { } notYet)
-                throw new RefusedException(notYet);
-            return writes.HidesPrivatePlaces || !kind.NeedsPrivatePlaces(row) ? row : throw new RefusedException(T["PrivateNotYet"]);
+            var row = ArchivedObject.Read(table, id, item);
+            return writes.AllHave(StepOf(row)) ? row : throw new RefusedException(T["NeedsUpgrade"]);
         }
         catch (FormatException e)
         {
@@ -149,10 +158,10 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
             cancel
         );
 
-    private Task<HashSet<(string, Guid)>> FindExistingAsync(IReadOnlyCollection<ImportedRow> rows, CancellationToken cancel) =>
+    private Task<HashSet<(Table, Guid)>> FindExistingAsync(IReadOnlyCollection<ImportedRow> rows, CancellationToken cancel) =>
         database.ReadAsync(
             c =>
-                rows.GroupBy(r => r.Table.Name)
+                rows.GroupBy(r => r.Table)
                     .SelectMany(g =>
                         c.Query<byte[]>($"SELECT id FROM {g.Key} WHERE id IN @ids", new { ids = g.Select(r => Ids.Bytes(r.Id)) })
                             .Select(id => (g.Key, Ids.Of(id)))
@@ -162,23 +171,14 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, Uui
         );
 
     /// <summary>The topics that these rows change.</summary>
-    private async Task<IReadOnlyCollection<Guid>> TopicsAsync(List<ImportedRow> rows, CancellationToken cancel)
+    private static HashSet<Guid> TopicsOf(DbConnection connection, List<ImportedRow> rows)
     {
-        HashSet<Guid> topics =
-        [
-            .. rows.Where(r => r.Table.Name == "topic").Select(r => r.Id),
-            .. rows.Where(r => r.Table.Name == "post").Select(r => Ids.Of((byte[])r.Values[0]!)),
-        ];
-        // Revisions and reactions refer to posts that can be in an earlier batch.
-        var posts = rows.Where(r => r.Table.Name is "post_revision" or "reaction").Select(r => (byte[])r.Values[0]!).ToList();
-        if (posts.Count > 0)
-            topics.UnionWith(
-                await database.ReadAsync(
-                    c => c.Query<byte[]>("SELECT DISTINCT topic_id FROM post WHERE id IN @posts", new { posts }).Select(Ids.Of).ToList(),
-                    cancel
-                )
-            );
-        return topics;
+        var places = rows.Where(r => r.Table.Place.Kind is PlaceKind.Topic or PlaceKind.Post or PlaceKind.Subject)
+            .ToLookup(r => r.Table.Place.Kind == PlaceKind.Topic, r => (byte[])r[r.Table.Place.Column!]!);
+        // The other places can be in an earlier batch.
+        const string Sql = "SELECT topic_id FROM post WHERE id IN @ids UNION SELECT id FROM topic WHERE id IN @ids";
+        var earlier = places.Contains(false) ? connection.Query<byte[]>(Sql, new { ids = places[false].ToList() }) : [];
+        return [.. places[true].Concat(earlier).Select(Ids.Of)];
     }
 
     private static IEnumerable<Range> Lines(ReadOnlyMemory<byte> text)

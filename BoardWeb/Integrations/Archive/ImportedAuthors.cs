@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Archive;
@@ -16,7 +17,8 @@ internal static class ImportedAuthors
 
     public static List<Guid> ToTell(BoardDatabase database, DbConnection connection, List<ImportedRow> rows, Guid by, DateTimeOffset now)
     {
-        var (authors, names) = (Column<byte[]>(rows, "author_id"), Column<string>(rows, "name_key"));
+        var authors = rows.Where(r => r.Table.Owner is not null).Select(r => (byte[])r[r.Table.Owner!]!).ToList();
+        var names = rows.Where(r => r.Table == CoreTables.Account).Select(r => (string)r["name_key"]!).ToList();
         if (names.Count > 0)
             authors.AddRange(connection.Query<byte[]>("SELECT id FROM account WHERE name_key IN @names", new { names }));
         if (authors.Count == 0)
@@ -37,7 +39,4 @@ internal static class ImportedAuthors
         );
         return [.. found.Select(Ids.Of)];
     }
-
-    private static List<TValue> Column<TValue>(List<ImportedRow> rows, string column) =>
-        [.. rows.Select(row => row.Values.ElementAtOrDefault(Array.IndexOf(row.Shape.Item2, column))).OfType<TValue>()];
 }

@@ -1,0 +1,60 @@
+using Connect.BoardWeb.Data;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Integrations.Archive;
+
+/// <summary>The SQL for the rows <c>x</c> of an export. Erased content is left out, even if it is still in the database.</summary>
+internal static class ExportQuery
+{
+    public static string Select(Table table) =>
+        $"SELECT x.id{string.Concat(table.Columns.Select(c => $", {Value(table, c)} AS {c.Name}"))} FROM {table} x";
+
+    /// <param name="onlyOwn">Only rows of <c>@owner</c>.</param>
+    /// <param name="onlyShared">Leaves out private rows, private conversations, and files that were used only there.</param>
+    public static string Where(Table table, bool onlyOwn, bool onlyShared) =>
+        $"({table.Export!.Where})"
+        + (table.Export.OmitsErased ? string.Concat(table.Erasure.Select(e => $" AND NOT ({IsErased(e)})")) : "")
+        + (onlyOwn ? $" AND x.{table.Owner} = @owner AND ({table.Export.WhereOwn})" : "")
+        + (onlyShared ? $" AND {IsShared(table.Place)}" : "")
+        + (onlyShared && table == CoreTables.FileUse ? $" AND {IsShared(Place.File("file_id"))}" : "");
+
+    /// <remarks>A row can arrive before its post or topic. It may be private then, so it is left out.</remarks>
+    private static string IsShared(Place place)
+    {
+        var (id, inChannel) = ($"x.{place.Column}", $"y.channel_id <> X'{Conversations.Channel:N}'");
+        var uses =
+            "SELECT 1 FROM file_use w JOIN file o ON o.id = w.file_id AND o.author_id = w.author_id "
+            + $"JOIN topic y ON y.id = w.topic_id WHERE w.file_id = {id}";
+        return place.Kind switch
+        {
+            PlaceKind.Board or PlaceKind.Channel or PlaceKind.Collection => "TRUE",
+            // Not EXISTS: servers would make it a join, and sort all rows for each page.
+            PlaceKind.Topic => $"(SELECT {inChannel} FROM topic y WHERE y.id = {id})",
+            PlaceKind.Post => $"(SELECT {inChannel} FROM post u JOIN topic y ON y.id = u.topic_id WHERE u.id = {id})",
+            PlaceKind.Subject => $"NOT {Conversations.Is(id)} AND NOT {Conversations.Contain(id)}",
+            PlaceKind.File => $"(NOT EXISTS ({uses}) OR EXISTS ({uses} AND {inChannel}))",
+            _ => "FALSE",
+        };
+    }
+
+    private static string Value(Table table, Column column)
+    {
+        var value = column is { Type: ColumnType.Bytes } or { Form: TextForm.Post }
+            ? $"LEFT(x.{column.Name}, {column.Max})"
+            : $"x.{column.Name}";
+        foreach (var erasure in table.Export!.OmitsErased ? [] : table.Erasure)
+            if (erasure.Leaves.FirstOrDefault(l => l.Column == column.Name).Value is { } left)
+                value = $"IF({IsErased(erasure)}, {left}, {value})";
+        return value;
+    }
+
+    private static string IsErased(Erasure erasure)
+    {
+        const string Subjects = $"SELECT g.subject_id FROM decision g WHERE g.property = '{Erasure.Property}'";
+        if (erasure.Through is { } through)
+            return $"x.{erasure.Column} IN ({through.Replace("@subjects", $"({Subjects})", StringComparison.Ordinal)})";
+        var revised =
+            $" OR EXISTS (SELECT 1 FROM post_revision g WHERE g.post_id = x.{erasure.Column} AND g.kind = '{RevisionKind.Erase}')";
+        return $"EXISTS ({Subjects} AND g.subject_id = x.{erasure.Column}){(erasure.Of == Erasure.Post ? revised : "")}";
+    }
+}
