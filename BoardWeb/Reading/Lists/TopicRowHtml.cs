@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Reading.Notifications;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Reading.Lists;
 
@@ -12,7 +11,7 @@ namespace Connect.BoardWeb.Reading.Lists;
 /// Renders the rows of lists. Readers with the same language and the same unread posts share a row. It is used only if it was rendered from
 /// the same values that the reader has just read.
 /// </summary>
-public sealed class TopicRowHtml(ComponentHtml components, Versions versions, TimeProvider time)
+public sealed class TopicRowHtml(ComponentHtml components, Avatars avatars, TimeProvider time)
 {
     /// <summary>16 MiB: about 2,500 usual rows.</summary>
     private const int MaxBytes = 16 << 20;
@@ -28,7 +27,8 @@ public sealed class TopicRowHtml(ComponentHtml components, Versions versions, Ti
     public async ValueTask<string> RenderAsync(TopicRow row)
     {
         var key = (row.Topic.Id, row.Unread, Language.Current);
-        var (pictures, age) = (versions.Of(CoreTables.Decision), Times.Ago(row.Topic.LastActivity, time.GetUtcNow()));
+        var people = row.Activity.Participants.Select(p => p.Id).Append(row.Topic.AuthorId);
+        var (pictures, age) = (string.Join(' ', people.Select(avatars.AddressOf)), Times.Ago(row.Topic.LastActivity, time.GetUtcNow()));
         if (_known.TryGet(key, out var known) && (known.Avatars, known.Age) == (pictures, age) && known.Row == row)
             return known.Html;
         var html = await components.RenderAsync<TopicRowItem>((nameof(TopicRowItem.Row), row));
@@ -36,5 +36,5 @@ public sealed class TopicRowHtml(ComponentHtml components, Versions versions, Ti
         return html;
     }
 
-    private sealed record Rendered(TopicRow Row, long Avatars, string Age, string Html);
+    private sealed record Rendered(TopicRow Row, string Avatars, string Age, string Html);
 }
