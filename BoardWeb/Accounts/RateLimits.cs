@@ -9,6 +9,14 @@ using Microsoft.AspNetCore.HttpOverrides;
 
 namespace Connect.BoardWeb.Accounts;
 
+/// <summary>Gives the writes of an endpoint or page a limit of their own, instead of that for posts.</summary>
+[AttributeUsage(AttributeTargets.Class)]
+public sealed class RateLimitAttribute(string name, int burst, int everySeconds) : Attribute
+{
+    internal RateLimitPartition<string> PartitionOf(string client) =>
+        RateLimits.Bucket($"{name}:{client}", burst, 1, TimeSpan.FromSeconds(everySeconds));
+}
+
 /// <summary>
 /// Limits how often a client can post or try to sign in. Each node counts separately, so the total limit is up to n times higher with n
 /// nodes. Tokens that are marked unlimited are exempt.
@@ -40,12 +48,6 @@ public static class RateLimits
     public const int WritingBurst = 40;
 
     public const int WritingPerSecond = 2;
-
-    /// <summary>Saved drafts: this many, then one in <see cref="DraftEvery"/>. Each can have 64 KiB, and every node gets it.</summary>
-    public const int DraftBurst = 20;
-
-    /// <summary>The editor saves no more often. 3 s.</summary>
-    public static readonly TimeSpan DraftEvery = TimeSpan.FromSeconds(3);
 
     /// <summary>Strokes, pixels, cursors and documents: this many requests, then <see cref="FrequentPerSecond"/>. A page sends about five
     /// per second.</summary>
@@ -118,12 +120,9 @@ public static class RateLimits
 
     /// <param name="client">Null if no limit applies.</param>
     private static RateLimitPartition<string> FrequentPartition(string? client, int accounts) =>
-        client is null ? RateLimitPartition.GetNoLimiter("") : RateLimitPartition.GetTokenBucketLimiter("frequent:" + client, _ => new()
-                {
-                    TokenLimit = FrequentBurst * accounts,
-                    TokensPerPeriod = FrequentPerSecond * accounts,
-                    ReplenishmentPeriod = TimeSpan.FromSeconds(1),
-                });
+        client is null
+            ? RateLimitPartition.GetNoLimiter("")
+            : Bucket("frequent:" + client, FrequentBurst * accounts, FrequentPerSecond * accounts);
 
     /// <summary>The limits for all accounts at one address, because anybody can create many accounts.</summary>
     private static RateLimitPartition<string> PartitionOfAddress(HttpContext context)
@@ -134,17 +133,9 @@ public static class RateLimits
         var isPost = !IsAlwaysAllowed(context.Request) && !context.Request.Path.StartsWithSegments("/write");
         if (!(isExport || isPost) || LimitedClientOf(context) is not { Account: not null } client)
             return RateLimitPartition.GetNoLimiter("");
-        return isExport ? RateLimitPartition.GetTokenBucketLimiter("export:" + client.Address, _ => new()
-                {
-                    TokenLimit = ExportBurst,
-                    TokensPerPeriod = 1,
-                    ReplenishmentPeriod = ExportEvery,
-                }) : RateLimitPartition.GetTokenBucketLimiter("post:" + client.Address, _ => new()
-                {
-                    TokenLimit = AddressPostBurst,
-                    TokensPerPeriod = AddressPostsPerSecond,
-                    ReplenishmentPeriod = TimeSpan.FromSeconds(1),
-                });
+        return isExport
+            ? Bucket("export:" + client.Address, ExportBurst, 1, ExportEvery)
+            : Bucket("post:" + client.Address, AddressPostBurst, AddressPostsPerSecond);
     }
 
     private static RateLimitPartition<string> Partition(HttpContext context)
@@ -153,24 +144,10 @@ public static class RateLimits
         var path = context.Request.Path;
         if (IsFrequent(context))
             return FrequentPartition(LimitedClientOf(context)?.Name, accounts: 1);
-        if (path.StartsWithSegments("/write/draft"))
-        {
-            return RateLimitPartition.GetTokenBucketLimiter($"draft:{Identity.AccountOf(context.User)?.ToString() ?? address}", _ => new()
-                {
-                    TokenLimit = DraftBurst,
-                    TokensPerPeriod = 1,
-                    ReplenishmentPeriod = DraftEvery,
-                });
-        }
+        if (!IsAlwaysAllowed(context.Request) && context.GetEndpoint()?.Metadata.GetMetadata<RateLimitAttribute>() is { } own)
+            return LimitedClientOf(context) is { } client ? own.PartitionOf(client.Name) : RateLimitPartition.GetNoLimiter("");
         if (path.StartsWithSegments("/write"))
-        {
-            return RateLimitPartition.GetTokenBucketLimiter($"write:{Identity.AccountOf(context.User)?.ToString() ?? address}", _ => new()
-                {
-                    TokenLimit = WritingBurst,
-                    TokensPerPeriod = WritingPerSecond,
-                    ReplenishmentPeriod = TimeSpan.FromSeconds(1),
-                });
-        }
+            return Bucket($"write:{Identity.AccountOf(context.User)?.ToString() ?? address}", WritingBurst, WritingPerSecond);
         if (IsAlwaysAllowed(context.Request))
             return RateLimitPartition.GetNoLimiter("");
         if (
@@ -189,11 +166,15 @@ public static class RateLimits
         }
         if (LimitedClientOf(context) is not { } who)
             return RateLimitPartition.GetNoLimiter("");
-        return RateLimitPartition.GetTokenBucketLimiter("post:" + who.Name, _ => new()
-            {
-                TokenLimit = PostBurst,
-                TokensPerPeriod = 1,
-                ReplenishmentPeriod = PostEvery,
-            });
+        return Bucket("post:" + who.Name, PostBurst, 1, PostEvery);
     }
+
+    /// <summary>Allows <paramref name="burst"/> requests, then <paramref name="more"/> in each period, by default a second.</summary>
+    internal static RateLimitPartition<string> Bucket(string key, int burst, int more, TimeSpan? period = null) =>
+        RateLimitPartition.GetTokenBucketLimiter(key, _ => new()
+            {
+                TokenLimit = burst,
+                TokensPerPeriod = more,
+                ReplenishmentPeriod = period ?? TimeSpan.FromSeconds(1),
+            });
 }

@@ -21,7 +21,7 @@ public sealed class VisibleFiles(
     FileMentions mentions,
     TopicDirectory directory,
     ChannelReader channels,
-    IFileDisplay display
+    IEnumerable<IFileDisplay> displays
 )
 {
     /// <summary>Null if the file does not exist on this node, or if the user cannot see it.</summary>
@@ -58,7 +58,7 @@ public sealed class VisibleFiles(
             (viewer.Account == file.AuthorId && !(wasInConversation && Identity.IsDelegated(user)))
             || places.Showing.Any(topic => table.IsSeenBy(viewer, topic))
             || (viewer.IsModerator && await IsModeratedAsync(places.Ever, table, user, cancel))
-            || await display.ShowsAsync(file, places.Ever, user, cancel);
+            || await displays.ToAsyncEnumerable().AnyAsync(async (d, c) => await d.ShowsAsync(file, places.Ever, user, c), cancel);
         return isSeen ? file : null;
     }
 
@@ -71,5 +71,5 @@ public sealed class VisibleFiles(
     ) =>
         places.Count == 0
         || places.Any(place => table.IsOpenTo(Viewer.Of(user), place))
-        || (await channels.OfKindAsync(ChannelKind.Gallery, user, cancel)).Exists(gallery => places.Contains(gallery.Id));
+        || (await channels.AllAsync(user, cancel)).Any(channel => places.Contains(channel.Id));
 }
