@@ -145,7 +145,7 @@ public static class Identity
         // Most HTTP libraries take a password from ~/.netrc, so these clients need no change.
         var basic = new byte[header.Length];
         return
-            GalleryCallAttribute.Of(request.HttpContext) is not null
+            ForeignCallAttribute.Of(request.HttpContext) is not null
             && header.StartsWith("Basic ", StringComparison.OrdinalIgnoreCase)
             && Convert.TryFromBase64String(header["Basic ".Length..], basic, out var length)
             ? Encoding.UTF8.GetString(basic, 0, length).Split(':', 2)[^1]

@@ -113,7 +113,7 @@ public static class RateLimits
         || HttpMethods.IsHead(request.Method)
         || HttpMethods.IsOptions(request.Method)
         || request.Path.StartsWithSegments("/signout")
-        || GalleryCallAttribute.Of(request.HttpContext) is { Writes: false };
+        || ForeignCallAttribute.Of(request.HttpContext) is { Writes: false };
 
     private static bool IsFrequent(HttpContext context) =>
         context.GetEndpoint()?.Metadata.GetMetadata<FrequentWritesAttribute>() is not null;
