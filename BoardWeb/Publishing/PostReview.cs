@@ -97,8 +97,6 @@ public sealed class PostReview(
                 NewDecision New(Guid of) => new(next(), of, DecisionProperty.Review, value, author, reason ?? "");
             })
         );
-        if (to is not null)
-            recipientFinder.OnSaved(to, post.Topic, post.Id);
         return (true, result);
     }
 

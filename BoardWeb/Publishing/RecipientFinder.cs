@@ -63,7 +63,4 @@ public sealed class RecipientFinder(BoardDatabase database, NotificationLevels a
         var keys = MarkdownText.MentionsIn(body);
         return keys.Count == 0 ? Nobody : await database.ReadAsync(c => Mentions.Find(c, keys), cancel);
     }
-
-    // SHIM
-    public void OnSaved(Recipients to, Guid topic, Guid post) { }
 }

@@ -70,7 +70,10 @@ public sealed class ChangeFeed : IDisposable
     public Watermarks Settled => _cursor.Settled;
 
     /// <summary>False if what is in memory is too old to be used without a step.</summary>
-    public bool IsRecent => Started.IsCompleted && Stopwatch.GetElapsedTime(_last.Began) < MaxAge;
+    public bool IsRecent => Started.IsCompleted && Age < MaxAge;
+
+    /// <summary>The time since the last complete step began.</summary>
+    internal TimeSpan Age => Stopwatch.GetElapsedTime(_last.Began);
 
     /// <summary>True after <see cref="BeginPage"/>.</summary>
     public bool IsInPage => _ofPage.Value is not null;
@@ -106,7 +109,7 @@ public sealed class ChangeFeed : IDisposable
 
     /// <summary>As <see cref="LatestAsync"/>, unless a step began within this time.</summary>
     public Task RecentAsync(TimeSpan maxAge, CancellationToken cancel) =>
-        IsRecent && Stopwatch.GetElapsedTime(_last.Began) < maxAge ? Task.CompletedTask : LatestAsync(cancel);
+        IsRecent && Age < maxAge ? Task.CompletedTask : LatestAsync(cancel);
 
     /// <summary>As <see cref="RecentAsync(CancellationToken)"/>, with the commits up to this version of <see cref="Own"/>.</summary>
     public Task IncludeAsync(long own, CancellationToken cancel) => IsRecent && _last.Own >= own ? Task.CompletedTask : LatestAsync(cancel);
@@ -147,6 +150,7 @@ public sealed class ChangeFeed : IDisposable
     internal async Task StartAsync(CancellationToken cancel)
     {
         await RunAsync(quick: false, cancel);
+        await RunAsync(quick: false, cancel); // so that the last step is recent
         _started.SetResult();
     }
 

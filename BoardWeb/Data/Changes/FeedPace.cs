@@ -17,11 +17,16 @@ public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, WriteBatch
     /// <summary>How long further rows are expected after one has arrived.</summary>
     private static readonly TimeSpan BusyFor = TimeSpan.FromSeconds(5);
 
+    /// <summary>A busy server can fail some steps. After this time without one, the node must not count as healthy.</summary>
+    private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(10);
+
     private readonly WakeSignal _wake = new();
+    private volatile string? _error;
     private int _streams;
 
-    /// <summary>Why the last step failed; null if it succeeded, or if the server only did not answer.</summary>
-    public string? Fault { get; private set; }
+    /// <summary>Why new rows cannot be read; null if they can.</summary>
+    public string? Fault =>
+        _error ?? (feed.Started.IsCompleted && feed.Age > StuckAfter ? "The database server is too slow, or a table is locked." : null);
 
     /// <summary>Makes the feed step quickly until the result is disposed, once.</summary>
     public IDisposable Hurry()
@@ -70,15 +75,15 @@ public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, WriteBatch
                 await feed.StartAsync(cancel);
             else
                 await (full ? feed.StepAsync(cancel) : feed.LatestAsync(cancel));
-            Fault = null;
+            _error = null;
             return true;
         }
         catch (Exception e)
         {
             var fault = e is DatabaseUnavailableException or TimeoutException or OperationCanceledException ? null : e.Message;
-            if (fault is not null && fault != Fault)
+            if (fault is not null && fault != _error)
                 log.Log(e is DbException ? LogLevel.Warning : LogLevel.Error, e, "New rows cannot be read");
-            Fault = fault;
+            _error = fault;
             return false;
         }
     }

@@ -1,5 +1,7 @@
 using System.Data.Common;
+using Connect.BoardWeb.Data.Changes;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Data.Decisions;
@@ -11,7 +13,7 @@ namespace Connect.BoardWeb.Data.Decisions;
 public sealed record LoggedDecision(Decision Decision, string About, string? Address, bool IsUserText = false);
 
 /// <summary>Reads decisions.</summary>
-public sealed class DecisionReader(BoardDatabase database, Uuid7 ids)
+public sealed class DecisionReader(BoardDatabase database, ChangeFeed feed, Uuid7 ids)
 {
     public const int PageSize = 50;
 
@@ -122,7 +124,7 @@ public sealed class DecisionReader(BoardDatabase database, Uuid7 ids)
                             before is null ? "" : "AND id < @before"
                         )}
                             AND NOT (property = '{DecisionProperty.Version}' AND {Conversations.Contain("decision.subject_id")})
-                            {(database.HasPrivatePlaces(c) ? $"AND NOT {IsAboutOwnPrivateFile}" : "")}
+                            {(feed.Has(CoreTables.FileUse) ? $"AND NOT {IsAboutOwnPrivateFile}" : "")}
                           ORDER BY id DESC LIMIT {limit}
                         ) d
                           LEFT JOIN account a ON a.id = d.author_id

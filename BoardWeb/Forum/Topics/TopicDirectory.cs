@@ -19,8 +19,9 @@ public sealed class TopicDirectory(BoardDatabase database, ChangeFeed feed, ILog
     /// <summary>A post that is older when it arrives changes the <see cref="StateVersionOf"/> its topic.</summary>
     public static readonly TimeSpan LateAfter = TimeSpan.FromSeconds(5);
 
-    /// <summary>The number of topics in one query.</summary>
-    private const int ReadAtOnce = 2000;
+    /// <summary>The number of topics in one query for a range of ids, and for a list of them, which is slower.</summary>
+    private const int ReadAtOnce = 2000,
+        ListedAtOnce = 500;
 
     /// <summary>How many such queries run at the same time at the start. No page needs the server yet.</summary>
     private const int QueriesAtStart = 3;
@@ -93,18 +94,15 @@ public sealed class TopicDirectory(BoardDatabase database, ChangeFeed feed, ILog
         var tables = changes.ToLookup(ChangedPosts.PostOf, c => c.Table);
         var posts = await Posts.ReadAsync([.. tables.Select(t => t.Key).OfType<Guid>()], imported, cancel);
         var (late, arrived) = (Uuid7.LowestAt(DateTimeOffset.UtcNow - LateAfter), Ids.Of(ValidId.LastArrived));
-        foreach (var post in posts)
-        {
-            var isLate = tables[post.Id].Contains(CoreTables.Post) && post.Id < late;
-            if (isLate || tables[post.Id].Contains(CoreTables.Decision) || !Known.Contains(post.Topic))
-                changed.Add(post.Topic);
-        }
+        changed.UnionWith(posts.Where(p => tables[p.Id].Contains(CoreTables.Decision) || !Known.Contains(p.Topic)).Select(p => p.Topic));
         // First, so that no list shows a post to those for whom its topic was closed before.
         await ReadAsync(changed);
         foreach (var post in posts)
         {
             if (post.IsApproved && post.Id <= arrived && !changed.Contains(post.Topic))
                 Known.AddPost(post.Topic, post.Id);
+            if (post.Id < late && tables[post.Id].Contains(CoreTables.Post))
+                feed.Versions.Add(CoreTables.Topic, post.Topic);
             feed.Versions.Add(CoreTables.Post, post.Topic, Known.ChannelOf(post.Topic));
         }
     }
@@ -126,7 +124,7 @@ public sealed class TopicDirectory(BoardDatabase database, ChangeFeed feed, ILog
     /// <param name="isRange">The ids are sorted, and few other topics lie between them.</param>
     internal async Task ReadAsync(IEnumerable<Guid> topics, bool isRange = false)
     {
-        foreach (var some in topics.Chunk(ReadAtOnce))
+        foreach (var some in topics.Chunk(isRange ? ReadAtOnce : ListedAtOnce))
             try
             {
                 var found = await database.ReadAsync(c => isRange ? _entries.Between(c, some.Min(), some.Max()) : _entries.Of(c, some));
