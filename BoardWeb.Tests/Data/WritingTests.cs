@@ -6,6 +6,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Publishing;
+using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Tests.Api;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
@@ -29,7 +30,7 @@ public sealed class WritingTests(MariaDbStage ring, MySqlStage mysql)
         var results = await Task.WhenAll(
             Enumerable
                 .Range(0, 100)
-                .Select(_ => writes.WriteAsync(new(next => [new NewReaction(next(), topic, Guid.NewGuid(), "like", true)])))
+                .Select(_ => writes.WriteAsync(new(next => [new NewReadMark(next(), Guid.NewGuid(), topic, topic)])))
         );
         Assert.Equal(100, results.Select(r => r.Ids.Single()).Distinct().Count());
         Assert.InRange(writes.Commits - before, 1, 50);
@@ -41,7 +42,7 @@ public sealed class WritingTests(MariaDbStage ring, MySqlStage mysql)
         await using var node = await BoardNode.StartAsync(ring.Server, "n3");
         await node.ReadyAsync();
         var (writes, topic) = (node.Service<WriteBatcher>(), await ring.TopicAsync());
-        var write = writes.WriteAsync(new(next => [new NewReaction(next(), topic, Guid.NewGuid(), "like", true)]));
+        var write = writes.WriteAsync(new(next => [new NewReadMark(next(), Guid.NewGuid(), topic, topic)]));
         await writes.StopAsync(new CancellationToken(canceled: true));
         Assert.Single((await write).Ids);
     }
@@ -289,7 +290,7 @@ public sealed class WritingTests(MariaDbStage ring, MySqlStage mysql)
         var writes = ring.A.Service<WriteBatcher>();
         var topic = await ring.TopicAsync();
         var bad = writes.WriteAsync(new(_ => throw new InvalidOperationException("no rows")));
-        var good = writes.WriteAsync(new(next => [new NewReaction(next(), topic, Guid.NewGuid(), "like", true)]));
+        var good = writes.WriteAsync(new(next => [new NewReadMark(next(), Guid.NewGuid(), topic, topic)]));
         await Assert.ThrowsAsync<InvalidOperationException>(() => bad);
         Assert.Single((await good).Ids);
     }
@@ -302,7 +303,7 @@ public sealed class WritingTests(MariaDbStage ring, MySqlStage mysql)
         var author = Guid.NewGuid();
         var good = Enumerable
             .Range(0, 5)
-            .Select(_ => writes.WriteAsync(new(next => [new NewReaction(next(), topic, author, "like", true)])))
+            .Select(_ => writes.WriteAsync(new(next => [new NewReadMark(next(), author, topic, topic)])))
             .ToList();
         var bad = writes.WriteAsync(new(next => [new NewChannel(next(), author, new string('x', 65), "too long for its column")]));
         await Assert.ThrowsAsync<WriteRefusedException>(() => bad);

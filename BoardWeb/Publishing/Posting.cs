@@ -404,7 +404,4 @@ file sealed record NewTopic(Guid Id, Guid Channel, Guid Author, string Title, by
     : NewRow(Id, CoreTables.Topic, [Channel, Author, Title, RequestKey]);
 
 file sealed record NewPost(Guid Id, Guid Topic, Guid Author, Guid? InReplyTo, string Body, byte[]? RequestKey)
-    : NewRow(Id, CoreTables.Post, [Topic, Author, InReplyTo, Body, RequestKey])
-{
-    public override Guid? PostedIn => Topic;
-}
+    : NewRow(Id, CoreTables.Post, [Topic, Author, InReplyTo, Body, RequestKey]);

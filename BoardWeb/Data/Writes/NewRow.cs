@@ -37,9 +37,6 @@ public record NewRow
     /// <summary>The size in the network packet at most, in bytes. A character has up to three, and escaping can double bytes.</summary>
     public virtual int Size => 100 + Values.Sum(v => 20 + (3 * (v as string)?.Length ?? 2 * (v as byte[])?.Length ?? 0));
 
-    /// <summary>The topic of a new post; null for other rows.</summary>
-    public virtual Guid? PostedIn => null;
-
     /// <summary>One of <see cref="Values"/>, or <c>id</c>.</summary>
     public object? this[string column] => column == "id" ? Ids.Bytes(Id) : Values[Table.IndexOf(column)];
 

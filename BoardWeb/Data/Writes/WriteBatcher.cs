@@ -56,7 +56,6 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     private Pending? _leftOver;
     private bool _idsResumed;
     private long _commits,
-        _decisions,
         _spreading;
 
     // Used only on the database thread of the writer.
@@ -83,20 +82,11 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <summary>The deadline of all attempts together, 3 s for a board. Then the outcome is reported as unknown.</summary>
     private TimeSpan TotalTimeout => AttemptTimeout + TimeSpan.FromSeconds(1);
 
-    /// <summary>Raised after each commit. Handlers must return immediately, because they delay the writer.</summary>
-    public event Action? Committed;
-
     /// <summary>Raised with the rows of each commit, before their writers get an answer. Handlers must return immediately.</summary>
     public event Action<IReadOnlyList<NewRow>>? Written;
 
     /// <summary>The number of transactions committed through this node since its start.</summary>
     public long Commits => Interlocked.Read(ref _commits);
-
-    /// <summary>Those that others can notice. What somebody has read is not.</summary>
-    public VisibleChanges Visible { get; } = new();
-
-    /// <summary>The number of those that changed who can see or write what: decisions, and new channels and participants.</summary>
-    public long Decisions => Interlocked.Read(ref _decisions);
 
     /// <inheritdoc cref="IWriteGate.HidesPrivatePlaces"/>
     public bool HidesPrivatePlaces => _gate.HidesPrivatePlaces;
@@ -453,13 +443,10 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             return;
         _metrics.BatchSize.Observe(batch.Count);
         _metrics.Writes.Inc(batch.Count(p => p.Inserts));
-        _metrics.Posts.Inc(batch.Where(p => p.Inserts).Sum(p => p.Rows.Count(r => !r.IsImported && r.Table == CoreTables.Post)));
-        if (batch.Exists(p => p.Inserts && p.Rows.Any(r => r is NewDecision or NewChannel or NewParticipant or ImportedRow)))
-            Interlocked.Increment(ref _decisions);
-        Visible.Add(batch.Where(p => p.Inserts).Select(p => p.Rows));
+        var rows = batch.Where(p => p.Inserts).SelectMany(p => p.Rows).ToList();
+        _metrics.Posts.Inc(rows.Count(r => !r.IsImported && r.Table == CoreTables.Post));
         Interlocked.Increment(ref _commits);
-        Written?.Invoke([.. batch.Where(p => p.Inserts).SelectMany(p => p.Rows)]);
-        Committed?.Invoke();
+        Written?.Invoke(rows);
     }
 
     /// <summary>Starts to wait for copies in the background. It only blocks if too many batches are already waiting.</summary>
