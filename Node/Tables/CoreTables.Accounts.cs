@@ -41,7 +41,7 @@ public static partial class CoreTables
         Export = null,
         Erasure = [],
         Move = Move.Stays,
-        Followed = ["account_id"],
+        Followed = null,
     };
 
     public static readonly Table ApiTokenGrant = new()

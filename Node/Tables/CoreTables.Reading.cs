@@ -15,7 +15,7 @@ public static partial class CoreTables
         Export = null,
         Erasure = [],
         Move = Move.Stays,
-        Followed = ["account_id", "subject_id", "up_to"],
+        Followed = ["account_id", "subject_id"],
     };
 
     public static readonly Table Attention = new()
@@ -28,7 +28,7 @@ public static partial class CoreTables
         Export = null,
         Erasure = [],
         Move = Move.Stays,
-        Followed = ["account_id", "topic_id", "level"],
+        Followed = ["account_id", "topic_id"],
     };
 
     public static readonly Table HereChoice = new()

@@ -14,12 +14,6 @@ PREPARE step FROM @sql;
 EXECUTE step;
 
 SET @sql = IF((SELECT COUNT(*) FROM information_schema.STATISTICS
-  WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME = 'api_token' AND INDEX_NAME = 'by_origin') = 0,
-  'ALTER TABLE api_token ADD KEY by_origin (node, id)', 'DO 0');
-PREPARE step FROM @sql;
-EXECUTE step;
-
-SET @sql = IF((SELECT COUNT(*) FROM information_schema.STATISTICS
   WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME = 'api_token_grant' AND INDEX_NAME = 'by_origin') = 0,
   'ALTER TABLE api_token_grant ADD KEY by_origin (node, id)', 'DO 0');
 PREPARE step FROM @sql;
