@@ -8,6 +8,7 @@ using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Tables;
 using Dapper;
 using Xunit;
 
@@ -151,7 +152,7 @@ public sealed class StandingTests(AccessBoards boards)
         var board = await boards.OnAsync();
         var person = await board.PersonAsync();
         var (before, body) = (await RecordedAsync(), new { until = DateTimeOffset.UtcNow.AddDays(1) });
-        await using var mixed = await BoardNode.StartAsync(board.Server, "n2", schemaStep: Node.Database.BoardSchema.RestrictionStep - 1);
+        await using var mixed = await BoardNode.StartAsync(board.Server, "n2", schemaStep: CoreTables.Restriction.Step - 1);
         await mixed.ReadyAsync();
         using HttpClient admin = mixed.Client(board.Token),
             once = mixed.Client(board.Token, retries: false);

@@ -4,7 +4,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Node.Database;
+using Connect.Node.Tables;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.Extensions.Options;
@@ -103,7 +103,7 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
     [Fact]
     public async Task Signing_out_says_if_it_is_only_effective_in_this_browser()
     {
-        await using var node = await BoardNode.StartAsync(mariaDb.Server, "n3", schemaStep: BoardSchema.EndedSessionStep - 1);
+        await using var node = await BoardNode.StartAsync(mariaDb.Server, "n3", schemaStep: CoreTables.EndedSession.Step - 1);
         await node.ReadyAsync();
         using var reader = new PlainBrowser(node.Url);
         await reader.SignUpAsync($"Early {PageTests.Unique()}");

@@ -28,9 +28,7 @@ public sealed class WritingTests(MariaDbStage ring, MySqlStage mysql)
         var topic = await ring.TopicAsync();
         var before = writes.Commits;
         var results = await Task.WhenAll(
-            Enumerable
-                .Range(0, 100)
-                .Select(_ => writes.WriteAsync(new(next => [new NewReadMark(next(), Guid.NewGuid(), topic, topic)])))
+            Enumerable.Range(0, 100).Select(_ => writes.WriteAsync(new(next => [new NewReadMark(next(), Guid.NewGuid(), topic, topic)])))
         );
         Assert.Equal(100, results.Select(r => r.Ids.Single()).Distinct().Count());
         Assert.InRange(writes.Commits - before, 1, 50);

@@ -1,14 +1,14 @@
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
-using Connect.Node.Database;
 using Connect.Node.Ring;
+using Connect.Node.Tables;
 
 namespace Connect.Cli.Upgrades;
 
 /// <summary>Keeps a ring from going back to a release that would show what the board hides.</summary>
 internal static class RestrictionCheck
 {
-    /// <summary>The last release without <see cref="BoardSchema.RestrictionStep"/>.</summary>
+    /// <summary>The last release without <see cref="CoreTables.Restriction"/>.</summary>
     private const string LastWithoutStep = "0.1.1098";
 
     /// <summary>Why the release must not be installed; null if nothing is known against it. <see cref="NodeUpgrade"/> asks the running
@@ -41,7 +41,7 @@ internal static class RestrictionCheck
             var metadata = file.GetMetadataReader();
             return metadata
                 .ManifestResources.Select(resource => metadata.GetString(metadata.GetManifestResource(resource).Name))
-                .Any(name => name.StartsWith($"Schema/{BoardSchema.RestrictionStep:0000}", StringComparison.Ordinal));
+                .Any(name => name.StartsWith($"Schema/{CoreTables.Restriction.Step:0000}", StringComparison.Ordinal));
         }
         catch (Exception e) when (e is IOException or BadImageFormatException or InvalidOperationException)
         {

@@ -50,17 +50,8 @@ public static class BoardSchema
     /// <summary>The step that creates <see cref="Document"/>.</summary>
     public const int DocumentStep = 11;
 
-    /// <summary>The table that records restrictions which earlier releases do not enforce.</summary>
-    public const string Restriction = "restriction";
-
-    /// <summary>The step that creates <see cref="Restriction"/>.</summary>
-    public const int RestrictionStep = 12;
-
     /// <summary>The table of invalid rows that an operator has deleted.</summary>
     public const string RemovedRow = "removed_row";
-
-    /// <summary>The step that creates <see cref="RemovedRow"/>.</summary>
-    public const int RemovedRowStep = 12;
 
     /// <summary>A view of each server's own. It has one row and one column, <c>step</c>: the last step that the server has run.</summary>
     public const string StepView = "schema_step";

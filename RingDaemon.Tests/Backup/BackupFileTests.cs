@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Connect.Cli.Backup;
 using Connect.Cli.Output;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Tests.Local;
 using static Connect.RingDaemon.Tests.Backup.TestBackups;
@@ -88,7 +89,7 @@ public sealed class BackupFileTests : IDisposable
     [Fact]
     public void A_table_that_the_schema_step_does_not_have_is_refused()
     {
-        var path = Write(Empty with { Tables = [Codes], SchemaStep = BoardSchema.SecondFactorStep - 1 });
+        var path = Write(Empty with { Tables = [Codes], SchemaStep = CoreTables.SecondFactor.Step - 1 });
         Assert.Contains("its table used_code", Assert.Throws<BackupException>(() => Open(path)).Message, StringComparison.Ordinal);
     }
 

@@ -1,6 +1,7 @@
 using Connect.Cli.Local;
 using Connect.Node.Database;
 using Connect.Node.Ring;
+using Connect.Node.Tables;
 using Connect.RingDaemon.Replication.Tables;
 using Xunit;
 
@@ -187,7 +188,7 @@ public abstract class AdministratorStories(TestRing ring)
     public async Task An_upgraded_node_serves_before_its_server_has_the_new_tables_and_gets_them_at_the_next_start()
     {
         await ring.BeginAsync();
-        const int olderStep = BoardSchema.EndedSessionStep - 1;
+        var olderStep = CoreTables.EndedSession.Step - 1;
         var newer = ExpectedTables.NamesAfter(BoardSchema.Steps.Count).Except(ExpectedTables.NamesAfter(olderStep)).ToList();
         foreach (var node in ring.Names) // an earlier story may have signed in, but during an upgrade these tables are empty
         foreach (var table in newer)

@@ -33,8 +33,8 @@ public sealed class BoardSchemaTests
 
     [Theory]
     [InlineData(BoardSchema.Heartbeat, BoardSchema.HeartbeatStep)]
-    [InlineData(BoardSchema.Draft, BoardSchema.DraftStep)]
-    [InlineData(BoardSchema.WrongPassword, BoardSchema.WrongPasswordStep)]
+    [InlineData(BoardSchema.Draft, 4)]
+    [InlineData(BoardSchema.WrongPassword, 6)]
     public void Tables_whose_rows_change_have_a_step_of_their_own_and_are_no_content_of_the_board(string table, int step)
     {
         Assert.StartsWith($"CREATE TABLE IF NOT EXISTS {table} ", BoardSchema.Steps[step - 1].Single(), StringComparison.Ordinal);

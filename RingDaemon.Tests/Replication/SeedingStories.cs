@@ -38,7 +38,7 @@ public sealed class MariaDbSeedingTests(TestServers servers, ITestOutputHelper o
         Assert.Contains("draft", refusal.Message, StringComparison.Ordinal);
 
         await donor.AdminAsync(
-            $"ALTER SQL SECURITY INVOKER VIEW connect.{BoardSchema.StepView} AS SELECT {BoardSchema.DraftStep - 1} AS step"
+            $"ALTER SQL SECURITY INVOKER VIEW connect.{BoardSchema.StepView} AS SELECT {BoardSchema.PrivatePlacesStep} AS step"
         );
         Assert.Equal(SeedOutcome.Done, (await SeedAsync(newcomer, donor)).Outcome);
         foreach (var server in new[] { donor, newcomer })

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Connect.Node.Database;
 using Connect.Node.Settings;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.RingDaemon.Api;
@@ -13,7 +14,7 @@ internal static class RestrictionReader
 
     private const int DeadlineSeconds = 2;
 
-    /// <summary>Null if the server does not answer, or has not run <see cref="BoardSchema.RestrictionStep"/>.</summary>
+    /// <summary>Null if the server does not answer, or has no <see cref="CoreTables.Restriction"/>.</summary>
     public static async Task<IReadOnlyList<string>?> KindsAsync(NodeSettings settings, CancellationToken cancel)
     {
         var server = settings.Database;
@@ -23,7 +24,7 @@ internal static class RestrictionReader
         try
         {
             return await database.RunAsync(
-                c => c.Query<string>($"SELECT DISTINCT kind FROM {BoardSchema.Restriction} ORDER BY kind LIMIT {MaxKinds}").ToList(),
+                c => c.Query<string>($"SELECT DISTINCT kind FROM {CoreTables.Restriction} ORDER BY kind LIMIT {MaxKinds}").ToList(),
                 TimeSpan.FromSeconds(DeadlineSeconds),
                 cancel
             );

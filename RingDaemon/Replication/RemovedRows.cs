@@ -51,7 +51,5 @@ internal static class RemovedRows
 
     /// <summary>Boards skip rows of most tables only for their ids. So nobody can delete a post by listing it.</summary>
     private static string MayBeSkipped(string table) =>
-        table is BoardSchema.Document or BoardSchema.DrawingEdit or "mail_address" or "data_protection_key"
-            ? "TRUE"
-            : $"NOT ({ValidId.Is("row_id")})";
+        table is "document" or "drawing_edit" or "mail_address" or "data_protection_key" ? "TRUE" : $"NOT ({ValidId.Is("row_id")})";
 }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using Connect.Node.Database;
 using Connect.Node.Ring;
+using Connect.Node.Tables;
 using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Membership;
@@ -39,7 +40,7 @@ public sealed class RemovalCheck(Database database, LogWatch log, RingAgent agen
 
     public async Task<CheckResult> RunAsync(CancellationToken cancel)
     {
-        if (!agent.Report.Writable || membership.Current.SchemaStep < BoardSchema.RemovedRowStep)
+        if (!agent.Report.Writable || membership.Current.SchemaStep < CoreTables.RemovedRow.Step)
             return CheckResult.Passed;
         foreach (var row in _watched.Keys.Where(row => log.HadDeletion(row.Table, AfterDeletion)))
             await database.RunAsync(connection => ListIfGone(connection, row), Deadline, cancel);
