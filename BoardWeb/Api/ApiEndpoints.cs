@@ -45,68 +45,34 @@ public static class ApiEndpoints
         api.MapTopicLists();
         api.MapConversations();
         api.MapGet("/channels", ListChannels).Produces<Listing<ChannelItem>>().WithSummary("List all channels");
-        api.MapPost("/channels", CreateChannel)
-            .Produces<ChannelCreated>(201)
-            .Produces<ChannelCreated>(202)
-            .ProducesProblem(403)
-            .ProducesProblem(409)
-            .ProducesValidationProblem(422)
-            .WithSummary("Create a channel");
+        api.MapPost("/channels", CreateChannel).Creates<ChannelCreated>(403, 409, 422).WithSummary("Create a channel");
         api.MapGet("/channels/{slug}/topics", ListTopics)
-            .Produces<Listing<TopicItem>>()
-            .ProducesProblem(404)
-            .ProducesValidationProblem(422)
+            .Returns<Listing<TopicItem>>(404, 422)
             .WithSummary("List a channel's topics, the pinned ones first");
         api.MapPost("/channels/{slug}/topics", CreateTopic)
-            .Produces<TopicCreated>(201)
-            .Produces<TopicCreated>(202)
-            .ProducesProblem(404)
-            .ProducesProblem(413)
-            .ProducesValidationProblem(422)
+            .Creates<TopicCreated>(404, 413, 422)
             .WithSummary("Create a topic with its first post");
         api.MapGet("/search", Search)
             .WithMetadata(new UsesAttribute(SharedResource.Searches))
-            .Produces<Listing<SearchItem>>()
-            .ProducesProblem(404)
-            .ProducesValidationProblem(422)
+            .Returns<Listing<SearchItem>>(404, 422)
             .WithSummary(
                 "Search posts, newest first: all words must match, also in other forms; "
                     + "\"quotes\" find an exact phrase, -word excludes a word, begin* finds words that start with \"begin\", "
                     + "and in:channel, from:name, after:2026-05 and before:2026-05-01 are filters"
             );
-        api.MapGet("/topics/{id:guid}/posts", ListPosts)
-            .Produces<Listing<PostItem>>()
-            .ProducesProblem(404)
-            .WithSummary("List a topic's posts, oldest first");
+        api.MapGet("/topics/{id:guid}/posts", ListPosts).Returns<Listing<PostItem>>(404).WithSummary("List a topic's posts, oldest first");
         api.MapPost("/topics/{id:guid}/posts", CreatePost)
-            .Produces<PostCreated>(201)
-            .Produces<PostCreated>(202)
-            .ProducesProblem(404)
-            .ProducesProblem(413)
-            .ProducesValidationProblem(422)
+            .Creates<PostCreated>(404, 413, 422)
             .WithSummary("Create a post; 202 while copies on other nodes are pending");
-        api.MapGet("/posts/{id:guid}", GetPost).Produces<PostItem>().ProducesProblem(404).WithSummary("Get a post");
+        api.MapGet("/posts/{id:guid}", GetPost).Returns<PostItem>(404).WithSummary("Get a post");
         api.MapPut("/posts/{id:guid}", EditPost)
-            .Produces<PostChanged>()
-            .Produces<PostChanged>(202)
-            .ProducesProblem(403)
-            .ProducesProblem(404)
-            .ProducesProblem(409)
-            .ProducesProblem(413)
-            .ProducesValidationProblem(422)
+            .Changes<PostChanged>(403, 404, 409, 413, 422)
             .WithSummary("Edit a post (its author and moderators)");
         api.MapDelete("/posts/{id:guid}", DeletePost)
-            .Produces<PostChanged>()
-            .Produces<PostChanged>(202)
-            .ProducesProblem(403)
-            .ProducesProblem(404)
-            .ProducesValidationProblem(422)
+            .Changes<PostChanged>(403, 404, 422)
             .WithSummary("Delete a post (its author and moderators)");
         api.MapPost("/posts/{id:guid}/restore", RestorePost)
-            .Produces<PostChanged>()
-            .Produces<PostChanged>(202)
-            .ProducesProblem(403)
-            .ProducesProblem(404)
+            .Changes<PostChanged>(403, 404)
             .WithSummary("Restore a deleted post (moderators, and its author unless another user deleted it)");
         api.MapPut(
                 "/posts/{id:guid}/reactions/{kind}",
@@ -120,11 +86,7 @@ public static class ApiEndpoints
                     CancellationToken cancel
                 ) => React(id, kind, true, user, posts, reactions, settings, cancel)
             )
-            .Produces<PostChanged>()
-            .Produces<PostChanged>(202)
-            .ProducesProblem(403)
-            .ProducesProblem(404)
-            .ProducesValidationProblem(422)
+            .Changes<PostChanged>(403, 404, 422)
             .WithSummary("React to a post: like, thanks, laugh, wow or sad");
         api.MapDelete(
                 "/posts/{id:guid}/reactions/{kind}",
@@ -138,24 +100,13 @@ public static class ApiEndpoints
                     CancellationToken cancel
                 ) => React(id, kind, false, user, posts, reactions, settings, cancel)
             )
-            .Produces<PostChanged>()
-            .Produces<PostChanged>(202)
-            .ProducesProblem(403)
-            .ProducesProblem(404)
-            .ProducesValidationProblem(422)
+            .Changes<PostChanged>(403, 404, 422)
             .WithSummary("Remove a reaction");
         api.MapGet("/posts/{id:guid}/revisions", ListRevisions)
-            .Produces<Listing<RevisionItem>>()
-            .ProducesProblem(403)
-            .ProducesProblem(404)
+            .Returns<Listing<RevisionItem>>(403, 404)
             .WithSummary("List a post's edits, deletions and restores, oldest first");
         api.MapPut("/posts/{id:guid}/versions/{version:guid}", HideVersion)
-            .Produces<PostChanged>()
-            .Produces<PostChanged>(202)
-            .ProducesProblem(403)
-            .ProducesProblem(404)
-            .ProducesProblem(409)
-            .ProducesValidationProblem(422)
+            .Changes<PostChanged>(403, 404, 409, 422)
             .WithSummary("Hide an earlier version of a post, or undo it; the original has the id of the post (its author and moderators)");
         api.MapOwnAccess();
         return api;

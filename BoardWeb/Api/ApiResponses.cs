@@ -9,6 +9,21 @@ internal static class ApiResponses
     private const int DefaultLimit = 50,
         MaxLimit = 200;
 
+    /// <summary>Describes an endpoint for OpenAPI: its result, and the statuses of its problems.</summary>
+    public static RouteHandlerBuilder Returns<T>(this RouteHandlerBuilder endpoint, params int[] problems) =>
+        endpoint.Produces<T>().Refuses(problems);
+
+    /// <summary>As <see cref="Returns"/>, for an endpoint that answers with <see cref="Created"/>.</summary>
+    public static RouteHandlerBuilder Creates<T>(this RouteHandlerBuilder endpoint, params int[] problems) =>
+        endpoint.Produces<T>(201).Produces<T>(202).Refuses(problems);
+
+    /// <summary>As <see cref="Returns"/>, for an endpoint that answers with <see cref="Done"/>.</summary>
+    public static RouteHandlerBuilder Changes<T>(this RouteHandlerBuilder endpoint, params int[] problems) =>
+        endpoint.Produces<T>().Produces<T>(202).Refuses(problems);
+
+    private static RouteHandlerBuilder Refuses(this RouteHandlerBuilder endpoint, int[] problems) =>
+        problems.Aggregate(endpoint, (e, status) => status == 422 ? e.ProducesValidationProblem(status) : e.ProducesProblem(status));
+
     public static IResult Created<T>(string? location, T item, WriteResult result) =>
         result.Satisfied ? Results.Created(location, item) : Results.Accepted(location, item);
 
