@@ -171,10 +171,10 @@ public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
         var post = (await ring.A.Service<PostReader>().FindAsync(topic.LastPost, Identity.Staff, default))!;
         var row = (await ring.A.Service<TopicRows>().OfAsync([topic], Identity.Staff, default))[0];
         var copy = row with { Activity = row.Activity with { Participants = [.. row.Activity.Participants] } };
-        Assert.Same(await cards.RenderAsync(post, 1, default), await cards.RenderAsync(post with { }, 1, default));
+        Assert.Same(await cards.RenderAsync(post, null, default), await cards.RenderAsync(post with { }, null, default));
         Assert.Same(await rows.RenderAsync(row), await rows.RenderAsync(copy));
 
-        Assert.Contains("Renamed", await cards.RenderAsync(post with { Author = "Renamed" }, 1, default), StringComparison.Ordinal);
+        Assert.Contains("Renamed", await cards.RenderAsync(post with { Author = "Renamed" }, null, default), StringComparison.Ordinal);
         foreach (
             var changed in new[]
             {

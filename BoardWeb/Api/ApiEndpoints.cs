@@ -74,34 +74,6 @@ public static class ApiEndpoints
         api.MapPost("/posts/{id:guid}/restore", RestorePost)
             .Changes<PostChanged>(403, 404)
             .WithSummary("Restore a deleted post (moderators, and its author unless another user deleted it)");
-        api.MapPut(
-                "/posts/{id:guid}/reactions/{kind}",
-                (
-                    Guid id,
-                    string kind,
-                    ClaimsPrincipal user,
-                    VisiblePosts posts,
-                    ReactionWriter reactions,
-                    NodeSettings settings,
-                    CancellationToken cancel
-                ) => React(id, kind, true, user, posts, reactions, settings, cancel)
-            )
-            .Changes<PostChanged>(403, 404, 422)
-            .WithSummary("React to a post: like, thanks, laugh, wow or sad");
-        api.MapDelete(
-                "/posts/{id:guid}/reactions/{kind}",
-                (
-                    Guid id,
-                    string kind,
-                    ClaimsPrincipal user,
-                    VisiblePosts posts,
-                    ReactionWriter reactions,
-                    NodeSettings settings,
-                    CancellationToken cancel
-                ) => React(id, kind, false, user, posts, reactions, settings, cancel)
-            )
-            .Changes<PostChanged>(403, 404, 422)
-            .WithSummary("Remove a reaction");
         api.MapGet("/posts/{id:guid}/revisions", ListRevisions)
             .Returns<Listing<RevisionItem>>(403, 404)
             .WithSummary("List a post's edits, deletions and restores, oldest first");
@@ -332,27 +304,6 @@ public static class ApiEndpoints
         return PostPermissions.MayRestore(post, user)
             ? Changed(post, settings, await deletion.RestoreAsync(post, user))
             : NotTheirs(post.IsErased ? T["PostErasedForever"] : null);
-    }
-
-    private static async Task<IResult> React(
-        Guid id,
-        string kind,
-        bool given,
-        ClaimsPrincipal user,
-        VisiblePosts posts,
-        ReactionWriter reactions,
-        NodeSettings settings,
-        CancellationToken cancel
-    )
-    {
-        if (ReactionKind.Named(kind) is not { } reaction)
-            return Invalid(("kind", $"The reaction must be one of {string.Join(", ", ReactionKind.All.Select(k => k.Name))}."))!;
-        if (await posts.FindToWriteAsync(id, user, cancel) is not { } post)
-            return NoPost();
-        if (post.IsDeleted || post.IsHeld)
-            return Problem(403, post.IsDeleted ? T["PostDeleted"] : T["HeldPostFixed"]);
-        var result = await reactions.GiveAsync(post, user, reaction, given, cancel);
-        return Done($"/p/{id}", new PostChanged(id, post.Version, settings.Name, result.Copies), result);
     }
 
     private static async Task<IResult> ListRevisions(

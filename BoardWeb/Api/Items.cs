@@ -177,7 +177,6 @@ public sealed record TopicItem(
 /// <param name="Version">Changes with every edit.</param>
 /// <param name="EditedAt">The time of the last edit; null if there is none.</param>
 /// <param name="Deleted">The post was deleted. Then its text is empty.</param>
-/// <param name="Reactions">The number of people by reaction.</param>
 /// <param name="Held">Set if the post is held for review or was rejected; otherwise null.</param>
 /// <param name="MovedTo">The post that replaces it in another topic; null if it was not moved. A moved post counts as deleted here.</param>
 public sealed record PostItem(
@@ -193,11 +192,13 @@ public sealed record PostItem(
     Guid Version,
     DateTimeOffset? EditedAt,
     bool Deleted,
-    IReadOnlyDictionary<string, int> Reactions,
     HeldItem? Held,
     Guid? MovedTo
 )
 {
+    /// <summary>For the fields that features add to the JSON.</summary>
+    internal IReadOnlyList<object> Details { get; private init; } = [];
+
     public static PostItem Of(PostView p, NodeNames names) =>
         new(
             p.Id,
@@ -212,10 +213,12 @@ public sealed record PostItem(
             p.Version,
             p.State.Edit?.At,
             p.IsDeleted,
-            p.Reactions.ToDictionary(r => r.Kind.Name, r => r.People),
             HeldItem.Of(p.Approval),
             p.State.Deleted?.Other
-        );
+        )
+        {
+            Details = p.Details,
+        };
 }
 
 /// <param name="Kind"><c>edit</c>, <c>delete</c>, <c>restore</c> or <c>move</c>.</param>

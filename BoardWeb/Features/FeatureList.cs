@@ -5,6 +5,7 @@ internal static class FeatureList
 {
     public static readonly IReadOnlyList<Feature> All =
     [
+        new Reactions.ReactionsFeature(),
         new Drawings.DrawingsFeature(),
         new Documents.DocumentsFeature(),
         new Galleries.GalleriesFeature(),

@@ -12,7 +12,7 @@ public enum PageSlot
     /// <summary>The model is a <see cref="Forum.TopicPage"/>.</summary>
     AboveThePosts,
 
-    /// <summary>On the page of one post, for members. The model is a <c>PostView</c>.</summary>
+    /// <summary>For members, on the page of a post that is neither deleted nor held. The model is a <c>PostView</c>.</summary>
     BelowThePost,
     NewTopic,
     Pools,

@@ -1,51 +1,59 @@
+using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Web.Fragments;
 
 namespace Connect.BoardWeb.Forum.Posts;
 
 /// <summary>Renders posts for pages and live streams. All readers of a language share the result, until something in it changes.</summary>
-public sealed class PostHtml(ComponentHtml components, Avatars avatars, TimeProvider time)
+public sealed class PostHtml(ComponentHtml components, Avatars avatars, IEnumerable<IPostPart> parts, TimeProvider time)
 {
     /// <summary>32 MiB: about 5,000 usual posts.</summary>
     private const int MaxBytes = 32 << 20;
 
-    private readonly BoundedCache<(Guid Post, int? Number, string Language), Card> _known = new(MaxBytes, time);
+    private readonly Cache<(Guid Post, int? Number, string Language, int Own), Card> _known = new(MaxBytes)
+    {
+        SizeOf = card => card.Post.Bytes + (sizeof(char) * card.Fragment.Html.Length),
+    };
 
-    /// <param name="number">The number of the post in its topic; null to show none.</param>
-    /// <param name="cancel">Checked before a post is rendered.</param>
-    public async ValueTask<string> RenderAsync(PostView post, int? number, CancellationToken cancel) =>
-        (await RenderAsync(post, number, Language.Current, time.GetUtcNow(), cancel)).Html;
+    /// <summary>One post without its number.</summary>
+    /// <inheritdoc cref="RenderAllAsync"/>
+    public async ValueTask<string> RenderAsync(PostView post, ClaimsPrincipal? reader, CancellationToken cancel) =>
+        (await RenderAllAsync([post], null, reader, cancel))[0].Html;
 
     /// <summary>One fragment for each post. It is the same object as long as the post looks the same.</summary>
     /// <param name="positions">The numbers of the posts; null to show none.</param>
+    /// <param name="reader">Whose own details are shown; null for none.</param>
     /// <param name="cancel">Checked before a post is rendered.</param>
-    public async ValueTask<HtmlFragment[]> RenderAllAsync(IReadOnlyList<PostView> posts, PostPositions? positions, CancellationToken cancel)
-    {
-        var (cards, language, now) = (new HtmlFragment[posts.Count], Language.Current, time.GetUtcNow());
-        for (var i = 0; i < cards.Length; i++)
-            cards[i] = await RenderAsync(posts[i], positions?.NumberOf(posts[i].Id), language, now, cancel);
-        return cards;
-    }
-
-    private async ValueTask<HtmlFragment> RenderAsync(
-        PostView post,
-        int? number,
-        string language,
-        DateTimeOffset now,
+    public async ValueTask<HtmlFragment[]> RenderAllAsync(
+        IReadOnlyList<PostView> posts,
+        PostPositions? positions,
+        ClaimsPrincipal? reader,
         CancellationToken cancel
     )
     {
-        var key = (post.Id, number, language);
-        var (avatar, age) = (avatars.AddressOf(post.AuthorId), Times.Recent(post.CreatedAt, now));
-        if (_known.Find(key)?.Value is { } known && (known.Avatar, known.Age) == (avatar, age) && known.Post.LooksLike(post))
-            return known.Fragment;
-        cancel.ThrowIfCancellationRequested();
-        var html = await components.RenderAsync<PostCard>((nameof(PostCard.Post), post), (nameof(PostCard.Number), number));
-        var card = new Card(post, avatar, age, new(html));
-        _known.Put(key, card, size: post.Bytes + (sizeof(char) * html.Length));
-        return card.Fragment;
+        var details = new List<(Guid Post, object Detail)>();
+        if (reader is not null && Identity.AccountOf(reader) is { } me)
+            foreach (var part in parts)
+                details.AddRange(await part.ReadOwnAsync(me, posts.Select(p => p.Id), cancel));
+        var own = details.ToLookup(d => d.Post, d => d.Detail);
+        var (cards, language, now) = (new HtmlFragment[posts.Count], Language.Current, time.GetUtcNow());
+        foreach (var (i, shared) in posts.Index())
+        {
+            var post = own.Contains(shared.Id) ? shared with { Details = [.. shared.Details, .. own[shared.Id]] } : shared;
+            var (number, avatar, age) = (positions?.NumberOf(post.Id), avatars.AddressOf(post.AuthorId), Times.Recent(post.CreatedAt, now));
+            // A hash is enough, because the details are compared below.
+            var key = (post.Id, number, language, own[post.Id].Aggregate(0, HashCode.Combine));
+            if (!_known.TryGet(key, out var card) || (card.Avatar, card.Age) != (avatar, age) || !card.Post.LooksLike(post))
+            {
+                cancel.ThrowIfCancellationRequested();
+                var html = await components.RenderAsync<PostCard>((nameof(PostCard.Post), post), (nameof(PostCard.Number), number));
+                _known.Put(key, card = new(post, avatar, age, new(html)));
+            }
+            cards[i] = card.Fragment;
+        }
+        return cards;
     }
 
     private sealed record Card(PostView Post, string? Avatar, string Age, HtmlFragment Fragment);

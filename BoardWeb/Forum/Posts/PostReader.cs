@@ -16,7 +16,7 @@ namespace Connect.BoardWeb.Forum.Posts;
 /// <param name="Origin">The server id of the node that wrote it.</param>
 /// <param name="RepliesTo">The post that it replies to, and the name of its author.</param>
 /// <param name="State">Edits, deletion and erasure.</param>
-/// <param name="Reactions">The number of reactions of each kind.</param>
+/// <param name="Details">What features add (<see cref="IPostPart"/>).</param>
 /// <param name="Approval">The review status of the post or its topic; null if neither was ever held.</param>
 public sealed record PostView(
     Guid Id,
@@ -28,7 +28,7 @@ public sealed record PostView(
     long Origin,
     (Guid Post, string Author)? RepliesTo,
     PostState State,
-    IReadOnlyList<ReactionCount> Reactions,
+    IReadOnlyList<object> Details,
     Approval? Approval
 )
 {
@@ -42,6 +42,9 @@ public sealed record PostView(
     public int Bytes => 600 + (sizeof(char) * (State.Edit?.Body ?? Body).Length);
 
     public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);
+
+    /// <summary>The address of the post in its topic.</summary>
+    public string Address => $"/t/{Topic}?at={Id}#p-{Id}";
 
     /// <summary>Changes whenever the post is edited, deleted or restored.</summary>
     public Guid Version => State.Latest == Guid.Empty ? Id : State.Latest;
@@ -57,7 +60,7 @@ public sealed record PostView(
 
     /// <summary>True if both are the same post in the same state.</summary>
     public bool LooksLike(PostView other) =>
-        other with { Render = Render, Reactions = Reactions } == this && Reactions.SequenceEqual(other.Reactions);
+        other with { Render = Render, Details = Details } == this && Details.SequenceEqual(other.Details);
 }
 
 /// <summary>A new or changed post that arrived on this node.</summary>
@@ -91,7 +94,7 @@ public enum PageFrom
 /// review are returned only to users who can see them (<see cref="Approval.IsSeenBy"/>), and posts of private places only to their audience
 /// (<see cref="ReadAccess"/>). Methods for new arrivals return all of them, and the caller checks both.
 /// </summary>
-public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uuid7 ids, ReadAccess access)
+public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uuid7 ids, ReadAccess access, IEnumerable<IPostPart> parts)
 {
     public const int PageSize = 50;
 
@@ -381,19 +384,17 @@ public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uu
                 WithReader(user, parameters)
             )
             .ToList();
-        var states = PostRevisions.Of(connection, [.. rows.Select(r => Ids.Of((byte[])r.id))]);
-        var reactions = Reactions.Of(connection, [.. rows.Select(r => Ids.Of((byte[])r.id))]);
+        if (rows.Count == 0)
+            return [];
+        var found = rows.ConvertAll(r => Ids.Of((byte[])r.id));
+        var states = PostRevisions.Of(connection, found);
+        var details = parts.SelectMany(part => part.Read(connection, found)).ToLookup(d => d.Post, d => d.Detail);
         var people = Mentions.Of(connection, [.. rows.Select(r => (Guid?)MentioningText(r, states)).OfType<Guid>()]);
-        var posts = rows.Select(r => (PostView)View(r, states, reactions, people)).ToList();
+        var posts = rows.Select(r => (PostView)View(r, states, details, people)).ToList();
         if (backwards)
             posts.Reverse();
         // New ids must be higher than all ids that this node has read. Otherwise an older change would win.
-        if (posts.Count > 0)
-            ids.Observe(posts.Max(p => p.Version.CompareTo(p.Id) > 0 ? p.Version : p.Id));
-        if (reactions.Count > 0)
-            ids.Observe(reactions.Values.Max(r => r.Latest));
-        if (posts.Select(p => p.Approval?.Id ?? Guid.Empty).DefaultIfEmpty().Max() is var decided && decided != Guid.Empty)
-            ids.Observe(decided);
+        ids.Observe(posts.Max(p => new[] { p.Id, p.Version, p.Approval?.Id ?? Guid.Empty }.Max()));
         return posts;
     }
 
@@ -410,7 +411,7 @@ public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uu
     private PostView View(
         dynamic row,
         IReadOnlyDictionary<Guid, PostState> states,
-        IReadOnlyDictionary<Guid, (IReadOnlyList<ReactionCount> IsValid, Guid Latest)> reactions,
+        ILookup<Guid, object> details,
         IReadOnlyDictionary<Guid, IReadOnlyDictionary<string, Guid>> people
     )
     {
@@ -435,7 +436,7 @@ public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uu
             (long)row.node,
             reply is { } r ? (r, row.replied_id is byte[] who ? Name((string?)row.replied, who, (long)row.replied_shared) : "…") : null,
             state,
-            reactions.TryGetValue(id, out var given) ? given.IsValid : [],
+            [.. details[id]],
             approval
         )
         {

@@ -19,7 +19,6 @@ public sealed class PostModel(
     PostHistory history,
     TopicReader topics,
     PostMoving moving,
-    ReactionWriter reactions,
     VisibleFiles files,
     DraftStore drafts,
     LastWrite lastWrite
@@ -37,9 +36,6 @@ public sealed class PostModel(
 
     /// <summary>The files in the post.</summary>
     public IReadOnlyList<StoredFile> Files { get; private set; } = [];
-
-    /// <summary>The user's own reactions.</summary>
-    public IReadOnlySet<string> Mine { get; private set; } = new HashSet<string>();
 
     [BindProperty]
     public string? Reason { get; set; }
@@ -62,7 +58,7 @@ public sealed class PostModel(
     public async Task<IActionResult> OnGetAsync(Guid id, string? old, CancellationToken cancel)
     {
         if (old is null && await moving.FindMovedAsync(id, cancel) is { } moved)
-            return await posts.FindAsync(moved, User, cancel) is { } there ? LocalRedirect(InTopic(there)) : NotFound();
+            return await posts.FindAsync(moved, User, cancel) is { } there ? LocalRedirect(there.Address) : NotFound();
         if (!await LoadAsync(id, cancel))
             return NotFound();
         Body = Post.Body;
@@ -98,7 +94,7 @@ public sealed class PostModel(
         Conflict = result.Refusal?.Status == StatusCodes.Status409Conflict;
         return result.Refusal is { } refusal
             ? Refused(refusal)
-            : await PostedAsync(DraftPlace.OfEdit(id), InTopic(), result.Posted.Write, cancel);
+            : await PostedAsync(DraftPlace.OfEdit(id), Post.Address, result.Posted.Write, cancel);
     }
 
     public async Task<IActionResult> OnPostDeleteAsync(Guid id, [FromServices] PostDeletion deletion, CancellationToken cancel)
@@ -108,7 +104,7 @@ public sealed class PostModel(
         if (!await LoadAsync(id, cancel))
             return NotFound();
         if (Post.IsDeleted)
-            return LocalRedirect(InTopic());
+            return LocalRedirect(Post.Address);
         if (!MayDelete)
             return Refused();
         if (PostRules.Reason(Reason) is { } reason)
@@ -116,7 +112,7 @@ public sealed class PostModel(
             ModelState.AddModelError(nameof(Reason), reason);
             return FormWithErrors(StatusCodes.Status422UnprocessableEntity);
         }
-        return Written(InTopic(), await deletion.DeleteAsync(Post, User, Reason));
+        return Written(Post.Address, await deletion.DeleteAsync(Post, User, Reason));
     }
 
     public async Task<IActionResult> OnPostRestoreAsync(Guid id, [FromServices] PostDeletion deletion, CancellationToken cancel)
@@ -126,8 +122,8 @@ public sealed class PostModel(
         if (!await LoadAsync(id, cancel))
             return NotFound();
         if (!Post.IsDeleted)
-            return LocalRedirect(InTopic());
-        return MayRestore ? Written(InTopic(), await deletion.RestoreAsync(Post, User)) : Refused();
+            return LocalRedirect(Post.Address);
+        return MayRestore ? Written(Post.Address, await deletion.RestoreAsync(Post, User)) : Refused();
     }
 
     /// <param name="hide">An earlier version to hide.</param>
@@ -150,25 +146,6 @@ public sealed class PostModel(
         return result is null ? Refused(refusal!.Reason) : Written($"/p/{id}?old=1#change-{version}", result);
     }
 
-    /// <param name="give">The name of a reaction to add.</param>
-    /// <param name="take">The name of a reaction to remove.</param>
-    /// <param name="toggle">The name of a reaction to add, or to remove if the user has already added it.</param>
-    public async Task<IActionResult> OnPostReactAsync(Guid id, string? give, string? take, string? toggle, CancellationToken cancel)
-    {
-        if (Me is null)
-            return Challenge();
-        if (!await LoadAsync(id, cancel))
-            return NotFound();
-        if (ReactionKind.Named(give ?? take ?? toggle) is not { } kind)
-            return BadRequest();
-        return Post.IsDeleted || Post.IsHeld
-            ? Refused(Post.IsDeleted ? T["PostDeleted"] : T["PostHeld"])
-            : Written(
-                InTopic(),
-                await reactions.GiveAsync(Post, User, kind, give is not null || (toggle is not null && !Mine.Contains(kind.Name)), cancel)
-            );
-    }
-
     private async Task<bool> LoadAsync(Guid id, CancellationToken cancel)
     {
         if (await posts.FindAsync(id, User, cancel) is not { } post)
@@ -183,8 +160,6 @@ public sealed class PostModel(
                 FilePermissions.MaySeeDetails(f, User)
             ),
         ];
-        if (Me is { } me)
-            Mine = await reactions.MineAsync(id, me, cancel);
         if (PostPermissions.MaySeeHistory(post, User) && post.State.Latest != Guid.Empty)
             History = await history.OfAsync(post, User, Change, cancel);
         return true;
@@ -200,8 +175,4 @@ public sealed class PostModel(
             RevisionKind.Move => T.Html("MovedHereBy", revision.By, revision.Other),
             _ => T.Html("RestoredBy", revision.By),
         };
-
-    private string InTopic() => InTopic(Post);
-
-    private static string InTopic(PostView post) => $"/t/{post.Topic}?at={post.Id}#p-{post.Id}";
 }

@@ -196,7 +196,9 @@ public sealed class TopicModel(
         if (Me is null || Shown.Topic.IsConversation || Shown.Topic.Drawing is not null || Body is not null || InReplyTo is not null)
             return null;
         var (services, posts) = (HttpContext.RequestServices, Shown.Posts);
-        var cards = await services.GetRequiredService<PostHtml>().RenderAllAsync(posts.Posts, Shown.Positions, HttpContext.RequestAborted);
+        var cards = await services
+            .GetRequiredService<PostHtml>()
+            .RenderAllAsync(posts.Posts, Shown.Positions, User, HttpContext.RequestAborted);
         var key = (
             // The cards stand for the posts and their numbers.
             Shown with

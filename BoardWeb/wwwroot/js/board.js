@@ -1,4 +1,4 @@
-// Optional features of the board, which also works without JavaScript: local times, live updates, and reactions.
+// Optional features of the board, which also works without JavaScript: local times, live updates, and actions on posts.
 
 const posts = document.getElementById('posts');
 const isMember = document.querySelector('.me') !== null;
@@ -197,24 +197,24 @@ function showCards() {
   document.addEventListener('keydown', event => { if (event.key === 'Escape') close(); });
 }
 
-// --- Reactions -----------------------------------------------------------------------------------------------------------
+// --- Actions on posts ----------------------------------------------------------------------------------------------------
 
-// One click on a reaction adds it, or removes the reader's own. Guests get to the form, which asks them to sign in.
-async function react(event) {
-  const link = event.target.closest('a[data-react]');
+// A click on a link with data-send posts to that address. For guests and after an error, the link leads to a page with the form.
+async function send(event) {
+  const link = event.target.closest('a[data-send]');
   if (!link || !isMember || event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
   const post = link.closest('article.post');
-  const body = new URLSearchParams({ toggle: link.dataset.react, ...formKey() });
+  const body = new URLSearchParams(formKey());
   try {
-    // The answer is the topic with the new numbers.
-    const answer = await fetch(`${link.pathname}?handler=react`, { method: 'POST', body, signal: AbortSignal.timeout(8000) });
+    // The answer is the topic with the changed post.
+    const answer = await fetch(new URL(link.dataset.send, link), { method: 'POST', body, signal: AbortSignal.timeout(8000) });
     const fresh = answer.ok && new DOMParser().parseFromString(await answer.text(), 'text/html').getElementById(post.id);
     if (!fresh) throw new Error();
     localTimes(fresh);
     const there = document.getElementById(post.id);
-    // While the user edits the post, only the numbers change.
-    if (there.querySelector('form')) there.querySelector('.reactions').replaceWith(fresh.querySelector('.reactions'));
+    // While the user edits the post, the text stays.
+    if (there.querySelector('form')) there.querySelector('.parts').replaceWith(fresh.querySelector('.parts'));
     else replace(there, fresh);
   } catch {
     location.assign(link.href);
@@ -250,7 +250,7 @@ function preventDoubleSubmit(form) {
 forgetDrafts();
 localTimes(document);
 showCards();
-document.addEventListener('click', react);
+document.addEventListener('click', send);
 if (posts?.dataset.live && 'EventSource' in window) startLiveUpdates(posts);
 else if (here && 'EventSource' in window) {
   const close = showReadersOnly();

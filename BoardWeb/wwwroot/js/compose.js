@@ -469,7 +469,7 @@ function offerEditing(posts) {
         event.preventDefault();
         editHere(post, link);
       });
-      post.querySelector('.reactions').after(link);
+      post.querySelector('.parts')?.after(link);
     }
   };
   decorate();

@@ -1,0 +1,1 @@
+global using Connect.BoardWeb.Features.Reactions;

@@ -1,0 +1,47 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Reading.Notifications;
+
+namespace Connect.BoardWeb.Features.Reactions;
+
+/// <summary>
+/// Adds and removes reactions, and tells the author of the post. Each person who reacts can cause one notification for a post, and it
+/// includes all later reactions until the author has seen it.
+/// </summary>
+public sealed class ReactionWriter(BoardDatabase database, WriteBatcher writes)
+{
+    internal static readonly GroupedNotice Notice = new(
+        "reaction",
+        ReactionTable.Declaration,
+        $"r.given AND {ReactionTable.IsLatest}",
+        (by, people) =>
+            people switch
+            {
+                1 => T["NotifiedReaction", by],
+                2 => T["NotifiedTwoReactions", by],
+                _ => T["NotifiedReactions", by, people - 1],
+            }
+    );
+
+    /// <summary>The names of the user's own reactions to a post.</summary>
+    public Task<HashSet<string>> MineAsync(Guid post, Guid author, CancellationToken cancel) =>
+        database.ReadAsync(c => ReactionTable.ChosenBy(c, author, post).Where(r => r.Value).Select(r => r.Key).ToHashSet(), cancel);
+
+    /// <summary>Adds or removes a reaction. Nothing is written if this changes nothing.</summary>
+    public async Task<WriteResult> GiveAsync(PostView post, Guid me, ReactionKind kind, bool given, CancellationToken cancel)
+    {
+        var mine = await database.ReadAsync(c => ReactionTable.ChosenBy(c, me, post.Id), cancel);
+        if (mine.GetValueOrDefault(kind.Name) == given)
+            return WriteResult.Unchanged;
+        var tells =
+            mine.Count == 0 && post.AuthorId != me && !await database.ReadAsync(c => Notice.IsNew(c, post.AuthorId, post.Id), cancel);
+        return await writes.WriteAsync(
+            new(next =>
+            {
+                var row = new NewRow(next(), ReactionTable.Declaration, [post.Id, me, kind.Name, given]);
+                return tells ? [row, new NewMention(next(), post.Id, post.Id, post.Topic, post.AuthorId, me, Notice.Name, "")] : [row];
+            })
+        );
+    }
+}

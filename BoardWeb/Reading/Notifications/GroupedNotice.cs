@@ -1,0 +1,53 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data;
+using Connect.Node.Database;
+using Connect.Node.Tables;
+using Dapper;
+
+namespace Connect.BoardWeb.Reading.Notifications;
+
+/// <summary>A kind of <see cref="NewMention"/> that stands for all people with a row about the user's post. A feature writes it, and
+/// registers it as a service. Emails leave it out.</summary>
+/// <param name="Table">Its place is the post, and its owner the person.</param>
+/// <param name="Counts">An SQL condition for the rows <c>r</c> that count.</param>
+/// <param name="Text">Gets the name of the latest person, and the number of people.</param>
+public sealed record GroupedNotice(string Name, Table Table, string Counts, Func<string?, int, string> Text)
+{
+    /// <summary>An SQL condition: the notification <c>m</c> of the user <c>@me</c> has this kind, and still stands for somebody.</summary>
+    internal string Applies => $"(m.kind = '{Name}' AND EXISTS (SELECT 1 {OfOthers} AND r.{Table.Place.Column} = m.post_id))";
+
+    private string OfOthers => $"FROM {Table} r WHERE r.{Table.Owner} <> @me AND {Counts}";
+
+    /// <summary>True if the author of a post has not seen its notification yet. So it needs no further one.</summary>
+    public bool IsNew(DbConnection connection, Guid author, Guid post) =>
+        connection.ExecuteScalar<int>(
+            $"""
+            SELECT COUNT(*) FROM mention m
+            WHERE m.post_id = @post AND m.account_id = @me AND m.kind = @Name AND {ValidId.Is("m.id")} AND NOT {SeenNotifications.IsSeen}
+            """,
+            new
+            {
+                post = Ids.Bytes(post),
+                me = Ids.Bytes(author),
+                Name,
+            }
+        ) > 0;
+
+    /// <summary>The number of other people and the latest one, for each of these posts that has any.</summary>
+    internal IEnumerable<(GroupedNotice Kind, Guid Post, int People, Guid Latest)> Read(
+        DbConnection connection,
+        IEnumerable<Guid> posts,
+        Guid me
+    ) =>
+        connection
+            .Query<(byte[] Post, int People, byte[] Latest)>(
+                $"""
+                SELECT x.post, x.people, l.{Table.Owner} FROM (
+                  SELECT r.{Table.Place.Column} AS post, COUNT(DISTINCT r.{Table.Owner}) AS people, MAX(r.id) AS latest
+                  {OfOthers} AND r.{Table.Place.Column} IN @posts GROUP BY 1
+                ) x JOIN {Table} l ON l.id = x.latest
+                """,
+                new { posts = posts.Select(Ids.Bytes), me = Ids.Bytes(me) }
+            )
+            .Select(r => (this, Ids.Of(r.Post), r.People, Ids.Of(r.Latest)));
+}
