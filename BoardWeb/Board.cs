@@ -16,7 +16,6 @@ using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Accounts;
 using Connect.BoardWeb.Pages.Forum;
-using Connect.BoardWeb.Publishing.Drafts;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Live;
@@ -97,7 +96,6 @@ public static class Board
         services.AddCore();
         services.AddArchive();
         services.AddFiles();
-        services.AddDrafts();
         foreach (var feature in FeatureList.All)
             feature.AddServices(services);
         services.AddReview();
@@ -135,7 +133,6 @@ public static class Board
                 o.ValueProviderFactories.RemoveType<JQueryFormValueProviderFactory>();
                 o.ValueProviderFactories.RemoveType<JQueryQueryStringValueProviderFactory>();
                 o.Filters.Add<InvalidRequestFilter>();
-                o.Filters.Add<ExpiredFormFilter>();
             });
         // Browsers that have used HTTPS once do not use HTTP any more.
         services.AddHsts(o => o.MaxAge = TimeSpan.FromDays(365));

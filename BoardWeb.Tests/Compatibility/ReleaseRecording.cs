@@ -3,7 +3,8 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Publishing.Drafts;
+using Connect.BoardWeb.Features.Drafts;
+using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Tests.Accounts;
 using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Applications.Drawings;
@@ -170,7 +171,7 @@ public sealed class ReleaseRecording(MariaDbStage stage, MySqlStage mysql)
         var account = (await stage.A.Service<AccountReader>().NamedAsync(Member, default))[0].Id;
         await stage
             .A.Service<DraftStore>()
-            .SaveAsync(account, new(DraftPlace.OfNewTopic("general"), "Tea", "", "Which one?"), null, default);
+            .SaveAsync(account, new(FormPlace.OfNewTopic("general"), "Tea", "", "Which one?"), null, default);
         return secret;
     }
 

@@ -3,9 +3,10 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Features.Drafts;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.BoardWeb.Publishing.Drafts;
+using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Tests.Stage;
@@ -28,7 +29,7 @@ public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
         var read = await ReplyAsync(admin, topic, "two");
         await ReplyAsync(admin, topic, "three");
         await ring.A.Service<ReadMarks>().MarkAsync(annId, topic, read, default);
-        await ring.A.Service<DraftStore>().SaveAsync(annId, new(DraftPlace.OfReply(topic), "", "", "Ann's draft"), null, default);
+        await ring.A.Service<DraftStore>().SaveAsync(annId, new(FormPlace.OfReply(topic), "", "", "Ann's draft"), null, default);
 
         foreach (var list in (string[])["/", "/c/general"])
         {
@@ -94,7 +95,7 @@ public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
         var name = shared.QuerySelector(".me")!.TextContent;
         await ReplyAsync(admin, await ring.TopicAsync(), $"Hello @\"{name}\"");
         await AssertOwnAsync();
-        await ring.A.Service<DraftStore>().SaveAsync(annId, new(DraftPlace.OfReply(topic), "", "", "Ann's draft"), null, default);
+        await ring.A.Service<DraftStore>().SaveAsync(annId, new(FormPlace.OfReply(topic), "", "", "Ann's draft"), null, default);
         await AssertOwnAsync();
 
         // The author of a topic can rename it.
@@ -204,11 +205,11 @@ public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
     {
         var stage = StageOn.Of(engine, ring, mysql);
         var (here, there) = (stage.A.Service<DraftStore>(), stage.B.Service<DraftStore>());
-        var (me, place) = (Guid.NewGuid(), DraftPlace.OfReply(Guid.NewGuid()));
+        var (me, place) = (Guid.NewGuid(), FormPlace.OfReply(Guid.NewGuid()));
         Assert.Null(await here.FindForPageAsync(me, place, default));
         foreach (var text in (string[])["begun", "", "again", "longer", ""])
         {
-            var draft = new Draft(place, "", "", text);
+            var draft = new FormText(place, "", "", text);
             var saved = await there.SaveAsync(me, draft, null, default);
             Assert.Equal(draft with { Version = saved.Version }, await here.FindForPageAsync(me, place, default));
             Assert.Null(await here.FindForPageAsync(Guid.NewGuid(), place, default));

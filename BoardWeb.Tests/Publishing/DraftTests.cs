@@ -2,7 +2,8 @@ using System.Net;
 using AngleSharp.Dom;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Publishing.Drafts;
+using Connect.BoardWeb.Features.Drafts;
+using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
@@ -13,7 +14,7 @@ namespace Connect.BoardWeb.Tests.Publishing;
 /// <summary>Texts that somebody has not posted yet.</summary>
 public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
 {
-    private static readonly DraftPlace Place = DraftPlace.OfNewTopic("tea");
+    private static readonly FormPlace Place = FormPlace.OfNewTopic("tea");
 
     [Fact]
     public async Task A_reply_sent_after_the_session_has_ended_is_in_the_form_after_signing_in_on_another_node()
@@ -111,7 +112,7 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal("Begun twice", Assert.Single(await laptop.ListAsync(me, default)).Body);
 
         // A request that was sent before the post must not bring the text back.
-        await laptop.SaveAsync(me, Draft.Emptied(Place), null, default);
+        await laptop.SaveAsync(me, FormText.Emptied(Place), null, default);
         Assert.True((await phone.SaveAsync(me, Text("Begun twice"), refused.Version + 1, default)).Newer?.IsEmpty);
         Assert.Empty(await phone.ListAsync(me, default));
     }
@@ -121,7 +122,7 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
     {
         var (drafts, me) = (ring.A.Service<DraftStore>(), Guid.NewGuid());
         for (var i = 0; i <= DraftStore.MaxDrafts; i++)
-            await drafts.SaveAsync(me, new(DraftPlace.OfNewTopic($"c{i}"), "", "", $"{i}"), 0, default);
+            await drafts.SaveAsync(me, new(FormPlace.OfNewTopic($"c{i}"), "", "", $"{i}"), 0, default);
         var kept = await drafts.ListAsync(me, default);
         Assert.Equal(Enumerable.Range(1, DraftStore.MaxDrafts).Reverse().Select(i => $"{i}"), kept.Select(d => d.Body));
     }
@@ -149,7 +150,7 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
             return true;
 
             void Write(uint node, string body, long version) => DraftTable.Write(c, node, me, Text(body) with { Version = version });
-            Draft? Found() => DraftTable.Find(c, me, Place, DateTimeOffset.UnixEpoch);
+            FormText? Found() => DraftTable.Find(c, me, Place, DateTimeOffset.UnixEpoch);
             long Rows() =>
                 Dapper.SqlMapper.ExecuteScalar<long>(c, "SELECT COUNT(*) FROM draft WHERE account_id = @me", new { me = Ids.Bytes(me) });
         });
@@ -158,7 +159,7 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
     [Fact]
     public async Task Drafts_are_written_only_when_every_member_has_their_table()
     {
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: BoardSchema.DraftStep - 1);
+        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: DraftTable.Declaration.Step - 1);
         await node.ReadyAsync();
         var (drafts, me) = (node.Service<DraftStore>(), Guid.NewGuid());
         await Assert.ThrowsAsync<NodeBusyException>(() => drafts.SaveAsync(me, Text("too early"), 0, default));
@@ -170,7 +171,7 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
     [InlineData("topic-tea")]
     [InlineData("reply-0199f5a0-0000-7000-8000-000000000001")]
     [InlineData("edit-0199f5a0-0000-7000-8000-000000000001")]
-    public void A_place_can_be_read_again(string place) => Assert.Equal(place, DraftPlace.Parse(place)?.ToString());
+    public void A_place_can_be_read_again(string place) => Assert.Equal(place, FormPlace.Parse(place)?.ToString());
 
     [Theory]
     [InlineData("")]
@@ -178,9 +179,9 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
     [InlineData("topic-/../x")]
     [InlineData("reply-1")]
     [InlineData("other-tea")]
-    public void Other_places_are_refused(string place) => Assert.Null(DraftPlace.Parse(place));
+    public void Other_places_are_refused(string place) => Assert.Null(FormPlace.Parse(place));
 
-    private static Draft Text(string body) => new(Place, "", "", body);
+    private static FormText Text(string body) => new(Place, "", "", body);
 
     private static async Task<string> SignUpAsync(PlainBrowser reader)
     {

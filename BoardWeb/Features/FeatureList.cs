@@ -6,6 +6,7 @@ internal static class FeatureList
     public static readonly IReadOnlyList<Feature> All =
     [
         new Reactions.ReactionsFeature(),
+        new Drafts.DraftsFeature(),
         new Drawings.DrawingsFeature(),
         new Documents.DocumentsFeature(),
         new Galleries.GalleriesFeature(),

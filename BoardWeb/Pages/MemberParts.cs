@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Languages;
-using Connect.BoardWeb.Publishing.Drafts;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Web.Fragments;
 using Microsoft.AspNetCore.Antiforgery;
@@ -12,18 +11,16 @@ using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages;
 
-/// <summary>What the layout and the forms show of the signed-in reader. Its texts stay the same during a request.</summary>
+/// <summary>What the layout shows of the signed-in reader. Its texts stay the same during a request.</summary>
 public sealed class MemberParts(
     AvatarHtml avatars,
-    DraftOwners owners,
     IAntiforgery antiforgery,
     NotificationCount notifications,
     BoardSettings settings,
     IWriteGate gate
 )
 {
-    private string? _avatar,
-        _owner;
+    private string? _avatar;
 
     /// <summary>The link to the reader's profile, as HTML.</summary>
     public static string LinkOf(HttpContext context) =>
@@ -33,9 +30,6 @@ public sealed class MemberParts(
     /// <summary>The reader's avatar, as HTML.</summary>
     public async ValueTask<string> AvatarAsync(HttpContext context) =>
         _avatar ??= await avatars.RenderAsync(Identity.AccountOf(context.User)!.Value, context.User.Identity!.Name!);
-
-    /// <inheritdoc cref="DraftOwners.TokenOf"/>
-    public string? OwnerOf(HttpContext context) => _owner ??= owners.TokenOf(context.User);
 
     /// <summary>Adds everything that <c>_Layout.cshtml</c> reads to the shape of a page. Null for guests, moderators, and banned or
     /// refused people.</summary>
@@ -56,7 +50,7 @@ public sealed class MemberParts(
                 page.ViewData["Behind"] is true,
                 await notifications.OfAsync(context.User, context.RequestAborted)
             ),
-            [.. own, await AvatarAsync(context), LinkOf(context), OwnerOf(context)!, antiforgery.GetAndStoreTokens(context).RequestToken!],
+            [.. own, await AvatarAsync(context), LinkOf(context), antiforgery.GetAndStoreTokens(context).RequestToken!],
             account.ToString()
         );
     }

@@ -6,8 +6,8 @@ namespace Connect.BoardWeb.Pages;
 /// <summary>The places on pages where features can add something.</summary>
 public enum PageSlot
 {
-    /// <summary>Members share rendered pages, so the menu must be the same for all of them.</summary>
-    Menu,
+    /// <summary>Below the field for a text. The model is a <see cref="Forum.Composer"/>.</summary>
+    Composer,
 
     /// <summary>The model is a <see cref="Forum.TopicPage"/>.</summary>
     AboveThePosts,
@@ -18,9 +18,13 @@ public enum PageSlot
     Pools,
 }
 
-/// <summary>A partial view of a feature, registered as a service.</summary>
+/// <summary>A partial view of a feature, registered as a service. Members share rendered topics, so there it must read only its
+/// model.</summary>
 /// <param name="View">Its path, such as <c>/Features/Name/_Part.cshtml</c>.</param>
 public sealed record PagePart(PageSlot Slot, string View);
+
+/// <summary>A link in the menu of all members, registered as a service.</summary>
+public sealed record MenuLink(string Address, Func<string> Text);
 
 public static class PageParts
 {

@@ -1,5 +1,3 @@
-using Connect.BoardWeb.Publishing.Drafts;
-
 namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>The field for a text, with its tools, files and preview: <c>Pages/Shared/_Composer.cshtml</c>.</summary>
@@ -9,16 +7,16 @@ namespace Connect.BoardWeb.Pages.Forum;
 /// <param name="Rows">The height of the field in lines.</param>
 /// <param name="Body">The text in the field.</param>
 /// <param name="IsTyped">The text is what the user has just sent or added. It replaces the saved draft.</param>
-/// <param name="Draft">The saved draft, which may be empty; null if there is none.</param>
+/// <param name="Kept">The saved draft, which may be empty; null if there is none.</param>
 /// <param name="Preview">The text as HTML; null if the user did not ask for it.</param>
 public sealed record Composer(
-    DraftPlace Place,
+    FormPlace Place,
     string Id,
     string Label,
     int Rows,
     string? Body,
     bool IsTyped,
-    Draft? Draft,
+    FormText? Kept,
     string? Preview
 )
 {

@@ -1,7 +1,6 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Publishing;
-using Connect.BoardWeb.Publishing.Drafts;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Authorization;
@@ -17,9 +16,8 @@ public sealed class NewMessageModel(
     AccountReader accounts,
     Posting posting,
     FormFiles formFiles,
-    DraftStore drafts,
     LastWrite lastWrite
-) : WritingPage(drafts, lastWrite)
+) : WritingPage(lastWrite)
 {
     /// <summary>The recipient that the address names; null if the user enters the names.</summary>
     [BindProperty(SupportsGet = true)]
@@ -38,11 +36,11 @@ public sealed class NewMessageModel(
 
     public Composer Composer => ComposerFor(Place, "body", T["Text"], 8);
 
-    private DraftPlace Place => DraftPlace.OfMessage(Person);
+    private FormPlace Place => FormPlace.OfMessage(Person);
 
     public async Task OnGetAsync(CancellationToken cancel)
     {
-        if (await FindDraftAsync(Place, cancel) is { } draft)
+        if (await FindKeptAsync(Place, cancel) is { } draft)
             (To, Title, Body) = (draft.About, draft.Title, draft.Body);
         else if (Person is { } person)
             To = (await accounts.FindAsync(person, cancel))?.Name;

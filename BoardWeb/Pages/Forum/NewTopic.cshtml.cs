@@ -2,7 +2,6 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
-using Connect.BoardWeb.Publishing.Drafts;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
@@ -11,8 +10,8 @@ namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>Creates a topic with its first post: in a given channel, or at <see cref="Address"/> in one that the user selects.</summary>
 [TakesFiles]
-public sealed class NewTopicModel(ChannelReader channels, Posting posting, FormFiles formFiles, DraftStore drafts, LastWrite lastWrite)
-    : WritingPage(drafts, lastWrite)
+public sealed class NewTopicModel(ChannelReader channels, Posting posting, FormFiles formFiles, LastWrite lastWrite)
+    : WritingPage(lastWrite)
 {
     /// <summary>The address of the form without a channel.</summary>
     public const string Address = "/new-topic";
@@ -69,7 +68,7 @@ public sealed class NewTopicModel(ChannelReader channels, Posting posting, FormF
                 Palette?.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries)
             );
 
-    private DraftPlace Place => DraftPlace.OfNewTopic(Channel?.Slug);
+    private FormPlace Place => FormPlace.OfNewTopic(Channel?.Slug);
 
     public async Task<IActionResult> OnGetAsync(string? slug, CancellationToken cancel)
     {
@@ -77,7 +76,7 @@ public sealed class NewTopicModel(ChannelReader channels, Posting posting, FormF
             return Challenge();
         if (!await LoadAsync(slug, cancel))
             return NotFound();
-        if (await FindDraftAsync(Place, cancel) is { } draft)
+        if (await FindKeptAsync(Place, cancel) is { } draft)
         {
             var chosen = draft.About.Split(' ');
             (Title, Body) = (draft.Title, draft.Body);

@@ -2,7 +2,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
-using Connect.BoardWeb.Publishing.Drafts;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Web;
 using Connect.Node.Files;
@@ -20,9 +19,8 @@ public sealed class PostModel(
     TopicReader topics,
     PostMoving moving,
     VisibleFiles files,
-    DraftStore drafts,
     LastWrite lastWrite
-) : WritingPage(drafts, lastWrite)
+) : WritingPage(lastWrite)
 {
     /// <summary>An older edit whose changes the reader has opened.</summary>
     [FromQuery]
@@ -44,7 +42,7 @@ public sealed class PostModel(
     [BindProperty]
     public Guid? Version { get; set; }
 
-    public Composer Composer => ComposerFor(DraftPlace.OfEdit(Post.Id), "edit-body", T["EditText"], 8);
+    public Composer Composer => ComposerFor(FormPlace.OfEdit(Post.Id), "edit-body", T["EditText"], 8);
 
     public bool Conflict { get; private set; }
 
@@ -62,7 +60,7 @@ public sealed class PostModel(
         if (!await LoadAsync(id, cancel))
             return NotFound();
         Body = Post.Body;
-        if (MayEdit && await FindDraftAsync(DraftPlace.OfEdit(id), cancel) is { } draft)
+        if (MayEdit && await FindKeptAsync(FormPlace.OfEdit(id), cancel) is { } draft)
         {
             Body = draft.Body;
             Version = Guid.TryParse(draft.About, out var version) ? version : null;
@@ -94,7 +92,7 @@ public sealed class PostModel(
         Conflict = result.Refusal?.Status == StatusCodes.Status409Conflict;
         return result.Refusal is { } refusal
             ? Refused(refusal)
-            : await PostedAsync(DraftPlace.OfEdit(id), Post.Address, result.Posted.Write, cancel);
+            : await PostedAsync(FormPlace.OfEdit(id), Post.Address, result.Posted.Write, cancel);
     }
 
     public async Task<IActionResult> OnPostDeleteAsync(Guid id, [FromServices] PostDeletion deletion, CancellationToken cancel)

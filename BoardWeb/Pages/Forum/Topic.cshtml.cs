@@ -6,7 +6,6 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
-using Connect.BoardWeb.Publishing.Drafts;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Web;
@@ -28,16 +27,15 @@ public sealed class TopicModel(
     ReadMarks marks,
     ReadAccess access,
     NodeSettings settings,
-    DraftStore drafts,
     LastWrite lastWrite
-) : WritingPage(drafts, lastWrite), IShapedPage
+) : WritingPage(lastWrite), IShapedPage
 {
     public TopicPage Shown { get; private set; } = null!;
 
     [BindProperty]
     public Guid? InReplyTo { get; set; }
 
-    public Composer Composer => ComposerFor(DraftPlace.OfReply(Shown.Topic.Id), "body", T["YourReply"], 5);
+    public Composer Composer => ComposerFor(FormPlace.OfReply(Shown.Topic.Id), "body", T["YourReply"], 5);
 
     /// <summary>The topic that had the posts before a moderator moved them to this new one; null if there is none.</summary>
     public TopicView? SplitFrom { get; private set; }
@@ -91,7 +89,7 @@ public sealed class TopicModel(
             return RedirectPermanent(topic.Address + Request.QueryString);
         if (number is { } wanted && await pages.FindAsync(topic, wanted, cancel) is { } numbered)
             return LocalRedirect($"{topic.Address}?at={numbered}#p-{numbered}");
-        var draft = await FindDraftAsync(DraftPlace.OfReply(topic.Id), cancel);
+        var draft = await FindKeptAsync(FormPlace.OfReply(topic.Id), cancel);
         Body = draft?.Body;
         InReplyTo = reply ?? quote ?? (Guid.TryParse(draft?.About, out var about) ? about : null);
         (Linked, PageStart) = (at, at is null ? after : null);
@@ -144,7 +142,7 @@ public sealed class TopicModel(
         var result = await posting.ReplyFromFormAsync(User, topic.Id, Body, InReplyTo, KeyOf(topic.Id.ToString(), Body), cancel);
         if (result.Refusal is not { } refusal)
             return await PostedAsync(
-                DraftPlace.OfReply(topic.Id),
+                FormPlace.OfReply(topic.Id),
                 $"/t/{topic.Id}?end=1#p-{result.Posted.Post}",
                 result.Posted.Write,
                 cancel
@@ -215,10 +213,12 @@ public sealed class TopicModel(
             TopicEditing.MayRename(Shown.Topic, User),
             TopicEditing.MayChange(Shown.Topic, User)
         );
-        return await services.GetRequiredService<MemberParts>().ShapeAsync(this, key, FormKey!, SeenAttribute);
+        return await services
+            .GetRequiredService<MemberParts>()
+            .ShapeAsync(this, key, FormKey!, SeenAttribute, Keeper?.OwnHtml(HttpContext) ?? "");
     }
 
-    /// <summary>Adds a quote to the draft, unless the page was only reloaded.</summary>
+    /// <summary>Adds a quote to the text, unless the page was only reloaded.</summary>
     private void AddQuote(string quote)
     {
         if (Body?.Contains(quote.TrimEnd(), StringComparison.Ordinal) == true)

@@ -7,7 +7,6 @@ using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
-using Connect.BoardWeb.Publishing.Drafts;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Web;
@@ -27,7 +26,6 @@ internal static class WritingEndpoints
     public static RouteGroupBuilder MapWriting(this WebApplication app)
     {
         var writing = app.MapGroup("/write").ExcludeFromDescription().DisableAntiforgery().AddEndpointFilter(CheckAsync);
-        writing.MapPost("/draft", SaveDraftAsync);
         writing.MapPost("/preview", PreviewAsync).WithMetadata(new UsesAttribute(SharedResource.Pages));
         writing.MapPost("/file", UploadAsync).WithMetadata(new TakesFilesAttribute());
         writing.MapPost("/read", ReadAsync);
@@ -49,20 +47,6 @@ internal static class WritingEndpoints
             || await http.RequestServices.GetRequiredService<IAntiforgery>().IsRequestValidAsync(http)
             ? await next(context)
             : Results.StatusCode(StatusCodes.Status400BadRequest);
-    }
-
-    /// <summary>Returns the new version, or a later draft that the author has not seen.</summary>
-    private static async Task<IResult> SaveDraftAsync(HttpContext context, DraftStore drafts, CancellationToken cancel)
-    {
-        var form = await context.Request.ReadFormAsync(cancel);
-        if (DraftPlace.Parse(form["Place"]) is not { } place || !long.TryParse(form["Seen"], out var seen))
-            return Results.StatusCode(StatusCodes.Status400BadRequest);
-        var draft = DraftForm.Read(place, form);
-        if (DraftStore.IsTooLong(draft))
-            return Results.StatusCode(StatusCodes.Status413PayloadTooLarge);
-        var saved = await drafts.SaveAsync(Identity.AccountOf(context.User)!.Value, draft, seen, cancel);
-        var newer = saved.Newer;
-        return Results.Ok(new DraftAnswer(saved.Version, newer?.Title, newer?.About, newer?.Body));
     }
 
     private static async Task<IResult> PreviewAsync(HttpContext context, Posting posting, CancellationToken cancel)
@@ -115,9 +99,6 @@ internal static class WritingEndpoints
         await posts.FindAsync(post, user, cancel) is { IsDeleted: false } quoted
             ? Results.Text(PostRules.Quote(quoted.Author, quoted.Body))
             : Results.NotFound();
-
-    /// <param name="Body">Null if the draft was saved.</param>
-    private sealed record DraftAnswer(long Version, string? Title, string? About, string? Body);
 
     private sealed record ChannelAnswer(string Name, string Title);
 }

@@ -1,24 +1,32 @@
 using System.Data.Common;
 using System.Text;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Pages.Forum;
 using Connect.Node.Database;
 using Dapper;
 
-namespace Connect.BoardWeb.Publishing.Drafts;
+namespace Connect.BoardWeb.Features.Drafts;
 
 /// <summary>The result of saving a draft.</summary>
 /// <param name="Version">The version that is saved now.</param>
 /// <param name="Newer">A later draft that the author has not seen. Nothing was saved then.</param>
 /// <param name="Write">The position of the write, so that other nodes can wait for it.</param>
-public sealed record SavedDraft(long Version, Draft? Newer, WriteResult Write);
+public sealed record SavedDraft(long Version, FormText? Newer, WriteResult Write);
 
 /// <summary>
 /// Keeps the texts that people are writing on all nodes, until they are posted or discarded. Only their author can read them.
 /// </summary>
-public sealed class DraftStore(BoardDatabase database, DraftPlaces places, IWriteGate gate, TimeProvider time, ILogger<DraftStore> log)
-    : BackgroundService
+public sealed class DraftStore(
+    BoardDatabase database,
+    ChangeFeed feed,
+    DraftOwners owners,
+    IWriteGate gate,
+    TimeProvider time,
+    ILogger<DraftStore> log
+) : BackgroundService, IFormKeeper
 {
     /// <summary>
     /// The maximum length of a draft in bytes (UTF-8). 64 KiB: twice the length of a post, so that a text that is too long can be shortened
@@ -29,68 +37,83 @@ public sealed class DraftStore(BoardDatabase database, DraftPlaces places, IWrit
     /// <summary>The maximum number of drafts of one account. A further one replaces the oldest.</summary>
     public const int MaxDrafts = 50;
 
-    /// <summary>The length of the column. 20 recipients with names of 40 characters fit.</summary>
-    public const int MaxAbout = 1000;
+    /// <summary>The maximum number of cached places of an account. With more, its pages need a query.</summary>
+    private const int MaxPlaces = 500;
+
+    /// <summary>Accounts and their places in the cache, about 8 MiB.</summary>
+    private const int MaxCached = 40_000;
 
     private static readonly TimeSpan CleanEvery = TimeSpan.FromHours(1);
 
-    private volatile bool _hasTable;
+    /// <summary><see cref="DraftTable.Places"/> by account, so that a page with an empty form needs no query.</summary>
+    private readonly Cache<Guid, Dictionary<string, long?>> _places = new(MaxCached, feed.Versions, (account, _) =>
+        feed.Versions.Of(account, DraftTable.Declaration)
+    )
+    {
+        SizeOf = places => 1 + places.Count,
+    };
 
     // Only touched on the database thread.
     private DbConnection? _connection;
     private uint _node;
-    private long _version;
+    private long _savedAt;
 
-    /// <summary>True if this node has the table. It then stays, also while the state of the ring is not known.</summary>
-    private bool HasTable => _hasTable = _hasTable || gate.SchemaStep >= BoardSchema.DraftStep;
+    private bool IsReadable => feed.Has(DraftTable.Declaration);
+
+    private bool IsWritable => gate.SchemaStep >= DraftTable.Declaration.Step;
 
     private DateTimeOffset Since => time.GetUtcNow() - DraftTable.KeptFor;
 
     /// <summary>The draft for a place, which may be empty; null if there is none.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
-    public async Task<Draft?> FindAsync(Guid account, DraftPlace place, CancellationToken cancel) =>
-        HasTable ? await database.ReadAsync(c => DraftTable.Find(c, account, place, Since), cancel) : null;
+    public async Task<FormText?> FindAsync(Guid account, FormPlace place, CancellationToken cancel) =>
+        IsReadable ? await database.ReadAsync(c => DraftTable.Find(c, account, place, Since), cancel) : null;
 
-    /// <summary>As <see cref="FindAsync"/>, for a page that only reads. It needs a query only if the draft has a text.</summary>
-    /// <inheritdoc cref="FindAsync"/>
-    public async Task<Draft?> FindForPageAsync(Guid account, DraftPlace place, CancellationToken cancel)
+    public async Task<FormText?> FindForPageAsync(Guid account, FormPlace place, CancellationToken cancel)
     {
-        if (!HasTable || await places.OfAsync(account, Since, cancel) is not { } known)
-            return await FindAsync(account, place, cancel);
-        if (!known.TryGetValue(place.ToString(), out var emptied))
+        await feed.CurrentAsync(cancel);
+        if (!IsReadable)
             return null;
-        return emptied is { } version ? Draft.Emptied(place) with { Version = version } : await FindAsync(account, place, cancel);
+        var known = await _places.GetAsync(account, () => database.ReadAsync(c => DraftTable.Places(c, account, Since, MaxPlaces)), cancel);
+        if (!known.TryGetValue(place.ToString(), out var emptied) && known.Count < MaxPlaces)
+            return null;
+        return emptied >= Since.ToUnixTimeMilliseconds()
+            ? FormText.Emptied(place) with
+            {
+                Version = emptied.Value,
+            }
+            : await FindAsync(account, place, cancel);
     }
+
+    public string OwnHtml(HttpContext context) => owners.TokenOf(context);
 
     /// <summary>All drafts of an account, the latest first.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
-    public async Task<IReadOnlyList<Draft>> ListAsync(Guid account, CancellationToken cancel) =>
-        HasTable ? await database.ReadAsync(c => DraftTable.List(c, account, Since, MaxDrafts), cancel) : [];
+    public async Task<IReadOnlyList<FormText>> ListAsync(Guid account, CancellationToken cancel) =>
+        IsReadable ? await database.ReadAsync(c => DraftTable.List(c, account, Since, MaxDrafts), cancel) : [];
 
     /// <summary>Saves a draft. An empty one removes the saved one. Nothing is written if this changes nothing.</summary>
     /// <param name="seen">The latest version that the author has seen; null replaces any version.</param>
     /// <exception cref="ArgumentException">The draft is too long (<see cref="IsTooLong"/>).</exception>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time, or this node accepts no writes.</exception>
-    public async Task<SavedDraft> SaveAsync(Guid account, Draft draft, long? seen, CancellationToken cancel)
+    public async Task<SavedDraft> SaveAsync(Guid account, FormText draft, long? seen, CancellationToken cancel)
     {
         if (IsTooLong(draft))
             throw new ArgumentException("The draft is too long.", nameof(draft));
         if (gate.Closed is { } closed)
             throw new NodeBusyException(closed);
-        if (gate.SchemaStep < BoardSchema.DraftStep)
+        if (!IsWritable)
             throw new NodeBusyException(T["DraftsNotYet"]);
         return await database.TemporaryRows.RunAsync(c => Save(c, account, draft, seen), BoardDatabase.PageDeadline, cancel);
     }
 
-    /// <summary>Removes the draft of a text that was posted. If this fails, the draft stays, because the post must not fail.</summary>
-    /// <returns>The position of the write; of <paramref name="posted"/> if there was no draft.</returns>
-    public async Task<WriteResult> ForgetAsync(Guid account, DraftPlace place, WriteResult posted, CancellationToken cancel)
+    public async Task<WriteResult> ForgetAsync(Guid account, FormPlace place, WriteResult posted, CancellationToken cancel)
     {
         try
         {
-            if (gate.SchemaStep < BoardSchema.DraftStep || await FindAsync(account, place, cancel) is null or { IsEmpty: true })
+            if (!IsWritable || await FindAsync(account, place, cancel) is null or { IsEmpty: true })
                 return posted;
-            var forgotten = await SaveAsync(account, Draft.Emptied(place), null, cancel);
+            var forgotten = await SaveAsync(account, FormText.Emptied(place), null, cancel);
             return forgotten.Write.Position.Length == 0 ? posted : posted with { Position = forgotten.Write.Position };
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException or OperationCanceledException)
@@ -100,24 +123,17 @@ public sealed class DraftStore(BoardDatabase database, DraftPlaces places, IWrit
         }
     }
 
-    public static bool IsTooLong(Draft draft) =>
-        draft.Title.Length > PostRules.MaxTitle || draft.About.Length > MaxAbout || Encoding.UTF8.GetByteCount(draft.Body) > MaxBytes;
+    public static bool IsTooLong(FormText draft) =>
+        draft.Title.Length > PostRules.MaxTitle
+        || draft.About.Length > FormText.MaxAbout
+        || Encoding.UTF8.GetByteCount(draft.Body) > MaxBytes;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        try
-        {
-            while (true)
-            {
-                await Task.Delay(CleanEvery, time, stoppingToken);
-                if (gate.Closed is null && gate.SchemaStep >= BoardSchema.DraftStep)
-                    await CleanAsync(stoppingToken);
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
-        }
+        using var timer = new PeriodicTimer(CleanEvery, time);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+            if (gate.Closed is null && IsWritable)
+                await CleanAsync(stoppingToken);
     }
 
     private async Task CleanAsync(CancellationToken cancel)
@@ -139,7 +155,7 @@ public sealed class DraftStore(BoardDatabase database, DraftPlaces places, IWrit
     }
 
     /// <summary>On the database thread.</summary>
-    private SavedDraft Save(DbConnection connection, Guid account, Draft draft, long? seen)
+    private SavedDraft Save(DbConnection connection, Guid account, FormText draft, long? seen)
     {
         var node = NodeOf(connection);
         var latest = DraftTable.Find(connection, account, draft.Place, Since);
@@ -149,17 +165,18 @@ public sealed class DraftStore(BoardDatabase database, DraftPlaces places, IWrit
             return new(latest.Version, latest, WriteResult.Unchanged);
         if (latest is null or { IsEmpty: true })
             foreach (var oldest in DraftTable.List(connection, account, Since, 2 * MaxDrafts).Skip(MaxDrafts - 1))
-                Write(Draft.Emptied(oldest.Place), oldest.Version);
+                Write(FormText.Emptied(oldest.Place), oldest.Version);
         var version = Write(draft, latest?.Version ?? 0);
         var position = connection.ExecuteScalar<string>(LocalServer.PositionAfterCommit(database.Engine)) ?? "";
         return new(version, null, new([], null, position, 0, true));
 
-        // The clocks of two nodes differ. The latest change must win nevertheless. Two changes on this node never have the same version.
-        long Write(Draft changed, long before)
+        // The feed needs times that increase on this node. And the latest change must win, even if another node's clock is ahead.
+        long Write(FormText changed, long before)
         {
-            _version = Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds(), Math.Max(before, _version) + 1);
-            var next = changed with { Version = _version };
+            _savedAt = Math.Max(time.GetUtcNow().ToUnixTimeMilliseconds(), _savedAt + 1);
+            var next = changed with { Version = Math.Max(_savedAt, before + 1) };
             DraftTable.Write(connection, node, account, next);
+            feed.Versions.Add(DraftTable.Declaration, account);
             return next.Version;
         }
     }
@@ -172,9 +189,6 @@ public sealed class DraftStore(BoardDatabase database, DraftPlaces places, IWrit
         // The default level locks gaps, for which the replication applier would have to wait.
         connection.Execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
         _node = connection.ExecuteScalar<uint>("SELECT @@server_id");
-        // Boards find new drafts by their versions, so these must also increase after a restart.
-        if (database.HasIndex(connection, Watermarks.Drafts, "by_origin"))
-            _version = Math.Max(_version, DraftTable.LastVersion(connection, _node));
         _connection = connection;
         return _node;
     }

@@ -1,10 +1,10 @@
-namespace Connect.BoardWeb.Publishing.Drafts;
+namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>The form that a draft belongs to. An account has at most one draft for each place.</summary>
 /// <param name="Kind">One of <see cref="NewTopic"/>, <see cref="Reply"/>, <see cref="Edit"/> and <see cref="Message"/>.</param>
 /// <param name="Subject">The slug of the channel, or the id of the topic, post or recipient. Empty if the author chooses the channel or
 /// recipients in the form.</param>
-public sealed record DraftPlace(string Kind, string Subject)
+public sealed record FormPlace(string Kind, string Subject)
 {
     public const string NewTopic = "topic",
         Reply = "reply",
@@ -25,17 +25,17 @@ public sealed record DraftPlace(string Kind, string Subject)
             _ => $"/c/{Subject}/new",
         };
 
-    public static DraftPlace OfNewTopic(string? channel) => new(NewTopic, channel ?? "");
+    public static FormPlace OfNewTopic(string? channel) => new(NewTopic, channel ?? "");
 
-    public static DraftPlace OfReply(Guid topic) => new(Reply, topic.ToString());
+    public static FormPlace OfReply(Guid topic) => new(Reply, topic.ToString());
 
-    public static DraftPlace OfEdit(Guid post) => new(Edit, post.ToString());
+    public static FormPlace OfEdit(Guid post) => new(Edit, post.ToString());
 
     /// <param name="person">The recipient; null if the author enters the names.</param>
-    public static DraftPlace OfMessage(Guid? person) => new(Message, person?.ToString() ?? "");
+    public static FormPlace OfMessage(Guid? person) => new(Message, person?.ToString() ?? "");
 
     /// <summary>Reads the result of <see cref="ToString"/>; null if the text is something else.</summary>
-    public static DraftPlace? Parse(string? text)
+    public static FormPlace? Parse(string? text)
     {
         if (text is null || text.Length > MaxLength || text.Split('-', 2) is not [var kind, var subject])
             return null;
@@ -58,15 +58,18 @@ public sealed record DraftPlace(string Kind, string Subject)
 /// <param name="Body">Markdown.</param>
 /// <param name="Version">When it was saved, in milliseconds since 1970. It increases with each change of the draft; 0 if it was not
 /// saved.</param>
-public sealed record Draft(DraftPlace Place, string Title, string About, string Body, long Version = 0)
+public sealed record FormText(FormPlace Place, string Title, string About, string Body, long Version = 0)
 {
+    /// <summary>The maximum length of <see cref="About"/>. 20 recipients with names of 40 characters fit.</summary>
+    public const int MaxAbout = 1000;
+
     /// <summary>The text was posted or discarded, or nothing was written yet.</summary>
     public bool IsEmpty => string.IsNullOrWhiteSpace(Title) && string.IsNullOrWhiteSpace(Body);
 
     public DateTimeOffset SavedAt => DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(Version, 0, long.MaxValue / 1_000_000));
 
     /// <summary>An empty draft, which replaces the saved one.</summary>
-    public static Draft Emptied(DraftPlace place) => new(place, "", "", "");
+    public static FormText Emptied(FormPlace place) => new(place, "", "", "");
 
-    public bool HasTextOf(Draft other) => (Title, About, Body) == (other.Title, other.About, other.Body);
+    public bool HasTextOf(FormText other) => (Title, About, Body) == (other.Title, other.About, other.Body);
 }

@@ -3,9 +3,11 @@ using System.Data.Common;
 using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Pages.Forum;
+using Connect.Node.Tables;
 using Dapper;
 
-namespace Connect.BoardWeb.Publishing.Drafts;
+namespace Connect.BoardWeb.Features.Drafts;
 
 /// <summary>
 /// Reads and writes the rows of drafts. Each node has a row of its own for an account and place; the latest one counts, also after a
@@ -13,6 +15,8 @@ namespace Connect.BoardWeb.Publishing.Drafts;
 /// </summary>
 public static class DraftTable
 {
+    public static readonly Table Declaration = CoreTables.Draft;
+
     /// <summary>
     /// How long a draft is kept after its last change. 90 days. An emptied one is kept as long, so that no older row comes back.
     /// </summary>
@@ -28,12 +32,12 @@ public static class DraftTable
 
     /// <summary>The latest draft for this place, which may be empty; null if there is none.</summary>
     /// <param name="since">Older drafts do not count.</param>
-    public static Draft? Find(DbConnection connection, Guid account, DraftPlace place, DateTimeOffset since) =>
+    public static FormText? Find(DbConnection connection, Guid account, FormPlace place, DateTimeOffset since) =>
         Read(connection, "AND d.place = @place", account, place, since, 1).FirstOrDefault();
 
     /// <summary>The latest draft for each place, the latest first, without empty ones.</summary>
     /// <param name="since">Older drafts do not count.</param>
-    public static List<Draft> List(DbConnection connection, Guid account, DateTimeOffset since, int limit) =>
+    public static List<FormText> List(DbConnection connection, Guid account, DateTimeOffset since, int limit) =>
         Read(connection, "AND (d.title <> '' OR d.body <> '')", account, null, since, limit);
 
     /// <summary>The places of an account, with the version of the latest draft if it was emptied, and null if not.</summary>
@@ -50,28 +54,10 @@ public static class DraftTable
             .DistinctBy(r => r.Place)
             .ToDictionary(r => r.Place, r => r.Emptied);
 
-    /// <summary>The account of each draft that a server has saved after a time.</summary>
-    public static List<Guid> AuthorsAfter(DbConnection connection, long node, DateTimeOffset after, int limit) =>
-        [
-            .. connection
-                .Query<byte[]>(
-                    $"SELECT account_id FROM draft WHERE node = @node AND saved_at > @after LIMIT {limit}",
-                    new { node, after = after.ToUnixTimeMilliseconds() }
-                )
-                .Select(Ids.Of),
-        ];
-
-    /// <summary>The highest version that a server has saved; 0 if there is none.</summary>
-    public static long LastVersion(DbConnection connection, uint node) =>
-        connection.ExecuteScalar<long?>(
-            "SELECT MAX(saved_at) FROM draft WHERE node = @node AND saved_at <= @last",
-            new { node, last = Watermarks.LastDraft }
-        ) ?? 0;
-
     /// <summary>Replaces the own row.</summary>
     /// <param name="connection">In autocommit mode.</param>
     /// <param name="node">Server id of the own server.</param>
-    public static void Write(DbConnection connection, uint node, Guid account, Draft draft)
+    public static void Write(DbConnection connection, uint node, Guid account, FormText draft)
     {
         var place = draft.Place.ToString();
         connection.Execute("START TRANSACTION");
@@ -143,11 +129,11 @@ public static class DraftTable
         return last;
     }
 
-    private static List<Draft> Read(
+    private static List<FormText> Read(
         DbConnection connection,
         string which,
         Guid account,
-        DraftPlace? place,
+        FormPlace? place,
         DateTimeOffset since,
         int limit
     ) =>
@@ -167,8 +153,8 @@ public static class DraftTable
                     }
                 )
                 // A place of a later version is unknown.
-                .Select(r => DraftPlace.Parse(r.Place) is { } known ? new Draft(known, r.Title, r.About, r.Body, r.Version) : null)
-                .OfType<Draft>(),
+                .Select(r => FormPlace.Parse(r.Place) is { } known ? new FormText(known, r.Title, r.About, r.Body, r.Version) : null)
+                .OfType<FormText>(),
         ];
 
     private static byte[] IdOf(uint node, Guid account, string place)

@@ -1,11 +1,11 @@
-using Connect.BoardWeb.Publishing.Drafts;
+using Connect.BoardWeb.Pages.Forum;
 
-namespace Connect.BoardWeb.Pages.Forum;
+namespace Connect.BoardWeb.Features.Drafts;
 
 /// <summary>Reads the fields of a form that a draft contains.</summary>
 internal static class DraftForm
 {
-    /// <summary>The fields of <see cref="Draft.About"/>, in the order of <c>compose.js</c>. A form for a new topic can have two of
+    /// <summary>The fields of <see cref="FormText.About"/>, in the order of <c>compose.js</c>. A form for a new topic can have two of
     /// them.</summary>
     private static readonly string[] About =
     [
@@ -16,11 +16,11 @@ internal static class DraftForm
         nameof(NewTopicModel.Audience),
     ];
 
-    public static Draft Read(DraftPlace place, IFormCollection form) =>
+    public static FormText Read(FormPlace place, IFormCollection form) =>
         new(
             place,
-            form[nameof(Draft.Title)].ToString(),
+            form[nameof(FormText.Title)].ToString(),
             form["About"].FirstOrDefault() ?? string.Join(' ', About.Where(form.ContainsKey).Select(name => form[name].ToString())),
-            form[nameof(Draft.Body)].ToString().ReplaceLineEndings("\n")
+            form[nameof(FormText.Body)].ToString().ReplaceLineEndings("\n")
         );
 }

@@ -1,12 +1,12 @@
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Publishing.Drafts;
+using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.Core.Infrastructure;
 using Microsoft.AspNetCore.Mvc.Filters;
 
-namespace Connect.BoardWeb.Pages.Forum;
+namespace Connect.BoardWeb.Features.Drafts;
 
 /// <summary>
 /// Keeps the text of a form that cannot be accepted because its session or its key has ended. The text is saved as a draft. The author gets
@@ -42,7 +42,7 @@ internal sealed class ExpiredFormFilter(DraftStore drafts, DraftOwners owners, L
     /// <returns>Where the author continues; null if nothing was saved.</returns>
     private async Task<string?> KeepAsync(IFormCollection form, HttpContext context)
     {
-        if (owners.Find(form[DraftOwners.Field]) is not { } owner || DraftPlace.Parse(form[nameof(Composer.Place)]) is not { } place)
+        if (owners.Find(form[DraftOwners.Field]) is not { } owner || FormPlace.Parse(form[nameof(Composer.Place)]) is not { } place)
             return null;
         var user = Identity.AccountOf(context.User);
         if (user is { } other && other != owner)

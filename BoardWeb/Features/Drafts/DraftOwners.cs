@@ -1,9 +1,8 @@
-using System.Security.Claims;
 using System.Security.Cryptography;
 using Connect.BoardWeb.Accounts;
 using Microsoft.AspNetCore.DataProtection;
 
-namespace Connect.BoardWeb.Publishing.Drafts;
+namespace Connect.BoardWeb.Features.Drafts;
 
 /// <summary>
 /// Forms contain a token that names their author. So a text is kept for its author even if the session has ended when the form is sent. The
@@ -22,9 +21,9 @@ public sealed class DraftOwners(IDataProtectionProvider protection)
 
     private readonly ITimeLimitedDataProtector _protector = protection.CreateProtector("Connect.DraftOwner").ToTimeLimitedDataProtector();
 
-    /// <summary>The token for the forms of this user; null for a guest.</summary>
-    public string? TokenOf(ClaimsPrincipal user) =>
-        Identity.AccountOf(user) is { } account ? _protector.Protect(account.ToString("N"), Validity) : null;
+    /// <summary>The token for the forms of the signed-in user. It stays the same during a request.</summary>
+    public string TokenOf(HttpContext context) =>
+        (string)(context.Items[this] ??= _protector.Protect($"{Identity.AccountOf(context.User):N}", Validity));
 
     /// <summary>The account that a token names; null if the token is not valid.</summary>
     public Guid? Find(string? token)

@@ -1,14 +1,15 @@
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.BoardWeb.Publishing.Drafts;
+using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 
-namespace Connect.BoardWeb.Pages.Forum;
+namespace Connect.BoardWeb.Features.Drafts;
 
 /// <summary>A draft in the list.</summary>
 /// <param name="Subject">Its own title, or the title of the topic. Empty if there is none, or the user cannot see it.</param>
-public sealed record ListedDraft(Draft Draft, string Subject);
+public sealed record ListedDraft(FormText Draft, string Subject);
 
 /// <summary>The texts that the user has not posted yet.</summary>
 public sealed class DraftsModel(DraftStore drafts, TopicReader topics, PostReader posts, LastWrite lastWrite) : BoardPage(lastWrite)
@@ -20,10 +21,10 @@ public sealed class DraftsModel(DraftStore drafts, TopicReader topics, PostReade
         if (Me is not { } me)
             return Challenge();
         var found = await drafts.ListAsync(me, cancel);
-        var edited = await posts.FindAsync([.. Subjects(found, DraftPlace.Edit)], User, cancel);
+        var edited = await posts.FindAsync([.. Subjects(found, FormPlace.Edit)], User, cancel);
         var titles = (
             await topics.FindAsync(
-                [.. Subjects(found, DraftPlace.Reply).Concat(edited.Values.Select(p => p.Topic)).Distinct()],
+                [.. Subjects(found, FormPlace.Reply).Concat(edited.Values.Select(p => p.Topic)).Distinct()],
                 User,
                 cancel
             )
@@ -31,11 +32,11 @@ public sealed class DraftsModel(DraftStore drafts, TopicReader topics, PostReade
         Drafts = [.. found.Select(d => new ListedDraft(d, SubjectOf(d)))];
         return Page();
 
-        string SubjectOf(Draft draft) =>
+        string SubjectOf(FormText draft) =>
             draft.Place.Kind switch
             {
-                DraftPlace.Reply => titles.GetValueOrDefault(Guid.Parse(draft.Place.Subject), ""),
-                DraftPlace.Edit when edited.TryGetValue(Guid.Parse(draft.Place.Subject), out var post) => titles.GetValueOrDefault(
+                FormPlace.Reply => titles.GetValueOrDefault(Guid.Parse(draft.Place.Subject), ""),
+                FormPlace.Edit when edited.TryGetValue(Guid.Parse(draft.Place.Subject), out var post) => titles.GetValueOrDefault(
                     post.Topic,
                     ""
                 ),
@@ -43,19 +44,19 @@ public sealed class DraftsModel(DraftStore drafts, TopicReader topics, PostReade
             };
     }
 
-    /// <param name="place">The value of <see cref="DraftPlace.ToString"/>.</param>
+    /// <param name="place">The value of <see cref="FormPlace.ToString"/>.</param>
     /// <param name="back">Return to the list instead of the form.</param>
     public async Task<IActionResult> OnPostDiscardAsync(string? place, string? back, CancellationToken cancel)
     {
         if (Me is not { } me)
             return Challenge();
-        if (DraftPlace.Parse(place) is not { } known)
+        if (FormPlace.Parse(place) is not { } known)
             return BadRequest();
-        var saved = await drafts.SaveAsync(me, Draft.Emptied(known), null, cancel);
+        var saved = await drafts.SaveAsync(me, FormText.Emptied(known), null, cancel);
         WritingPage.ForgetInBrowser(HttpContext, known);
         return Written(back is null ? known.Address : "/drafts", saved.Write);
     }
 
-    private static IEnumerable<Guid> Subjects(IEnumerable<Draft> drafts, string kind) =>
+    private static IEnumerable<Guid> Subjects(IEnumerable<FormText> drafts, string kind) =>
         drafts.Where(d => d.Place.Kind == kind).Select(d => Guid.Parse(d.Place.Subject));
 }

@@ -1,0 +1,40 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Forum;
+using Microsoft.AspNetCore.Mvc;
+
+namespace Connect.BoardWeb.Features.Drafts;
+
+/// <summary>Keeps what people write until it is posted (docs/drafts.md).</summary>
+internal sealed class DraftsFeature : Feature
+{
+    public override void AddServices(IServiceCollection services)
+    {
+        services.AddSingleton<DraftOwners>().AddSingleton<DraftStore>();
+        services
+            .AddSingleton<IFormKeeper>(p => p.GetRequiredService<DraftStore>())
+            .AddHostedService(p => p.GetRequiredService<DraftStore>());
+        services.AddSingleton(new PagePart(PageSlot.Composer, "/Features/Drafts/_Draft.cshtml"));
+        services.AddSingleton(new MenuLink("/drafts", () => T["Drafts"]));
+        services.Configure<MvcOptions>(o => o.Filters.Add<ExpiredFormFilter>());
+    }
+
+    public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => write.MapPost("/draft", SaveDraftAsync);
+
+    /// <summary>Returns the new version, or a later draft that the author has not seen.</summary>
+    private static async Task<IResult> SaveDraftAsync(HttpContext context, DraftStore drafts, CancellationToken cancel)
+    {
+        var form = await context.Request.ReadFormAsync(cancel);
+        if (FormPlace.Parse(form["Place"]) is not { } place || !long.TryParse(form["Seen"], out var seen))
+            return Results.StatusCode(StatusCodes.Status400BadRequest);
+        var draft = DraftForm.Read(place, form);
+        if (DraftStore.IsTooLong(draft))
+            return Results.StatusCode(StatusCodes.Status413PayloadTooLarge);
+        var saved = await drafts.SaveAsync(Identity.AccountOf(context.User)!.Value, draft, seen, cancel);
+        var newer = saved.Newer;
+        return Results.Ok(new DraftAnswer(saved.Version, newer?.Title, newer?.About, newer?.Body));
+    }
+
+    /// <param name="Body">Null if the draft was saved.</param>
+    private sealed record DraftAnswer(long Version, string? Title, string? About, string? Body);
+}
