@@ -2,10 +2,12 @@ using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Forum.Posts;
@@ -94,7 +96,14 @@ public enum PageFrom
 /// review are returned only to users who can see them (<see cref="Approval.IsSeenBy"/>), and posts of private places only to their audience
 /// (<see cref="ReadAccess"/>). Methods for new arrivals return all of them, and the caller checks both.
 /// </summary>
-public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uuid7 ids, ReadAccess access, IEnumerable<IPostPart> parts)
+public sealed class PostReader(
+    BoardDatabase database,
+    MarkdownText markdown,
+    Uuid7 ids,
+    ReadAccess access,
+    ChangeFeed feed,
+    IEnumerable<IPostPart> parts
+)
 {
     public const int PageSize = 50;
 
@@ -208,103 +217,23 @@ public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uu
     /// Everything that arrived in a topic after these watermarks, by origin and id, including posts that are held for review. At most <see
     /// cref="MaxMissed"/> and one.
     /// </summary>
-    public Task<List<ArrivedPost>> BeyondAsync(Guid topic, Watermarks marks, CancellationToken cancel) =>
-        database.ReadAsync(
-            c =>
-            {
-                var parameters = new DynamicParameters(new { topic = Ids.Bytes(topic), last = ValidId.LastArrived });
-                var seen =
-                    $"AND x.node <> {ImportedRow.Origin} AND {ValidId.Is("x.id")} AND COALESCE(x.id) <= @last "
-                    + string.Join(
-                        ' ',
-                        marks.Origins.Select(
-                            (mark, i) =>
-                            {
-                                parameters.Add($"id{i}", Ids.Bytes(mark.Value));
-                                return $"AND NOT (x.node = {mark.Key} AND x.id <= @id{i})";
-                            }
-                        )
-                    );
-                return Posts(
-                    c,
-                    Arrivals(
-                        c,
-                        $"""
-                        SELECT node, id, post_id FROM (
-                          (SELECT x.node, x.id, x.id AS post_id FROM post x WHERE x.topic_id = @topic {seen}
-                            ORDER BY x.node, x.id LIMIT {MaxMissed + 1})
-                          UNION ALL
-                          (SELECT x.node, x.id, x.post_id FROM post p JOIN post_revision x ON x.post_id = p.id
-                            WHERE p.topic_id = @topic {seen} ORDER BY x.node, x.id LIMIT {MaxMissed + 1})
-                          UNION ALL
-                          (SELECT x.node, x.id, x.post_id FROM post p JOIN reaction x ON x.post_id = p.id
-                            WHERE p.topic_id = @topic {seen} ORDER BY x.node, x.id LIMIT {MaxMissed + 1})
-                          UNION ALL
-                          (SELECT x.node, x.id, x.subject_id FROM post p JOIN decision x ON x.subject_id = p.id
-                            AND x.property = '{DecisionProperty.Review}' WHERE p.topic_id = @topic {seen}
-                            ORDER BY x.node, x.id LIMIT {MaxMissed + 1})
-                        ) a ORDER BY node, id LIMIT {MaxMissed + 1}
-                        """,
-                        parameters
-                    )
-                );
-            },
-            cancel
-        );
-
-    /// <summary>
-    /// Everything that arrived from an origin after an id, in the order of ids. It includes posts that are held for review, but not
-    /// duplicates from repeated requests.
-    /// </summary>
-    /// <param name="full">True if there can be more.</param>
-    /// <param name="last">The last id that was read.</param>
-    public List<ArrivedPost> Arrived(DbConnection connection, long origin, Guid after, int limit, out bool full, out Guid last)
+    public async Task<List<ArrivedPost>> BeyondAsync(Guid topic, Watermarks marks, CancellationToken cancel)
     {
-        var parameters = new DynamicParameters(
-            new
-            {
-                origin,
-                after = Ids.Bytes(after),
-                last = ValidId.LastArrived,
-            }
-        );
-        var found = Arrivals(
-            connection,
-            $"""
-            SELECT node, id, post_id FROM (
-              (SELECT node, id, id AS post_id FROM post WHERE node = @origin AND id > @after AND id <= @last ORDER BY id LIMIT {limit})
-              UNION ALL
-              (SELECT node, id, post_id FROM post_revision WHERE node = @origin AND id > @after AND id <= @last ORDER BY id LIMIT {limit})
-              UNION ALL
-              (SELECT node, id, post_id FROM reaction WHERE node = @origin AND id > @after AND id <= @last ORDER BY id LIMIT {limit})
-              UNION ALL
-              (SELECT node, id, subject_id FROM decision WHERE node = @origin AND id > @after AND id <= @last
-                AND property = '{DecisionProperty.Review}' ORDER BY id LIMIT {limit})
-            ) a ORDER BY id LIMIT {limit}
-            """,
-            parameters
-        );
-        (full, last) = (found.Count == limit, found.Count > 0 ? found[^1].Id : after);
-        return Posts(connection, found);
-    }
-
-    private static List<(long Origin, Guid Id, Guid Post)> Arrivals(DbConnection connection, string sql, DynamicParameters parameters) =>
-        [.. connection.Query<(long Node, byte[] Id, byte[] Post)>(sql, parameters).Select(a => (a.Node, Ids.Of(a.Id), Ids.Of(a.Post)))];
-
-    private List<ArrivedPost> Posts(DbConnection connection, List<(long Origin, Guid Id, Guid Post)> arrivals)
-    {
-        if (arrivals.Count == 0)
-            return [];
-        var posts = Query(
-                connection,
-                "p.id IN @ids",
-                false,
-                arrivals.Count,
-                new { ids = arrivals.Select(a => a.Post).Distinct().Select(Ids.Bytes) },
-                null
-            )
-            .ToDictionary(p => p.Id);
-        return [.. arrivals.Where(a => posts.ContainsKey(a.Post)).Select(a => new ArrivedPost(a.Origin, a.Id, posts[a.Post]))];
+        var unseen = string.Concat(marks.Origins.Select(mark => $" AND NOT (x.node = {mark.Key} AND x.id <= 0x{mark.Value:N})"));
+        var ofTables =
+            from table in feed.Followed.Where(feed.Has)
+            let post = ChangedPosts.ColumnOf(table)
+            where post is not null
+            select $"""
+                (SELECT x.node, x.id, p.id AS post_id FROM post p JOIN {table} x ON x.{post} = p.id
+                  {(table == CoreTables.Decision ? $"AND x.property = '{DecisionProperty.Review}'" : "")}
+                WHERE p.topic_id = 0x{topic:N} AND x.node <> {ImportedRow.Origin} AND {ValidId.Is("x.id")}
+                  AND COALESCE(x.id) <= 0x{Ids.Of(ValidId.LastArrived):N} {unseen} ORDER BY x.node, x.id LIMIT {MaxMissed + 1})
+                """;
+        var sql = $"{string.Join(" UNION ALL ", ofTables)} ORDER BY node, id LIMIT {MaxMissed + 1}";
+        var rows = await database.ReadAsync(c => c.QueryOnce<(long Origin, byte[] Id, byte[] Post)>(sql), cancel);
+        var posts = await UncheckedAsync([.. rows.Select(r => Ids.Of(r.Post)).Distinct()], cancel);
+        return [.. rows.Join(posts.Values, r => Ids.Of(r.Post), p => p.Id, (r, post) => new ArrivedPost(r.Origin, Ids.Of(r.Id), post))];
     }
 
     /// <summary>The original text of a post, to compare a repeated request with it; null if it does not exist.</summary>
@@ -419,9 +348,6 @@ public sealed class PostReader(BoardDatabase database, MarkdownText markdown, Uu
         var state = states.GetValueOrDefault(id, PostState.AsWritten);
         var body = state.Deleted is null ? state.Edit?.Body ?? (string)row.body : "";
         var text = state.Edit?.Id ?? id;
-        if (state.Erasure is not null)
-            foreach (var gone in new[] { id, text })
-                markdown.Forget(gone);
         var author = (byte[])row.author_id;
         var reply = row.in_reply_to is byte[] bytes ? Ids.Of(bytes) : (Guid?)null;
         Approval? approval = ApprovalOf(row);
