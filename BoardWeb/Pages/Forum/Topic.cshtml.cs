@@ -188,10 +188,10 @@ public sealed class TopicModel(
             : NotFound();
     }
 
-    /// <summary>Private conversations, drawings and forms with a text are not shared.</summary>
+    /// <summary>Private conversations, topics with more than posts, and forms with a text are not shared.</summary>
     async ValueTask<PageShape?> IShapedPage.ShapeAsync()
     {
-        if (Me is null || Shown.Topic.IsConversation || Shown.Topic.Drawing is not null || Body is not null || InReplyTo is not null)
+        if (Me is null || Shown.Topic.IsConversation || Shown.Topic.Kind is not null || Body is not null || InReplyTo is not null)
             return null;
         var (services, posts) = (HttpContext.RequestServices, Shown.Posts);
         var cards = await services
