@@ -174,6 +174,7 @@ public static class Board
             feature.Use(app);
         app.UseRateLimiter();
         app.UseAuthorization();
+        app.UseMiddleware<AwaitedRows>();
         GuestPageCache.Use(app);
         WriteQuota.Use(app);
         WriteWork.Use(app);
