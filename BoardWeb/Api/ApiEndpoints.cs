@@ -192,7 +192,7 @@ public static class ApiEndpoints
         CancellationToken cancel
     )
     {
-        var result = await posting.CreateTopicAsync(user, slug, body.Title, body.Body, body.Audience, key, cancel, body.Drawing);
+        var result = await posting.CreateTopicAsync(user, slug, body.Title, body.Body, body.Audience, key, cancel, body.Content);
         if (result.Refusal is { } refusal)
             return Refused(refusal, context);
         var (post, topic, _, write) = result.Posted;

@@ -18,10 +18,10 @@ namespace Connect.BoardWeb.Api;
 public sealed record NewChannelBody(string? Slug, string? Title, string? Audience, IReadOnlyList<string?>? People, string? Kind = null);
 
 /// <param name="Audience">Who can see the topic, if not everybody who can see its channel: <c>members</c> or <c>moderators</c>.</param>
-/// <param name="Drawing">A whiteboard or a canvas for the topic.</param>
-public sealed record NewTopicBody(string? Title, string? Body, string? Audience, DrawingFormat? Drawing = null)
+public sealed record NewTopicBody(string? Title, string? Body, string? Audience)
 {
-    internal object? Content { get; set; }
+    /// <summary>Each <see cref="ITopicKind"/> adds a field to the JSON that sets it.</summary>
+    internal ITopicContent? Content { get; set; }
 }
 
 public sealed record NewPostBody(string? Body, Guid? InReplyTo);

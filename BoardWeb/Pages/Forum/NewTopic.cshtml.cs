@@ -10,8 +10,13 @@ namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>Creates a topic with its first post: in a given channel, or at <see cref="Address"/> in one that the user selects.</summary>
 [TakesFiles]
-public sealed class NewTopicModel(ChannelReader channels, Posting posting, FormFiles formFiles, LastWrite lastWrite)
-    : WritingPage(lastWrite)
+public sealed class NewTopicModel(
+    IEnumerable<ITopicKind> kinds,
+    ChannelReader channels,
+    Posting posting,
+    FormFiles formFiles,
+    LastWrite lastWrite
+) : WritingPage(lastWrite)
 {
     /// <summary>The address of the form without a channel.</summary>
     public const string Address = "/new-topic";
@@ -34,39 +39,6 @@ public sealed class NewTopicModel(ChannelReader channels, Posting posting, FormF
     /// <summary>One of <see cref="Audiences.NameOf"/>.</summary>
     [BindProperty]
     public string? Audience { get; set; }
-
-    /// <summary><see cref="DrawingFormat.Kind"/>; empty for a topic without a drawing.</summary>
-    [BindProperty]
-    public string? Kind { get; set; }
-
-    /// <summary>For a canvas. The numbers are texts here, so that <see cref="DrawingFormat"/> explains all errors.</summary>
-    [BindProperty]
-    public string? Width { get; set; } = $"{Usual.Width}";
-
-    /// <inheritdoc cref="Width"/>
-    [BindProperty]
-    public string? Height { get; set; } = $"{Usual.Height}";
-
-    /// <inheritdoc cref="Width"/>
-    [BindProperty]
-    public string? WaitSeconds { get; set; } = $"{Usual.WaitSeconds}";
-
-    /// <summary>The colors of a canvas, separated by spaces or commas.</summary>
-    [BindProperty]
-    public string? Palette { get; set; }
-
-    private static DrawingFormat Usual => new(DrawingFormat.Canvas);
-
-    private DrawingFormat? Drawing =>
-        string.IsNullOrEmpty(Kind)
-            ? null
-            : new(
-                Kind,
-                DrawingFormat.Number(Width),
-                DrawingFormat.Number(Height),
-                DrawingFormat.Number(WaitSeconds),
-                Palette?.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries)
-            );
 
     private FormPlace Place => FormPlace.OfNewTopic(Channel?.Slug);
 
@@ -110,7 +82,7 @@ public sealed class NewTopicModel(ChannelReader channels, Posting posting, FormF
             Audience,
             KeyOf(channel.Slug, Audience, Title, Body),
             cancel,
-            Drawing
+            kinds.Select(kind => kind.ContentOf(Request.Form)).FirstOrDefault(content => content is not null)
         );
         return result.Refusal is { } refusal
             ? Refused(refusal)
