@@ -57,8 +57,7 @@ internal static class CoreServices
             .AddSingleton<PostMoving>()
             .AddSingleton<ChannelCreation>()
             .AddSingleton<ChannelPeople>()
-            .AddSingleton<PostDeletion>()
-            .AddSingleton<ReactionWriter>();
+            .AddSingleton<PostDeletion>();
         services.AddNotifications();
         services.AddSingleton<LiveStreams>();
         services.AddProjection<ArrivalWatch>();

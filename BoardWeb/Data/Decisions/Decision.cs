@@ -95,9 +95,6 @@ public static class DecisionProperty
     /// <summary>Post or topic: whether it is held for review, as described in <c>Approval</c>.</summary>
     public const string Review = "waits";
 
-    /// <summary>Topic: it has a whiteboard or a canvas, as <c>DrawingFormat</c>. It is written with the topic, and never changes.</summary>
-    public const string Drawing = "drawing";
-
     /// <summary>Word: its entry in the word list (<c>WordList</c>).</summary>
     public const string Word = "word";
 

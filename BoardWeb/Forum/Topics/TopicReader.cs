@@ -44,9 +44,6 @@ public sealed record TopicView(
     /// <summary>Who can see the topic, if they can also see its channel.</summary>
     public Audience Audience => Audiences.Of(State.Text(DecisionProperty.TopicAudience));
 
-    /// <summary>Its whiteboard or canvas; null if it has none.</summary>
-    public DrawingFormat? Drawing => DrawingFormat.Parse(State.Text(DecisionProperty.Drawing));
-
     /// <summary>Null if it has only posts.</summary>
     public ITopicKind? Kind { get; init; }
 

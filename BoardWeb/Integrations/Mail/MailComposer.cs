@@ -44,7 +44,7 @@ public sealed class MailComposer(
         (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = (DefaultLanguage, DefaultLanguage);
         // A digest contains only what members can see. Moderators' content stays on the board.
         var reader = Identity.Of(account, "digest", time.GetUtcNow(), scopes: TokenScopes.Of([TokenScopes.Reading]));
-        var page = await notifications.PageAsync(reader, null, NotificationReader.PageSize, cancel, withReactions: false);
+        var page = await notifications.PageAsync(reader, null, NotificationReader.PageSize, cancel, withGrouped: false);
         var news = page.Items.Where(i => i.IsNew);
         var items = news.Where(i => sent is null || i.At > sent - Overlap).ToList();
         return items.Count == 0

@@ -102,7 +102,7 @@ public static class LiveEndpoint
         {
             marks = marks.WithPast(arrived.Origin, arrived.Id);
             if (arrived.Post.IsSeenBy(user))
-                yield return new(await html.RenderAsync(arrived.Post, null, cancel), "post") { EventId = marks.ToString() };
+                yield return new(await html.RenderAsync(arrived.Post, user, cancel), "post") { EventId = marks.ToString() };
         }
         using var events = new LiveEvents(subscription, presence, user, end.Token);
         int? shown = null;
@@ -133,7 +133,10 @@ public static class LiveEndpoint
             if (arrival.Arrived.Id <= marks[arrival.Arrived.Origin] || missed.Exists(m => m.Id == arrival.Arrived.Id))
                 continue;
             if (arrival.Arrived.Post.IsSeenBy(reader))
-                yield return new(await html.RenderAsync(arrival.Arrived.Post, null, cancel), "post") { EventId = arrival.Seen.ToString() };
+                yield return new(await html.RenderAsync(arrival.Arrived.Post, reader, cancel), "post")
+                {
+                    EventId = arrival.Seen.ToString(),
+                };
         }
     }
 }

@@ -10,6 +10,7 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 using Dapper;
+using static Connect.BoardWeb.Reading.Notifications.SeenNotifications;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
@@ -17,12 +18,11 @@ namespace Connect.BoardWeb.Reading.Notifications;
 public static class NotificationKind
 {
     /// <summary>A reply to a post of the user; a mention of the user; somebody added the user to a private conversation; new posts in a
-    /// followed topic; reactions to a post of the user.</summary>
+    /// followed topic.</summary>
     public const string Reply = "reply",
         Mention = "mention",
         Conversation = "private",
-        Topic = "topic",
-        Reaction = "reaction";
+        Topic = "topic";
 
     /// <summary>A moderator changed a post or topic of the user.</summary>
     public const string Decision = "decision";
@@ -37,12 +37,12 @@ public static class NotificationKind
 /// <param name="Topic">The id of the topic.</param>
 /// <param name="Title">The title of the topic.</param>
 /// <param name="Post">The post that it links to; for new posts the first one, for a decision about a topic the topic.</param>
-/// <param name="By">The author of the post, the moderator who decided, or who reacted last; null for new posts in a topic.</param>
+/// <param name="By">The author of the post, the moderator who decided, or the latest of a group; null for new posts in a topic.</param>
 /// <param name="Posts">The number of new posts, at most <see cref="NotificationReader.MaxCounted"/>; 1 for other kinds.</param>
 /// <param name="IsNew">The user has neither seen it in the list nor read it in its topic.</param>
 /// <param name="Decision">What a moderator decided; null for other kinds.</param>
 /// <param name="IsVisible">False if the user cannot open the topic any more. They are still told why.</param>
-/// <param name="People">How many people reacted; 1 for other kinds.</param>
+/// <param name="People">The number of people of a <see cref="Group"/>; 1 for other kinds.</param>
 public sealed record Notification(
     Guid Id,
     string Kind,
@@ -74,6 +74,9 @@ public sealed record Notification(
     /// <summary>What a <see cref="Notice"/> is about.</summary>
     public string? Item { get; init; }
 
+    /// <summary>Null unless it stands for several people.</summary>
+    public GroupedNotice? Group { get; init; }
+
     private string PostAddress =>
         Decision?.Property == DecisionProperty.PostsMoved ? $"/p/{Post}" // leads to the new place
         : IsVisible ? $"/t/{Topic}?at={Post}#p-{Post}"
@@ -89,9 +92,7 @@ public sealed record Notification(
             NotificationKind.Mention => T["NotifiedMention", By],
             NotificationKind.Decision => Decision!.Reason.Length > 0 ? T["NotifiedBecause", Decided, Decision.Reason] : Decided,
             NotificationKind.Conversation => T["NotifiedConversation", By],
-            NotificationKind.Reaction when People == 1 => T["NotifiedReaction", By],
-            NotificationKind.Reaction when People == 2 => T["NotifiedTwoReactions", By],
-            NotificationKind.Reaction => T["NotifiedReactions", By, People - 1],
+            _ when Group is not null => Group.Text(By, People),
             _ => Posts == NotificationReader.MaxCounted ? T["NewPostsOrMore", NotificationReader.MaxCounted] : T.Count("NewPosts", Posts),
         };
 
@@ -125,13 +126,14 @@ public sealed record Notification(
 public sealed record NotificationPage(IReadOnlyList<Notification> Items, Guid? Next, Guid? Latest);
 
 /// <summary>
-/// Reads the notifications of a user. They are computed from mentions, replies and reactions (<c>mention</c>), followed topics
+/// Reads the notifications of a user. They are computed from mentions, replies and notices (<c>mention</c>), followed topics
 /// (<c>attention</c>) and read marks (<c>read_mark</c>). The user's own posts, deleted posts, muted topics and content that the user cannot
 /// see are left out. Decisions of moderators about the user's posts and topics (also <c>mention</c>) are included even if
 /// they hide them. Outside of the audience of a topic, only <see cref="NewMention.Closing"/> decisions are.
 /// </summary>
 public sealed class NotificationReader(
     IEnumerable<NoticeKind> notices,
+    IEnumerable<GroupedNotice> grouped,
     BoardDatabase database,
     TopicReader topics,
     PostReader posts,
@@ -151,27 +153,14 @@ public sealed class NotificationReader(
     /// <summary>The maximum number of mentions and replies that are counted for the page header.</summary>
     private const int MaxNew = 100;
 
-    // The empty string is lower than all binary ids.
-    private static readonly string SeenUpTo =
-        $"COALESCE((SELECT MAX(s.up_to) FROM read_mark s WHERE s.account_id = @me AND s.subject_id = @me AND {ValidId.Is("s.up_to")}), '')";
-
-    /// <summary>The user has seen the notification <c>m</c> in the list, or its post in the topic.</summary>
-    /// <remarks>
-    /// A read mark covers only posts that existed when it was set. A post that is approved later is new, even if the user has read later
-    /// posts.
-    /// </remarks>
-    private static readonly string IsSeen = $"""
-        (m.id <= {SeenUpTo} OR (m.kind <> '{NotificationKind.Decision}' AND EXISTS (SELECT 1 FROM read_mark r
-          WHERE r.account_id = @me AND r.subject_id = m.topic_id AND r.up_to >= m.text_id AND r.id > m.id AND {ValidId.Is("r.up_to")})))
-        """;
-
-    /// <summary>There is one notification for the earliest reply or mention in a post, and one for all reactions to a post.</summary>
-    private static readonly string IsOnlyOne = $"""
-        IF(m.kind = '{NotificationKind.Reaction}',
-          {Reactions.ByOthers("m.post_id")},
-          NOT EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post) WHERE e.post_id = m.post_id AND e.account_id = m.account_id
-            AND e.kind NOT IN ('{NotificationKind.Decision}', '{NotificationKind.Reaction}') AND e.id < m.id))
-        """;
+    /// <summary>A post has one notification for its earliest reply or mention, and one of each <see cref="GroupedNotice"/>.</summary>
+    private string IsOnlyOne =>
+        $"""
+            IF(m.kind IN @grouped,
+              {string.Join(" OR ", grouped.Select(g => g.Applies).DefaultIfEmpty("FALSE"))},
+              NOT EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post) WHERE e.post_id = m.post_id AND e.account_id = m.account_id
+                AND e.kind <> '{NotificationKind.Decision}' AND e.kind NOT IN @grouped AND e.id < m.id))
+            """;
 
     /// <summary>The row has a <see cref="NoticeKind"/>.</summary>
     private const string IsNotice = "m.kind IN @notices";
@@ -180,18 +169,18 @@ public sealed class NotificationReader(
     private const string IsNewTitle =
         $"EXISTS (SELECT 1 FROM decision t WHERE t.id = m.text_id AND t.property = '{DecisionProperty.Title}')";
 
-    /// <summary>There are later reactions to the same post. These rows must not use places of the page.</summary>
+    /// <summary>The post has a later grouped notice. These rows must not use places of the page.</summary>
     private static readonly string IsReplaced = $"""
-        (a.kind = '{NotificationKind.Reaction}' AND EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post) WHERE e.post_id = a.post_id
+        (a.kind IN @grouped AND EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post) WHERE e.post_id = a.post_id
           AND e.account_id = a.account_id AND e.kind = a.kind AND e.id > a.id AND {ValidId.Is("e.id")}))
         """;
 
     /// <summary>
-    /// Replies, mentions and reactions, latest first, without imported ones, because those are old. Rows that are not shown have
+    /// Replies, mentions and notices, latest first, without imported ones, because those are old. Rows that are not shown have
     /// <c>shown = 0</c>.
     /// </summary>
     /// <param name="before">A further condition, or an empty string.</param>
-    private static string Addressed(string before, int limit) =>
+    private string Addressed(string before, int limit) =>
         $"""
             SELECT m.id, m.text_id, m.post_id, m.topic_id, m.author_id, m.kind, IF({IsNotice}, m.named, NULL) AS item,
               (m.kind = '{NotificationKind.Decision}' AND m.named = '{NewMention.Closing}' OR {IsNotice}) AS closing,
@@ -243,28 +232,18 @@ public sealed class NotificationReader(
     private static readonly string NewOfAccount = $"FROM decision d WHERE {AccountNotices.IsMine} AND d.id > {SeenUpTo}";
 
     /// <summary>The topic of each new notification; null if the user need not belong to its audience.</summary>
-    private static readonly string New = $"""
-        SELECT IF(x.closing, NULL, x.topic_id) FROM ({Addressed("", MaxNew)}) x WHERE x.shown AND NOT x.seen
-        UNION ALL SELECT y.topic_id FROM ({Followed}) y WHERE NOT y.seen
-        UNION ALL (SELECT NULL {NewOfAccount} LIMIT {MaxNew})
-        """;
+    private string New =>
+        field ??= $"""
+            SELECT IF(x.closing, NULL, x.topic_id) FROM ({Addressed("", MaxNew)}) x WHERE x.shown AND NOT x.seen
+            UNION ALL SELECT y.topic_id FROM ({Followed}) y WHERE NOT y.seen
+            UNION ALL (SELECT NULL {NewOfAccount} LIMIT {MaxNew})
+            """;
 
     private static readonly string Sources = $"""
         (SELECT topic_id FROM attention WHERE account_id = @me AND {ValidId.Is("id")} ORDER BY id DESC LIMIT {MaxFollowed})
         UNION (SELECT topic_id FROM mention a WHERE account_id = @me AND node <> {ImportedRow.Origin} AND {ValidId.Is("id")}
           AND NOT {IsReplaced} ORDER BY id DESC LIMIT {MaxNew})
         """;
-
-    /// <summary>True if a user has a new notification of reactions to their post. It includes later reactions.</summary>
-    public static bool HasNewReactions(DbConnection connection, Guid author, Guid post) =>
-        connection.ExecuteScalar<int>(
-            $"""
-            SELECT COUNT(*) FROM mention m
-            WHERE m.post_id = @post AND m.account_id = @me AND m.kind = '{NotificationKind.Reaction}' AND {ValidId.Is("m.id")}
-              AND NOT {IsSeen}
-            """,
-            new { post = Ids.Bytes(post), me = Ids.Bytes(author) }
-        ) > 0;
 
     /// <summary>True if the user has not seen all of their <see cref="AccountNotices"/>.</summary>
     public Task<bool> HasNewOfAccountAsync(ClaimsPrincipal user, CancellationToken cancel) =>
@@ -289,24 +268,24 @@ public sealed class NotificationReader(
     /// <param name="after">The id of the last notification on the previous page; null for the first page.</param>
     /// <param name="limit">The maximum number.</param>
     /// <param name="cancel">Ends the call.</param>
-    /// <param name="withReactions">False for emails.</param>
+    /// <param name="withGrouped">False for emails.</param>
     public async Task<NotificationPage> PageAsync(
         ClaimsPrincipal user,
         Guid? after,
         int limit,
         CancellationToken cancel,
-        bool withReactions = true
+        bool withGrouped = true
     )
     {
         var maySee = await access.CheckAsync(user, cancel);
-        var (page, next, latest) = await database.ReadAsync(c => Candidates(c, user, maySee, after, limit, withReactions), cancel);
+        var (page, next, latest) = await database.ReadAsync(c => Candidates(c, user, maySee, after, limit, withGrouped), cancel);
         var visible = (await topics.FindAsync([.. page.Select(p => p.Topic).Distinct()], user, cancel)).ToDictionary(t => t.Id);
         var written = await posts.FindAsync(
             [.. page.Where(p => p.Kind is not (NotificationKind.Topic or NotificationKind.Decision)).Select(p => p.Post).Distinct()],
             user,
             cancel
         );
-        var (decided, titles, reactors) = await database.ReadAsync(
+        var (decided, titles, groups) = await database.ReadAsync(
             c =>
             {
                 var (decisions, titles) = Decided(
@@ -314,8 +293,11 @@ public sealed class NotificationReader(
                     user,
                     [.. page.Where(p => p.Kind is NotificationKind.Decision or NotificationKind.Account)]
                 );
-                List<Guid> reacted = [.. page.Where(p => p.Kind == NotificationKind.Reaction).Select(p => p.Post)];
-                return (decisions, titles, Reactions.OthersOf(c, reacted, Identity.AccountOf(user)!.Value));
+                var postsOf = page.ToLookup(p => p.Kind, p => p.Post);
+                var groups = grouped
+                    .Where(g => postsOf.Contains(g.Name))
+                    .SelectMany(g => g.Read(c, postsOf[g.Name], Identity.AccountOf(user)!.Value));
+                return (decisions, titles, groups.ToDictionary(g => (g.Kind.Name, g.Post)));
             },
             cancel
         );
@@ -323,7 +305,7 @@ public sealed class NotificationReader(
         List<Guid> others =
         [
             .. page.Where(p => p.Kind == NotificationKind.Conversation).Select(p => p.By),
-            .. reactors.Values.Select(r => r.Latest),
+            .. groups.Values.Select(r => r.Latest),
         ];
         var names = (await accounts.FindAsync([.. others.Distinct()], cancel)).ToDictionary(a => a.Id, a => a.Name);
         // The topic may have been closed and changed between the first check and the query.
@@ -359,13 +341,19 @@ public sealed class NotificationReader(
                 items.Add(new(found.Id, found.Kind, topic.Id, topic.Title, found.Post, null, found.Posts, !found.Seen));
             else if (!written.TryGetValue(found.Post, out var post))
                 continue;
-            else if (found.Kind == NotificationKind.Reaction)
+            else if (grouped.Any(g => g.Name == found.Kind))
             {
-                if (!reactors.TryGetValue(post.Id, out var some))
+                if (!groups.TryGetValue((found.Kind, post.Id), out var some))
                     continue;
-                // The reaction can arrive before its author's account.
+                // The row can arrive before its author's account.
                 var by = names.GetValueOrDefault(some.Latest) ?? AccountName.DisplayName(null, some.Latest, false);
-                items.Add(new(found.Id, found.Kind, topic.Id, topic.Title, post.Id, by, 1, !found.Seen) { People = some.People });
+                items.Add(
+                    new(found.Id, found.Kind, topic.Id, topic.Title, post.Id, by, 1, !found.Seen)
+                    {
+                        People = some.People,
+                        Group = some.Kind,
+                    }
+                );
             }
             else
             {
@@ -413,14 +401,14 @@ public sealed class NotificationReader(
         Func<Guid, bool> maySee,
         Guid? after,
         int limit,
-        bool withReactions
+        bool withGrouped
     )
     {
         var parameters = new DynamicParameters(Parameters(user));
         if (after is { } cursor)
             parameters.Add("after", Ids.Bytes(cursor));
         var before = after is null ? "" : "AND id < @after";
-        var condition = before + (withReactions ? "" : $" AND kind <> '{NotificationKind.Reaction}'");
+        var condition = before + (withGrouped ? "" : " AND kind NOT IN @grouped");
         var found = connection
             .Query($"{Addressed(condition, limit + 1)} UNION ALL ({OfAccount(before, limit + 1)})", parameters)
             .Select(r => new Candidate(
@@ -500,6 +488,7 @@ public sealed class NotificationReader(
             me = Ids.Bytes(Identity.AccountOf(user)!.Value),
             moderator = Identity.MayModerate(user) ? 1 : 0,
             notices = notices.Select(n => n.Name).ToList(),
+            grouped = grouped.Select(g => g.Name).ToList(),
         };
 
     /// <summary>The post is not deleted and not held for review.</summary>
