@@ -3,8 +3,8 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Applications.Documents;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Tests.Api;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
@@ -319,7 +319,7 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
                 .SelectMany(s => s.Endpoints)
                 .OfType<RouteEndpoint>()
                 .Where(e => e.RoutePattern.RawText!.TrimStart('/').StartsWith("api/", StringComparison.Ordinal))
-                .Where(e => e.Metadata.GetMetadata<GalleryCallAttribute>() is null) // they read with POST; see GalleryTests
+                .Where(e => e.Metadata.GetMetadata<ForeignCallAttribute>() is null) // they read with POST; see GalleryTests
                 .SelectMany(e =>
                     (e.Metadata.GetMetadata<HttpMethodMetadata>()?.HttpMethods ?? ["GET", "POST"]).Select(m =>
                         (

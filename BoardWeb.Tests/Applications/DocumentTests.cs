@@ -1,8 +1,8 @@
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
-using Connect.BoardWeb.Applications.Documents;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
 using Dapper;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.WebSockets;
 using System.Text;
-using Connect.BoardWeb.Applications.Drawings;
+using Connect.BoardWeb.Features.Drawings;
 using Connect.BoardWeb.Reading.Live;
 using Connect.BoardWeb.Tests.Applications.Drawings;
 using Connect.BoardWeb.Tests.Stage;

@@ -3,7 +3,7 @@ namespace Connect.BoardWeb.Web;
 /// <summary>Marks calls for clients that were written for another program. They use POST also to read, and can send their token as a
 /// password.</summary>
 [AttributeUsage(AttributeTargets.Method)]
-public class ForeignCallAttribute : Attribute
+public sealed class ForeignCallAttribute : Attribute
 {
     public bool Writes { get; init; }
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
-using Connect.BoardWeb.Applications.Drawings;
-using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Features.Drawings;
 using Connect.Node.Database;
 using Xunit;
 

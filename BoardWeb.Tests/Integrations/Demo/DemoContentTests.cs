@@ -1,6 +1,6 @@
 using System.Text.Json;
-using Connect.BoardWeb.Applications.Drawings;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Features.Drawings;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Cli.Demo;

@@ -1,13 +1,14 @@
-using Connect.BoardWeb.Api;
-using Connect.BoardWeb.Applications;
-using Connect.BoardWeb.Applications.Documents;
-
 namespace Connect.BoardWeb.Features.Documents;
 
 /// <summary>The data service (docs/data-service.md).</summary>
 internal sealed class DocumentsFeature : Feature
 {
-    public override void AddServices(IServiceCollection services) => services.AddApplications();
+    public override void AddServices(IServiceCollection services)
+    {
+        services.AddSingleton<DocumentStore>().AddSingleton<Collections>().AddSingleton<CollectionTokens>();
+        services.AddSingleton<DocumentWatch>().AddHostedService(p => p.GetRequiredService<DocumentWatch>());
+        services.AddSingleton<ContributionRules>();
+    }
 
     public override void Use(WebApplication app) => CollectionTokens.Use(app);
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
+using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Forum.Topics;
 
 namespace Connect.BoardWeb.Features.Drawings;
@@ -11,11 +12,11 @@ internal sealed class DrawingTopics : ITopicKind
     /// <summary>Adds the field <c>drawing</c> to the API's request for a new topic.</summary>
     public static void AddField(JsonTypeInfo type)
     {
-        if (type.Type != typeof(Api.NewTopicBody) || type.Properties.Any(p => p.Name == DrawingFormat.Property))
+        if (type.Type != typeof(NewTopicBody))
             return;
         var field = type.CreateJsonPropertyInfo(typeof(DrawingFormat), DrawingFormat.Property);
-        field.Get = body => ((Api.NewTopicBody)body).Content as DrawingFormat;
-        field.Set = (body, format) => ((Api.NewTopicBody)body).Content ??= (DrawingFormat?)format;
+        field.Get = body => ((NewTopicBody)body).Content as DrawingFormat;
+        field.Set = (body, format) => ((NewTopicBody)body).Content ??= (DrawingFormat?)format;
         type.Properties.Add(field);
     }
 

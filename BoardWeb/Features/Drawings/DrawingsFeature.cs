@@ -1,9 +1,8 @@
 using System.Text.Json.Serialization.Metadata;
-using Connect.BoardWeb.Api;
-using Connect.BoardWeb.Applications.Drawings;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Moderation;
+using Connect.BoardWeb.Publishing.Files;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
@@ -12,15 +11,17 @@ internal sealed class DrawingsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)
     {
-        services.AddDrawings();
-        services.AddSingleton<ITopicKind, DrawingTopics>();
+        services.AddSingleton<DrawingWatch>().AddHostedService(p => p.GetRequiredService<DrawingWatch>());
+        services.AddSingleton<CursorWatch>().AddHostedService(p => p.GetRequiredService<CursorWatch>());
+        services.AddSingleton<DrawingWriter>().AddSingleton<DrawingPictures>().AddSingleton<LiveDrawings>().AddSingleton<VisibleDrawings>();
+        services.AddSingleton<ITopicKind, DrawingTopics>().AddSingleton<IFileDisplay, VisibleDrawings>();
         services.ConfigureHttpJsonOptions(json =>
         {
             var resolvers = json.SerializerOptions.TypeInfoResolverChain;
             resolvers[^1] = resolvers[^1].WithAddedModifier(DrawingTopics.AddField);
         });
         services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Drawings/_NewDrawing.cshtml"));
-        services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Pages/Forum/_Drawing.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/Drawings/_Drawing.cshtml"));
         services.AddSingleton(new LogText(DrawingFormat.Property, null, about => T.Html("Log.Drawing", about)));
         services.AddSingleton(new LogText(DrawingWriter.Logged, EditOp.Clear, about => T.Html("Log.DrawingCleared", about)));
         services.AddSingleton(new LogText(DrawingWriter.Logged, EditOp.Restore, about => T.Html("Log.DrawingRestored", about)));

@@ -1,8 +1,7 @@
-using Connect.BoardWeb.Api;
-using Connect.BoardWeb.Applications.Galleries;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Moderation;
+using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Web;
 using Connect.Node.Tables;
 
@@ -15,8 +14,9 @@ internal sealed class GalleriesFeature : Feature
 
     public override void AddServices(IServiceCollection services)
     {
+        services.AddSingleton<GalleryReader>().AddSingleton<GalleryWriter>().AddSingleton<IFileDisplay, GalleryDisplay>();
         services.AddSingleton(new ChannelKind(Kind, "pictures", CoreTables.Document.Step));
-        services.AddSingleton(new ErrorFormat(["/api/upload", "/api/list_keys", "/api/key"], GalleryCallAttribute.Failure));
+        services.AddSingleton(new ErrorFormat(["/api/upload", "/api/list_keys", "/api/key"], GalleryEndpoints.Failure));
         services.AddSingleton(new PagePart(PageSlot.Pools, "/Features/Galleries/_DeleteLink.cshtml"));
         services.AddSingleton(new LogText(GalleryWriter.Cleared, null, about => T.Html("Log.GalleryCleared", about)));
     }

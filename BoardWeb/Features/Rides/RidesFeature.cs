@@ -1,5 +1,3 @@
-using Connect.BoardWeb.Api;
-using Connect.BoardWeb.Applications.Rides;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.Node.Tables;
 
@@ -12,6 +10,7 @@ internal sealed class RidesFeature : Feature
 
     public override void AddServices(IServiceCollection services)
     {
+        services.AddSingleton<RideReader>().AddSingleton<RideWriter>().AddHostedService<RideNotices>();
         services.AddSingleton(new ChannelKind(Kind, "rides", CoreTables.Document.Step));
         services.AddSingleton(RideNotices.SeatLost).AddSingleton(RideNotices.Cancelled);
     }

@@ -1,0 +1,75 @@
+using System.Buffers.Text;
+using System.Security.Claims;
+using System.Security.Cryptography;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Writes;
+
+namespace Connect.BoardWeb.Features.Documents;
+
+/// <summary>What a token of a collection can do.</summary>
+/// <param name="Label">What it is for.</param>
+/// <param name="Write">It can also put, delete and clear.</param>
+/// <param name="Unlimited">The limits of a client do not apply.</param>
+public sealed record CollectionGrant(string Label, bool Write = false, bool Unlimited = false);
+
+/// <summary>Tokens that belong to one collection and to no account. They work nowhere else. Only their SHA-256 hashes are stored, as the
+/// keys of documents. They are not cached, so a revocation counts at once.</summary>
+public sealed class CollectionTokens(DocumentStore store, AccountCache accounts)
+{
+    /// <summary>The tokens of a collection are in the collection with this prefix and its name.</summary>
+    public const string Prefix = "tokens:";
+
+    /// <summary>The route parameter of the endpoints that accept such tokens.</summary>
+    public const string RouteValue = "collection";
+
+    private const string ScopeClaim = "collection-scope";
+
+    /// <summary><c>read</c> or <c>write</c>; null if the request has no valid token of the collection in its address.</summary>
+    public static string? ScopeOf(ClaimsPrincipal user) => user.FindFirstValue(ScopeClaim);
+
+    /// <summary>Authenticates such tokens. Must run after routing and before the rate limiter.</summary>
+    public static void Use(WebApplication app) => app.Use(app.Services.GetRequiredService<CollectionTokens>().AuthenticateAsync);
+
+    /// <returns>The token, which is shown only once, and its id.</returns>
+    public async Task<(string Token, string Id, WriteResult Result)> CreateAsync(
+        string collection,
+        CollectionGrant grant,
+        Guid by,
+        CancellationToken cancel
+    )
+    {
+        var token = Identity.CollectionTokenPrefix + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(32));
+        return (token, IdOf(token), (await store.WriteAsync(new(Prefix + collection, IdOf(token), by, grant), cancel)).Result!);
+    }
+
+    public Task<DocumentPage> ListAsync(string collection, DocumentQuery query, CancellationToken cancel) =>
+        store.ListAsync(Prefix + collection, query, cancel);
+
+    /// <summary>Null if there is no such token.</summary>
+    public async Task<WriteResult?> RevokeAsync(string collection, string id, Guid by, CancellationToken cancel) =>
+        (await store.WriteAsync(new(Prefix + collection, id, by, null) { If = token => token is not null }, cancel)).Result;
+
+    private static string IdOf(string token) => Convert.ToHexStringLower(ApiTokens.HashOf(token));
+
+    private async Task AuthenticateAsync(HttpContext context, RequestDelegate next)
+    {
+        if (
+            context.GetRouteValue(RouteValue) is string collection
+            && Identity.TokenOf(context.Request) is { } token
+            && token.StartsWith(Identity.CollectionTokenPrefix, StringComparison.Ordinal)
+            && await store.FindAsync(Prefix + collection, IdOf(token), context.RequestAborted) is { } stored
+            && stored.As<CollectionGrant>() is { } grant
+            && !await accounts.IsExcludedAsync(stored.Author, context.RequestAborted)
+        )
+        {
+            // The token counts as an account for limits, and as the author of its revisions.
+            var identity = new ClaimsIdentity(Identity.Bearer);
+            identity.AddClaim(new(ClaimTypes.NameIdentifier, stored.Revision.ToString("N")));
+            identity.AddClaim(new(ScopeClaim, grant.Write ? TokenScopes.Writing : TokenScopes.Reading));
+            if (grant.Unlimited)
+                identity.AddClaim(new(Identity.Unlimited, "1"));
+            context.User = new(identity);
+        }
+        await next(context);
+    }
+}

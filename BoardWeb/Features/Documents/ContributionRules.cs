@@ -1,0 +1,31 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
+
+namespace Connect.BoardWeb.Features.Documents;
+
+/// <summary>Who can add pictures and rides: people who can create a topic in the channel. These cannot be held for review, so what would be
+/// held is refused.</summary>
+public sealed class ContributionRules(WordList words, NewMembers members, TextQuota quota)
+{
+    /// <summary>Why the user can change nothing in the channel; null if they can.</summary>
+    public static Refusal? WhyClosed(ClaimsPrincipal user, ChannelView channel) =>
+        (Identity.ReadOnlyReason(user) ?? TopicRules.ClosedReason(channel, user)) is { } why
+            ? new(StatusCodes.Status403Forbidden, why)
+            : null;
+
+    /// <summary>Why the user cannot publish this text; null if they can. It then counts for their daily limit.</summary>
+    public async Task<Refusal?> WhyNotAsync(ClaimsPrincipal user, ChannelView channel, string text, CancellationToken cancel)
+    {
+        if (WhyClosed(user, channel) is { } closed)
+            return closed;
+        if (await members.IsHeldAsync(user, cancel))
+            return new(StatusCodes.Status403Forbidden, T["NeedsApprovedPosts"]);
+        return !Identity.MayModerate(user) && await words.InAsync(cancel, text) is [var word, ..]
+            ? new(StatusCodes.Status422UnprocessableEntity, T["WordRefused", word.Text])
+            : quota.Add(user, text);
+    }
+}

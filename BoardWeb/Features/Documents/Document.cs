@@ -1,0 +1,71 @@
+using System.Text.Json;
+using Connect.BoardWeb.Data.Writes;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Features.Documents;
+
+/// <summary>A revision of a document.</summary>
+/// <param name="Revision">Later revisions have higher ids.</param>
+/// <param name="Author">An account, or a token of the collection.</param>
+/// <param name="Body">A JSON object; null if this revision deleted the document.</param>
+public sealed record Document(string Key, Guid Revision, Guid Author, JsonElement? Body)
+{
+    public DateTimeOffset At => Uuid7.TimeOf(Revision);
+
+    /// <summary>The body as an object; null if it does not fit the type.</summary>
+    public TBody? As<TBody>()
+        where TBody : class
+    {
+        try
+        {
+            return Body?.Deserialize<TBody>(DocumentRules.Json);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}
+
+/// <summary>Which documents to list. They are sorted by key.</summary>
+/// <param name="After">Only keys after this one.</param>
+/// <param name="Prefix">Only keys that start so.</param>
+/// <param name="Field">Only documents whose field has <paramref name="Value"/>. Dots lead into nested objects.</param>
+/// <param name="Value">A string, or a number, <c>true</c>, <c>false</c> or <c>null</c> as it was written. An array matches if one of its
+/// elements does.</param>
+public sealed record DocumentQuery(int Limit, string After = "", string Prefix = "", string? Field = null, string Value = "")
+{
+    public bool Matches(JsonElement body)
+    {
+        foreach (var name in Field?.Split('.') ?? [])
+            if (body.ValueKind != JsonValueKind.Object || !body.TryGetProperty(name, out body))
+                return false;
+        return Field is null || (body.ValueKind == JsonValueKind.Array ? body.EnumerateArray().Any(HasValue) : HasValue(body));
+    }
+
+    private bool HasValue(JsonElement value) =>
+        value.ValueKind switch
+        {
+            JsonValueKind.String => value.ValueEquals(Value),
+            JsonValueKind.Object or JsonValueKind.Array => false,
+            _ => value.GetRawText() == Value,
+        };
+}
+
+/// <summary>Some documents of a collection.</summary>
+/// <param name="Next">The <see cref="DocumentQuery.After"/> of the next page; null at the end. A page before the end can be short or
+/// empty.</param>
+public sealed record DocumentPage(IReadOnlyList<Document> Items, string? Next);
+
+/// <param name="Key">Empty to clear the collection.</param>
+/// <param name="Body">Null to delete.</param>
+public sealed record NewDocument(Guid Id, string Collection, string Key, Guid Author, string? Body) : NewRow(Id)
+{
+    private static readonly (string, string[]) TheShape = (BoardSchema.Document, ["collection", "doc_key", "author_id", "body"]);
+
+    public override (string, string[]) Shape => TheShape;
+
+    public override object?[] Values => [Collection, Key, Uuid7.ToBytes(Author), Body];
+
+    public override int Size => 1000 + (3 * (Body?.Length ?? 0));
+}

@@ -1,0 +1,211 @@
+using System.ComponentModel;
+using System.Security.Claims;
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Web;
+using Connect.Node.Settings;
+using static Connect.BoardWeb.Api.ApiResponses;
+
+namespace Connect.BoardWeb.Features.Documents;
+
+/// <param name="Revision">Also the ETag.</param>
+/// <param name="AuthorId">An account, or a token of the collection.</param>
+/// <param name="Document">Null for a revision that deleted the document.</param>
+public sealed record DocumentItem(string Key, Guid Revision, DateTimeOffset At, Guid AuthorId, JsonElement? Document)
+{
+    public static DocumentItem Of(Document d) => new(d.Key, d.Revision, d.At, d.Author, d.Body);
+}
+
+/// <summary>The calls of the data service (docs/data-service.md). They accept tokens of accounts, tokens of the collection, and, for public
+/// collections, no token.</summary>
+internal static class DocumentEndpoints
+{
+    public static void MapDocuments(this WebApplication app)
+    {
+        var all = app.MapGroup($"/api/v1/collections/{{{CollectionTokens.RouteValue}}}/documents")
+            .ProducesProblem(401)
+            .ProducesProblem(403)
+            .ProducesProblem(404)
+            .ProducesValidationProblem(422)
+            .ProducesProblem(429)
+            .ProducesProblem(503)
+            .AddEndpointFilter(async (context, next) => await WhyNotAsync(context.HttpContext) ?? await next(context));
+        all.MapGet("", ListAsync).Produces<Listing<DocumentItem>>().WithSummary("List documents by key, or find them by a field");
+        all.MapGet("/{key}", GetAsync).Produces<DocumentItem>().WithSummary("Get a document");
+        all.MapGet("/{key}/revisions", RevisionsAsync)
+            .Produces<Listing<DocumentItem>>()
+            .WithSummary("List the revisions of a document, latest first");
+
+        var writing = all.MapGroup("").WithMetadata(new FrequentWritesAttribute());
+        writing
+            .MapPut("/{key}", PutAsync)
+            .Accepts<JsonElement>("application/json")
+            .Produces<RevisionSaved>(201)
+            .Produces<RevisionSaved>()
+            .Produces<RevisionSaved>(202)
+            .ProducesProblem(412)
+            .ProducesProblem(413)
+            .WithSummary("Create or replace a document; If-Match and If-None-Match make it conditional");
+        writing.MapDelete("/{key}", DeleteAsync).Produces<RevisionSaved>().ProducesProblem(412).WithSummary("Delete a document");
+        writing
+            .MapDelete("", ClearAsync)
+            .Produces<RevisionSaved>()
+            .WithSummary("Delete all documents (tokens of the collection, and administrators)");
+    }
+
+    internal static IResult Saved(WriteResult result, NodeSettings settings) =>
+        Done(null, new RevisionSaved(result.Ids[0], settings.Name, result.Copies), result);
+
+    private static async Task<IResult?> WhyNotAsync(HttpContext context)
+    {
+        var (user, reads) = (context.User, HttpMethods.IsGet(context.Request.Method));
+        var name = (string)context.GetRouteValue(CollectionTokens.RouteValue)!;
+        var access = await context.RequestServices.GetRequiredService<Collections>().FindAsync(name, context.RequestAborted);
+        if (Identity.AccountOf(user) is null && !(reads && access?.MayRead(user) == true && Identity.TokenOf(context.Request) is null))
+        {
+            context.Response.Headers.WWWAuthenticate = Identity.Bearer;
+            return Problem(401, "This request needs a valid token of this collection, or of an account.");
+        }
+        if (TokenScopes.WhyLacking(user, reads ? TokenScopes.Reading : TokenScopes.Writing) is { } lacking)
+            return Problem(403, lacking);
+        if (access?.MayRead(user) != true)
+            return CollectionEndpoints.NoCollection();
+        if (
+            !reads
+            && (Identity.ReadOnlyReason(user) ?? (access.MayWrite(user) ? null : "This token can only read this collection.")) is { } why
+        )
+            return Problem(403, why);
+        return context.GetRouteValue("key") is string key ? Invalid(("key", DocumentRules.KeyFault(key))) : null;
+    }
+
+    private static async Task<IResult> ListAsync(
+        string collection,
+        [Description("The name of a field; dots lead into nested objects")] string? field,
+        [Description("The value that the field must have, or contain as an array")] string? value,
+        [Description("Only keys that start so")] string? prefix,
+        string? after,
+        int? limit,
+        DocumentStore store,
+        CancellationToken cancel
+    )
+    {
+        var unpaired = Invalid(("field", field is null != value is null ? "Use 'field' and 'value' together." : null));
+        if ((Page(null, limit, out _, out var count) ?? unpaired) is { } invalid)
+            return invalid;
+        var page = await store.ListAsync(collection, new(count, after ?? "", prefix ?? "", field, value ?? ""), cancel);
+        return Results.Ok(new Listing<DocumentItem>([.. page.Items.Select(DocumentItem.Of)], page.Next));
+    }
+
+    private static async Task<IResult> GetAsync(string collection, string key, HttpContext context, DocumentStore store)
+    {
+        if (await store.FindAsync(collection, key, context.RequestAborted) is not { } document)
+            return NoDocument();
+        context.Response.Headers.ETag = $"\"{document.Revision}\"";
+        return Results.Ok(DocumentItem.Of(document));
+    }
+
+    private static async Task<IResult> RevisionsAsync(
+        string collection,
+        string key,
+        ClaimsPrincipal user,
+        Collections collections,
+        string? after,
+        int? limit,
+        DocumentStore store,
+        CancellationToken cancel
+    )
+    {
+        if (Page(after, limit, out var cursor, out var count) is { } invalid)
+            return invalid;
+        var found = await store.RevisionsAsync(collection, key, cursor, count + 1, cancel);
+        var since = await collections.OpenSinceAsync(collection, user, cancel);
+        // The first revision is the current document.
+        found = [.. found.Where((document, at) => document.Revision > since || (cursor is null && at == 0))];
+        return Results.Ok(
+            new Listing<DocumentItem>(
+                [.. found.Take(count).Select(DocumentItem.Of)],
+                found.Count > count ? found[count - 1].Revision.ToString() : null
+            )
+        );
+    }
+
+    private static async Task<IResult> PutAsync(
+        string collection,
+        string key,
+        HttpContext context,
+        DocumentStore store,
+        TextQuota quota,
+        NodeSettings settings
+    )
+    {
+        var bytes = await FileEndpoints.ReadAsync(context.Request.Body, context.RequestAborted);
+        if (!Utf8.IsValid(bytes) || DocumentRules.Parse(Encoding.UTF8.GetString(bytes)) is not var (body, stored))
+            return Invalid(("document", $"Send a JSON object in UTF-8, with at most {DocumentRules.MaxDepth} levels and no field twice."))!;
+        if (Encoding.UTF8.GetByteCount(stored) is > DocumentRules.MaxBytes and var size)
+            return Problem(413, $"A document can have at most {DocumentRules.MaxBytes} bytes; this one has {size}.");
+        if (CollectionTokens.ScopeOf(context.User) is null && quota.Add(context.User, stored) is { } tooMuch)
+            return Refused(tooMuch, context);
+        var (result, before) = await store.WriteAsync(
+            new(collection, key, AuthorOf(context.User), body) { If = current => IsExpected(context.Request, current) },
+            context.RequestAborted
+        );
+        if (result is null)
+            return Unexpected(before);
+        context.Response.Headers.ETag = $"\"{result.Ids[0]}\"";
+        return before is null
+            ? Created(null, new RevisionSaved(result.Ids[0], settings.Name, result.Copies), result)
+            : Saved(result, settings);
+    }
+
+    private static async Task<IResult> DeleteAsync(
+        string collection,
+        string key,
+        HttpContext context,
+        DocumentStore store,
+        NodeSettings settings
+    ) =>
+        await store.WriteAsync(
+            new(collection, key, AuthorOf(context.User), null)
+            {
+                If = current => current is not null && IsExpected(context.Request, current),
+            },
+            context.RequestAborted
+        ) switch
+        {
+            ({ } result, _) => Saved(result, settings),
+            (_, { } before) => Unexpected(before),
+            _ => NoDocument(),
+        };
+
+    private static async Task<IResult> ClearAsync(string collection, HttpContext context, DocumentStore store, NodeSettings settings)
+    {
+        // A key that is empty by mistake, or a filter that the client expects to work, must not delete everything.
+        if (context.Request.Path.Value!.EndsWith('/') || context.Request.QueryString.HasValue)
+            return Invalid(("key", "To delete one document, name its key. To delete all, leave out the last slash and all parameters."))!;
+        return CollectionAccess.MayClear(context.User)
+            ? Saved(await store.ClearAsync(collection, AuthorOf(context.User), null, context.RequestAborted), settings)
+            : Problem(403, "Only administrators and tokens of this collection can clear it.");
+    }
+
+    /// <summary>Checks <c>If-Match</c> and <c>If-None-Match</c>. Revisions count with and without quotes.</summary>
+    private static bool IsExpected(HttpRequest request, Document? current)
+    {
+        return (request.Headers.IfMatch.Count == 0 || Names("If-Match")) && !Names("If-None-Match");
+
+        bool Names(string header) =>
+            current is not null
+            && request.Headers.GetCommaSeparatedValues(header).Any(tag => tag == "*" || tag == current.Revision.ToString());
+    }
+
+    private static Guid AuthorOf(ClaimsPrincipal user) => Identity.AccountOf(user)!.Value;
+
+    private static IResult Unexpected(Document? current) =>
+        Problem(412, $"Nothing was changed. The document {(current is null ? "does not exist" : $"has the revision {current.Revision}")}.");
+
+    private static IResult NoDocument() => Problem(404, "This collection has no document with this key.");
+}

@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using Connect.BoardWeb.Ring;
+using Connect.Node;
+using Connect.Node.Presence;
+
+namespace Connect.BoardWeb.Features.Drawings;
+
+/// <summary>Shows the cursors of all nodes on the open whiteboards of this node. It does nothing while none is open.</summary>
+public sealed class CursorWatch(DrawingWatch drawings, IRingDaemonClient daemon, TimeProvider time, ILogger<CursorWatch> log)
+    : BackgroundService
+{
+    /// <summary>The time between two updates. 200 ms.</summary>
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>A cursor that does not move disappears after this time. 4 s.</summary>
+    private static readonly TimeSpan ShownFor = TimeSpan.FromSeconds(4);
+
+    /// <summary>The maximum number of cursors on one whiteboard.</summary>
+    private const int MaxShown = 60;
+
+    private readonly ConcurrentDictionary<(Guid Topic, Guid Account), (Cursor Cursor, long At)> _own = new();
+    private readonly SemaphoreSlim _wake = new(0, 1);
+    private Dictionary<Guid, Cursor[]> _sent = [];
+
+    public void Move(Cursor cursor)
+    {
+        var key = (cursor.Topic, cursor.Account);
+        if (_own.Count < Cursor.MaxPerNode || _own.ContainsKey(key))
+            _own[key] = (cursor, time.GetTimestamp());
+        Wake();
+    }
+
+    /// <summary>Must be called before a page subscribes to a whiteboard.</summary>
+    public void Wake() => _wake.Wake();
+
+    public override void Dispose()
+    {
+        _wake.Dispose();
+        base.Dispose();
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        try
+        {
+            while (true)
+            {
+                if (_own.IsEmpty && !Whiteboards.Any())
+                    await _wake.WaitAsync(stoppingToken);
+                await UpdateAsync(stoppingToken);
+                await Task.Delay(Interval, stoppingToken);
+            }
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // Stopping.
+        }
+    }
+
+    private IEnumerable<OpenDrawing> Whiteboards => drawings.Watched.Where(drawing => !drawing.Format.IsCanvas);
+
+    private async Task UpdateAsync(CancellationToken cancel)
+    {
+        foreach (var old in _own.Where(own => time.GetElapsedTime(own.Value.At) > ShownFor))
+            _own.TryRemove(old);
+        List<Cursor> cursors = [.. _own.Values.Select(own => own.Cursor)];
+        try
+        {
+            cursors.AddRange(Cursor.Sanitize((await daemon.ExchangeCursorsAsync(new(cursors), cancel)).Cursors, int.MaxValue));
+        }
+        catch (RingDaemonException e)
+        {
+            log.LogDebug("The cursors on other nodes are not available: {Reason}", e.Message);
+        }
+        var (ofTopic, sent) = (cursors.ToLookup(cursor => cursor.Topic), new Dictionary<Guid, Cursor[]>());
+        foreach (var drawing in Whiteboards)
+        {
+            Cursor[] shown = [.. ofTopic[drawing.Topic].DistinctBy(c => c.Account).OrderBy(c => c.Account).Take(MaxShown)];
+            if (!shown.SequenceEqual(_sent.GetValueOrDefault(drawing.Topic, [])))
+                drawing.Send(
+                    DrawingEvent.Of(
+                        "cursors",
+                        shown.Select(c => new
+                        {
+                            c.Account,
+                            c.Name,
+                            c.X,
+                            c.Y,
+                        })
+                    )
+                );
+            sent[drawing.Topic] = shown;
+        }
+        _sent = sent;
+    }
+}

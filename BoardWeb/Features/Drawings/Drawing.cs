@@ -1,0 +1,102 @@
+using Connect.BoardWeb.Data;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Features.Drawings;
+
+/// <summary>What a client needs to get from one position to another. Applying it twice changes nothing.</summary>
+/// <param name="From">The position that the client must have.</param>
+/// <param name="Position">Its position afterwards.</param>
+public sealed record DrawingChanges(string From, string Position)
+{
+    /// <summary>Whiteboard: the further edits, in any order.</summary>
+    public IReadOnlyList<SavedEdit> Edits { get; init; } = [];
+
+    /// <summary>Canvas: three bytes for each pixel that may have changed. They are (y × width + x) × 16 + color, big-endian.</summary>
+    public byte[] Pixels { get; init; } = [];
+
+    /// <summary>Canvas: the accounts that lost a pixel, because they placed two within the waiting time.</summary>
+    public IReadOnlyList<Guid> Dropped { get; init; } = [];
+
+    /// <summary>Canvas: all protected areas, as left, top, right and bottom pixel.</summary>
+    public IReadOnlyList<int[]> Protected { get; init; } = [];
+}
+
+/// <summary>The edits of a whiteboard or a canvas, and their result. The result does not depend on the order in which edits are added.
+/// Pure, and not thread-safe.</summary>
+public abstract class Drawing(DrawingFormat format)
+{
+    /// <summary>In the order of their arrival. Its index in this list is the number of an edit.</summary>
+    private readonly List<Guid> _ids = [];
+
+    /// <summary>The numbers of the edits of each origin, in the order of their ids.</summary>
+    private readonly Dictionary<long, List<int>> _origins = [];
+
+    public DrawingFormat Format => format;
+
+    /// <summary>The number of rows, with those that are not valid.</summary>
+    public int Count => _ids.Count;
+
+    public DrawingPosition Position => new(Watermarks.Of(_origins.Select(o => KeyValuePair.Create(o.Key, _ids[o.Value[^1]]))), Count);
+
+    /// <summary>The approximate memory that it needs, in bytes.</summary>
+    public abstract long Bytes { get; }
+
+    /// <summary>From 0 for an empty drawing to 1 for one that accepts no more edits of members.</summary>
+    public abstract double Fullness { get; }
+
+    public static Drawing Of(DrawingFormat format) => format.IsCanvas ? new PixelCanvas(format) : new Whiteboard(format);
+
+    /// <param name="edit">Null if the row is not valid. It then only counts for the position.</param>
+    /// <returns>False if it was added before.</returns>
+    public bool Add(long origin, Guid id, Guid author, DrawingEdit? edit)
+    {
+        if (!_origins.TryGetValue(origin, out var numbers))
+            _origins[origin] = numbers = [];
+        var before = CountUpTo(numbers, id);
+        if (before > 0 && _ids[numbers[before - 1]] == id)
+            return false;
+        numbers.Insert(before, Count);
+        _ids.Add(id);
+        Apply(Count - 1, author, edit);
+        return true;
+    }
+
+    /// <summary>What a client at a position lacks. If older edits have arrived since, that is everything.</summary>
+    /// <param name="claimed">The position that the client gets. It must not be later than <see cref="Position"/>, which is the
+    /// default.</param>
+    public DrawingChanges Since(DrawingPosition from, DrawingPosition? claimed = null)
+    {
+        var known = _origins.ToDictionary(o => o.Key, o => CountUpTo(o.Value, from.Marks[o.Key]));
+        var later = known.Values.Sum() > from.Count ? Enumerable.Range(0, Count) : _origins.SelectMany(o => o.Value.Skip(known[o.Key]));
+        return Describe(later, new(from.ToString(), (claimed ?? Position).ToString()));
+    }
+
+    /// <summary>SHA-256 of the result, hexadecimal. Nodes with the same edits have the same one.</summary>
+    public abstract string Hash();
+
+    /// <summary>The lowest id after this time, in whole milliseconds.</summary>
+    protected static Guid After(DateTimeOffset time) =>
+        Uuid7.LowestAt((time < Uuid7.LatestTime ? time : Uuid7.LatestTime).AddMilliseconds(1));
+
+    protected Guid IdOf(int number) => _ids[number];
+
+    /// <summary>How many of these edits have at most this id. They must be in the order of their ids.</summary>
+    protected int CountUpTo(List<int> numbers, Guid id)
+    {
+        var (low, high) = (0, numbers.Count);
+        if (high == 0 || _ids[numbers[^1]] <= id)
+            return high; // the usual case
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            (low, high) = _ids[numbers[middle]] <= id ? (middle + 1, high) : (low, middle);
+        }
+        return low;
+    }
+
+    /// <summary>Called for each number in turn, beginning with 0.</summary>
+    protected abstract void Apply(int number, Guid author, DrawingEdit? edit);
+
+    /// <summary>Adds the effects of these edits to <paramref name="changes"/>.</summary>
+    protected abstract DrawingChanges Describe(IEnumerable<int> numbers, DrawingChanges changes);
+}

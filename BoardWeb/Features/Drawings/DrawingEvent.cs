@@ -1,0 +1,50 @@
+using System.Text;
+using System.Text.Json;
+
+namespace Connect.BoardWeb.Features.Drawings;
+
+/// <summary>A server-sent event of a drawing. It is encoded once for all pages, and leads to the next one.</summary>
+public sealed class DrawingEvent
+{
+    /// <summary>Pages ask for larger changes themselves, because that response is compressed and counts for their share. 256 KiB.</summary>
+    private const int MaxBytes = 256 << 10;
+
+    private readonly TaskCompletionSource<DrawingEvent> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private DrawingEvent(string name, string data) => Bytes = Encoding.UTF8.GetBytes($"event: {name}\ndata: {data}\n\n");
+
+    public byte[] Bytes { get; }
+
+    /// <summary>Its place among the events of its drawing.</summary>
+    public long Number { get; private set; }
+
+    /// <summary>The stream ends after it.</summary>
+    public bool IsLast { get; private init; }
+
+    public Task<DrawingEvent> Next => _next.Task;
+
+    public static DrawingEvent Ping() => new("ping", "still here");
+
+    /// <summary>The reader cannot see the topic any more.</summary>
+    public static DrawingEvent Hidden() => new("reload", "hidden");
+
+    /// <summary>A repair has replaced or removed edits that the page has.</summary>
+    public static DrawingEvent Replaced() => new("reload", "replaced") { IsLast = true };
+
+    public static DrawingEvent Of(string name, object data) => new(name, JsonSerializer.Serialize(data, JsonSerializerOptions.Web));
+
+    /// <summary><c>changes</c>, or <c>behind</c> if they are too large.</summary>
+    public static DrawingEvent Of(DrawingChanges changes) =>
+        changes.Pixels.Length + changes.Edits.Sum(saved => 100 + (saved.Edit.Points?.Length ?? 0)) <= MaxBytes
+        && Of("changes", changes) is { Bytes.Length: <= MaxBytes } whole
+            ? whole
+            : new("behind", changes.Position);
+
+    /// <returns><paramref name="next"/></returns>
+    public DrawingEvent Append(DrawingEvent next)
+    {
+        next.Number = Number + 1;
+        _next.SetResult(next);
+        return next;
+    }
+}

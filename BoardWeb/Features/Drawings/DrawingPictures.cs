@@ -1,0 +1,120 @@
+using System.IO.Compression;
+using System.Net.Mime;
+using System.Security.Cryptography;
+using System.Text;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Publishing.Files;
+using Connect.Node.Files;
+
+namespace Connect.BoardWeb.Features.Drawings;
+
+/// <summary>A whole drawing as a file.</summary>
+/// <param name="Type">Its media type.</param>
+/// <param name="Gzip">The same, compressed; null if that does not help.</param>
+/// <param name="Position">The edits that it contains.</param>
+public sealed record DrawingFile(string Type, byte[] Bytes, byte[]? Gzip, DrawingPosition Position)
+{
+    /// <summary>For <c>ETag</c>.</summary>
+    public string Hash { get; } = Convert.ToHexStringLower(SHA256.HashData(Bytes).AsSpan(0, 16));
+}
+
+/// <summary>Makes the snapshots and pictures of drawings. All readers share them.</summary>
+public sealed class DrawingPictures(FileReader files, TimeProvider time)
+{
+    /// <summary>While people draw, a file is used for this time. 1 s.</summary>
+    public static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
+
+    /// <summary>Otherwise it is used for this time, because a picture on a whiteboard can be deleted. 10 s.</summary>
+    private static readonly TimeSpan MaxUnchangedAge = TimeSpan.FromSeconds(10);
+
+    /// <summary>The size of the pictures in one SVG file. Further ones are gray. 4 MiB.</summary>
+    private const int MaxPictureBytes = 4 << 20;
+
+    private const int MaxPictures = 50;
+
+    private const int MaxCachedBytes = 64 << 20;
+
+    private readonly BoundedCache<(long Drawing, string Kind), DrawingFile> _known = new(MaxCachedBytes, time);
+    private readonly SharedWork<(long Drawing, string Kind), DrawingFile> _making = new();
+
+    /// <inheritdoc cref="PixelCanvas.Colors"/>
+    public async Task<DrawingFile> ColorsAsync(OpenDrawing canvas, DateTimeOffset? at, CancellationToken cancel)
+    {
+        DrawingFile Make() => Snapshot(canvas.ReadCanvas(c => (c.Colors(at), c.Position)));
+        return at is null ? await SharedAsync(canvas, "colors", () => Task.FromResult(Make()), cancel) : Make();
+    }
+
+    /// <inheritdoc cref="PixelCanvas.Heat"/>
+    public Task<DrawingFile> HeatAsync(OpenDrawing canvas, CancellationToken cancel) =>
+        SharedAsync(canvas, "heat", () => Task.FromResult(Snapshot(canvas.ReadCanvas(c => (c.Heat(), c.Position)))), cancel);
+
+    /// <summary>PNG for a canvas, SVG for a whiteboard.</summary>
+    /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
+    public Task<DrawingFile> PictureAsync(OpenDrawing drawing, CancellationToken cancel) =>
+        SharedAsync(drawing, "picture", () => drawing.Format.IsCanvas ? Task.FromResult(Png(drawing)) : SvgAsync(drawing), cancel);
+
+    private static DrawingFile Snapshot((byte[] Bytes, DrawingPosition Position) of) =>
+        new(MediaTypeNames.Application.Octet, of.Bytes, Gzip(of.Bytes), of.Position);
+
+    private static byte[] Gzip(byte[] bytes)
+    {
+        var packed = new MemoryStream();
+        using (var stream = new GZipStream(packed, CompressionLevel.Optimal))
+            stream.Write(bytes);
+        return packed.ToArray();
+    }
+
+    private static DrawingFile Png(OpenDrawing canvas)
+    {
+        var (packed, position) = canvas.ReadCanvas(c => (c.Colors(), c.Position));
+        var (width, height) = (canvas.Format.Width, canvas.Format.Height);
+        var colors = canvas.Format.Colors.Select(color => Convert.FromHexString(color.AsSpan(1))).ToList();
+        var pixels = new byte[width * height * 3];
+        for (var i = 0; i < width * height; i++)
+            colors[i % 2 == 0 ? packed[i / 2] >> 4 : packed[i / 2] & 0xF].CopyTo(pixels, i * 3);
+        return new(MediaTypeNames.Image.Png, PngFile.Of(pixels, width, height), null, position);
+    }
+
+    /// <summary>Browsers load no further files for an SVG picture, so it contains its pictures.</summary>
+    private async Task<DrawingFile> SvgAsync(OpenDrawing whiteboard)
+    {
+        var (shapes, position) = whiteboard.Read(d => (((Whiteboard)d).Shapes(), d.Position));
+        var addresses = shapes
+            .Where(shape => shape.Edit.Op == EditOp.Picture)
+            .Select(shape => shape.Edit.Text!)
+            .Distinct()
+            .Take(MaxPictures)
+            .ToDictionary(address => address, address => FileAddress.Of(address)!.Id);
+        var found = addresses.Count == 0 ? [] : await files.FindAsync(addresses.Values, CancellationToken.None);
+        var (pictures, size) = (new Dictionary<string, string>(), 0L);
+        foreach (var (address, id) in addresses)
+        {
+            if (found.Find(f => f.Id == id) is not { IsPicture: true, IsHidden: false } file)
+                continue;
+            var content = file.Shown ?? file.Whole;
+            if ((size += content.Size) > MaxPictureBytes)
+                break;
+            var parts = await files.PartsAsync(content.Id, 0, FileRules.PartsOf(content.Size), CancellationToken.None);
+            pictures[address] = $"data:{file.Type};base64,{Convert.ToBase64String([.. parts.SelectMany(part => part)])}";
+        }
+        var bytes = Encoding.UTF8.GetBytes(WhiteboardSvg.Of(shapes, pictures));
+        return new(MediaTypeNames.Image.Svg, bytes, Gzip(bytes), position);
+    }
+
+    private async Task<DrawingFile> SharedAsync(OpenDrawing drawing, string kind, Func<Task<DrawingFile>> make, CancellationToken cancel)
+    {
+        var key = (drawing.Number, kind);
+        if (_known.Find(key) is var (known, age) && age < (known.Position.Count == drawing.Read(d => d.Count) ? MaxUnchangedAge : MaxAge))
+            return known;
+        return await _making.RunAsync(
+            key,
+            async () =>
+            {
+                var file = await make();
+                _known.Put(key, file, size: file.Bytes.Length + (file.Gzip?.Length ?? 0));
+                return file;
+            },
+            cancel
+        );
+    }
+}

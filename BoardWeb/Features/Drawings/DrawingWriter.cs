@@ -1,0 +1,191 @@
+using System.Data.Common;
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing.Files;
+using Connect.Node.Database;
+using Connect.Node.Files;
+
+namespace Connect.BoardWeb.Features.Drawings;
+
+/// <summary>Saves edits of whiteboards and canvases. It checks everything itself. People can draw where they can reply.</summary>
+public sealed class DrawingWriter(
+    WriteBatcher writes,
+    DrawingWatch watch,
+    TopicReader topics,
+    ChannelReader channels,
+    FileReader files,
+    WordList words,
+    NewMembers members,
+    TextQuota quota
+)
+{
+    /// <summary>The maximum number of edits in one request.</summary>
+    public const int MaxEdits = 200;
+
+    /// <summary>The property of decisions that name the edits of moderators. Only for the log.</summary>
+    public const string Logged = "drawing-edit";
+
+    /// <summary>The drawing of a topic, if the user can change it.</summary>
+    /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
+    public async Task<(OpenDrawing? Drawing, Refusal? Refusal)> OpenAsync(ClaimsPrincipal user, Guid id, CancellationToken cancel)
+    {
+        if (await topics.FindToWriteAsync(id, user, cancel) is not { } topic || DrawingFormat.Of(topic) is not { } format)
+            return (null, new(StatusCodes.Status404NotFound, T["Drawing.NotFound"]));
+        var closed = Identity.ReadOnlyReason(user)
+            ?? TopicRules.ClosedReason(topic, await channels.FindToWriteAsync(topic.Channel, user, cancel), user)
+            ?? (await members.IsHeldAsync(user, cancel) ? T["Drawing.NewMember"] : null);
+        return closed is null
+            ? (await watch.OpenAsync(topic.Id, format, cancel), null)
+            : (null, new(StatusCodes.Status403Forbidden, closed));
+    }
+
+    /// <summary>Saves all edits or none. Sending them again does no harm.</summary>
+    /// <returns>The first ids of the result are those of the edits.</returns>
+    /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
+    public async Task<(WriteResult? Result, Refusal? Refusal)> EditAsync(
+        ClaimsPrincipal user,
+        Guid topic,
+        IReadOnlyList<DrawingEdit>? edits,
+        CancellationToken cancel
+    )
+    {
+        var (drawing, refusal) = await OpenAsync(user, topic, cancel);
+        refusal ??= Invalid(edits, drawing!.Format) ?? await WhyNotAsync(user, drawing, edits!, cancel);
+        return refusal is null ? (await SaveAsync(Identity.AccountOf(user)!.Value, drawing!.Topic, edits!), null) : (null, refusal);
+    }
+
+    /// <param name="color">An index in the palette.</param>
+    /// <returns>With a result, the time until the user's next pixel.</returns>
+    /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
+    public async Task<(WriteResult? Result, TimeSpan Wait, Refusal? Refusal)> PlaceAsync(
+        ClaimsPrincipal user,
+        Guid topic,
+        int x,
+        int y,
+        int color,
+        CancellationToken cancel
+    )
+    {
+        var (canvas, refusal) = await OpenAsync(user, topic, cancel);
+        var (edit, author) = (new DrawingEdit(EditOp.Pixel, Points: [x, y, color]), Identity.AccountOf(user)!.Value);
+        if ((refusal ?? WhyNoPixel(user, canvas!, edit)) is { } refused)
+            return (null, default, refused);
+        if (canvas!.BeginPlacing(author) is { Ticks: > 0 } wait)
+            return (
+                null,
+                wait,
+                new(StatusCodes.Status429TooManyRequests, [("", T["Drawing.NextIn", (int)Math.Ceiling(wait.TotalSeconds)])], wait)
+            );
+        try
+        {
+            return quota.Add(user, edit.ToJson()) is { } tooMuch
+                ? (null, default, tooMuch)
+                : (await SaveAsync(author, canvas.Topic, [edit]), canvas.WaitOf(author), null);
+        }
+        finally
+        {
+            canvas.EndPlacing(author);
+        }
+    }
+
+    private static Refusal? WhyNoPixel(ClaimsPrincipal user, OpenDrawing drawing, DrawingEdit edit) =>
+        drawing.Read<Refusal?>(d =>
+            d switch
+            {
+                not PixelCanvas => new(StatusCodes.Status404NotFound, T["Drawing.NoCanvas"]),
+                _ when edit.Fault(d.Format) is { } fault => new(StatusCodes.Status422UnprocessableEntity, [("pixel", fault)]),
+                { Fullness: >= 1 } => new(StatusCodes.Status409Conflict, T["Drawing.Full"]),
+                PixelCanvas canvas when !Identity.MayModerate(user) && canvas.IsProtected(edit.Points![0], edit.Points[1]) => new(
+                    StatusCodes.Status403Forbidden,
+                    T["Drawing.IsProtected"]
+                ),
+                _ => null,
+            }
+        );
+
+    private static Refusal? Invalid(IReadOnlyList<DrawingEdit?>? edits, DrawingFormat format) =>
+        Refusal.OfFields(
+            StatusCodes.Status422UnprocessableEntity,
+            (
+                "edits",
+                edits switch
+                {
+                    not { Count: > 0 and <= MaxEdits } => $"Send 1 to {MaxEdits} edits.",
+                    _ when edits.Any(edit => edit is null) => "An edit cannot be null.",
+                    _ when edits.Any(edit => edit!.Op == EditOp.Pixel) => "Place pixels with POST .../drawing/pixels.",
+                    _ => edits.Select(edit => edit!.Fault(format)).FirstOrDefault(fault => fault is not null),
+                }
+            )
+        );
+
+    private static bool HasRoom(Drawing drawing, IReadOnlyList<DrawingEdit> edits)
+    {
+        int Number(string op) => edits.Count(edit => edit.Op == op);
+        return drawing is PixelCanvas canvas
+            ? canvas.Restores + Number(EditOp.Restore) <= PixelCanvas.MaxRestores
+                && (Number(EditOp.Protect) == 0 || canvas.Protected.Count + Number(EditOp.Protect) <= PixelCanvas.MaxProtected)
+            : drawing.Fullness < 1 || edits.All(edit => edit.IsForModerators);
+    }
+
+    private async Task<Refusal?> WhyNotAsync(
+        ClaimsPrincipal user,
+        OpenDrawing drawing,
+        IReadOnlyList<DrawingEdit> edits,
+        CancellationToken cancel
+    )
+    {
+        if (!drawing.Read(d => HasRoom(d, edits)))
+            return new(StatusCodes.Status409Conflict, T["Drawing.Full"]);
+        // The picture of a whiteboard contains its pictures, so nobody may add a file that is not their own.
+        var pictures = edits.Where(edit => edit.Op == EditOp.Picture).Select(edit => FileAddress.Of(edit.Text)!.Id).ToHashSet();
+        var found = pictures.Count == 0 ? [] : await files.FindAsync(pictures, cancel);
+        if (found.Count(file => file is { IsPicture: true, IsHidden: false } && file.AuthorId == Identity.AccountOf(user)) < pictures.Count)
+            return new(StatusCodes.Status422UnprocessableEntity, [("edits", T["Drawing.NotOwnPicture"])]);
+        if (Identity.MayModerate(user))
+            return null;
+        if (edits.Any(edit => edit.IsForModerators))
+            return new(StatusCodes.Status403Forbidden, "Only moderators can do this.");
+        // Nothing on a whiteboard can be held for review.
+        if (
+            string.Join('\n', edits.Select(edit => edit.Text)).Trim() is { Length: > 0 } text
+            && await words.InAsync(cancel, text) is [var word, ..]
+        )
+            return new(StatusCodes.Status422UnprocessableEntity, [("edits", T["WordRefused", word.Text])]);
+        return quota.Add(user, string.Concat(edits.Select(edit => edit.ToJson())));
+    }
+
+    /// <summary>Returns when the drawing in memory has the edits.</summary>
+    private async Task<WriteResult> SaveAsync(Guid author, Guid topic, IReadOnlyList<DrawingEdit> edits)
+    {
+        if (writes.WhyNotWritable(BoardSchema.DrawingStep) is { } why)
+            throw new NodeBusyException(why);
+        var bodies = edits.Select(edit => edit.ToJson()).ToList();
+        var result = await writes.WriteAsync(
+            new(next =>
+                [
+                    .. bodies.Select(body => new NewDrawingEdit(next(), topic, author, body)),
+                    .. edits
+                        .Where(e => e.Op == EditOp.Picture)
+                        .Select(e => new NewFileUse(next(), FileAddress.Of(e.Text)!.Id, topic, author)),
+                    .. edits.Where(e => e.IsForModerators).Select(e => new NewDecision(next(), topic, Logged, e.Op!, author, "")),
+                ]
+            )
+        );
+        try
+        {
+            await watch.PolledAsync(CancellationToken.None);
+        }
+        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
+        {
+            // The edits are saved, and the next poll finds them.
+        }
+        return result;
+    }
+}

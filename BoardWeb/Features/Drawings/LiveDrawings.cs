@@ -1,0 +1,98 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Reading.Live;
+
+namespace Connect.BoardWeb.Features.Drawings;
+
+/// <summary>
+/// Sends the events of a drawing to an open page. <c>changes</c>: <see cref="DrawingChanges"/>. <c>behind</c>: the page must ask for the
+/// changes, and connect again. <c>cursors</c>: who is pointing where. <c>reload</c>: the reader cannot see the topic any more, or a
+/// repair has replaced edits.
+/// </summary>
+public sealed class LiveDrawings(DrawingWatch watch, LiveStreams streams, Sessions sessions, TopicDirectory directory, TimeProvider time)
+{
+    /// <summary>A page that is further behind is disconnected, because its events stay in memory. It continues at its position.</summary>
+    private const int MaxEventsBehind = 200;
+
+    /// <summary>How long a page can take to accept an event. 10 s.</summary>
+    private static readonly TimeSpan WriteDeadline = TimeSpan.FromSeconds(10);
+
+    /// <summary>An event is sent only if the reader's rights were checked less than this time ago. 250 ms.</summary>
+    private static readonly TimeSpan CheckEvery = TimeSpan.FromMilliseconds(250);
+
+    private int _pages;
+
+    /// <summary>Runs until the page is closed.</summary>
+    /// <param name="turn">Disposed when the missed changes are known.</param>
+    /// <exception cref="NodeBusyException">This node has too many such streams.</exception>
+    public async Task SendAsync(HttpContext context, OpenDrawing drawing, DrawingPosition from, IDisposable turn)
+    {
+        try
+        {
+            if (Interlocked.Increment(ref _pages) > ArrivalWatch.MaxSubscribers)
+                throw new NodeBusyException(T["Drawing.TooMany"]);
+            await SendEventsAsync(context, drawing, from, turn);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _pages);
+        }
+    }
+
+    private async Task SendEventsAsync(HttpContext context, OpenDrawing drawing, DrawingPosition from, IDisposable turn)
+    {
+        var (next, last) = drawing.Subscribe(from);
+        using var end = streams.Until(context.RequestAborted);
+        try
+        {
+            turn.Dispose();
+            watch.Wake();
+            await using var connection = await EventConnection.OpenAsync(context);
+            await connection.WriteAsync("retry: 1000\n\n"u8.ToArray(), end.Token);
+            for (
+                var checkedAt = time.GetTimestamp();
+                drawing.Events - last.Number <= MaxEventsBehind;
+                next = last = await last.Next.WaitAsync(end.Token)
+            )
+            {
+                if (time.GetElapsedTime(checkedAt) > CheckEvery)
+                {
+                    if (!await MaySeeAsync(context.User, drawing.Topic, end.Token))
+                    {
+                        await WriteAsync(connection, DrawingEvent.Hidden(), end);
+                        return;
+                    }
+                    checkedAt = time.GetTimestamp();
+                }
+                await WriteAsync(connection, next, end);
+                if (next.IsLast)
+                    return;
+            }
+        }
+        catch (Exception e) when (e is OperationCanceledException or Node.Database.DatabaseUnavailableException)
+        {
+            // The page connects again, perhaps to another node.
+        }
+        finally
+        {
+            drawing.Unsubscribe();
+        }
+    }
+
+    private static async ValueTask WriteAsync(EventConnection connection, DrawingEvent next, CancellationTokenSource end)
+    {
+        var writing = connection.WriteAsync(next.Bytes, end.Token);
+        var waits = !writing.IsCompleted;
+        if (waits)
+            end.CancelAfter(WriteDeadline);
+        await writing;
+        if (waits)
+            end.CancelAfter(Timeout.InfiniteTimeSpan);
+    }
+
+    private async Task<bool> MaySeeAsync(ClaimsPrincipal user, Guid topic, CancellationToken cancel) =>
+        (await directory.DecidedAsync(cancel)).IsSeenBy(Viewer.Of(await sessions.RefreshAsync(user, cancel)), topic);
+}

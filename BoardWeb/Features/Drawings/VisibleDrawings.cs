@@ -1,0 +1,33 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Publishing.Files;
+
+namespace Connect.BoardWeb.Features.Drawings;
+
+/// <summary>Finds drawings for readers. A drawing has the readers of its topic.</summary>
+public sealed class VisibleDrawings(TopicReader topics, TopicDirectory directory, DrawingWatch watch) : IFileDisplay
+{
+    /// <summary>Null if the topic has no drawing, or if the user cannot see it.</summary>
+    /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
+    public async Task<OpenDrawing?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel) =>
+        await topics.FindToWriteAsync(id, user, cancel) is { } topic && DrawingFormat.Of(topic) is { } format
+            ? await watch.OpenAsync(topic.Id, format, cancel)
+            : null;
+
+    /// <summary>True if guests can see the topic.</summary>
+    /// <inheritdoc cref="FindAsync" path="/exception"/>
+    public async Task<bool> IsPublicAsync(Guid topic, CancellationToken cancel) =>
+        (await directory.DecidedAsync(cancel)).IsSeenBy(Viewer.Of(Identity.Guest), topic);
+
+    public async Task<bool> ShowsAsync(StoredFile file, IReadOnlyList<Guid> places, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        foreach (var topic in file.IsPicture && places.Count > 0 ? await topics.FindAsync(places, user, cancel) : [])
+            if (DrawingFormat.Of(topic) is { IsCanvas: false } format && (await watch.OpenAsync(topic.Id, format, cancel)).Read(Shows))
+                return true;
+        return false;
+
+        bool Shows(Drawing drawing) => ((Whiteboard)drawing).Shapes().Exists(shape => shape.Edit.File == file.Id);
+    }
+}

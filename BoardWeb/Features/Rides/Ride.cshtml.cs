@@ -1,0 +1,76 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Features.Documents;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Languages;
+using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Web;
+using Microsoft.AspNetCore.Mvc;
+
+namespace Connect.BoardWeb.Features.Rides;
+
+/// <summary>One ride with its passengers. Its forms join, leave and cancel it.</summary>
+public sealed class RideModel(ChannelReader channels, RideReader rides, RideWriter writer, AccountReader accounts, LastWrite lastWrite)
+    : BoardPage(lastWrite)
+{
+    private Dictionary<Guid, string> _names = [];
+    private string? _refusal;
+
+    public ChannelView Channel { get; private set; } = null!;
+
+    public Ride Ride { get; private set; } = null!;
+
+    public bool IsOpen => ContributionRules.WhyClosed(User, Channel) is null;
+
+    /// <summary>What the reader must know first; null if there is nothing.</summary>
+    public string? Notice =>
+        Ride switch
+        {
+            _ when _refusal is not null => _refusal,
+            { IsCancelled: true } => T["Ride.IsCancelled"],
+            _ when Ride.Refused.Any(request => request.Account == Me) => T["Ride.SeatLost"],
+            _ when Ride.HasPassenger(Me) => T["Ride.HasSeat"],
+            _ => null,
+        };
+
+    /// <summary>It is no time element, because the script of the page would convert that to the reader's time zone.</summary>
+    public static string DepartureOf(Ride ride) => Times.Format(new(ride.Departure, TimeSpan.Zero));
+
+    public static string SeatsOf(Ride ride) =>
+        ride.IsCancelled ? T["Ride.Cancelled"] : T["Ride.FreeSeats", ride.FreeSeats, ride.Offer.Seats];
+
+    public string NameOf(Guid account) => _names.GetValueOrDefault(account) ?? AccountName.DisplayName(null, account, false);
+
+    public async Task<IActionResult> OnGetAsync(string slug, string ride, CancellationToken cancel) =>
+        await LoadAsync(slug, ride, cancel) ? Page() : NotFound();
+
+    public async Task<IActionResult> OnPostAsync(string slug, string ride, string? act, CancellationToken cancel)
+    {
+        if (Me is null)
+            return Challenge();
+        if (act is not (RideEvent.Join or RideEvent.Leave or RideEvent.Cancel))
+            return BadRequest();
+        if (await channels.FindAsync(RidesFeature.Kind, slug, User, cancel) is not { } channel)
+            return NotFound();
+        var (changed, write, refusal) = await writer.ActAsync(User, channel, ride, act, cancel);
+        if (refusal is null)
+            return Written(changed!.AddressIn(channel), write!);
+        _refusal = refusal.Reason;
+        return await LoadAsync(slug, ride, cancel) ? FormWithErrors(refusal.Status) : NotFound();
+    }
+
+    private async Task<bool> LoadAsync(string slug, string id, CancellationToken cancel)
+    {
+        if (
+            await channels.FindAsync(RidesFeature.Kind, slug, User, cancel) is not { } channel
+            || await rides.FindAsync(channel.Id, id, cancel) is not { } ride
+        )
+            return false;
+        (Channel, Ride) = (channel, ride);
+        _names = (await accounts.FindAsync([ride.Driver, .. ride.Passengers.Select(p => p.Account)], cancel)).ToDictionary(
+            a => a.Id,
+            a => a.Name
+        );
+        return true;
+    }
+}

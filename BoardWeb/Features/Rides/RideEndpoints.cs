@@ -1,0 +1,146 @@
+using System.ComponentModel;
+using System.Globalization;
+using System.Security.Claims;
+using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Forum.Channels;
+using Microsoft.AspNetCore.Mvc;
+using static Connect.BoardWeb.Api.ApiResponses;
+
+namespace Connect.BoardWeb.Features.Rides;
+
+/// <param name="Departure">The local time at the start, like <c>2026-12-30T14:30</c>.</param>
+/// <param name="Passengers">Their accounts, in the order of their requests.</param>
+/// <param name="Refused">The accounts that lost their seats to earlier requests.</param>
+public sealed record RideItem(
+    string Id,
+    string From,
+    string To,
+    string Departure,
+    int Seats,
+    int FreeSeats,
+    string Note,
+    Guid DriverId,
+    IReadOnlyList<Guid> Passengers,
+    IReadOnlyList<Guid> Refused,
+    bool Cancelled
+)
+{
+    public static RideItem Of(Ride r) =>
+        new(
+            r.Id,
+            r.Offer.From,
+            r.Offer.To,
+            r.Departure.ToString(RideWriter.TimeFormat, CultureInfo.InvariantCulture),
+            r.Offer.Seats,
+            r.FreeSeats,
+            r.Offer.Note,
+            r.Driver,
+            [.. r.Passengers.Select(p => p.Account)],
+            [.. r.Refused.Select(p => p.Account)],
+            r.IsCancelled
+        );
+}
+
+/// <summary>The calls for rides (docs/rides.md).</summary>
+internal static class RideEndpoints
+{
+    public static void MapRides(this RouteGroupBuilder api)
+    {
+        var all = api.MapGroup("/channels/{slug}/rides").ProducesProblem(404);
+        all.MapGet("", FindAsync).Produces<Listing<RideItem>>().ProducesValidationProblem(422).WithSummary("Find rides by route and date");
+        all.MapPost("", OfferAsync)
+            .Produces<RideItem>(201)
+            .Produces<RideItem>(202)
+            .ProducesProblem(403)
+            .ProducesValidationProblem(422)
+            .WithSummary("Offer a ride");
+        all.MapGet("/{ride}", GetAsync).Produces<RideItem>().WithSummary("Get a ride with its passengers");
+        Describe(
+            all.MapPut("/{ride}/seat", (string slug, string ride, HttpContext context, ChannelReader channels, RideWriter writer) =>
+                ActAsync(slug, ride, RideEvent.Join, context, channels, writer)
+            ),
+            "Take a seat; 409 if none is free"
+        );
+        Describe(
+            all.MapDelete("/{ride}/seat", (string slug, string ride, HttpContext context, ChannelReader channels, RideWriter writer) =>
+                ActAsync(slug, ride, RideEvent.Leave, context, channels, writer)
+            ),
+            "Give up your seat"
+        );
+        Describe(
+            all.MapDelete("/{ride}", (string slug, string ride, HttpContext context, ChannelReader channels, RideWriter writer) =>
+                ActAsync(slug, ride, RideEvent.Cancel, context, channels, writer)
+            ),
+            "Cancel a ride (its driver and moderators)"
+        );
+
+        static void Describe(RouteHandlerBuilder call, string summary) =>
+            call.Produces<RideItem>().Produces<RideItem>(202).ProducesProblem(403).ProducesProblem(409).WithSummary(summary);
+    }
+
+    private static async Task<IResult> FindAsync(
+        string slug,
+        [Description("A part of the name of the start")] string? from,
+        [Description("A part of the name of the destination")] string? to,
+        [Description("The day of departure; without it, all rides that have not departed")] DateOnly? date,
+        string? after,
+        int? limit,
+        ClaimsPrincipal user,
+        ChannelReader channels,
+        RideReader rides,
+        CancellationToken cancel
+    )
+    {
+        if (Page(null, limit, out _, out var count) is { } invalid)
+            return invalid;
+        if (await channels.FindAsync(RidesFeature.Kind, slug, user, cancel) is not { } channel)
+            return NoRides();
+        var (found, next) = await rides.FindAsync(channel.Id, new RideSearch(from, to, date, after), count, cancel);
+        return Results.Ok(new Listing<RideItem>([.. found.Select(RideItem.Of)], next));
+    }
+
+    private static async Task<IResult> OfferAsync(
+        string slug,
+        NewRide body,
+        [FromHeader(Name = "Idempotency-Key")] string? key,
+        HttpContext context,
+        ChannelReader channels,
+        RideWriter writer
+    )
+    {
+        if (await channels.FindAsync(RidesFeature.Kind, slug, context.User, context.RequestAborted) is not { } channel)
+            return NoRides();
+        var (ride, write, refusal) = await writer.OfferAsync(context.User, channel, body, key, context.RequestAborted);
+        return refusal is null ? Created(ride!.AddressIn(channel), RideItem.Of(ride), write!) : Refused(refusal, context);
+    }
+
+    private static async Task<IResult> GetAsync(
+        string slug,
+        string ride,
+        ClaimsPrincipal user,
+        ChannelReader channels,
+        RideReader rides,
+        CancellationToken cancel
+    ) =>
+        await channels.FindAsync(RidesFeature.Kind, slug, user, cancel) is { } channel
+        && await rides.FindAsync(channel.Id, ride, cancel) is { } found
+            ? Results.Ok(RideItem.Of(found))
+            : Problem(404, T["Ride.NotFound"]);
+
+    private static async Task<IResult> ActAsync(
+        string slug,
+        string id,
+        string action,
+        HttpContext context,
+        ChannelReader channels,
+        RideWriter writer
+    )
+    {
+        if (await channels.FindAsync(RidesFeature.Kind, slug, context.User, context.RequestAborted) is not { } channel)
+            return NoRides();
+        var (ride, write, refusal) = await writer.ActAsync(context.User, channel, id, action, context.RequestAborted);
+        return refusal is null ? Done(ride!.AddressIn(channel), RideItem.Of(ride), write!) : Refused(refusal, context);
+    }
+
+    private static IResult NoRides() => Problem(404, "There is no channel of the kind 'rides' with this name.");
+}

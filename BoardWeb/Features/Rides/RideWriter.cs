@@ -1,0 +1,142 @@
+using System.Globalization;
+using System.Security.Claims;
+using System.Security.Cryptography;
+using System.Text;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Features.Documents;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
+
+namespace Connect.BoardWeb.Features.Rides;
+
+/// <summary>A ride that somebody offers.</summary>
+/// <param name="Departure">The local time at the start, like <c>2026-12-30T14:30</c>.</param>
+/// <param name="Seats">The number of seats for passengers.</param>
+public sealed record NewRide(string? From, string? To, string? Departure, int? Seats, string? Note = null);
+
+/// <summary>The ride after a request, or why the request was refused.</summary>
+public sealed record RideResult(Ride? Ride, WriteResult? Write, Refusal? Refusal)
+{
+    public static RideResult Of(Refusal refusal) => new(null, null, refusal);
+}
+
+/// <summary>Offers, joins, leaves and cancels rides. It checks everything itself. Repeating a request changes nothing.</summary>
+public sealed class RideWriter(DocumentStore store, RideReader rides, ContributionRules rules, TimeProvider time)
+{
+    /// <summary>The seats of a coach.</summary>
+    public const int MaxSeats = 50;
+
+    /// <summary>The longest name of a place, and the longest note, in characters.</summary>
+    public const int MaxPlace = 80,
+        MaxNote = 400;
+
+    /// <summary>The format of a departure, as browsers send it.</summary>
+    public const string TimeFormat = "yyyy-MM-dd'T'HH:mm";
+
+    /// <summary>How often one person, and all together, can ask for a seat of one ride. Each request is read with the ride.</summary>
+    private const int MaxOwnRequests = 5,
+        MaxRequests = 500;
+
+    private readonly KeyLocks _locks = new();
+
+    /// <summary>A moderator can also remove a ride that its driver has cancelled.</summary>
+    public static bool CancelHasEffect(Ride ride, ClaimsPrincipal user) =>
+        Identity.AccountOf(user) == ride.Driver ? !ride.IsCancelled : Identity.MayModerate(user) && !ride.IsRemoved;
+
+    /// <param name="requestKey">The same key and departure offer no second ride; null if there is none.</param>
+    public async Task<RideResult> OfferAsync(
+        ClaimsPrincipal user,
+        ChannelView channel,
+        NewRide ride,
+        string? requestKey,
+        CancellationToken cancel
+    )
+    {
+        var offer = new RideOffer(ride.From?.Trim() ?? "", ride.To?.Trim() ?? "", ride.Seats ?? 0, ride.Note?.Trim() ?? "");
+        var isTime = DateTime.TryParseExact(
+            ride.Departure,
+            [TimeFormat, TimeFormat + ":00"],
+            CultureInfo.InvariantCulture,
+            default,
+            out var departure
+        );
+        var earliest = Ride.Earliest(time);
+        var refusal = Refusal.OfFields(
+            StatusCodes.Status422UnprocessableEntity,
+            ("from", PlaceFault(offer.From)),
+            ("to", PlaceFault(offer.To)),
+            ("departure", isTime && departure > earliest && departure < earliest.AddYears(1) ? null : T["Ride.DepartureInvalid"]),
+            ("seats", offer.Seats is >= 1 and <= MaxSeats ? null : T["Ride.SeatsInvalid", MaxSeats]),
+            ("note", offer.Note.Length <= MaxNote && offer.Note == UserText.ForXml(offer.Note) ? null : T["Ride.NoteInvalid", MaxNote])
+        ) ?? await rules.WhyNotAsync(user, channel, $"{offer.From}\n{offer.To}\n{offer.Note}", cancel);
+        if (refusal is not null)
+            return RideResult.Of(refusal);
+        var driver = Identity.AccountOf(user)!.Value;
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{driver}{requestKey ?? Guid.NewGuid().ToString()}"));
+        var id = $"{departure.ToString(Ride.TimeFormat, CultureInfo.InvariantCulture)}-{Convert.ToHexStringLower(hash, 0, 6)}";
+        var (result, _) = await store.WriteAsync(new(Ride.CollectionOf(channel.Id), id, driver, offer) { If = old => old is null }, cancel);
+        return new(await rides.FindAsync(channel.Id, id, cancel), result ?? WriteResult.Unchanged, null);
+    }
+
+    /// <param name="action">One of <see cref="RideEvent"/>.</param>
+    public Task<RideResult> ActAsync(ClaimsPrincipal user, ChannelView channel, string id, string action, CancellationToken cancel) =>
+        _locks.RunAsync(Ride.CollectionOf(channel.Id), id, () => ActInTurnAsync(user, channel, id, action, cancel), cancel);
+
+    private static string? PlaceFault(string place) =>
+        place.Length <= MaxPlace && !UserText.IsInvisible(place) && place == UserText.OneLine(UserText.ForXml(place))
+            ? null
+            : T["Ride.PlaceInvalid", MaxPlace];
+
+    private async Task<RideResult> ActInTurnAsync(
+        ClaimsPrincipal user,
+        ChannelView channel,
+        string id,
+        string action,
+        CancellationToken cancel
+    )
+    {
+        var me = Identity.AccountOf(user)!.Value;
+        if (await rides.FindAsync(channel.Id, id, cancel) is not { } ride)
+            return RideResult.Of(new(StatusCodes.Status404NotFound, T["Ride.NotFound"]));
+        if ((ContributionRules.WhyClosed(user, channel) ?? WhyNot(ride, user, action)) is { } refusal)
+            return RideResult.Of(refusal);
+        if (action == RideEvent.Cancel ? !CancelHasEffect(ride, user) : ride.HasPassenger(me) == (action == RideEvent.Join))
+            return new(ride, WriteResult.Unchanged, null);
+
+        var isLogged = action == RideEvent.Cancel && me != ride.Driver;
+        var change = new DocumentChange(Ride.CollectionOf(channel.Id), $"{id}:{Guid.NewGuid():N}", me, new RideEvent(action))
+        {
+            With = (next, _) => isLogged ? [new NewDecision(next(), channel.Id, DecisionProperty.Removed, id, me, "")] : [],
+        };
+        var (result, _) = await store.WriteAsync(change, cancel);
+        // An earlier request can have arrived from another node in the meantime.
+        var after = await rides.FindAsync(channel.Id, id, cancel) ?? ride;
+        return action == RideEvent.Join && !after.HasPassenger(me)
+            ? RideResult.Of(new(StatusCodes.Status409Conflict, T["Ride.Full"]))
+            : new(after, result, null);
+    }
+
+    private Refusal? WhyNot(Ride ride, ClaimsPrincipal user, string action)
+    {
+        var me = Identity.AccountOf(user)!.Value;
+        if (action == RideEvent.Cancel && me != ride.Driver && !Identity.MayModerate(user))
+            return new(StatusCodes.Status403Forbidden, T["Ride.OnlyDriver"]);
+        var conflict = ride switch
+        {
+            _ when action != RideEvent.Join => null,
+            { IsCancelled: true } => T["Ride.IsCancelled"],
+            _ when ride.HasPassenger(me) => null,
+            _ when ride.Driver == me => T["Ride.OwnRide"],
+            _ when ride.Departure < Ride.Earliest(time) => T["Ride.HasDeparted"],
+            { FreeSeats: 0 } => T["Ride.Full"],
+            _ when ride.Requests.GetValueOrDefault(me) >= MaxOwnRequests || ride.Requests.Values.Sum() >= MaxRequests => T[
+                "Ride.TooManyRequests"
+            ],
+            _ => null,
+        };
+        return conflict is null ? null : new(StatusCodes.Status409Conflict, conflict);
+    }
+}
