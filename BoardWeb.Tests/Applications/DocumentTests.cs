@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Node.Database;
 using Dapper;
 using Xunit;
 using static Connect.BoardWeb.Tests.Applications.TestChannel;
@@ -149,10 +148,26 @@ public sealed class DocumentTests(MariaDbStage ring, MySqlStage mysql)
         await InsertAsync(TimeSpan.FromDays(400), ["key"], """{"side":"never"}""");
         await InsertAsync(TimeSpan.Zero, ["broken"], "{");
         Assert.Equal(("key", "key"), (await KeysAsync(http, "field=side&value=last"), await KeysAsync(http, "")));
-        Assert.Contains(ring.A.Service<SkippedRows>().Report.Rows!, row => row.Table == BoardSchema.Document);
+        Assert.Contains(ring.A.Service<SkippedRows>().Report.Rows!, row => row.Table == "document");
         await ring.SqlAsync(c => c.Execute("DELETE FROM document WHERE collection = @_name", new { _name }));
         ring.A.Service<SkippedRows>().Found(nameof(DocumentStore), []);
         await ring.ClocksAgreeAsync();
+    }
+
+    [Theory]
+    [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
+    public async Task A_revision_with_an_id_ahead_of_the_clock_hides_no_later_change(string engine)
+    {
+        var stage = StageOn.Of(engine, ring, mysql);
+        using var http = stage.A.Client(await CreateAsync(stage));
+        var stray = Guid.CreateVersion7(DateTimeOffset.UtcNow.AddMinutes(30));
+        await stage.SqlAsync(c => c.Execute($"INSERT INTO document VALUES (0x{stray:N}, 4711, '{_name}', 'key', 0x{stray:N}, '{{}}')"));
+        await JsonAsync(PutAsync(http, "key", """{"a":1}"""));
+        Assert.Equal("key", await KeysAsync(http, "field=a&value=1"));
+        await JsonAsync(http.DeleteAsync(Documents));
+        await JsonAsync(PutAsync(http, "next", "{}"), 201);
+        Assert.Equal("next", await KeysAsync(http, ""));
+        await stage.SqlAsync(c => c.Execute("DELETE FROM document WHERE collection = @_name", new { _name }));
     }
 
     [Fact]

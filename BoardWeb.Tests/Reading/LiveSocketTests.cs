@@ -40,7 +40,7 @@ public sealed class LiveSocketTests(MariaDbStage ring)
         using ClientWebSocket leaving = new(),
             staying = new();
         await ConnectAsync(leaving, $"/t/{drawing.Topic}/drawing/live");
-        var open = ring.A.Service<DrawingWatch>().Watched.Single(d => d.Topic == drawing.Topic);
+        var open = ring.A.Service<OpenDrawings>().Watched.Single(d => d.Topic == drawing.Topic);
         await leaving.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, null, deadline.Token);
         await Wait.UntilAsync(() => Task.FromResult(open.Pages == 0), "the page is not counted any more");
 

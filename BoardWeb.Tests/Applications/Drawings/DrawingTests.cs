@@ -10,7 +10,7 @@ using Connect.BoardWeb.Features.Drawings;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Tests.Api;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 using Xunit;
 using static Connect.BoardWeb.Tests.Applications.Drawings.TestDrawing;
@@ -167,6 +167,7 @@ public sealed class DrawingTests(MariaDbStage ring, MySqlStage mysql)
         await board.InsertAsync(now.AddYears(1), Guid.Empty, Line().ToJson());
         var empty = await board.HashAsync(invalid.Length);
         await board.InsertAsync(now.AddHours(-1), Guid.Empty, Line().ToJson());
+        await board.ResetAsync();
         Assert.NotEqual(empty, await board.HashAsync(invalid.Length + 1));
         await Wait.UntilAsync(
             () =>
@@ -204,6 +205,7 @@ public sealed class DrawingTests(MariaDbStage ring, MySqlStage mysql)
         var author = (Guid)(await canvas.GetAsync(canvas.Member, "/pixel"))["pixel"]!["authorId"]!;
         var position = (string)(await canvas.GetAsync(canvas.Member, "/state"))["position"]!;
         await canvas.InsertAsync(DateTimeOffset.UtcNow.AddMinutes(-5), author, new DrawingEdit(EditOp.Pixel, Points: [0, 0, 3]).ToJson());
+        await canvas.ResetAsync();
         await canvas.HashAsync(edits: 2);
         Assert.True((bool)(await canvas.GetAsync(canvas.Member, "/pixel"))["pixel"]!["dropped"]!);
         Assert.Equal(author, (Guid)(await canvas.GetAsync(canvas.Admin, $"/changes?after={position}"))["dropped"]![0]!);
@@ -267,10 +269,10 @@ public sealed class DrawingTests(MariaDbStage ring, MySqlStage mysql)
     public async Task Nothing_is_drawn_before_all_nodes_have_the_table()
     {
         using var board = await WhiteboardAsync(ring);
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: BoardSchema.DrawingStep - 1);
+        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: CoreTables.DrawingEdit.Step - 1);
         await node.ReadyAsync();
         using var http = node.Client(ring.Token, retries: false);
-        Assert.NotNull(node.Service<WriteBatcher>().WhyNotWritable(BoardSchema.DrawingStep));
+        Assert.NotNull(node.Service<WriteBatcher>().WhyNotWritable(CoreTables.DrawingEdit.Step));
         await ApiContractTests.AssertProblemAsync(await board.EditAsync(http, Line()), 503);
         var topic = new
         {

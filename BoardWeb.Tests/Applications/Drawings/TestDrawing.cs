@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.ServerSentEvents;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Features.Drawings;
@@ -67,6 +68,19 @@ internal sealed record TestDrawing(StageOn Stage, Guid Topic, HttpClient Admin, 
                 }
             )
         );
+
+    /// <summary>Tells the drawings of both boards what the feed tells them after a repair.</summary>
+    public Task ResetAsync() => Task.WhenAll(new[] { Stage.A, Stage.B }.Select(node => node.Service<OpenDrawings>().ResetAsync(default)));
+
+    /// <summary>The events of a guest's page on the member's board, without pings.</summary>
+    public async IAsyncEnumerator<SseItem<string>> Listen()
+    {
+        using var guest = Stage.B.Client();
+        using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(90));
+        await using var stream = await guest.GetStreamAsync($"/t/{Topic}/drawing/live", limit.Token);
+        await foreach (var each in SseParser.Create(stream).EnumerateAsync(limit.Token).Where(each => each.EventType != "ping"))
+            yield return each;
+    }
 
     /// <summary>Waits until both boards have this many edits, and returns their hash.</summary>
     public async Task<string> HashAsync(int edits)

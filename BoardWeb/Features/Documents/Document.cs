@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Documents;
 
@@ -59,13 +60,5 @@ public sealed record DocumentPage(IReadOnlyList<Document> Items, string? Next);
 
 /// <param name="Key">Empty to clear the collection.</param>
 /// <param name="Body">Null to delete.</param>
-public sealed record NewDocument(Guid Id, string Collection, string Key, Guid Author, string? Body) : NewRow(Id)
-{
-    private static readonly (string, string[]) TheShape = (BoardSchema.Document, ["collection", "doc_key", "author_id", "body"]);
-
-    public override (string, string[]) Shape => TheShape;
-
-    public override object?[] Values => [Collection, Key, Uuid7.ToBytes(Author), Body];
-
-    public override int Size => 1000 + (3 * (Body?.Length ?? 0));
-}
+public sealed record NewDocument(Guid Id, string Collection, string Key, Guid Author, string? Body)
+    : NewRow(Id, CoreTables.Document, [Collection, Key, Author, Body]);

@@ -17,9 +17,6 @@ public static class DocumentRules
     /// <summary>In characters.</summary>
     public const int MaxKey = 200;
 
-    /// <summary>The longest name of a collection in the table. Names with a colon belong to the board.</summary>
-    public const int MaxStoredName = 80;
-
     /// <summary>Documents are stored without spaces and with as few escapes as possible, so that a query can search for a value as
     /// text.</summary>
     public static JsonSerializerOptions Json { get; } =

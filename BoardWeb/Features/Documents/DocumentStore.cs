@@ -2,9 +2,11 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Text.Json;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Connect.Node.Ring;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Features.Documents;
@@ -23,7 +25,7 @@ public sealed record DocumentChange(string Collection, string Key, Guid Author, 
 /// <summary>Stores JSON documents on the ring (docs/data-service.md). Each change is a row, and the latest row of a key counts. A change
 /// returns when all nodes that are alive have it. Callers check permissions and keys. All methods throw
 /// <see cref="DatabaseUnavailableException"/> if the server does not answer in time.</summary>
-public sealed class DocumentStore(BoardDatabase database, WriteBatcher writes, Uuid7 ids, SkippedRows skipped)
+public sealed class DocumentStore(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, Uuid7 ids, SkippedRows skipped)
 {
     /// <summary>The maximum number of documents in a page: 6.4 MB.</summary>
     public const int MaxPage = 200;
@@ -44,15 +46,8 @@ public sealed class DocumentStore(BoardDatabase database, WriteBatcher writes, U
     private readonly ConcurrentDictionary<Guid, SkippedRow> _invalid = new();
 
     /// <summary>The current revision; null if there is none.</summary>
-    public async Task<Document?> FindAsync(string collection, string key, CancellationToken cancel)
-    {
-        const string Sql = $"""
-            ({Columns} WHERE {OfCollection} AND doc_key = @key ORDER BY id DESC LIMIT 1)
-            UNION ALL ({Columns} WHERE {OfCollection} AND doc_key = '' ORDER BY id DESC LIMIT 1)
-            """;
-        var latest = (await ReadAsync(c => Query(c, Sql, collection, new { key }), [], cancel)).MaxBy(d => d.Revision);
-        return latest is { Key.Length: > 0, Body: not null } ? latest : null;
-    }
+    public async Task<Document?> FindAsync(string collection, string key, CancellationToken cancel) =>
+        IfExists(await LatestAsync(collection, key, cancel));
 
     public Task<DocumentPage> ListAsync(string collection, DocumentQuery query, CancellationToken cancel) =>
         ReadAsync(c => List(c, collection, query), new([], null), cancel);
@@ -80,8 +75,9 @@ public sealed class DocumentStore(BoardDatabase database, WriteBatcher writes, U
             change.Key,
             async () =>
             {
-                var before = await FindAsync(change.Collection, change.Key, cancel);
-                return (change.If(before) ? await SaveAsync(change, before) : null, before);
+                var latest = await LatestAsync(change.Collection, change.Key, cancel);
+                var before = IfExists(latest);
+                return (change.If(before) ? await SaveAsync(change, before, latest?.Revision) : null, before);
             },
             cancel
         );
@@ -95,18 +91,36 @@ public sealed class DocumentStore(BoardDatabase database, WriteBatcher writes, U
         CancellationToken cancel
     )
     {
-        foreach (var (_, newest) in (await ReadAsync(c => Watermarks.Newest(c, BoardSchema.Document), Watermarks.None, cancel)).Origins)
-            ids.Observe(newest);
-        return await SaveAsync(new(collection, "", author, null) { With = (next, _) => with?.Invoke(next) ?? [] }, null);
+        // The further rows can be for other collections, so they must follow all documents that this node has.
+        const string Sql = $"SELECT (SELECT MAX(id) FROM document WHERE id < @soon), MAX(id) FROM document WHERE {OfCollection}";
+        var parameters = Parameters(collection, new { soon = Ids.Bytes(Uuid7.LowestAt(DateTimeOffset.UtcNow + Uuid7.MaxDrift)) });
+        var (ofAll, latest) = await ReadAsync(c => c.QuerySingle<(byte[]?, byte[]?)>(Sql, parameters), default, cancel);
+        ids.Observe(Ids.OrNull(ofAll) ?? Guid.Empty);
+        return await SaveAsync(
+            new(collection, "", author, null) { With = (next, _) => with?.Invoke(next) ?? [] },
+            null,
+            Ids.OrNull(latest)
+        );
     }
 
-    private Task<WriteResult> SaveAsync(DocumentChange change, Document? before)
+    private static Document? IfExists(Document? latest) => latest is { Key.Length: > 0, Body: not null } ? latest : null;
+
+    private async Task<Document?> LatestAsync(string collection, string key, CancellationToken cancel)
     {
-        if (writes.WhyNotWritable(BoardSchema.DocumentStep) is { } why)
-            throw new NodeBusyException(why);
+        const string Sql = $"""
+            ({Columns} WHERE {OfCollection} AND doc_key = @key ORDER BY id DESC LIMIT 1)
+            UNION ALL ({Columns} WHERE {OfCollection} AND doc_key = '' ORDER BY id DESC LIMIT 1)
+            """;
+        return (await ReadAsync(c => Query(c, Sql, collection, new { key }), [], cancel)).MaxBy(d => d.Revision);
+    }
+
+    /// <param name="latest">The revision that the new one must follow, even if its id is far ahead of the clock.</param>
+    private Task<WriteResult> SaveAsync(DocumentChange change, Document? before, Guid? latest)
+    {
+        Guid Later(Guid id) => latest >= id ? Guid.CreateVersion7(Uuid7.TimeOf(latest.Value).AddMilliseconds(1)) : id;
         var body = change.Body is null ? null : JsonSerializer.Serialize(change.Body, DocumentRules.Json);
         return writes.WriteAsync(
-            new(next => [new NewDocument(next(), change.Collection, change.Key, change.Author, body), .. change.With(next, before)])
+            new(next => [new NewDocument(Later(next()), change.Collection, change.Key, change.Author, body), .. change.With(next, before)])
             {
                 Everywhere = true,
             }
@@ -115,7 +129,7 @@ public sealed class DocumentStore(BoardDatabase database, WriteBatcher writes, U
 
     /// <param name="empty">The result during an upgrade, while the server lacks the table.</param>
     private Task<TResult> ReadAsync<TResult>(Func<DbConnection, TResult> query, TResult empty, CancellationToken cancel) =>
-        database.ReadAsync(c => database.HasTable(c, BoardSchema.Document) ? query(c) : empty, cancel);
+        feed.Has(CoreTables.Document) ? database.ReadAsync(query, cancel) : Task.FromResult(empty);
 
     private DocumentPage List(DbConnection connection, string collection, DocumentQuery query)
     {
@@ -179,8 +193,7 @@ public sealed class DocumentStore(BoardDatabase database, WriteBatcher writes, U
             .Select(row => new Document(row.Key, Ids.Of(row.Id), Ids.Of(row.Author), BodyOf(Ids.Of(row.Id), row.Body)))
             .ToList();
         // New ids must be higher than all ids that this node has read. Otherwise an older revision would win.
-        if (found.Count > 0)
-            ids.Observe(found.Max(d => d.Revision));
+        found.ForEach(d => ids.Observe(d.Revision));
         return found;
     }
 
@@ -190,7 +203,7 @@ public sealed class DocumentStore(BoardDatabase database, WriteBatcher writes, U
         var body = text is null ? null : DocumentRules.Parse(text)?.Body;
         if (text is not null && body is null && _invalid.Count < SkippedRows.MaxNamed)
         {
-            _invalid[revision] = SkippedRows.Name(BoardSchema.Document, revision, "it is not a valid JSON object");
+            _invalid[revision] = SkippedRows.Name(CoreTables.Document.Name, revision, "it is not a valid JSON object");
             skipped.Found(nameof(DocumentStore), [.. _invalid.Values]);
         }
         return body;

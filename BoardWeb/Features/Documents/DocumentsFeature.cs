@@ -6,7 +6,6 @@ internal sealed class DocumentsFeature : Feature
     public override void AddServices(IServiceCollection services)
     {
         services.AddSingleton<DocumentStore>().AddSingleton<Collections>().AddSingleton<CollectionTokens>();
-        services.AddSingleton<DocumentWatch>().AddHostedService(p => p.GetRequiredService<DocumentWatch>());
         services.AddSingleton<ContributionRules>();
     }
 

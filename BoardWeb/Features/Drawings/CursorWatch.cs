@@ -6,7 +6,7 @@ using Connect.Node.Presence;
 namespace Connect.BoardWeb.Features.Drawings;
 
 /// <summary>Shows the cursors of all nodes on the open whiteboards of this node. It does nothing while none is open.</summary>
-public sealed class CursorWatch(DrawingWatch drawings, IRingDaemonClient daemon, TimeProvider time, ILogger<CursorWatch> log)
+public sealed class CursorWatch(OpenDrawings drawings, IRingDaemonClient daemon, TimeProvider time, ILogger<CursorWatch> log)
     : BackgroundService
 {
     /// <summary>The time between two updates. 200 ms.</summary>
@@ -19,7 +19,7 @@ public sealed class CursorWatch(DrawingWatch drawings, IRingDaemonClient daemon,
     private const int MaxShown = 60;
 
     private readonly ConcurrentDictionary<(Guid Topic, Guid Account), (Cursor Cursor, long At)> _own = new();
-    private readonly SemaphoreSlim _wake = new(0, 1);
+    private readonly WakeSignal _wake = new();
     private Dictionary<Guid, Cursor[]> _sent = [];
 
     public void Move(Cursor cursor)
@@ -33,27 +33,14 @@ public sealed class CursorWatch(DrawingWatch drawings, IRingDaemonClient daemon,
     /// <summary>Must be called before a page subscribes to a whiteboard.</summary>
     public void Wake() => _wake.Wake();
 
-    public override void Dispose()
-    {
-        _wake.Dispose();
-        base.Dispose();
-    }
-
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        try
+        while (true)
         {
-            while (true)
-            {
-                if (_own.IsEmpty && !Whiteboards.Any())
-                    await _wake.WaitAsync(stoppingToken);
-                await UpdateAsync(stoppingToken);
-                await Task.Delay(Interval, stoppingToken);
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
+            if (_own.IsEmpty && !Whiteboards.Any())
+                await _wake.WaitAsync().WaitAsync(stoppingToken);
+            await UpdateAsync(stoppingToken);
+            await Task.Delay(Interval, stoppingToken);
         }
     }
 

@@ -36,7 +36,7 @@ public abstract class Drawing(DrawingFormat format)
     /// <summary>The number of rows, with those that are not valid.</summary>
     public int Count => _ids.Count;
 
-    public DrawingPosition Position => new(Watermarks.Of(_origins.Select(o => KeyValuePair.Create(o.Key, _ids[o.Value[^1]]))), Count);
+    public DrawingPosition Position => PositionUpTo(Guid.AllBitsSet);
 
     /// <summary>The approximate memory that it needs, in bytes.</summary>
     public abstract long Bytes { get; }
@@ -47,18 +47,28 @@ public abstract class Drawing(DrawingFormat format)
     public static Drawing Of(DrawingFormat format) => format.IsCanvas ? new PixelCanvas(format) : new Whiteboard(format);
 
     /// <param name="edit">Null if the row is not valid. It then only counts for the position.</param>
-    /// <returns>False if it was added before.</returns>
-    public bool Add(long origin, Guid id, Guid author, DrawingEdit? edit)
+    /// <returns>Its number if it was added before, else null.</returns>
+    public int? Add(long origin, Guid id, Guid author, DrawingEdit? edit)
     {
         if (!_origins.TryGetValue(origin, out var numbers))
             _origins[origin] = numbers = [];
         var before = CountUpTo(numbers, id);
         if (before > 0 && _ids[numbers[before - 1]] == id)
-            return false;
+            return numbers[before - 1];
         numbers.Insert(before, Count);
         _ids.Add(id);
         Apply(Count - 1, author, edit);
-        return true;
+        return null;
+    }
+
+    /// <summary>The position of the edits with at most this id.</summary>
+    public DrawingPosition PositionUpTo(Guid last)
+    {
+        var position = DrawingPosition.Start;
+        foreach (var (origin, numbers) in _origins)
+            if (CountUpTo(numbers, last) is > 0 and var count)
+                position = new(position.Marks.With(origin, _ids[numbers[count - 1]]), position.Count + count);
+        return position;
     }
 
     /// <summary>What a client at a position lacks. If older edits have arrived since, that is everything.</summary>
@@ -98,5 +108,5 @@ public abstract class Drawing(DrawingFormat format)
     protected abstract void Apply(int number, Guid author, DrawingEdit? edit);
 
     /// <summary>Adds the effects of these edits to <paramref name="changes"/>.</summary>
-    protected abstract DrawingChanges Describe(IEnumerable<int> numbers, DrawingChanges changes);
+    internal abstract DrawingChanges Describe(IEnumerable<int> numbers, DrawingChanges changes);
 }

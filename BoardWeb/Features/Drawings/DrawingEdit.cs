@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Connect.Node.Files;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
@@ -53,7 +54,7 @@ public sealed record DrawingEdit(
     public const int MaxPenPoints = 600;
 
     /// <summary>The longest JSON of a valid edit has fewer characters.</summary>
-    public const int MaxLength = 16_000;
+    public const int MaxLength = CoreTables.MaxDrawingEdit;
 
     public const int MaxTextLength = 500;
 

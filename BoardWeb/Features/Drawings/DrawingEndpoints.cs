@@ -126,7 +126,9 @@ internal static class DrawingEndpoints
     {
         if (PositionOf(after) is not { } from)
             return NoPosition();
-        return await drawings.FindAsync(id, user, cancel) is { } drawing ? Results.Ok(drawing.Read(d => d.Since(from))) : NoDrawing();
+        return await drawings.FindAsync(id, user, cancel) is { } drawing
+            ? Results.Ok(drawing.Read(d => d.Since(from, drawing.Position)))
+            : NoDrawing();
     }
 
     private static async Task<IResult> PictureAsync(Guid id, HttpContext context, VisibleDrawings drawings, DrawingPictures pictures)
@@ -245,7 +247,7 @@ internal static class DrawingEndpoints
         var isPublic = await drawings.IsPublicAsync(topic, context.RequestAborted);
         var compresses =
             file.Gzip is not null && context.Request.GetTypedHeaders().AcceptEncoding.Any(e => e.Value == "gzip" && e.Quality != 0);
-        headers.CacheControl = isPublic ? $"public, max-age={DrawingPictures.MaxAge.TotalSeconds}" : "private, no-cache";
+        headers.CacheControl = isPublic ? "public, max-age=1" : "private, no-cache";
         headers.Vary = HeaderNames.AcceptEncoding;
         headers[PositionHeader] = file.Position.ToString();
         if (compresses)

@@ -2,9 +2,10 @@ using System.IO.Compression;
 using System.Net.Mime;
 using System.Security.Cryptography;
 using System.Text;
-using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Files;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
@@ -19,14 +20,8 @@ public sealed record DrawingFile(string Type, byte[] Bytes, byte[]? Gzip, Drawin
 }
 
 /// <summary>Makes the snapshots and pictures of drawings. All readers share them.</summary>
-public sealed class DrawingPictures(FileReader files, TimeProvider time)
+public sealed class DrawingPictures(FileReader files, ChangeFeed feed)
 {
-    /// <summary>While people draw, a file is used for this time. 1 s.</summary>
-    public static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
-
-    /// <summary>Otherwise it is used for this time, because a picture on a whiteboard can be deleted. 10 s.</summary>
-    private static readonly TimeSpan MaxUnchangedAge = TimeSpan.FromSeconds(10);
-
     /// <summary>The size of the pictures in one SVG file. Further ones are gray. 4 MiB.</summary>
     private const int MaxPictureBytes = 4 << 20;
 
@@ -34,24 +29,44 @@ public sealed class DrawingPictures(FileReader files, TimeProvider time)
 
     private const int MaxCachedBytes = 64 << 20;
 
-    private readonly BoundedCache<(long Drawing, string Kind), DrawingFile> _known = new(MaxCachedBytes, time);
-    private readonly SharedWork<(long Drawing, string Kind), DrawingFile> _making = new();
+    /// <remarks>The files of a canvas take long, so they follow only the regular steps of the feed.</remarks>
+    private readonly Cache<(Guid Topic, long Drawing, Kind Kind), DrawingFile> _known = new(MaxCachedBytes, feed.Versions, (key, _) =>
+        key.Kind == Kind.Svg
+            ? Math.Max(feed.Versions.Of(key.Topic, CoreTables.DrawingEdit), feed.Versions.Of(CoreTables.FileUse, CoreTables.Decision))
+            : Math.Min(feed.Versions.Of(key.Topic, CoreTables.DrawingEdit), feed.SteppedAt)
+    )
+    {
+        SizeOf = file => file.Bytes.Length + (file.Gzip?.Length ?? 0),
+    };
+
+    private enum Kind
+    {
+        Colors,
+        Heat,
+        Png,
+        Svg,
+    }
+
+    public void Forget(OpenDrawing drawing) =>
+        Array.ForEach(Enum.GetValues<Kind>(), k => _known.Remove((drawing.Topic, drawing.Number, k)));
 
     /// <inheritdoc cref="PixelCanvas.Colors"/>
     public async Task<DrawingFile> ColorsAsync(OpenDrawing canvas, DateTimeOffset? at, CancellationToken cancel)
     {
-        DrawingFile Make() => Snapshot(canvas.ReadCanvas(c => (c.Colors(at), c.Position)));
-        return at is null ? await SharedAsync(canvas, "colors", () => Task.FromResult(Make()), cancel) : Make();
+        DrawingFile Make() => Snapshot(canvas.ReadCanvas(c => (c.Colors(at), canvas.Position)));
+        return at is null ? await SharedAsync(canvas, Kind.Colors, () => Task.FromResult(Make()), cancel) : Make();
     }
 
     /// <inheritdoc cref="PixelCanvas.Heat"/>
     public Task<DrawingFile> HeatAsync(OpenDrawing canvas, CancellationToken cancel) =>
-        SharedAsync(canvas, "heat", () => Task.FromResult(Snapshot(canvas.ReadCanvas(c => (c.Heat(), c.Position)))), cancel);
+        SharedAsync(canvas, Kind.Heat, () => Task.FromResult(Snapshot(canvas.ReadCanvas(c => (c.Heat(), canvas.Position)))), cancel);
 
     /// <summary>PNG for a canvas, SVG for a whiteboard.</summary>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public Task<DrawingFile> PictureAsync(OpenDrawing drawing, CancellationToken cancel) =>
-        SharedAsync(drawing, "picture", () => drawing.Format.IsCanvas ? Task.FromResult(Png(drawing)) : SvgAsync(drawing), cancel);
+        drawing.Format.IsCanvas
+            ? SharedAsync(drawing, Kind.Png, () => Task.FromResult(Png(drawing)), cancel)
+            : SharedAsync(drawing, Kind.Svg, () => SvgAsync(drawing), cancel);
 
     private static DrawingFile Snapshot((byte[] Bytes, DrawingPosition Position) of) =>
         new(MediaTypeNames.Application.Octet, of.Bytes, Gzip(of.Bytes), of.Position);
@@ -66,7 +81,7 @@ public sealed class DrawingPictures(FileReader files, TimeProvider time)
 
     private static DrawingFile Png(OpenDrawing canvas)
     {
-        var (packed, position) = canvas.ReadCanvas(c => (c.Colors(), c.Position));
+        var (packed, position) = canvas.ReadCanvas(c => (c.Colors(), canvas.Position));
         var (width, height) = (canvas.Format.Width, canvas.Format.Height);
         var colors = canvas.Format.Colors.Select(color => Convert.FromHexString(color.AsSpan(1))).ToList();
         var pixels = new byte[width * height * 3];
@@ -78,7 +93,7 @@ public sealed class DrawingPictures(FileReader files, TimeProvider time)
     /// <summary>Browsers load no further files for an SVG picture, so it contains its pictures.</summary>
     private async Task<DrawingFile> SvgAsync(OpenDrawing whiteboard)
     {
-        var (shapes, position) = whiteboard.Read(d => (((Whiteboard)d).Shapes(), d.Position));
+        var (shapes, position) = whiteboard.Read(d => (((Whiteboard)d).Shapes(), whiteboard.Position));
         var addresses = shapes
             .Where(shape => shape.Edit.Op == EditOp.Picture)
             .Select(shape => shape.Edit.Text!)
@@ -101,20 +116,6 @@ public sealed class DrawingPictures(FileReader files, TimeProvider time)
         return new(MediaTypeNames.Image.Svg, bytes, Gzip(bytes), position);
     }
 
-    private async Task<DrawingFile> SharedAsync(OpenDrawing drawing, string kind, Func<Task<DrawingFile>> make, CancellationToken cancel)
-    {
-        var key = (drawing.Number, kind);
-        if (_known.Find(key) is var (known, age) && age < (known.Position.Count == drawing.Read(d => d.Count) ? MaxUnchangedAge : MaxAge))
-            return known;
-        return await _making.RunAsync(
-            key,
-            async () =>
-            {
-                var file = await make();
-                _known.Put(key, file, size: file.Bytes.Length + (file.Gzip?.Length ?? 0));
-                return file;
-            },
-            cancel
-        );
-    }
+    private Task<DrawingFile> SharedAsync(OpenDrawing drawing, Kind kind, Func<Task<DrawingFile>> make, CancellationToken cancel) =>
+        _known.GetAsync((drawing.Topic, drawing.Number, kind), make, cancel).AsTask();
 }

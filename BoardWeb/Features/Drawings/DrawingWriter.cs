@@ -1,7 +1,5 @@
-using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Channels;
@@ -10,14 +8,14 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Database;
-using Connect.Node.Files;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
 /// <summary>Saves edits of whiteboards and canvases. It checks everything itself. People can draw where they can reply.</summary>
 public sealed class DrawingWriter(
     WriteBatcher writes,
-    DrawingWatch watch,
+    OpenDrawings drawings,
     TopicReader topics,
     ChannelReader channels,
     FileReader files,
@@ -42,7 +40,7 @@ public sealed class DrawingWriter(
             ?? TopicRules.ClosedReason(topic, await channels.FindToWriteAsync(topic.Channel, user, cancel), user)
             ?? (await members.IsHeldAsync(user, cancel) ? T["Drawing.NewMember"] : null);
         return closed is null
-            ? (await watch.OpenAsync(topic.Id, format, cancel), null)
+            ? (await drawings.OpenAsync(topic.Id, format, cancel, toWrite: true), null)
             : (null, new(StatusCodes.Status403Forbidden, closed));
     }
 
@@ -144,7 +142,7 @@ public sealed class DrawingWriter(
         if (!drawing.Read(d => HasRoom(d, edits)))
             return new(StatusCodes.Status409Conflict, T["Drawing.Full"]);
         // The picture of a whiteboard contains its pictures, so nobody may add a file that is not their own.
-        var pictures = edits.Where(edit => edit.Op == EditOp.Picture).Select(edit => FileAddress.Of(edit.Text)!.Id).ToHashSet();
+        var pictures = edits.Select(edit => edit.File).OfType<Guid>().ToHashSet();
         var found = pictures.Count == 0 ? [] : await files.FindAsync(pictures, cancel);
         if (found.Count(file => file is { IsPicture: true, IsHidden: false } && file.AuthorId == Identity.AccountOf(user)) < pictures.Count)
             return new(StatusCodes.Status422UnprocessableEntity, [("edits", T["Drawing.NotOwnPicture"])]);
@@ -164,28 +162,17 @@ public sealed class DrawingWriter(
     /// <summary>Returns when the drawing in memory has the edits.</summary>
     private async Task<WriteResult> SaveAsync(Guid author, Guid topic, IReadOnlyList<DrawingEdit> edits)
     {
-        if (writes.WhyNotWritable(BoardSchema.DrawingStep) is { } why)
-            throw new NodeBusyException(why);
         var bodies = edits.Select(edit => edit.ToJson()).ToList();
         var result = await writes.WriteAsync(
             new(next =>
                 [
-                    .. bodies.Select(body => new NewDrawingEdit(next(), topic, author, body)),
-                    .. edits
-                        .Where(e => e.Op == EditOp.Picture)
-                        .Select(e => new NewFileUse(next(), FileAddress.Of(e.Text)!.Id, topic, author)),
+                    .. bodies.Select(body => new NewRow(next(), CoreTables.DrawingEdit, [topic, author, body])),
+                    .. edits.Select(e => e.File).OfType<Guid>().Select(file => new NewFileUse(next(), file, topic, author)),
                     .. edits.Where(e => e.IsForModerators).Select(e => new NewDecision(next(), topic, Logged, e.Op!, author, "")),
                 ]
             )
         );
-        try
-        {
-            await watch.PolledAsync(CancellationToken.None);
-        }
-        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
-        {
-            // The edits are saved, and the next poll finds them.
-        }
+        await drawings.IncludeSavedAsync();
         return result;
     }
 }

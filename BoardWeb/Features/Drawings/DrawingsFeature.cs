@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Moderation;
@@ -11,7 +12,7 @@ internal sealed class DrawingsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)
     {
-        services.AddSingleton<DrawingWatch>().AddHostedService(p => p.GetRequiredService<DrawingWatch>());
+        services.AddProjection<OpenDrawings>();
         services.AddSingleton<CursorWatch>().AddHostedService(p => p.GetRequiredService<CursorWatch>());
         services.AddSingleton<DrawingWriter>().AddSingleton<DrawingPictures>().AddSingleton<LiveDrawings>().AddSingleton<VisibleDrawings>();
         services.AddSingleton<ITopicKind, DrawingTopics>().AddSingleton<IFileDisplay, VisibleDrawings>();

@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Live;
@@ -12,7 +13,7 @@ namespace Connect.BoardWeb.Features.Drawings;
 /// changes, and connect again. <c>cursors</c>: who is pointing where. <c>reload</c>: the reader cannot see the topic any more, or a
 /// repair has replaced edits.
 /// </summary>
-public sealed class LiveDrawings(DrawingWatch watch, LiveStreams streams, Sessions sessions, TopicDirectory directory, TimeProvider time)
+public sealed class LiveDrawings(FeedPace pace, LiveStreams streams, Sessions sessions, TopicDirectory directory, TimeProvider time)
 {
     /// <summary>A page that is further behind is disconnected, because its events stay in memory. It continues at its position.</summary>
     private const int MaxEventsBehind = 200;
@@ -49,7 +50,7 @@ public sealed class LiveDrawings(DrawingWatch watch, LiveStreams streams, Sessio
         try
         {
             turn.Dispose();
-            watch.Wake();
+            using var hurry = pace.Hurry();
             await using var connection = await EventConnection.OpenAsync(context);
             await connection.WriteAsync("retry: 1000\n\n"u8.ToArray(), end.Token);
             for (

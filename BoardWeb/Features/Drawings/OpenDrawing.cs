@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data;
 using Connect.Node.Database;
 using Connect.Node.Ring;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
@@ -18,6 +19,9 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
     /// ignored.</summary>
     private const double MaxFullness = 2;
 
+    /// <summary>How far ids are ahead of this node's clock in normal operation. 2 s.</summary>
+    private static readonly TimeSpan UsualLead = TimeSpan.FromSeconds(2);
+
     private readonly Lock _gate = new();
     private readonly Drawing _drawing = Drawing.Of(format);
     private readonly List<SkippedRow> _skipped = [];
@@ -28,7 +32,10 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
     private DrawingPosition _sent = DrawingPosition.Start;
     private long _sentAt,
         _usedAt = time.GetTimestamp();
-    private int _pages;
+    private int _pages,
+        _sentEdits;
+    private Task _loading = Task.CompletedTask;
+    private bool _isOutdated = true;
     private long _checksum;
 
     public Guid Topic => topic;
@@ -47,13 +54,32 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
     /// <summary>The first rows that are not valid.</summary>
     public IReadOnlyCollection<SkippedRow> Skipped => Read(_ => _skipped.ToArray());
 
-    /// <summary>The sum of the hash codes of its rows, and the latest of them.</summary>
-    public (long Checksum, Watermarks Marks) Content => Read(drawing => (_checksum, drawing.Position.Marks));
+    /// <summary>The number of its rows, and the sum of their hash codes.</summary>
+    public (int Count, long Checksum) Content => Read(drawing => (drawing.Count, _checksum));
+
+    /// <summary>The position for clients. An id ahead of the clock would hide the next edits of its origin, so it is left out.</summary>
+    public DrawingPosition Position => Read(drawing => drawing.PositionUpTo(Uuid7.LowestAt(time.GetUtcNow() + UsualLead)));
+
+    /// <summary>It is closed, and gets no further edits.</summary>
+    public bool IsReplaced => Volatile.Read(ref _last).IsLast;
 
     /// <summary>Differs each time that a drawing is opened.</summary>
     public long Number { get; } = Random.Shared.NextInt64();
 
     public void Touch() => Volatile.Write(ref _usedAt, time.GetTimestamp());
+
+    public void Outdate() => Read(_ => _isOutdated = true);
+
+    /// <summary>The running or last load. A new one begins at first, after <see cref="Outdate"/>, and after a failure.</summary>
+    public Task LoadedAsync(Func<OpenDrawing, Task> load)
+    {
+        lock (_gate)
+        {
+            if (_loading.IsCompleted && (_isOutdated || !_loading.IsCompletedSuccessfully))
+                (_isOutdated, _loading) = (false, Task.Run(() => load(this)));
+            return _loading;
+        }
+    }
 
     /// <param name="read">Must not keep the drawing, because it changes afterwards.</param>
     public TResult Read<TResult>(Func<Drawing, TResult> read)
@@ -66,9 +92,9 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
     /// <exception cref="InvalidCastException">It is a whiteboard.</exception>
     public TResult ReadCanvas<TResult>(Func<PixelCanvas, TResult> read) => Read(drawing => read((PixelCanvas)drawing));
 
-    /// <param name="known">Gets the rows whose ids were added before.</param>
+    /// <param name="known">Gets the rows whose ids were added before, with their numbers.</param>
     /// <returns>False if it has no room for more.</returns>
-    public bool Add(IEnumerable<EditRow> rows, Action<EditRow>? known = null)
+    public bool Add(IEnumerable<EditRow> rows, Action<EditRow, int>? known = null)
     {
         var parsed = rows.Select(row => (row, DrawingEdit.Parse(row.Body, format))).ToList();
         lock (_gate)
@@ -77,14 +103,14 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
                 return false;
             foreach (var (row, edit) in parsed)
             {
-                if (!_drawing.Add(row.Origin, row.Id, row.Author, edit))
+                if (_drawing.Add(row.Origin, row.Id, row.Author, edit) is { } number)
                 {
-                    known?.Invoke(row);
+                    known?.Invoke(row, number);
                     continue;
                 }
                 _checksum += row.GetHashCode();
                 if (edit is null && _skipped.Count < SkippedRows.MaxNamed)
-                    _skipped.Add(SkippedRows.Name(BoardSchema.DrawingEdit, row.Id, "it is not a valid edit of its drawing"));
+                    _skipped.Add(SkippedRows.Name(CoreTables.DrawingEdit.Name, row.Id, "it is not a valid edit of its drawing"));
             }
             return true;
         }
@@ -95,18 +121,19 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
     {
         lock (_gate)
         {
-            var silence = time.GetElapsedTime(_sentAt);
-            if (_pages == 0 || silence < PausePerPage * _pages || (_drawing.Count == _sent.Count && silence < PingEvery))
+            var (silence, count) = (time.GetElapsedTime(_sentAt), _drawing.Count - _sentEdits);
+            if (_pages == 0 || silence < PausePerPage * _pages || (count == 0 && silence < PingEvery))
                 return;
-            Send(_drawing.Count == _sent.Count ? DrawingEvent.Ping() : DrawingEvent.Of(_drawing.Since(_sent)));
-            (_sent, _sentAt) = (_drawing.Position, time.GetTimestamp());
+            var (added, position) = (Enumerable.Range(_sentEdits, count), count == 0 ? _sent : Position);
+            Send(count == 0 ? DrawingEvent.Ping() : DrawingEvent.Of(_drawing.Describe(added, new($"{_sent}", $"{position}"))));
+            (_sent, _sentEdits, _sentAt) = (position, _drawing.Count, time.GetTimestamp());
         }
     }
 
     public void Send(DrawingEvent next)
     {
         lock (_gate)
-            _last = _last.Append(next);
+            _last = IsReplaced ? _last : _last.Append(next);
     }
 
     /// <summary>Adds an open page. Call <see cref="Unsubscribe"/> when it is closed.</summary>
@@ -116,8 +143,8 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
         lock (_gate)
         {
             if (_pages == 0)
-                (_sent, _sentAt) = (_drawing.Position, time.GetTimestamp());
-            var missed = DrawingEvent.Of(_drawing.Since(from, claimed: _sent));
+                (_sent, _sentEdits, _sentAt) = (Position, _drawing.Count, time.GetTimestamp());
+            var missed = IsReplaced ? _last : DrawingEvent.Of(_drawing.Since(from, claimed: _sent));
             _pages++;
             return (missed, _last);
         }

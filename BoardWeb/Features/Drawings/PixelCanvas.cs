@@ -106,7 +106,7 @@ public sealed class PixelCanvas(DrawingFormat format) : Drawing(format)
         }
     }
 
-    protected override DrawingChanges Describe(IEnumerable<int> numbers, DrawingChanges changes)
+    internal override DrawingChanges Describe(IEnumerable<int> numbers, DrawingChanges changes)
     {
         var (pixels, dropped) = (new HashSet<int>(), new HashSet<Guid>());
         foreach (var number in numbers)

@@ -7,13 +7,13 @@ using Connect.BoardWeb.Publishing.Files;
 namespace Connect.BoardWeb.Features.Drawings;
 
 /// <summary>Finds drawings for readers. A drawing has the readers of its topic.</summary>
-public sealed class VisibleDrawings(TopicReader topics, TopicDirectory directory, DrawingWatch watch) : IFileDisplay
+public sealed class VisibleDrawings(TopicReader topics, TopicDirectory directory, OpenDrawings drawings) : IFileDisplay
 {
     /// <summary>Null if the topic has no drawing, or if the user cannot see it.</summary>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<OpenDrawing?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel) =>
         await topics.FindToWriteAsync(id, user, cancel) is { } topic && DrawingFormat.Of(topic) is { } format
-            ? await watch.OpenAsync(topic.Id, format, cancel)
+            ? await drawings.OpenAsync(topic.Id, format, cancel)
             : null;
 
     /// <summary>True if guests can see the topic.</summary>
@@ -24,7 +24,7 @@ public sealed class VisibleDrawings(TopicReader topics, TopicDirectory directory
     public async Task<bool> ShowsAsync(StoredFile file, IReadOnlyList<Guid> places, ClaimsPrincipal user, CancellationToken cancel)
     {
         foreach (var topic in file.IsPicture && places.Count > 0 ? await topics.FindAsync(places, user, cancel) : [])
-            if (DrawingFormat.Of(topic) is { IsCanvas: false } format && (await watch.OpenAsync(topic.Id, format, cancel)).Read(Shows))
+            if (DrawingFormat.Of(topic) is { IsCanvas: false } format && (await drawings.OpenAsync(topic.Id, format, cancel)).Read(Shows))
                 return true;
         return false;
 

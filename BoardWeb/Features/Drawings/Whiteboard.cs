@@ -61,7 +61,7 @@ public sealed class Whiteboard(DrawingFormat format) : Drawing(format)
         _bytes += EditBytes + (sizeof(int) * (edit?.Points?.Length ?? 0)) + (sizeof(char) * (edit?.Text?.Length ?? 0));
     }
 
-    protected override DrawingChanges Describe(IEnumerable<int> numbers, DrawingChanges changes) =>
+    internal override DrawingChanges Describe(IEnumerable<int> numbers, DrawingChanges changes) =>
         changes with
         {
             Edits = [.. numbers.Select(number => _edits[number]).OfType<SavedEdit>()],

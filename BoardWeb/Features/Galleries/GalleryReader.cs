@@ -1,37 +1,37 @@
-using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Publishing.Files;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Galleries;
 
 /// <summary>Reads the pictures of galleries. Everybody who can see a gallery can see all of them, except those whose files were
 /// deleted.</summary>
-public sealed class GalleryReader(DocumentStore store, DocumentWatch watch, FileReader files, KnownFiles known, TimeProvider time)
+public sealed class GalleryReader(DocumentStore store, ChangeFeed feed, FileReader files, KnownFiles known)
 {
+    /// <summary>Readers have all changes that arrived at least this long ago. So a writer that waits for this time knows that no node still
+    /// shows the old picture. 500 ms.</summary>
+    public static readonly TimeSpan Lease = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The maximum number of keys in memory.</summary>
     private const int MaxKnown = 20_000;
 
-    /// <summary>How long a key is remembered. Imported and repaired rows are not noticed otherwise. Ten minutes.</summary>
-    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
-
-    private readonly BoundedCache<(Guid Gallery, string Key), PictureEntry> _entries = new(MaxKnown, time);
+    /// <remarks>Clearing a gallery names no key, but comes with a decision.</remarks>
+    private readonly Cache<(Guid Gallery, string Key), PictureEntry?> _entries = new(MaxKnown, feed.Versions, (of, _) =>
+        Math.Max(feed.Versions.Of(of.Key, CoreTables.Document), feed.Versions.Of(of.Gallery, CoreTables.Decision))
+    )
+    {
+        SizeOf = entry => entry is null ? long.MaxValue : 1, // the writer of a new key does not wait
+    };
 
     /// <summary>The picture with this key; null if there is none. While there is a cache, only the first call needs queries.</summary>
     public async Task<Picture?> FindAsync(ChannelView gallery, string key, CancellationToken cancel)
     {
         if (DocumentRules.KeyFault(key) is not null)
             return null;
-        var collection = PictureEntry.CollectionOf(gallery);
-        // The version is read first. So a change during the query makes the result outdated, never the other way round.
-        var version = watch.VersionOf(collection, key);
-        var entry = version is not null && _entries.Find((gallery.Id, key), version.Value) is var (kept, age) && age < MaxAge ? kept : null;
-        if (entry is null && await store.FindAsync(collection, key, cancel) is { } document)
-        {
-            entry = (await EntriesAsync([document], cancel)).Select(found => found.Entry).FirstOrDefault();
-            if (entry is not null && version is not null)
-                _entries.Put((gallery.Id, key), entry, version.Value);
-        }
+        await feed.RecentAsync(Lease, cancel);
+        var entry = await _entries.GetAsync((gallery.Id, key), () => ReadAsync(gallery, key), cancel);
         return entry is not null && await known.FindAsync(entry.File, cancel) is { IsHidden: false, IsPicture: true } file
             ? new(gallery, key, entry, file)
             : null;
@@ -54,6 +54,11 @@ public sealed class GalleryReader(DocumentStore store, DocumentWatch watch, File
             select new Picture(gallery, e.Key, e.Entry, found[e.Entry.File]);
         return ([.. pictures], page.Next);
     }
+
+    private async Task<PictureEntry?> ReadAsync(ChannelView gallery, string key) =>
+        await store.FindAsync(PictureEntry.CollectionOf(gallery), key, CancellationToken.None) is { } document
+            ? (await EntriesAsync([document], CancellationToken.None)).FirstOrDefault().Entry
+            : null;
 
     /// <summary>Exports contain neither thumbnails nor originals, so an imported gallery does without them.</summary>
     private async Task<List<(string Key, PictureEntry Entry)>> EntriesAsync(IReadOnlyList<Document> documents, CancellationToken cancel)

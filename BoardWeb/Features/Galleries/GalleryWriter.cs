@@ -122,7 +122,7 @@ public sealed class GalleryWriter(
                 next => [new NewDecision(next(), gallery.Id, Cleared, "", by, "")],
                 CancellationToken.None
             );
-        await Task.Delay(DocumentWatch.Lease, time, CancellationToken.None);
+        await Task.Delay(GalleryReader.Lease, time, CancellationToken.None);
     }
 
     private static Refusal Taken => new(StatusCodes.Status409Conflict, [("key", T["Gallery.KeyTaken"])]);
@@ -148,7 +148,7 @@ public sealed class GalleryWriter(
         };
         var (result, before) = await store.WriteAsync(change, cancel);
         if (result is not null && before is not null)
-            await Task.Delay(DocumentWatch.Lease, time, CancellationToken.None); // boards may remember the old picture
+            await Task.Delay(GalleryReader.Lease, time, CancellationToken.None); // boards may remember the old picture
         return result;
     }
 }

@@ -38,9 +38,6 @@ public sealed partial record Ride(
     IReadOnlyDictionary<Guid, int> Requests
 )
 {
-    /// <summary>The collection of a channel's rides has this prefix, and the channel's id.</summary>
-    public const string Prefix = "rides:";
-
     /// <summary>The beginning of an id.</summary>
     public const string TimeFormat = "yyyyMMddHHmm";
 
@@ -49,7 +46,7 @@ public sealed partial record Ride(
 
     public int FreeSeats => Math.Max(0, Offer.Seats - Passengers.Count);
 
-    public static string CollectionOf(Guid channel) => $"{Prefix}{channel:N}";
+    public static string CollectionOf(Guid channel) => $"rides:{channel:N}";
 
     /// <summary>The id of the ride that a key belongs to.</summary>
     public static string IdOf(string key) => key.Split(':')[0];

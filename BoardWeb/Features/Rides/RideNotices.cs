@@ -1,13 +1,13 @@
-using System.Collections.Concurrent;
 using System.Data.Common;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Reading.Notifications;
-using Connect.Node;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Features.Rides;
@@ -15,7 +15,7 @@ namespace Connect.BoardWeb.Features.Rides;
 /// <summary>Notifies people who have lost their seats, or whose rides were cancelled. Every node that notices it writes the notification,
 /// so it does not depend on one of them. Readers show only the first one.</summary>
 public sealed class RideNotices(
-    DocumentWatch watch,
+    ChangeFeed feed,
     RideReader rides,
     ChannelReader channels,
     BoardDatabase database,
@@ -33,124 +33,52 @@ public sealed class RideNotices(
 
     public static readonly NoticeKind Cancelled = SeatLost with { Name = "ride-off", Text = () => T["NotifiedRideCancelled"] };
 
-    /// <summary>How often all coming rides are checked, for rows that a repair brought and for changes while this board was down. Ten
-    /// minutes.</summary>
-    private static readonly TimeSpan SweepEvery = TimeSpan.FromMinutes(10);
+    /// <summary>The least time between two checks, because each reads all coming rides of the changed channels. 2 s.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(2);
-
-    /// <summary>The maximum number of changed rides that wait. Further ones are left to the next check of all rides.</summary>
-    private const int MaxChanged = 10_000;
-
-    private readonly ConcurrentDictionary<(Guid Channel, string Ride), long> _changed = new();
+    /// <summary>The notifications that a ride needs, also those that were written already. Each gets its id later.</summary>
+    public static IEnumerable<(Guid Request, Func<Guid, NewRow> Row)> Of(Guid channel, Ride ride) =>
+        from r in ride.Refused.Concat(ride.IsCancelled ? ride.Passengers : [])
+        let kind = ride.Refused.Contains(r) ? SeatLost : Cancelled
+        select (r.Id, new Func<Guid, NewRow>(id => new NewMention(id, r.Id, r.Id, channel, r.Account, ride.Driver, kind.Name, ride.Id)));
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        watch.Changed += OnChanged;
-        try
+        for (var checkedAt = 0L; ; await Task.Delay(Pause, time, stoppingToken))
         {
-            for (long? sweptAt = null; ; )
+            // A channel can arrive after its rides. It comes with a decision.
+            await feed.WaitAsync(checkedAt, [CoreTables.Document, CoreTables.Decision], Timeout.InfiniteTimeSpan, stoppingToken);
+            if (writes.WhyNotWritable(CoreTables.Document.Step) is not null)
+                continue;
+            try
             {
-                await time.NextTickAsync(Pace, stoppingToken);
-                if (writes.WhyNotWritable(BoardSchema.DocumentStep) is not null)
-                    continue;
-                try
-                {
-                    await CheckChangedAsync(stoppingToken);
-                    if (sweptAt is null || time.GetElapsedTime(sweptAt.Value) > SweepEvery)
-                    {
-                        await SweepAsync(stoppingToken);
-                        sweptAt = time.GetTimestamp();
-                    }
-                }
-                catch (Exception e) when (e is DatabaseUnavailableException or DbException)
-                {
-                    log.LogDebug("Rides cannot be checked: {Reason}", e.Message);
-                }
+                var now = feed.Versions.Now;
+                foreach (var channel in await channels.OfKindAsync(RidesFeature.Kind, Identity.Staff, stoppingToken))
+                    if (VersionOf(channel.Id) > checkedAt)
+                        await NotifyAsync(channel.Id, stoppingToken);
+                checkedAt = now;
+            }
+            catch (Exception e) when (e is DatabaseUnavailableException or DbException)
+            {
+                log.LogDebug("Rides cannot be checked: {Reason}", e.Message);
             }
         }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
-        }
-        finally
-        {
-            watch.Changed -= OnChanged;
-        }
     }
 
-    private void OnChanged(string collection, string key)
-    {
-        if (
-            collection.StartsWith(Ride.Prefix, StringComparison.Ordinal)
-            && Guid.TryParse(collection.AsSpan(Ride.Prefix.Length), out var channel)
-            && _changed.Count < MaxChanged
-        )
-            _changed.AddOrUpdate((channel, Ride.IdOf(key)), 1, (_, changes) => changes + 1);
-    }
+    private long VersionOf(Guid channel) =>
+        Math.Max(feed.Versions.Of(Ride.CollectionOf(channel), CoreTables.Document), feed.Versions.Of(channel, CoreTables.Decision));
 
-    private async Task CheckChangedAsync(CancellationToken cancel)
+    private async Task NotifyAsync(Guid channel, CancellationToken cancel)
     {
-        foreach (var changed in _changed)
+        const string Told = "SELECT text_id FROM mention WHERE text_id IN @ids";
+        string? after = null;
+        do
         {
-            if (await rides.FindAsync(changed.Key.Channel, changed.Key.Ride, cancel) is { } ride)
-                await NotifyAsync(changed.Key.Channel, ride, cancel);
-            _changed.TryRemove(changed); // only if it has not changed again
-        }
-    }
-
-    private async Task SweepAsync(CancellationToken cancel)
-    {
-        foreach (var channel in await channels.OfKindAsync(RidesFeature.Kind, Identity.Staff, cancel))
-        {
-            string? after = null;
-            do
-            {
-                (var page, after) = await rides.FindAsync(
-                    channel.Id,
-                    new(After: after) { WithRemoved = true },
-                    DocumentStore.MaxPage,
-                    cancel
-                );
-                foreach (var ride in page)
-                    await NotifyAsync(channel.Id, ride, cancel);
-            } while (after is not null);
-        }
-    }
-
-    private async Task NotifyAsync(Guid channel, Ride ride, CancellationToken cancel)
-    {
-        List<(SeatRequest Request, string Kind)> due =
-        [
-            .. ride.Refused.Select(request => (request, SeatLost.Name)),
-            .. ride.Passengers.Where(_ => ride.IsCancelled).Select(request => (request, Cancelled.Name)),
-        ];
-        if (due.Count == 0)
-            return;
-        var told = await database.ReadAsync(
-            c =>
-                c.Query<byte[]>("SELECT text_id FROM mention WHERE text_id IN @ids", new { ids = due.Select(d => Ids.Bytes(d.Request.Id)) })
-                    .Select(Ids.Of)
-                    .ToHashSet(),
-            cancel
-        );
-        due.RemoveAll(d => told.Contains(d.Request.Id));
-        if (due.Count > 0)
-            await writes.WriteAsync(
-                new(next =>
-                    [
-                        .. due.Select(d => new NewMention(
-                            next(),
-                            d.Request.Id,
-                            d.Request.Id,
-                            channel,
-                            d.Request.Account,
-                            ride.Driver,
-                            d.Kind,
-                            ride.Id
-                        )),
-                    ]
-                )
-            );
+            (var page, after) = await rides.FindAsync(channel, new(After: after) { WithRemoved = true }, DocumentStore.MaxPage, cancel);
+            var due = page.SelectMany(ride => Of(channel, ride)).ToDictionary();
+            var told = await database.ReadAsync(c => c.Query<byte[]>(Told, new { ids = due.Keys.Select(Ids.Bytes) }), cancel);
+            foreach (var some in due.Keys.Except(told.Select(Ids.Of)).Chunk(RideWriter.MaxSeats))
+                await writes.WriteAsync(new(next => [.. some.Select(request => due[request](next()))]));
+        } while (after is not null);
     }
 }
