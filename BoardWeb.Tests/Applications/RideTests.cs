@@ -69,6 +69,31 @@ public sealed class RideTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     [Fact]
+    public async Task An_erased_ride_is_gone_and_its_passengers_are_told()
+    {
+        using var channel = await CreateAsync(ring, "rides");
+        var (ride, other) = (
+            await OfferAsync(channel, "Home", "B", $"{Day}T08:00", 1),
+            await OfferAsync(channel, "A", "C", $"{Day}T09:00", 1)
+        );
+        await JsonAsync(channel.Member.PutAsync($"{ride}/seat", null));
+        await JsonAsync(channel.Member.PostAsJsonAsync($"{ride}/erase", new { reason = "mine" }), 403);
+        await JsonAsync(channel.Admin.PostAsJsonAsync($"{ride}/erase", new { reason = " " }), 422);
+        await JsonAsync(channel.Admin.PostAsJsonAsync($"{ride}/erase", new { reason = channel.Slug }));
+        await JsonAsync(channel.Member.GetAsync(ride), 404);
+        Assert.Equal("C", await FindAsync(channel, ""));
+        Assert.Equal("ride-off", (string?)(await NotificationAsync(channel.Member))["kind"]);
+        const string Subject = "SELECT o.body FROM decision d JOIN document o ON o.id = d.subject_id WHERE d.reason = @Slug";
+        Assert.Contains("Home", await ring.SqlAsync(c => c.QuerySingle<string>(Subject, new { channel.Slug }))); // for the daemons
+
+        using var admin = new PlainBrowser(ring.A.Url);
+        await admin.SignInAsync("administrator", ring.Token);
+        await admin.GoAsync(other.Replace("/api/v1/channels", "/c"));
+        Assert.NotNull((await admin.SendAsync("#erase", ("reason", "a law"))).QuerySelector("#find-rides + .empty"));
+        Assert.Contains("erased a ride", (await admin.GoAsync("/moderation/log")).Body!.TextContent);
+    }
+
+    [Fact]
     public async Task A_seat_goes_to_an_earlier_request_that_arrives_later_and_the_other_person_is_told_once()
     {
         using var channel = await CreateAsync(ring, "rides");

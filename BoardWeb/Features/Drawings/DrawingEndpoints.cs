@@ -52,6 +52,14 @@ internal static class DrawingEndpoints
         var drawing = api.MapGroup("/topics/{id:guid}/drawing").ProducesProblem(404);
         MapReading(drawing);
         MapWriting(drawing);
+        drawing
+            .MapPost("/erase", EraseAsync)
+            .NeedsScope(TokenScopes.Administer)
+            .Produces<ErasureAnswer>()
+            .Produces<ErasureAnswer>(202)
+            .ProducesProblem(403)
+            .ProducesValidationProblem(422)
+            .WithSummary("Erase a drawing permanently, with its history and the pictures that are used only there (administrators)");
     }
 
     /// <param name="writing">The group for requests of pages that need a session and an antiforgery token.</param>
@@ -197,6 +205,14 @@ internal static class DrawingEndpoints
         return result is null
             ? Refused(refusal!, context)
             : Created(null, new PixelPlaced(result.Ids[0], Milliseconds(wait), settings.Name, result.Copies), result);
+    }
+
+    private static async Task<IResult> EraseAsync(Guid id, ErasureBody body, HttpContext context, DrawingErasure erasure, NodeSettings node)
+    {
+        var (result, erased, refusal) = await erasure.EraseAsync(context.User, id, body.Reason, context.RequestAborted);
+        return result is null
+            ? Refused(refusal!, context)
+            : Done($"/t/{id}", new ErasureAnswer(id, [.. erased![true]], [.. erased[false]], node.Name, result.Copies), result);
     }
 
     private static async Task<IResult> ListenAsync(

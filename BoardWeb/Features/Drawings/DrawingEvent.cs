@@ -28,7 +28,7 @@ public sealed class DrawingEvent
     /// <summary>The reader cannot see the topic any more.</summary>
     public static DrawingEvent Hidden() => new("reload", "hidden");
 
-    /// <summary>A repair has replaced or removed edits that the page has.</summary>
+    /// <summary>A repair or an erasure has replaced or removed edits that the page has.</summary>
     public static DrawingEvent Replaced() => new("reload", "replaced") { IsLast = true };
 
     public static DrawingEvent Of(string name, object data) => new(name, JsonSerializer.Serialize(data, JsonSerializerOptions.Web));

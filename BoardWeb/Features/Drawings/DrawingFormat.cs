@@ -50,8 +50,10 @@ public sealed partial record DrawingFormat(
 
     int ITopicContent.Step => CoreTables.DrawingEdit.Step;
 
-    /// <summary>Null if there is no topic, or if it has no drawing.</summary>
-    public static DrawingFormat? Of(TopicView? topic) => Parse(topic?.State.Text(Property));
+    /// <summary>Null if the topic has no drawing, or if it was erased.</summary>
+    public static DrawingFormat? Of(TopicView topic) => IsErased(topic) ? null : Parse(topic.State.Text(Property));
+
+    public static bool IsErased(TopicView topic) => topic.State[Erasure.Property] is not null;
 
     /// <summary>Reads <see cref="ToString"/>; null if the text is not valid.</summary>
     public static DrawingFormat? Parse(string? text) =>

@@ -10,13 +10,18 @@ namespace Connect.BoardWeb.Features.Drawings;
 /// <summary>A row of <see cref="CoreTables.DrawingEdit"/>.</summary>
 public sealed record EditRow(Guid Id, long Origin, Guid Topic, Guid Author, string Body);
 
-/// <summary>The queries for edits. They leave out ids that are not valid.</summary>
+/// <summary>The queries for edits. They leave out ids that are not valid, and erased drawings.</summary>
 internal static class DrawingTable
 {
     /// <summary>The maximum number of rows that one query returns. They usually have less than 1 MB, and at most 32.</summary>
     private const int PageRows = ChangeCursor.RowsAtOnce;
 
     private static readonly string Select = $"SELECT id, node, topic_id, author_id, LEFT(body, {DrawingEdit.MaxLength}) FROM drawing_edit";
+
+    private static readonly string Counts = $"""
+        {ValidId.Is("id")} AND NOT EXISTS (
+          SELECT 1 FROM decision d WHERE d.subject_id = topic_id AND d.property = '{Erasure.Property}' AND {ValidId.Is("d.id")})
+        """;
 
     /// <summary>The next rows of a topic, in the order of their ids.</summary>
     public static List<EditRow> OfTopic(DbConnection connection, Guid topic, Guid after) =>
@@ -31,7 +36,7 @@ internal static class DrawingTable
 
     private static List<EditRow> Read(DbConnection connection, string which, object parameters)
     {
-        var sql = $"{Select} {which} AND {ValidId.Is("id")} ORDER BY id LIMIT {PageRows}";
+        var sql = $"{Select} {which} AND {Counts} ORDER BY id LIMIT {PageRows}";
         var rows = connection.Query<(byte[] Id, long Origin, byte[] Topic, byte[] Author, string Body)>(sql, parameters);
         return [.. rows.Select(row => new EditRow(Ids.Of(row.Id), row.Origin, Ids.Of(row.Topic), Ids.Of(row.Author), row.Body))];
     }

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Publishing.Files;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
@@ -12,7 +13,7 @@ internal sealed class DrawingsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)
     {
-        services.AddProjection<OpenDrawings>();
+        services.AddProjection<OpenDrawings>().AddSingleton<DrawingErasure>();
         services.AddSingleton<CursorWatch>().AddHostedService(p => p.GetRequiredService<CursorWatch>());
         services.AddSingleton<DrawingWriter>().AddSingleton<DrawingPictures>().AddSingleton<LiveDrawings>().AddSingleton<VisibleDrawings>();
         services.AddSingleton<ITopicKind, DrawingTopics>().AddSingleton<IFileDisplay, VisibleDrawings>();
@@ -27,6 +28,7 @@ internal sealed class DrawingsFeature : Feature
         services.AddSingleton(new LogText(DrawingWriter.Logged, EditOp.Clear, about => T.Html("Log.DrawingCleared", about)));
         services.AddSingleton(new LogText(DrawingWriter.Logged, EditOp.Restore, about => T.Html("Log.DrawingRestored", about)));
         services.AddSingleton(new LogText(DrawingWriter.Logged, null, about => T.Html("Log.DrawingProtected", about)));
+        services.AddSingleton(new LogText(Erasure.Property, Erasure.Drawing, about => T.Html("Log.DrawingErased", about)));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write)

@@ -72,6 +72,9 @@ public sealed class OpenDrawings(
     {
         if (changes.Any(change => change.Table == CoreTables.ImportNote))
             await ResetAsync(cancel);
+        foreach (var decision in changes.Where(c => c.Table == CoreTables.Decision && c.TextIn("property") == Erasure.Property))
+            if (_open.TryGetValue(decision.IdIn("subject_id"), out var erased))
+                Close(erased);
         var edits = changes
             .Where(c => c.Table == CoreTables.DrawingEdit && _open.ContainsKey(c.IdIn("topic_id")))
             .Select(c => c.Id)

@@ -14,7 +14,8 @@ public sealed record RideEvent(string Action)
 {
     public const string Join = "join",
         Leave = "leave",
-        Cancel = "cancel";
+        Cancel = "cancel",
+        Erase = "erase";
 }
 
 /// <summary>Somebody's request for a seat.</summary>
@@ -61,7 +62,7 @@ public sealed partial record Ride(
     /// <summary>Rides before this local time have departed in every time zone.</summary>
     public static DateTime Earliest(TimeProvider time) => time.GetUtcNow().UtcDateTime.AddHours(-12);
 
-    /// <summary>The ride of these documents; null if its offer is missing or not valid.</summary>
+    /// <summary>The ride of these documents; null if its offer is missing, erased or not valid.</summary>
     public static Ride? Of(string id, IReadOnlyCollection<Document> documents)
     {
         var offered = documents.FirstOrDefault(d => d.Key == id);
@@ -76,6 +77,8 @@ public sealed partial record Ride(
         foreach (var document in documents.Where(d => d != offered).OrderBy(d => d.Revision))
         {
             var (action, account) = (document.As<RideEvent>()?.Action, document.Author);
+            if (action == RideEvent.Erase)
+                return null;
             isCancelled |= action == RideEvent.Cancel;
             if (action == RideEvent.Leave)
             {

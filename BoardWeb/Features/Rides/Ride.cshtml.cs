@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.Rides;
 
-/// <summary>One ride with its passengers. Its forms join, leave and cancel it.</summary>
+/// <summary>One ride with its passengers. Its forms join, leave, cancel and erase it.</summary>
 public sealed class RideModel(ChannelReader channels, RideReader rides, RideWriter writer, AccountReader accounts, LastWrite lastWrite)
     : BoardPage(lastWrite)
 {
@@ -57,6 +57,14 @@ public sealed class RideModel(ChannelReader channels, RideReader rides, RideWrit
             return Written(changed!.AddressIn(channel), write!);
         _refusal = refusal.Reason;
         return await LoadAsync(slug, ride, cancel) ? FormWithErrors(refusal.Status) : NotFound();
+    }
+
+    public async Task<IActionResult> OnPostEraseAsync(string slug, string ride, string? reason, CancellationToken cancel)
+    {
+        if (!await LoadAsync(slug, ride, cancel))
+            return NotFound();
+        var (_, write, refusal) = await writer.EraseAsync(User, Channel, ride, reason, cancel);
+        return refusal is null ? Written(Channel.KindAddress!, write!) : Refused(refusal.Reason);
     }
 
     private async Task<bool> LoadAsync(string slug, string id, CancellationToken cancel)

@@ -1,8 +1,11 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
+using Connect.Node.Settings;
 using Microsoft.AspNetCore.Mvc;
 using static Connect.BoardWeb.Api.ApiResponses;
 
@@ -55,27 +58,25 @@ internal static class RideEndpoints
             .ProducesValidationProblem(422)
             .WithSummary("Offer a ride");
         all.MapGet("/{ride}", GetAsync).Produces<RideItem>().WithSummary("Get a ride with its passengers");
-        Describe(
-            all.MapPut("/{ride}/seat", (string slug, string ride, HttpContext context, ChannelReader channels, RideWriter writer) =>
-                ActAsync(slug, ride, RideEvent.Join, context, channels, writer)
-            ),
-            "Take a seat; 409 if none is free"
-        );
-        Describe(
-            all.MapDelete("/{ride}/seat", (string slug, string ride, HttpContext context, ChannelReader channels, RideWriter writer) =>
-                ActAsync(slug, ride, RideEvent.Leave, context, channels, writer)
-            ),
-            "Give up your seat"
-        );
-        Describe(
-            all.MapDelete("/{ride}", (string slug, string ride, HttpContext context, ChannelReader channels, RideWriter writer) =>
-                ActAsync(slug, ride, RideEvent.Cancel, context, channels, writer)
-            ),
-            "Cancel a ride (its driver and moderators)"
-        );
+        MapAction(HttpMethods.Put, "/{ride}/seat", RideEvent.Join, "Take a seat; 409 if none is free");
+        MapAction(HttpMethods.Delete, "/{ride}/seat", RideEvent.Leave, "Give up your seat");
+        MapAction(HttpMethods.Delete, "/{ride}", RideEvent.Cancel, "Cancel a ride (its driver and moderators)");
+        all.MapPost("/{ride}/erase", EraseAsync)
+            .NeedsScope(TokenScopes.Administer)
+            .Produces<RevisionSaved>()
+            .Produces<RevisionSaved>(202)
+            .ProducesProblem(403)
+            .ProducesValidationProblem(422)
+            .WithSummary("Erase a ride permanently (administrators)");
 
-        static void Describe(RouteHandlerBuilder call, string summary) =>
-            call.Produces<RideItem>().Produces<RideItem>(202).ProducesProblem(403).ProducesProblem(409).WithSummary(summary);
+        void MapAction(string method, string path, string action, string summary) =>
+            all.MapMethods(path, [method], ActAsync)
+                .WithMetadata(new RideEvent(action))
+                .Produces<RideItem>()
+                .Produces<RideItem>(202)
+                .ProducesProblem(403)
+                .ProducesProblem(409)
+                .WithSummary(summary);
     }
 
     private static async Task<IResult> FindAsync(
@@ -127,19 +128,29 @@ internal static class RideEndpoints
             ? Results.Ok(RideItem.Of(found))
             : Problem(404, T["Ride.NotFound"]);
 
-    private static async Task<IResult> ActAsync(
+    private static async Task<IResult> ActAsync(string slug, string ride, HttpContext context, ChannelReader channels, RideWriter writer)
+    {
+        if (await channels.FindAsync(RidesFeature.Kind, slug, context.User, context.RequestAborted) is not { } channel)
+            return NoRides();
+        var action = context.GetEndpoint()!.Metadata.GetRequiredMetadata<RideEvent>().Action;
+        var (changed, write, refusal) = await writer.ActAsync(context.User, channel, ride, action, context.RequestAborted);
+        return refusal is null ? Done(changed!.AddressIn(channel), RideItem.Of(changed), write!) : Refused(refusal, context);
+    }
+
+    private static async Task<IResult> EraseAsync(
         string slug,
-        string id,
-        string action,
+        string ride,
+        ErasureBody body,
         HttpContext context,
         ChannelReader channels,
-        RideWriter writer
+        RideWriter writer,
+        NodeSettings settings
     )
     {
         if (await channels.FindAsync(RidesFeature.Kind, slug, context.User, context.RequestAborted) is not { } channel)
             return NoRides();
-        var (ride, write, refusal) = await writer.ActAsync(context.User, channel, id, action, context.RequestAborted);
-        return refusal is null ? Done(ride!.AddressIn(channel), RideItem.Of(ride), write!) : Refused(refusal, context);
+        var (_, write, refusal) = await writer.EraseAsync(context.User, channel, ride, body.Reason, context.RequestAborted);
+        return refusal is null ? DocumentEndpoints.Saved(write!, settings) : Refused(refusal, context);
     }
 
     private static IResult NoRides() => Problem(404, "There is no channel of the kind 'rides' with this name.");

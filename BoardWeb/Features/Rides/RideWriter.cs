@@ -9,6 +9,8 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Publishing;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Rides;
 
@@ -23,7 +25,7 @@ public sealed record RideResult(Ride? Ride, WriteResult? Write, Refusal? Refusal
     public static RideResult Of(Refusal refusal) => new(null, null, refusal);
 }
 
-/// <summary>Offers, joins, leaves and cancels rides. It checks everything itself. Repeating a request changes nothing.</summary>
+/// <summary>Offers, joins, leaves, cancels and erases rides. It checks everything itself. Repeating a request changes nothing.</summary>
 public sealed class RideWriter(DocumentStore store, RideReader rides, ContributionRules rules, TimeProvider time)
 {
     /// <summary>The seats of a coach.</summary>
@@ -78,12 +80,32 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{driver}{requestKey ?? Guid.NewGuid().ToString()}"));
         var id = $"{departure.ToString(Ride.TimeFormat, CultureInfo.InvariantCulture)}-{Convert.ToHexStringLower(hash, 0, 6)}";
         var (result, _) = await store.WriteAsync(new(Ride.CollectionOf(channel.Id), id, driver, offer) { If = old => old is null }, cancel);
-        return new(await rides.FindAsync(channel.Id, id, cancel), result ?? WriteResult.Unchanged, null);
+        return await rides.FindAsync(channel.Id, id, cancel) is { } saved ? new(saved, result ?? WriteResult.Unchanged, null) : NotFound;
     }
 
     /// <param name="action">One of <see cref="RideEvent"/>.</param>
     public Task<RideResult> ActAsync(ClaimsPrincipal user, ChannelView channel, string id, string action, CancellationToken cancel) =>
         _locks.RunAsync(Ride.CollectionOf(channel.Id), id, () => ActInTurnAsync(user, channel, id, action, cancel), cancel);
+
+    /// <summary>The event hides the ride, and the decision makes the daemons remove its offer. Passengers are notified.</summary>
+    public async Task<RideResult> EraseAsync(ClaimsPrincipal user, ChannelView channel, string id, string? reason, CancellationToken cancel)
+    {
+        if (!Identity.MayAdminister(user))
+            return RideResult.Of(new(StatusCodes.Status403Forbidden, T["EraseOnlyAdministrators"]));
+        if (PostErasure.ReasonFault(reason) is { } fault)
+            return RideResult.Of(new(StatusCodes.Status422UnprocessableEntity, [("reason", fault)]));
+        var (me, all) = (Identity.AccountOf(user)!.Value, Ride.CollectionOf(channel.Id));
+        if (await rides.FindAsync(channel.Id, id, cancel) is not { } ride || await store.FindAsync(all, id, cancel) is not { } offer)
+            return NotFound;
+        var due = ride.Departure < Ride.Earliest(time) ? [] : RideNotices.Of(channel.Id, ride with { IsCancelled = true });
+        var change = new DocumentChange(all, $"{id}:{Guid.NewGuid():N}", me, new RideEvent(RideEvent.Erase))
+        {
+            With = (next, _) => [.. PostErasure.Of(next, Erasure.Document, offer.Revision, me, reason!), .. due.Select(d => d.Row(next()))],
+        };
+        return new(null, (await store.WriteAsync(change, cancel)).Result, null);
+    }
+
+    private static RideResult NotFound => RideResult.Of(new(StatusCodes.Status404NotFound, T["Ride.NotFound"]));
 
     private static string? PlaceFault(string place) =>
         place.Length <= MaxPlace && !UserText.IsInvisible(place) && place == UserText.OneLine(UserText.ForXml(place))
@@ -100,7 +122,7 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
     {
         var me = Identity.AccountOf(user)!.Value;
         if (await rides.FindAsync(channel.Id, id, cancel) is not { } ride)
-            return RideResult.Of(new(StatusCodes.Status404NotFound, T["Ride.NotFound"]));
+            return NotFound;
         if ((ContributionRules.WhyClosed(user, channel) ?? WhyNot(ride, user, action)) is { } refusal)
             return RideResult.Of(refusal);
         if (action == RideEvent.Cancel ? !CancelHasEffect(ride, user) : ride.HasPassenger(me) == (action == RideEvent.Join))

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Pages.Moderation;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Rides;
@@ -13,6 +14,7 @@ internal sealed class RidesFeature : Feature
         services.AddSingleton<RideReader>().AddSingleton<RideWriter>().AddHostedService<RideNotices>();
         services.AddSingleton(new ChannelKind(Kind, "rides", CoreTables.Document.Step));
         services.AddSingleton(RideNotices.SeatLost).AddSingleton(RideNotices.Cancelled);
+        services.AddSingleton(new LogText(Erasure.Property, Erasure.Document, _ => T.Html("Log.RideErased")));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => api.MapRides();
