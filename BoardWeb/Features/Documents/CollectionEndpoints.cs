@@ -33,8 +33,7 @@ internal static class CollectionEndpoints
         all.MapGet("", ListAsync).Produces<Listing<CollectionItem>>().WithSummary("List the collections of the data service");
         all.MapPut("/{name}", SaveAsync)
             .Produces<CollectionItem>(201)
-            .Produces<CollectionItem>()
-            .ProducesValidationProblem(422)
+            .Returns<CollectionItem>(422)
             .WithSummary("Create a collection, or change who can read and write it");
 
         var one = all.MapGroup("/{name}").ProducesProblem(404).AddEndpointFilter(MustExistAsync);

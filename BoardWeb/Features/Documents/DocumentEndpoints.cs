@@ -46,12 +46,9 @@ internal static class DocumentEndpoints
             .MapPut("/{key}", PutAsync)
             .Accepts<JsonElement>("application/json")
             .Produces<RevisionSaved>(201)
-            .Produces<RevisionSaved>()
-            .Produces<RevisionSaved>(202)
-            .ProducesProblem(412)
-            .ProducesProblem(413)
+            .Changes<RevisionSaved>(412, 413)
             .WithSummary("Create or replace a document; If-Match and If-None-Match make it conditional");
-        writing.MapDelete("/{key}", DeleteAsync).Produces<RevisionSaved>().ProducesProblem(412).WithSummary("Delete a document");
+        writing.MapDelete("/{key}", DeleteAsync).Returns<RevisionSaved>(412).WithSummary("Delete a document");
         writing
             .MapDelete("", ClearAsync)
             .Produces<RevisionSaved>()

@@ -55,10 +55,7 @@ internal static class DrawingEndpoints
         drawing
             .MapPost("/erase", EraseAsync)
             .NeedsScope(TokenScopes.Administer)
-            .Produces<ErasureAnswer>()
-            .Produces<ErasureAnswer>(202)
-            .ProducesProblem(403)
-            .ProducesValidationProblem(422)
+            .Changes<ErasureAnswer>(403, 422)
             .WithSummary("Erase a drawing permanently, with its history and the pictures that are used only there (administrators)");
     }
 
@@ -79,8 +76,7 @@ internal static class DrawingEndpoints
         drawing.MapGet("/state", StateAsync).Produces<DrawingItem>().WithSummary("Get the format, position and hash of a topic's drawing");
         drawing
             .MapGet("/changes", ChangesAsync)
-            .Produces<DrawingChanges>()
-            .ProducesValidationProblem(422)
+            .Returns<DrawingChanges>(422)
             .WithSummary("Get what has changed in a drawing since a position, or all of it");
         drawing
             .MapGet("/picture", PictureAsync)
@@ -92,8 +88,7 @@ internal static class DrawingEndpoints
             .WithSummary($"Get a canvas row by row, with 4 bits for each pixel; its position is in the header {PositionHeader}");
         drawing
             .MapGet("/pixel", PixelAsync)
-            .Produces<PixelAnswer>()
-            .ProducesValidationProblem(422)
+            .Returns<PixelAnswer>(422)
             .WithSummary("Get who placed a pixel and when; without x and y, the caller's last pixel");
     }
 
@@ -102,20 +97,12 @@ internal static class DrawingEndpoints
         drawing
             .MapPost("/edits", EditAsync)
             .WithMetadata(new FrequentWritesAttribute())
-            .Produces<EditsSaved>(201)
-            .Produces<EditsSaved>(202)
-            .ProducesProblem(403)
-            .ProducesProblem(409)
-            .ProducesValidationProblem(422)
+            .Creates<EditsSaved>(403, 409, 422)
             .WithSummary("Draw on a whiteboard; moderators can also clear it, and restore and protect parts of drawings");
         drawing
             .MapPost("/pixels", PlaceAsync)
             .WithMetadata(new FrequentWritesAttribute())
-            .Produces<PixelPlaced>(201)
-            .Produces<PixelPlaced>(202)
-            .ProducesProblem(403)
-            .ProducesProblem(409)
-            .ProducesValidationProblem(422)
+            .Creates<PixelPlaced>(403, 409, 422)
             .WithSummary("Place a pixel on a canvas; 429 during the waiting time");
     }
 

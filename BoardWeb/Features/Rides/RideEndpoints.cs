@@ -50,33 +50,19 @@ internal static class RideEndpoints
     public static void MapRides(this RouteGroupBuilder api)
     {
         var all = api.MapGroup("/channels/{slug}/rides").ProducesProblem(404);
-        all.MapGet("", FindAsync).Produces<Listing<RideItem>>().ProducesValidationProblem(422).WithSummary("Find rides by route and date");
-        all.MapPost("", OfferAsync)
-            .Produces<RideItem>(201)
-            .Produces<RideItem>(202)
-            .ProducesProblem(403)
-            .ProducesValidationProblem(422)
-            .WithSummary("Offer a ride");
+        all.MapGet("", FindAsync).Returns<Listing<RideItem>>(422).WithSummary("Find rides by route and date");
+        all.MapPost("", OfferAsync).Creates<RideItem>(403, 422).WithSummary("Offer a ride");
         all.MapGet("/{ride}", GetAsync).Produces<RideItem>().WithSummary("Get a ride with its passengers");
         MapAction(HttpMethods.Put, "/{ride}/seat", RideEvent.Join, "Take a seat; 409 if none is free");
         MapAction(HttpMethods.Delete, "/{ride}/seat", RideEvent.Leave, "Give up your seat");
         MapAction(HttpMethods.Delete, "/{ride}", RideEvent.Cancel, "Cancel a ride (its driver and moderators)");
         all.MapPost("/{ride}/erase", EraseAsync)
             .NeedsScope(TokenScopes.Administer)
-            .Produces<RevisionSaved>()
-            .Produces<RevisionSaved>(202)
-            .ProducesProblem(403)
-            .ProducesValidationProblem(422)
+            .Changes<RevisionSaved>(403, 422)
             .WithSummary("Erase a ride permanently (administrators)");
 
         void MapAction(string method, string path, string action, string summary) =>
-            all.MapMethods(path, [method], ActAsync)
-                .WithMetadata(new RideEvent(action))
-                .Produces<RideItem>()
-                .Produces<RideItem>(202)
-                .ProducesProblem(403)
-                .ProducesProblem(409)
-                .WithSummary(summary);
+            all.MapMethods(path, [method], ActAsync).WithMetadata(new RideEvent(action)).Changes<RideItem>(403, 409).WithSummary(summary);
     }
 
     private static async Task<IResult> FindAsync(
