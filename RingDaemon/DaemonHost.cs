@@ -108,6 +108,7 @@ public static class DaemonHost
         services.AddSingleton(p => new OwnServerWatch(p.GetRequiredService<IReplicationServer>(), WithFolder(settings), settings.Clock)
         {
             Data = p.GetRequiredService<DataWatch>(),
+            Activity = p.GetRequiredService<ServerActivity>(),
         });
         services.AddSingleton(p => new Peers(facts =>
             PeerOf(settings, accounts, new(facts.MysqlHost, facts.MysqlPort), p.GetRequiredService<RingIdCheck>())

@@ -11,6 +11,7 @@ var root = new RootCommand(
     PagesVerb.Create(),
     PagesVerb.CreateConstant(),
     SpeedVerb.Create(),
+    ReleaseVerb.Create(),
     FalseBridgesVerb.Create(),
     LiveVerb.Create(),
     DrawingsVerb.Create(),

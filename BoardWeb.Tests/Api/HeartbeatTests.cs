@@ -27,7 +27,9 @@ public sealed class HeartbeatTests(MariaDbStage ring)
         new("FLUSH TABLES WITH READ LOCK", "UNLOCK TABLES", "Lock wait timeout exceeded; try restarting transaction (Waiting for"),
         new("LOCK TABLES post READ", "UNLOCK TABLES", "Lock wait timeout exceeded"),
         new("LOCK TABLES read_mark READ", "UNLOCK TABLES", "Lock wait timeout exceeded"),
-        new("LOCK TABLES mention WRITE", "UNLOCK TABLES", "Lock wait timeout exceeded"),
+        new("LOCK TABLES file_part WRITE", "UNLOCK TABLES", "Lock wait timeout exceeded"),
+        new("LOCK TABLES mention WRITE", "UNLOCK TABLES", "Lock wait timeout exceeded", Readable: false),
+        new("RENAME TABLE ring TO gone", "RENAME TABLE gone TO ring", "ring' doesn't exist", Readable: false),
         new("LOCK TABLES post WRITE", "UNLOCK TABLES", "Lock wait timeout exceeded", Readable: false),
         new("START TRANSACTION; SELECT * FROM post FOR UPDATE", "ROLLBACK", "Lock wait timeout exceeded"),
         new("SET GLOBAL read_only = ON", "SET GLOBAL read_only = OFF", "--read-only"),
@@ -73,6 +75,10 @@ public sealed class HeartbeatTests(MariaDbStage ring)
                 async () => (await AnswerAsync(http, "ready")).Contains(fault.Reason, StringComparison.Ordinal),
                 $"after '{fault.Begin}' the board is not ready because of '{fault.Reason}'"
             );
+            await Wait.UntilAsync(
+                () => Task.FromResult(node.Daemon.Heartbeats?.CannotWrite?.Reason.Contains(fault.Reason, StringComparison.Ordinal) == true),
+                "the daemon knows the reason"
+            );
             // A busy machine can add another reason for a moment, for example that the daemon is silent.
             await Wait.UntilAsync(
                 async () => (await AnswerAsync(http, "readable")).Length == 0 == fault.Readable,
@@ -91,10 +97,6 @@ public sealed class HeartbeatTests(MariaDbStage ring)
                             .Contains(fault.Reason, StringComparison.Ordinal);
                 },
                 $"after '{fault.Begin}' posts are refused because of '{fault.Reason}'"
-            );
-            await Wait.UntilAsync(
-                () => Task.FromResult(node.Daemon.Heartbeats?.CannotWrite?.Reason.Contains(fault.Reason, StringComparison.Ordinal) == true),
-                "the daemon knows the reason"
             );
             await administrator.RunAsync(c => c.Execute(fault.End), Soon);
             await node.ReadyAsync();
@@ -218,20 +220,21 @@ public sealed class HeartbeatTests(MariaDbStage ring)
         Assert.SkipWhen(engine == Engine.MySQL && Server.MySqlPrefix is null, "There is no MySQL.");
         await using var server = await Server.StartAsync(engine);
         using var administrator = Administrator(server);
+        var table = new HeartbeatTable("connect");
         var rows = await administrator.RunAsync(
             c =>
             {
                 c.Execute("INSERT INTO heartbeat VALUES (3, 'n1', 900, 0), (4, 'n2', 5, 0)");
                 for (var i = 0; i < 7; i++)
                     Write();
-                Assert.Equal(7u, HeartbeatTable.Read(c).Single(row => row.Node == 7).Counter);
+                Assert.Equal(7u, table.Read(c).Rows.Single(row => row.Node == 7).Counter);
                 // A replica that lost the row passes over updates: here another session deletes it after it was read.
-                var read = HeartbeatTable.Read(c);
+                var read = table.Read(c).Rows;
                 c.Execute("DELETE FROM heartbeat WHERE node = 7");
-                HeartbeatTable.Write(c, 7, "n1", read, DateTimeOffset.UnixEpoch);
-                return HeartbeatTable.Read(c);
+                table.Write(c, 7, "n1", read, DateTimeOffset.UnixEpoch);
+                return table.Read(c).Rows;
 
-                void Write() => HeartbeatTable.Write(c, 7, "n1", HeartbeatTable.Read(c), DateTimeOffset.UnixEpoch);
+                void Write() => table.Write(c, 7, "n1", table.Read(c).Rows, DateTimeOffset.UnixEpoch);
             },
             Soon
         );

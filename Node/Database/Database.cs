@@ -113,6 +113,11 @@ public sealed class Database : IDisposable
             cancel
         );
 
+    /// <summary>Proves that the server answers on a connection of this account, without a statement.</summary>
+    /// <exception cref="DatabaseUnavailableException">It does not.</exception>
+    public Task PingAsync(TimeSpan deadline, CancellationToken cancel) =>
+        RunAsync(connection => MySqlDriver.Ping(connection) ? true : throw new IOException("The connection was closed."), deadline, cancel);
+
     /// <summary>The number of an error that the server reported; 0 for other failures.</summary>
     public static int ErrorNumber(Exception e) => MySqlDriver.NumberOf(e);
 

@@ -25,6 +25,9 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
     /// <summary>Runs before each count, so that a test can write during a refresh.</summary>
     public Action? BeforeCount { get; set; }
 
+    /// <summary>Runs after small tables were read together.</summary>
+    public Action? AfterSmall { get; set; }
+
     public bool ShowsCounters { get; set; } = true;
 
     /// <summary>Open transactions that have changed only other tables.</summary>
@@ -129,6 +132,13 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
                 ))
                 .ToList()
         );
+    }
+
+    public async Task<Dictionary<string, List<PrefixDigest>>> DigestSmallAsync(IReadOnlyCollection<string> tables, CancellationToken cancel)
+    {
+        var parts = await DigestAsync("", 0, UInt128.MaxValue, 1, cancel);
+        AfterSmall?.Invoke();
+        return tables.Where(_ => _rows.Count <= RangeReader.SmallRows).ToDictionary(table => table, _ => parts);
     }
 
     public Task<Slice?> SliceAsync(string table, UInt128 from, CancellationToken cancel)

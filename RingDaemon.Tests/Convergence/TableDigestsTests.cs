@@ -7,6 +7,25 @@ namespace Connect.RingDaemon.Tests.Convergence;
 
 public sealed class TableDigestsTests
 {
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Small_tables_are_read_together_unless_a_row_changes_meanwhile(bool changes)
+    {
+        var tables = new ModelTable(BoardSchema.Tables);
+        tables.Insert(1);
+        tables.AfterSmall = changes ? () => tables.Update(1, 2) : null;
+        var server = new FakeServer();
+        server.Identity = server.Identity with { SchemaStep = BoardSchema.Steps.Count };
+        using var digests = new TableDigests(tables, server, new NodeSettings { Name = "n1" }, TimeProvider.System);
+
+        await digests.ReadFirstAsync(TimeSpan.Zero, TestContext.Current.CancellationToken);
+        var read = await digests.ReadAsync(whole: false, TestContext.Current.CancellationToken);
+
+        Assert.All(read.Tables, table => Assert.Equal($"{tables.Truth.Digest:x16}", table.Digest));
+        Assert.Equal(changes, tables.CounterReads > 3);
+    }
+
     [Fact]
     public async Task A_reading_of_all_tables_waits_only_once_for_a_transaction_that_stays_open()
     {

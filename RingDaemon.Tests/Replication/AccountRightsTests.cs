@@ -126,6 +126,7 @@ public sealed class AccountRightsTests(TestServers servers)
 
     private static readonly (string Account, Engine? Engine, string Sql)[] MayNot =
     [
+        (Peer, null, "CALL connect.checksum_accounts()"),
         (Peer, null, "CALL connect.allow_addresses('')"),
         (Board, null, "CALL connect.allow_addresses('')"),
         (Repair, null, "SELECT id FROM connect.post"),

@@ -1,5 +1,6 @@
 using Connect.Node.Settings;
 using Connect.RingDaemon.Replication;
+using Connect.RingDaemon.Replication.Logs;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Replication;
@@ -24,6 +25,11 @@ public sealed class BinaryLogFilesTests(TestServers servers)
         await server.WriteAsync(3);
         var before = await server.Replication.LogEndAsync();
         Assert.Empty((await LookAsync()).Missing);
+
+        var (reader, start) = (new LogReader(TestServer.Schema), new LogPlace($"binlog.{before.File:000000}", 4));
+        Assert.True((await daemon.RunAsync(c => reader.Read(c, start), Soon)).HasAllFiles);
+        File.Delete(Path.Combine(server.DataFolder, start.File));
+        Assert.False((await daemon.RunAsync(c => reader.Read(c, start), Soon)).HasAllFiles);
 
         Remove();
         var (missing, next) = await LookAsync();

@@ -29,6 +29,8 @@ public sealed class CarelessChangeTests(TestServers servers)
         await CreateAnonymousAccountAsync(server, daemon);
         await ReadLogAsync(server, daemon);
         await RemoveRowAsync(server, daemon);
+        await DigestTogetherAsync(server, daemon);
+        await ChangeAccountsAsync(server, daemon);
         await BecomeAnotherRingAsync(server, engine);
 
         var variable = engine == Engine.MariaDB ? "tx_read_only" : "transaction_read_only";
@@ -88,6 +90,40 @@ public sealed class CarelessChangeTests(TestServers servers)
         );
         Assert.All(found, change => Assert.Equal(server.ServerId, change.ServerId));
         Assert.Empty((await daemon.RunAsync(c => reader.Read(c, part.Next), Soon)).Changes);
+    }
+
+    private static async Task DigestTogetherAsync(TestServer server, Database daemon)
+    {
+        var reader = new RangeReader(daemon, server.Settings);
+        var many = Enumerable.Range(0, RangeReader.SmallRows + 1).Select(i => $"('{i}', 1, 'p', 'a', 'like', 1)");
+        await server.AdminAsync($"INSERT INTO connect.reaction VALUES {string.Join(',', many)}");
+        await server.AdminAsync(
+            "INSERT INTO connect.read_mark SELECT UNHEX(LEFT(SHA2(id, 256), 32)), 1, id, id, id FROM connect.reaction LIMIT 50"
+        );
+        var together = await reader.DigestSmallAsync(BoardSchema.Tables, Cancel);
+        Assert.Equal(["reaction"], BoardSchema.Tables.Except(together.Keys));
+        foreach (var (table, parts) in together)
+            Assert.Equal(await reader.DigestAsync(table, 0, UInt128.MaxValue, 1, Cancel), parts);
+    }
+
+    private static async Task ChangeAccountsAsync(TestServer server, Database daemon)
+    {
+        string[] changes =
+        [
+            "ALTER USER connect_seed IDENTIFIED BY 'Aa1_another_password'",
+            "ALTER USER connect_seed ACCOUNT LOCK",
+            "ALTER USER connect_seed WITH MAX_QUERIES_PER_HOUR 1",
+            "REVOKE ALL PRIVILEGES, GRANT OPTION FROM connect_seed",
+            "REVOKE ALL PRIVILEGES, GRANT OPTION FROM connect_repair",
+            "FLUSH PRIVILEGES",
+        ];
+        foreach (var change in changes)
+        {
+            var before = await daemon.RunAsync(AccountChecksum.Read, Soon);
+            Assert.Equal(before, await daemon.RunAsync(AccountChecksum.Read, Soon));
+            await server.AdminAsync(change);
+            Assert.True(before != await daemon.RunAsync(AccountChecksum.Read, Soon), change);
+        }
     }
 
     private static async Task RemoveRowAsync(TestServer server, Database daemon)

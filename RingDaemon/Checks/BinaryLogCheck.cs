@@ -12,7 +12,8 @@ namespace Connect.RingDaemon.Checks;
 /// still needs them copies the rows (docs/resync.md).
 /// </summary>
 /// <param name="database">This node's server.</param>
-public sealed class BinaryLogCheck(Database database, IAudit audit, RingCommands commands, NodeSettings settings) : INodeCheck
+public sealed class BinaryLogCheck(Database database, ServerActivity activity, IAudit audit, RingCommands commands, NodeSettings settings)
+    : INodeCheck
 {
     private const string Action = "repair the list of binary logs";
 
@@ -21,8 +22,9 @@ public sealed class BinaryLogCheck(Database database, IAudit audit, RingCommands
     /// <summary>The missing files at the last check; null if there were none.</summary>
     private string? _missing;
 
-    /// <summary>Two seconds: replicas need this time to read the rest of a removed file.</summary>
-    public TimeSpan Every => TimeSpan.FromSeconds(2);
+    /// <summary>Two seconds: replicas need this time to read the rest of a removed file. A minute on a quiet server, whose log is
+    /// known to be readable.</summary>
+    public TimeSpan Every => TimeSpan.FromSeconds(_missing is null && activity.IsQuiet ? 60 : 2);
 
     public async Task<CheckResult> RunAsync(CancellationToken cancel)
     {

@@ -19,6 +19,7 @@ public delegate Task RestoreAccount(string user, string why, CancellationToken c
 /// <summary>
 /// Logs in with each database account that this node uses. Open connections survive a changed password, so without this check a wrong
 /// password is noticed only when the next failover needs a new connection. Accounts on the own server are repaired.
+/// <para>As long as no account of the own server changes and none is refused, they take turns.</para>
 /// </summary>
 /// <param name="restore">Repairs an account on the own server.</param>
 public sealed class LoginCheck(
@@ -53,6 +54,11 @@ public sealed class LoginCheck(
     private readonly SortedDictionary<string, (Account Account, string Error)[]> _refused = new(StringComparer.Ordinal);
     private string _last = "";
     private long? _didNotHelp;
+    private string? _checksum;
+    private int _runs;
+
+    /// <summary>The daemon's connection to the own server, which shows changes of accounts. Without it, each run tries all.</summary>
+    public Database? Server { get; init; }
 
     private ServerAddress Own => new(settings.Database.Host, settings.Database.Port);
 
@@ -63,7 +69,13 @@ public sealed class LoginCheck(
     public async Task<CheckResult> RunAsync(CancellationToken cancel)
     {
         Account[] shared = [accounts.Replication, accounts.Peer, accounts.Seed];
-        var refused = await TryAsync(Own, accounts.All, cancel);
+        _runs++;
+        if (await AccountsChangedAsync(cancel))
+            foreach (var (name, _) in _refused.Where(server => server.Value.Length == 0).ToArray())
+                _refused.Remove(name);
+        // The daemon's account can get a connection from a full server, so it would not find that.
+        Account[] inTurn = [.. accounts.All.Where(account => account != accounts.Daemon)];
+        var refused = await CheckAsync(settings.Name, Own, accounts.All, inTurn[_runs % inTurn.Length], cancel);
         if (await RestoreAsync(refused, cancel))
         {
             refused = await TryAsync(Own, accounts.All, cancel);
@@ -77,9 +89,39 @@ public sealed class LoginCheck(
             _refused.Remove(gone);
         _last = (others.FirstOrDefault(m => string.CompareOrdinal(m.Name, _last) > 0) ?? others.FirstOrDefault())?.Name ?? "";
         foreach (var member in others.Where(m => m.Name == _last || _refused.GetValueOrDefault(m.Name) is { Length: > 0 }))
-            _refused[member.Name] = await TryAsync(new(member.Facts.MysqlHost, member.Facts.MysqlPort), shared, cancel);
+            _refused[member.Name] = await CheckAsync(
+                member.Name,
+                new(member.Facts.MysqlHost, member.Facts.MysqlPort),
+                shared,
+                shared[_runs / others.Length % shared.Length],
+                cancel
+            );
         return new([.. _refused.SelectMany(server => server.Value.Select(r => Problem(server.Key, r.Account, r.Error))).Distinct()], []);
     }
+
+    /// <summary>True in doubt.</summary>
+    private async Task<bool> AccountsChangedAsync(CancellationToken cancel)
+    {
+        var before = _checksum;
+        try
+        {
+            _checksum = Server is null ? null : await Server.RunAsync(AccountChecksum.Read, Deadline, cancel);
+        }
+        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
+        {
+            _checksum = null;
+        }
+        return _checksum is null || _checksum != before;
+    }
+
+    /// <summary>Tries all accounts, unless the node accepted them before and now accepts the one whose turn it is.</summary>
+    private async Task<(Account, string)[]> CheckAsync(
+        string node,
+        ServerAddress server,
+        IReadOnlyList<Account> all,
+        Account next,
+        CancellationToken cancel
+    ) => _refused.GetValueOrDefault(node) is [] && await TryAsync(server, next, cancel) is null ? [] : await TryAsync(server, all, cancel);
 
     /// <returns>Whether an account was repaired.</returns>
     private async Task<bool> RestoreAsync((Account Account, string Error)[] refused, CancellationToken cancel)

@@ -41,7 +41,10 @@ internal static class NodeCheckServices
                 p.GetRequiredService<IMembership>(),
                 p.GetRequiredService<RingCommands>(),
                 p.GetRequiredService<RestoreAccount>()
-            ))
+            )
+            {
+                Server = ConnectionTo(settings, accounts),
+            })
             .AddSingleton<INodeCheck>(_ => new CertificateCheck(
                 settings,
                 cancel => DatabaseCertificateAsync(settings, accounts, cancel),
@@ -65,15 +68,7 @@ internal static class NodeCheckServices
     /// <summary>The checks that look for what somebody changed on the own database server by hand.</summary>
     private static void AddServerChecks(IServiceCollection services, NodeSettings settings, DatabaseAccounts accounts)
     {
-        Database NewConnection() =>
-            new(
-                new(settings.Database.Host, settings.Database.Port),
-                accounts.Daemon,
-                settings.Database.Schema,
-                settings.Database.ServerTls(),
-                maxThreads: 1,
-                driverSeconds: 5
-            );
+        Database NewConnection() => ConnectionTo(settings, accounts);
         var server = NewConnection();
         services.AddSingleton<RestoreAccount>(p =>
             async (user, why, cancel) =>
@@ -109,6 +104,16 @@ internal static class NodeCheckServices
             .AddSingleton<INodeCheck>(p => ActivatorUtilities.CreateInstance<BinaryLogCheck>(p, server))
             .AddSingleton<INodeCheck>(p => ActivatorUtilities.CreateInstance<LagCheck>(p, server));
     }
+
+    private static Database ConnectionTo(NodeSettings settings, DatabaseAccounts accounts) =>
+        new(
+            new(settings.Database.Host, settings.Database.Port),
+            accounts.Daemon,
+            settings.Database.Schema,
+            settings.Database.ServerTls(),
+            maxThreads: 1,
+            driverSeconds: 5
+        );
 
     /// <summary>When the certificate of the own database server expires, as the server writes it.</summary>
     private static async Task<string?> DatabaseCertificateAsync(NodeSettings settings, DatabaseAccounts accounts, CancellationToken cancel)

@@ -108,6 +108,25 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
         _tree.Compact();
     }
 
+    /// <summary>Takes the digests of all rows, which were read together with other tables.</summary>
+    public void Reread(List<PrefixDigest> parts)
+    {
+        _tree.Replace(0, UInt128.MaxValue, parts, Seconds);
+        _tree.Compact();
+        _next = 0;
+        RowsRead += _tree.Total.Rows;
+    }
+
+    /// <summary>Takes such digests as the first reading, if the counters before and after it show that nobody wrote meanwhile.</summary>
+    public void ReadFirst(List<PrefixDigest> parts, DateTimeOffset began, ModificationCounters before, ModificationCounters after)
+    {
+        if (MarkOf(before) is not { InFlight: 0 } first || MarkOf(after) is not { } mark || !first.SameAs(mark))
+            return;
+        Reread(parts);
+        Settle(mark with { Rows = _tree.Total.Rows }, began);
+        WholeReads++;
+    }
+
     private enum Outcome
     {
         Settled,

@@ -1,14 +1,16 @@
 using System.Data.Common;
 using Connect.Node;
 using Connect.Node.Database;
+using Connect.RingDaemon.Replication;
 
 namespace Connect.RingDaemon.Convergence;
 
 /// <summary>Runs <see cref="TextErasure"/> when a new decision to erase arrives, and regularly for rows that arrive after their decision.
 /// It runs also while the node does not serve.</summary>
-public sealed partial class ErasureWatch(TextErasure erasing, TimeProvider time, ILogger<ErasureWatch> log) : BackgroundService
+public sealed partial class ErasureWatch(TextErasure erasing, ServerActivity activity, TimeProvider time, ILogger<ErasureWatch> log)
+    : BackgroundService
 {
-    /// <summary>The time between two checks for new decisions. A check only reads an index.</summary>
+    /// <summary>The time between two checks for new decisions. A check only reads an index. A quiet server gets none.</summary>
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
 
     /// <summary>The time between two runs without a new decision. Old rows can return meanwhile, but boards do not show them.</summary>
@@ -16,16 +18,23 @@ public sealed partial class ErasureWatch(TextErasure erasing, TimeProvider time,
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var (known, at) = (0L, time.GetTimestamp());
+        var (known, at, isDone) = (0L, time.GetTimestamp(), false);
+        var wake = new WakeSignal();
+        activity.Began += wake.Wake;
         try
         {
             while (true)
             {
-                await time.NextTickAsync(Look, stoppingToken);
+                await wake.WaitAsync(time.UntilTick(Look), time, stoppingToken);
+                stoppingToken.ThrowIfCancellationRequested();
+                if (isDone && activity.IsQuiet && time.GetElapsedTime(at) < Again)
+                    continue;
+                isDone = false;
                 try
                 {
                     var count = await erasing.CountAsync(stoppingToken);
-                    if (count == known && time.GetElapsedTime(at) < Again)
+                    isDone = count == known && time.GetElapsedTime(at) < Again;
+                    if (isDone)
                         continue;
                     await erasing.RunAsync(stoppingToken);
                     (known, at) = (count, time.GetTimestamp());

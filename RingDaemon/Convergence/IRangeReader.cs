@@ -36,6 +36,10 @@ public interface IRangeReader
     /// inclusive.</summary>
     Task<List<PrefixDigest>> DigestAsync(string table, UInt128 first, UInt128 last, int digits, CancellationToken cancel);
 
+    /// <summary>The digests of whole tables by the first digit of their keys, from one statement. Tables with more than <see
+    /// cref="RangeReader.SmallRows"/> rows are left out.</summary>
+    Task<Dictionary<string, List<PrefixDigest>>> DigestSmallAsync(IReadOnlyCollection<string> tables, CancellationToken cancel);
+
     /// <summary>The slice that starts at a key; null if there are no more rows.</summary>
     Task<Slice?> SliceAsync(string table, UInt128 from, CancellationToken cancel);
 }

@@ -13,6 +13,9 @@ public sealed class RangeReader(Database database, NodeSettings settings) : IRan
     /// <summary>The number of rows read in one statement, which takes the server about 50 ms.</summary>
     public const int SliceRows = 16_384;
 
+    /// <summary>Tables with at most this many rows are read together. All of them then have about as many rows as a slice.</summary>
+    public const int SmallRows = 500;
+
     /// <summary>Counting a million rows by an index takes a quarter of a second, and reading a slice takes less. A server that needs longer
     /// than this has a problem.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
@@ -83,6 +86,31 @@ public sealed class RangeReader(Database database, NodeSettings settings) : IRan
                     )
                     .Select(r => new PrefixDigest(KeyPrefix.Parse(r.Prefix), new(r.Rows, r.Digest)))
                     .ToList(),
+            Deadline,
+            cancel
+        );
+
+    public Task<Dictionary<string, List<PrefixDigest>>> DigestSmallAsync(IReadOnlyCollection<string> tables, CancellationToken cancel) =>
+        database.RunAsync<Dictionary<string, List<PrefixDigest>>>(
+            connection =>
+            {
+                var rows = TableRows.RowDigests(connection, settings, tables);
+                if (rows.Count == 0)
+                    return [];
+                var queries = rows.Select(row =>
+                    $"""
+                        SELECT '{row.Key}', p, COUNT(*), {DigestOf("d")}
+                        FROM (
+                          SELECT {Digits(1)} AS p, {row.Value} AS d FROM {TableRows.Quoted(settings, row.Key)} ORDER BY id LIMIT {SmallRows
+                            + 1}
+                        ) r GROUP BY p
+                        """
+                );
+                var parts = connection
+                    .Query<(string Table, string Prefix, long Rows, ulong Digest)>($"{string.Join(" UNION ALL ", queries)} ORDER BY p")
+                    .ToLookup(r => r.Table, r => new PrefixDigest(KeyPrefix.Parse(r.Prefix), new(r.Rows, r.Digest)));
+                return rows.Keys.Where(t => parts[t].Sum(p => p.Sum.Rows) <= SmallRows).ToDictionary(t => t, t => parts[t].ToList());
+            },
             Deadline,
             cancel
         );

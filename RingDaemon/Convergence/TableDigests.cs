@@ -38,6 +38,9 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
     /// <summary>The longest wait for another request. The first reading of a large table takes long.</summary>
     private static readonly TimeSpan QueueTimeout = TimeSpan.FromMinutes(10);
 
+    /// <summary>The attempts to find a moment without open transactions. Even an idle server has heartbeats.</summary>
+    private const int QuietAttempts = 3;
+
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly DigestedTable[] _tables = [.. BoardSchema.Tables.Select(table => new DigestedTable(table, reader, time))];
     private int _rotating;
@@ -101,8 +104,11 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
     /// <param name="cancel">Ends the reading.</param>
     public async Task ReadFirstAsync(TimeSpan pause, CancellationToken cancel)
     {
-        var mayWait = true;
-        foreach (var table in await ExistingAsync(cancel))
+        if (_tables.All(table => table.SettledAt is not null))
+            return;
+        var (tables, mayWait) = (await ExistingAsync(cancel), true);
+        await InTurnAsync(() => ReadSmallFirstAsync(tables, cancel), cancel);
+        foreach (var table in tables)
         {
             await table.ReadFirstAsync(pause, cancel, mayWait);
             mayWait &= table.HasMark;
@@ -116,15 +122,20 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
         InTurnAsync(
             async () =>
             {
+                var small = new List<DigestedTable>();
                 // Stop after one round, because small tables take only one step.
                 for (var (left, tables) = ((long)rows, 0); left > 0 && tables < _tables.Length; )
                 {
                     var table = _tables[_rotating];
                     var read = table.RowsRead;
-                    if (table.SettledAt is null || await table.RereadAsync((int)left, cancel))
+                    var isSmall = table.SettledAt is not null && table.Tree.Total.Rows <= RangeReader.SmallRows;
+                    if (isSmall)
+                        small.Add(table);
+                    if (isSmall || table.SettledAt is null || await table.RereadAsync((int)left, cancel))
                         (_rotating, tables) = ((_rotating + 1) % _tables.Length, tables + 1);
-                    left -= Math.Max(1, table.RowsRead - read);
+                    left -= Math.Max(1, isSmall ? table.Tree.Total.Rows : table.RowsRead - read);
                 }
+                await RereadSmallAsync(small, cancel);
                 return true;
             },
             cancel
@@ -137,6 +148,40 @@ public sealed class TableDigests(IRangeReader reader, IReplicationServer server,
     public DateTimeOffset? OldestRead => _tables.Min(t => t.OldestRead);
 
     public void Dispose() => _turn.Dispose();
+
+    /// <summary>Most tables are small, and reading one alone needs a dozen statements.</summary>
+    /// <returns>False if nothing was read.</returns>
+    private async Task<bool> ReadSmallFirstAsync(DigestedTable[] tables, CancellationToken cancel)
+    {
+        string[] unread = [.. tables.Where(table => table.SettledAt is null).Select(table => table.Name)];
+        for (var attempt = 0; attempt < QuietAttempts && unread.Length > 0; attempt++)
+        {
+            await Task.Delay(ModificationCounters.InFlightIsFreshAfter, time, cancel);
+            var began = time.GetUtcNow();
+            if (await reader.CountersAsync(cancel) is not { InFlight: 0 } before)
+                continue;
+            var found = await reader.DigestSmallAsync(unread, cancel);
+            if (await reader.CountersAsync(cancel) is { } after)
+                foreach (var (table, parts) in found)
+                    Find(table).ReadFirst(parts, began, before, after);
+            return true;
+        }
+        return false;
+    }
+
+    private async Task RereadSmallAsync(List<DigestedTable> tables, CancellationToken cancel)
+    {
+        if (tables.Count == 0)
+            return;
+        var found = await reader.DigestSmallAsync([.. tables.Select(table => table.Name)], cancel);
+        foreach (var table in tables)
+        {
+            if (found.TryGetValue(table.Name, out var parts))
+                table.Reread(parts);
+            else
+                await table.RereadAsync(RangeReader.SmallRows, cancel); // it has grown
+        }
+    }
 
     /// <summary>A server that was not restarted since an upgrade lacks the newest tables. They have no rows until all servers have
     /// them.</summary>

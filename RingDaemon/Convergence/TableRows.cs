@@ -334,6 +334,10 @@ public sealed class TableRows(Database database, NodeSettings settings)
     internal static string RowDigest(DbConnection connection, NodeSettings settings, string table) =>
         RowDigest(Columns(connection, settings, table));
 
+    /// <summary>The same for several tables, by their names. Missing tables are left out.</summary>
+    internal static Dictionary<string, string> RowDigests(DbConnection connection, NodeSettings settings, IEnumerable<string> tables) =>
+        Columns(connection, settings, [.. tables]).GroupBy(c => c.TableName).ToDictionary(table => table.Key, table => RowDigest(table));
+
     /// <summary>The same for the columns of a definition. The table can have more of them.</summary>
     internal static string RowDigest(TableDefinition table) =>
         RowDigest(
@@ -364,17 +368,17 @@ public sealed class TableRows(Database database, NodeSettings settings)
         && Columns(connection, settings, table).Count == 0
         && !ExpectedTables.NamesAfter(TableReader.SchemaStep(connection, settings.Database.Schema)).Contains(table);
 
-    private static List<Column> Columns(DbConnection connection, NodeSettings settings, string table) =>
+    private static List<Column> Columns(DbConnection connection, NodeSettings settings, params string[] tables) =>
         connection
             .Query<Column>(
                 """
-                SELECT column_name AS Name,
+                SELECT table_name AS TableName, column_name AS Name,
                   data_type IN ('binary', 'varbinary', 'blob', 'mediumblob', 'longblob') AS IsBinary,
                   data_type IN ('decimal', 'float', 'double') AS HasFraction,
                   data_type = 'mediumblob' AS IsLarge
-                FROM information_schema.columns WHERE table_schema = @schema AND table_name = @table ORDER BY ordinal_position
+                FROM information_schema.columns WHERE table_schema = @schema AND table_name IN @tables ORDER BY ordinal_position
                 """,
-                new { schema = settings.Database.Schema, table }
+                new { schema = settings.Database.Schema, tables }
             )
             .AsList();
 
@@ -383,6 +387,7 @@ public sealed class TableRows(Database database, NodeSettings settings)
 
     private sealed class Column
     {
+        public string TableName { get; init; } = "";
         public string Name { get; init; } = "";
 
         public bool IsBinary { get; init; }

@@ -23,10 +23,16 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
     /// itself.</summary>
     private static readonly TimeSpan LogsCacheTime = TimeSpan.FromSeconds(5);
 
+    /// <summary>On a quiet server, the end of the log and the purged transactions are read only this often. A reset, a purge and a post
+    /// each end the quiet.</summary>
+    private static readonly TimeSpan QuietLogEndEvery = TimeSpan.FromSeconds(3),
+        QuietLogsEvery = TimeSpan.FromSeconds(10);
+
     private Finding _port = Finding.Unknown;
     private int _life;
     private long _lastSql = time.GetTimestamp();
     private long _logsReadAt;
+    private long _logEndReadAt;
     private string? _sqlFault = "not checked yet";
     private bool _sqlFailed;
     private string? _settingsFault;
@@ -37,6 +43,9 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
 
     /// <summary>The checks of its data. A server that has started is used only after them. Null in the simulator.</summary>
     public DataWatch? Data { get; init; }
+
+    /// <summary>Whether anything happens on it. In the simulator, it is never quiet.</summary>
+    public ServerActivity Activity { get; init; } = new(time);
 
     /// <summary>Null before the server was up for the first time, and after <see cref="Changed"/> until the next check.</summary>
     public ServerIdentity? Identity { get; private set; }
@@ -139,9 +148,10 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
             // A wrong setting may have been repaired since.
             var checkSettings = identityIsOld || _settingsFault is not null;
             var settingFaults = checkSettings ? await server.CheckSettingsAsync(cancel) : null;
-            var (replica, logEnd) = await server.LookAsync(cancel);
+            var isQuiet = !identityIsOld && Activity.IsQuiet;
+            var (replica, logEnd) = await StatusAsync(isQuiet, cancel);
             // After a change, the logs may be those of another server.
-            var readLogs = identityIsOld || Logs is null || time.GetElapsedTime(_logsReadAt) > LogsCacheTime;
+            var readLogs = identityIsOld || Logs is null || time.GetElapsedTime(_logsReadAt) > (isQuiet ? QuietLogsEvery : LogsCacheTime);
             var logs = readLogs ? await LogsAsync(cancel) : null;
             lock (_gate)
             {
@@ -181,6 +191,14 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
         Data is not null && FaultBesidesTables is null && Identity is { } identity
             ? Data.LookAsync(identity, returns: true, cancel)
             : Task.CompletedTask;
+
+    private async Task<(ReplicaStatus, LogEnd?)> StatusAsync(bool isQuiet, CancellationToken cancel)
+    {
+        if (isQuiet && time.GetElapsedTime(_logEndReadAt) < QuietLogEndEvery)
+            return (await server.StatusAsync(cancel), null);
+        _logEndReadAt = time.GetTimestamp();
+        return await server.LookAsync(cancel);
+    }
 
     private void Forget(string why)
     {

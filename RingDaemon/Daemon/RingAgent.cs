@@ -78,6 +78,7 @@ public sealed partial class RingAgent(
     /// <summary>Must be called when the board waits for copies of a position. This shows which GTIDs its server has used.</summary>
     public void Wrote(GtidSet position)
     {
+        own.Activity.Note();
         if (own.Identity is not { } identity || position[identity.Origin] is not [.., var last])
             return;
         var written = new AgentInput.Written(identity.Origin, last.Last);
@@ -99,6 +100,7 @@ public sealed partial class RingAgent(
             (member, finding) => _loop.Post(() => Link(member, finding))
         );
         acknowledgements.RowMissing += RowMissing;
+        own.Activity.Began += _lookNow.Wake;
         try
         {
             var feeding = Task.WhenAll(PollServerAsync(stop), FollowViewsAsync(stop), TickAsync(stop));
@@ -108,6 +110,7 @@ public sealed partial class RingAgent(
         finally
         {
             acknowledgements.RowMissing -= RowMissing;
+            own.Activity.Began -= _lookNow.Wake;
             await watches.StopAsync();
         }
     }
@@ -153,6 +156,8 @@ public sealed partial class RingAgent(
             while (!stop.IsCancellationRequested)
             {
                 var asked = Now;
+                if (Report.Phase != Phase.Serving)
+                    own.Activity.Note();
                 await own.LookAsync(stop);
                 Repeat(new AgentInput.ServerChecked(asked, own.Replica, own.Fault, own.Identity, own.LogEnd));
                 await _lookNow.WaitAsync(time.UntilTick(AgentCore.PollInterval), time, stop);

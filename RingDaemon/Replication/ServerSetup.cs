@@ -37,6 +37,7 @@ public static class ServerSetup
                 .Concat(EndOfSessions(engine, schema, accounts))
                 .Concat(EndOfForeignChange(engine, schema))
                 .Concat(ListOfTriggers(engine, schema))
+                .Concat(Procedure(engine, $"`{schema}`.{AccountChecksum.Procedure}", "", AccountChecksum.Body(engine)))
                 .Concat(Procedure(engine, $"`{schema}`.{RemovedRows.Procedure}", "wanted VARCHAR(64)", RemovedRows.Body))
                 .Concat(Procedure(engine, $"`{schema}`.{ReplicationTables.Procedure}", "", ReplicationTables.Body(engine)))
                 .Concat(
@@ -257,6 +258,7 @@ public static class ServerSetup
             Execute(AccountPasswords.RestoreProcedure),
             Execute(AccountPasswords.DropAnonymousProcedure),
             Execute(TableReader.TriggerProcedure),
+            Execute(AccountChecksum.Procedure),
             Execute(ReplicationTables.Procedure),
             Execute(AllowedAddresses.Procedure),
             Execute(RemovedRows.Procedure),

@@ -152,9 +152,15 @@ public static partial class HeartbeatCost
         return packets;
     }
 
-    private static bool IsUpdate(string statement) => statement.StartsWith("UPDATE heartbeat", StringComparison.Ordinal);
+    private static bool IsUpdate(string statement) => Update().IsMatch(statement);
 
-    private static bool IsRenewal(string statement) => statement.Contains("INSERT INTO heartbeat", StringComparison.Ordinal);
+    private static bool IsRenewal(string statement) => Renewal().IsMatch(statement);
+
+    [GeneratedRegex(@"^UPDATE \S*heartbeat")]
+    private static partial Regex Update();
+
+    [GeneratedRegex(@"INSERT INTO \S*heartbeat")]
+    private static partial Regex Renewal();
 
     [GeneratedRegex("counter = [0-9]+")]
     private static partial Regex Counter();

@@ -30,7 +30,11 @@ public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter pr
 
     private const string Text = "A short reply of one or two sentences, as most replies are. It mentions nobody and has no link.";
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(60),
+        LongestRest = TimeSpan.FromSeconds(8);
+
+    /// <summary>A full page names more people than this.</summary>
+    private const int FewestNames = 10;
 
     private readonly BigBoard _board = new(topics: 1500, posts: 6000, bigTopicPosts: 300);
     private readonly RingMember _node = ring.Nodes[0];
@@ -50,6 +54,53 @@ public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter pr
         var other = await BoardTopic.CreateAsync(api, "Elsewhere", cancel);
         var pages = await ReadAsync(cookies, new PostingClient(api, other.Id, new Ledger()), cancel);
         return new(engine, pages, await PostAsync(await BoardTopic.CreateAsync(api, "Posts", cancel), cancel), _elsewhere);
+    }
+
+    /// <summary>Fills the board for <see cref="ReleaseRun"/>. Posts come last, because they change the pages.</summary>
+    internal async Task<List<SpeedLoad>> LoadsAsync(CancellationToken cancel)
+    {
+        await _board.FillAsync(_node, progress, cancel);
+        var cookies = await SignInAsync(await _board.AddReadersAsync(_node, cancel), cancel);
+        using var api = PostingClient.Connect(Url, ring.BoardToken);
+        var posts = $"{Url}/api/v1/topics/{(await BoardTopic.CreateAsync(api, "Posts", cancel)).Id}/posts";
+        return
+        [
+            await PageAsync(SpeedNumbers.MemberTopic, $"/t/{_board.BigTopic}", cookies),
+            await PageAsync(SpeedNumbers.GuestTopic, $"/t/{_board.BigTopic}", []),
+            await PageAsync("front page, members", "/", cookies),
+            await PageAsync("channel, members", $"/c/{BigBoard.SlugOf(0)}", cookies),
+            new("posts", Text.Length, seconds =>
+                TimedAsync(PidOf("web"), posts, Wrk.Posting(ring.BoardToken, Text), Writers, seconds, cancel)
+            ),
+        ];
+
+        async Task<SpeedLoad> PageAsync(string kind, string path, List<string> who)
+        {
+            // An empty list would be fast.
+            if ((await CopyAsync(path, who.FirstOrDefault(), cancel, "identity")).AsSpan().Count("person"u8) < FewestNames)
+                throw new MeasurementException($"{Url}{path} does not show the inserted rows.");
+            var bytes = (await CopyAsync(path, who.FirstOrDefault(), cancel)).Length;
+            return new(kind, bytes, async seconds =>
+            {
+                var turn = await TurnAsync(path, who, null, seconds, cancel);
+                await CheckSignedInAsync(cookies[0], cancel);
+                return turn;
+            });
+        }
+    }
+
+    /// <summary>Waits until the node uses less than a fifth of a core. After its turn, it still compiles code or indexes posts.</summary>
+    internal async Task RestAsync(CancellationToken cancel)
+    {
+        var look = TimeSpan.FromMilliseconds(250);
+        for (var end = Clock.After(Clock.Now, LongestRest); Clock.Now < end; )
+        {
+            var before = TicksOf(PidOf("web")).Sum();
+            await Task.Delay(look, cancel);
+            if (TicksOf(PidOf("web")).Sum() - before < ProcessUsage.TicksPerSecond * look.TotalSeconds / 5)
+                return;
+        }
+        await progress.WriteLineAsync($"{Url} is still busy, which slows the next turn");
     }
 
     private async Task<List<string>> SignInAsync(string password, CancellationToken cancel)
@@ -184,6 +235,6 @@ public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter pr
             throw new MeasurementException("A member is not signed in any more.");
     }
 
-    private Task ReportAsync(Comparison c) =>
+    internal Task ReportAsync(Comparison c) =>
         progress.WriteLineAsync($"{c.Kind}: {c.Board[^1].Rate:n0}/s, p99 {c.Board[^1].P99:0.0} ms; beside it {c.Baseline[^1].Rate:n0}/s");
 }

@@ -65,17 +65,10 @@ public sealed class DaemonProbe(IRingDaemonClient daemon, NodeNames names, Sende
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        try
+        while (true)
         {
-            while (true)
-            {
-                await CheckAsync(stoppingToken);
-                await TimeProvider.System.NextTickAsync(_fault is null ? Every : EveryWhileOutOfService, stoppingToken);
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
+            await CheckAsync(stoppingToken);
+            await TimeProvider.System.NextTickAsync(_fault is null ? Every : EveryWhileOutOfService, stoppingToken);
         }
     }
 

@@ -2,13 +2,12 @@ using System.Diagnostics;
 using Connect.BoardWeb.Data;
 using Connect.Node;
 using Connect.Node.Database;
-using Dapper;
 
 namespace Connect.BoardWeb.Api.Health;
 
 /// <summary>
-/// Queries this node's database server every 250 ms. Readiness uses the result from memory. One failure is enough to make the node not
-/// ready.
+/// Pings this node's database server every 250 ms. Readiness uses the result from memory. One failure is enough to make the node not
+/// ready. <see cref="Heartbeats"/> finds missing tables and rights.
 /// </summary>
 public sealed class DatabaseProbe(BoardDatabase database) : BackgroundService
 {
@@ -30,27 +29,19 @@ public sealed class DatabaseProbe(BoardDatabase database) : BackgroundService
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        try
+        while (true)
         {
-            while (true)
+            try
             {
-                try
-                {
-                    // Read a table of the board, so that a missing schema or missing permissions are noticed.
-                    await database.Watch.RunAsync(c => c.ExecuteScalar<int?>("SELECT 1 FROM ring LIMIT 1"), Deadline, stoppingToken);
-                    Interlocked.Exchange(ref _answered, Stopwatch.GetTimestamp());
-                    _fault = null;
-                }
-                catch (Exception e) when (e is DatabaseUnavailableException or System.Data.Common.DbException)
-                {
-                    _fault = $"The database server of this node does not answer: {e.Message}";
-                }
-                await TimeProvider.System.NextTickAsync(Every, stoppingToken);
+                await database.Watch.PingAsync(Deadline, stoppingToken);
+                Interlocked.Exchange(ref _answered, Stopwatch.GetTimestamp());
+                _fault = null;
             }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
+            catch (DatabaseUnavailableException e)
+            {
+                _fault = $"The database server of this node does not answer: {e.Message}";
+            }
+            await TimeProvider.System.NextTickAsync(Every, stoppingToken);
         }
     }
 }

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Topics;
@@ -16,7 +17,8 @@ public sealed class Readiness(
     DaemonProbe daemon,
     Heartbeats heartbeats,
     KeyRingReader keys,
-    TopicDirectory topics,
+    ChangeFeed feed,
+    FeedPace pace,
     TopicRenewal renewal,
     IHostApplicationLifetime lifetime
 )
@@ -44,9 +46,11 @@ public sealed class Readiness(
             reasons.Add(silent);
         else if (heartbeats.Report.CannotRead is { } read)
             reasons.Add($"Pages cannot be read: {read.Reason}");
+        else if (pace.Fault is { } stuck)
+            reasons.Add($"New rows cannot be read: {stuck}");
         if (!keys.Usable)
             reasons.Add("The key for cookies and forms is missing. Has the ring been created?");
-        if (!topics.IsRead)
+        if (!feed.Started.IsCompleted)
             reasons.Add("The topics are not loaded yet.");
         // Only a node that returns to service waits for this, because all nodes can be repaired at the same time.
         else if (renewal.Completed < daemon.ReturnedWith)

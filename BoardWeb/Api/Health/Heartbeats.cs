@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Globalization;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Heartbeats;
 using Connect.BoardWeb.Metrics;
@@ -38,7 +37,8 @@ public sealed class Heartbeats(
     private static readonly TimeSpan Waits = TimeSpan.FromMilliseconds(600);
 
     private readonly string _lock = $"connect-heartbeat-{Guid.NewGuid():N}";
-    private readonly PostProbe _probe = new(database.Engine, ids, Posting.EmptyRows);
+    private readonly PostProbe _probe = new(database.Engine, settings.Database.Schema, ids, Posting.EmptyRows);
+    private readonly HeartbeatTable _table = new(settings.Database.Schema);
     private readonly HeartbeatAges _ages = new();
     private readonly RepeatedFailure _reading = new();
     private readonly RepeatedFailure _writing = new();
@@ -48,6 +48,7 @@ public sealed class Heartbeats(
     private double _retries;
     private double _refused;
     private bool _postsFailed;
+    private bool _worked;
 
     // Only touched on the database thread.
     private DbConnection? _connection;
@@ -61,28 +62,19 @@ public sealed class Heartbeats(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        try
+        while (true)
         {
-            while (true)
-            {
-                var works = await BeatAsync(stoppingToken);
-                if (_sending.IsCompleted)
-                    _sending = SendAsync(Report, stoppingToken);
-                await (
-                    works ? time.NextTickAsync(HeartbeatReport.Every, stoppingToken) : Task.Delay(EveryWhileFailing, time, stoppingToken)
-                );
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
+            _worked = await BeatAsync(stoppingToken);
+            if (_sending.IsCompleted)
+                _sending = SendAsync(Report, stoppingToken);
+            await (_worked ? time.NextTickAsync(HeartbeatReport.Every, stoppingToken) : Task.Delay(EveryWhileFailing, time, stoppingToken));
         }
     }
 
     private async Task<bool> BeatAsync(CancellationToken cancel)
     {
         _postsFailed |= PostsFail(); // until a heartbeat has proven the opposite
-        var visit = new Visit(ring.SchemaStep >= BoardSchema.HeartbeatStep, _postsFailed);
+        var visit = new Visit(ring.SchemaStep >= BoardSchema.HeartbeatStep, _postsFailed, !_worked);
         var work = database.Heartbeat.RunAsync(connection => Run(connection, visit), Deadline, cancel);
         var state = Task.FromResult("");
         if (await Task.WhenAny(work, Task.Delay(Waits, time, cancel)) != work)
@@ -115,41 +107,32 @@ public sealed class Heartbeats(
     {
         if (connection != _connection)
         {
+            // A session keeps its rights on its default schema. Rights on other schemas are checked for each statement.
             connection.Execute(
-                "SET SESSION lock_wait_timeout = 1, innodb_lock_wait_timeout = 1; SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED"
+                "USE information_schema; SET SESSION lock_wait_timeout = 1, innodb_lock_wait_timeout = 1; "
+                    + "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED"
             );
             _session = connection.ExecuteScalar<long>("SELECT CONNECTION_ID()");
             (_connection, _locked) = (connection, false);
         }
         visit.Session = _session;
-        var (server, rows) = Read(connection, visit);
+        // Alone after a failure, because pages do not need the table of heartbeats.
+        if (visit.AfterFailure || !visit.RingHasTable)
+        {
+            connection.Execute($"SELECT {_probe.ReadPages}");
+            visit.CanRead = true;
+        }
+        var (server, rows) = visit.RingHasTable ? _table.Read(connection, _probe.ReadPages) : (0, []);
+        (visit.CanRead, visit.Rows) = (true, rows);
         // If a commit hangs, its session outlives the connection and holds this lock. So there are at most two sessions.
         _locked = _locked || connection.ExecuteScalar<int?>("SELECT GET_LOCK(@name, 0)", new { name = _lock }) == 1;
         if (!_locked)
             throw new DatabaseUnavailableException("The database server has not ended an earlier write.");
-        _probe.Write(connection, visit.PostsFail);
+        _probe.Write(connection, visit.PostsFail, visit.AfterFailure);
         if (!visit.RingHasTable)
             return;
-        var own = HeartbeatTable.Write(connection, server, settings.Name, rows, time.GetUtcNow());
+        var own = _table.Write(connection, server, settings.Name, rows, time.GetUtcNow());
         visit.Rows = [.. rows.Where(row => row.Node != server && row.Name != own.Name), own];
-    }
-
-    /// <summary>Reads what pages need, and then the heartbeats, in one packet.</summary>
-    /// <returns>The id of the server, and the heartbeats.</returns>
-    private (uint Server, List<HeartbeatRow> Rows) Read(DbConnection connection, Visit visit)
-    {
-        using var command = connection.CreateCommand();
-        // A session keeps the rights on a schema that it had when it chose the schema.
-        command.CommandText =
-            $"USE `{settings.Database.Schema}`; SELECT @@server_id, {_probe.ReadPages}"
-            + (visit.RingHasTable ? $"; {HeartbeatTable.ReadSql}" : "");
-        using var answers = command.ExecuteReader();
-        answers.Read();
-        var server = Convert.ToUInt32(answers.GetValue(0), CultureInfo.InvariantCulture);
-        visit.CanRead = true;
-        var rows = answers.NextResult() ? answers.Parse<HeartbeatRow>().AsList() : [];
-        visit.Rows = rows;
-        return (server, rows);
     }
 
     /// <summary>Since the last heartbeat, the server refused a write, or writes were tried again and none succeeded.</summary>
@@ -196,34 +179,26 @@ public sealed class Heartbeats(
     }
 
     /// <summary>The progress of one heartbeat. The database thread writes it, also after the deadline.</summary>
-    private sealed class Visit(bool ringHasTable, bool postsFail)
+    /// <param name="RingHasTable">Every member has the table of heartbeats, so rows of it can be written.</param>
+    private sealed record Visit(bool RingHasTable, bool PostsFail, bool AfterFailure)
     {
-        private long _session;
-        private volatile bool _canRead;
-        private volatile IReadOnlyCollection<HeartbeatRow>? _rows;
-
-        /// <summary>Every member has the table of heartbeats, so rows of it can be written.</summary>
-        public bool RingHasTable => ringHasTable;
-
-        public bool PostsFail => postsFail;
-
         /// <summary>The server's number of the connection; 0 if it is not known yet.</summary>
         public long Session
         {
-            get => Interlocked.Read(ref _session);
-            set => Interlocked.Exchange(ref _session, value);
+            get => Interlocked.Read(ref field);
+            set => Interlocked.Exchange(ref field, value);
         }
 
         public bool CanRead
         {
-            get => _canRead;
-            set => _canRead = value;
+            get => Volatile.Read(ref field);
+            set => Volatile.Write(ref field, value);
         }
 
         public IReadOnlyCollection<HeartbeatRow>? Rows
         {
-            get => _rows;
-            set => _rows = value;
+            get => Volatile.Read(ref field);
+            set => Volatile.Write(ref field, value);
         }
     }
 }

@@ -34,17 +34,10 @@ public sealed class InvalidIdCheck(BoardDatabase database, SkippedRows skipped, 
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        try
+        while (true)
         {
-            while (true)
-            {
-                await CheckAsync(stoppingToken);
-                await TimeProvider.System.NextTickAsync(Interval, stoppingToken);
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
+            await CheckAsync(stoppingToken);
+            await TimeProvider.System.NextTickAsync(Interval, stoppingToken);
         }
     }
 

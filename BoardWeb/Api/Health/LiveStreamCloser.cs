@@ -14,18 +14,11 @@ public sealed class LiveStreamCloser(Readiness readiness, DaemonProbe daemon, Li
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var grace = new StreamGrace();
-        try
+        while (true)
         {
-            while (true)
-            {
-                await TimeProvider.System.NextTickAsync(Every, stoppingToken);
-                if (grace.MustEnd(readiness.Reasons().Count == 0, daemon.SaysOutOfService))
-                    streams.EndAll();
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
+            await TimeProvider.System.NextTickAsync(Every, stoppingToken);
+            if (grace.MustEnd(readiness.Reasons().Count == 0, daemon.SaysOutOfService))
+                streams.EndAll();
         }
     }
 }

@@ -9,17 +9,10 @@ public sealed class TrafficReporter(TrafficMeter meter, ConsoleClient daemon, Ti
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        try
+        while (true)
         {
-            while (true)
-            {
-                await Task.Delay(Sample.UntilNext(time.GetUtcNow(), TimeSpan.Zero), time, stoppingToken);
-                await SendAsync(stoppingToken);
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
+            await Task.Delay(Sample.UntilNext(time.GetUtcNow(), TimeSpan.Zero), time, stoppingToken);
+            await SendAsync(stoppingToken);
         }
     }
 

@@ -14,21 +14,14 @@ public sealed class UsageReporter(TrafficMeter meter, FileCache cache, ConsoleCl
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        try
+        for (var reported = meter.Total; ; )
         {
-            for (var reported = meter.Total; ; )
-            {
-                var total = meter.Total;
-                var answer = await SendAsync(total.Minus(reported), stoppingToken);
-                reported = total;
-                if (answer is not null)
-                    cache.Use(answer.Layout);
-                await time.NextTickAsync(answer?.IsOn == true || cache.IsOn ? Pace : PaceWithoutPools, stoppingToken);
-            }
-        }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
+            var total = meter.Total;
+            var answer = await SendAsync(total.Minus(reported), stoppingToken);
+            reported = total;
+            if (answer is not null)
+                cache.Use(answer.Layout);
+            await time.NextTickAsync(answer?.IsOn == true || cache.IsOn ? Pace : PaceWithoutPools, stoppingToken);
         }
     }
 

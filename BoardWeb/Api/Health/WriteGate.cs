@@ -1,5 +1,4 @@
 using Connect.BoardWeb.Data.Writes;
-using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Api.Health;
 
@@ -17,8 +16,4 @@ public sealed class WriteGate(DaemonProbe daemon, Heartbeats heartbeats) : IWrit
 
     /// <inheritdoc/>
     public int LastSchemaStep => daemon.LastSchemaStep;
-
-    /// <inheritdoc/>
-    /// <remarks>It must not change while a post is saved. The post could lose the rows that say who can read its files.</remarks>
-    public bool HidesPrivatePlaces => daemon.LastSchemaStep >= BoardSchema.PrivatePlacesStep;
 }

@@ -1,8 +1,10 @@
+using System.Data;
 using System.Data.Common;
-using Connect.BoardWeb.Data.Decisions;
+using System.Diagnostics;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Connect.Node.Settings;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Data.Heartbeats;
@@ -15,76 +17,77 @@ namespace Connect.BoardWeb.Data.Heartbeats;
 /// table again (docs/adr/0012).
 /// </para>
 /// </summary>
-public sealed class PostProbe
+/// <param name="ids">Makes the ids of the rows that are rolled back.</param>
+/// <param name="written">The rows of a new topic. Their values do not matter.</param>
+public sealed class PostProbe(Engine engine, string schema, Uuid7 ids, IReadOnlyList<NewRow> written)
 {
     private const int LockWaitTimeout = 1205;
     private const int LockNotAvailable = 3572; // MySQL's answer to NOWAIT
 
+    /// <summary>A statement that fails after this time has waited for a lock. Waiting again would delay the finding.</summary>
+    private static readonly TimeSpan LockWait = TimeSpan.FromMilliseconds(900);
+
     /// <summary>Many posts need further tables, for tokens, mentions or files. A lock on any table can stop replication.</summary>
     private static readonly string[] AllTables = [.. BoardSchema.Tables, .. BoardSchema.Changing];
 
-    private static readonly string OpenAllTables = $"SELECT 1 FROM {string.Join(',', AllTables)} WHERE FALSE";
+    /// <summary>Every page needs them, and the tables of a new topic.</summary>
+    private static readonly Table[] OfPages = [CoreTables.Ring, CoreTables.Account, CoreTables.Channel, CoreTables.Decision];
 
-    private static readonly string OpenAllTablesToWrite = string.Concat(
-        AllTables.Select(t => $"INSERT INTO {t} SELECT * FROM {t} WHERE FALSE;")
-    );
-
-    private readonly Engine _engine;
-    private readonly Uuid7 _ids;
-    private readonly IReadOnlyList<NewRow> _written;
-    private readonly string _insertNothing;
-    private readonly string _lockNewest;
-    private readonly string _readNoRows;
-    private readonly HashSet<string> _knownColumns;
+    private readonly Table[] _tables = [.. written.Select(row => row.Table)];
+    private uint _probes;
 
     /// <summary>Rows could not be inserted the last time, so the next probe inserts rows too.</summary>
     private bool _doubtful;
 
-    /// <param name="engine">The server's.</param>
-    /// <param name="ids">Makes the ids of the rows that are rolled back.</param>
-    /// <param name="written">The rows of a new topic. Their values do not matter.</param>
-    public PostProbe(Engine engine, Uuid7 ids, IReadOnlyList<NewRow> written)
-    {
-        (_engine, _ids, _written) = (engine, ids, written);
-        _insertNothing = string.Concat(
-            written.Select(row =>
-                $"INSERT INTO {row.Table.Name} ({Columns(row)}) "
-                + $"SELECT NULL,NULL{string.Concat(row.Table.Columns.Select(_ => ",NULL"))} FROM DUAL WHERE FALSE;"
-            )
-        );
-        // In one packet, because each round trip wakes a thread of the server and one of this program.
-        _lockNewest =
-            "SELECT MAX(id) INTO @newest FROM post; SELECT 1 FROM post WHERE id = @newest "
-            + (engine == Engine.MariaDB ? "LOCK IN SHARE MODE NOWAIT" : "FOR SHARE NOWAIT");
-        _readNoRows = $"SELECT * FROM {string.Join(',', written.Select(row => row.Table.Name))} LIMIT 0";
-        _knownColumns = [.. written.SelectMany(row => Columns(row).Split(',').Select(column => $"{row.Table.Name}.{column}"))];
-        // The tables and columns that every page needs.
-        NewRow[] read =
-        [
-            new NewAccount(Guid.Empty, "", ""),
-            new NewChannel(Guid.Empty, Guid.Empty, "", ""),
-            new NewDecision(Guid.Empty, Guid.Empty, "", "", Guid.Empty, ""),
-            .. written,
-        ];
-        ReadPages = string.Join(',', read.Select(row => $"EXISTS (SELECT {Columns(row)} FROM {row.Table.Name})"));
-    }
-
     /// <summary>Columns of a query that reads each table that every page needs.</summary>
-    public string ReadPages { get; }
+    public string ReadPages =>
+        field ??= string.Join(',', OfPages.Concat(_tables).Select(t => $"EXISTS (SELECT {Columns(t)} FROM {Of(t.Name)})"));
+
+    private string OpenAllTables => field ??= $"SELECT 1 FROM {string.Join(',', AllTables.Select(Of))} WHERE FALSE";
+
+    private string NewestPost => $"{Of("post")} p WHERE p.id = (SELECT MAX(id) FROM {Of("post")})";
+
+    private string Lock => engine == Engine.MariaDB ? "LOCK IN SHARE MODE NOWAIT" : "FOR SHARE NOWAIT";
 
     /// <param name="connection">In autocommit mode.</param>
     /// <param name="doubtful">Posts failed lately.</param>
-    public void Write(DbConnection connection, bool doubtful)
+    /// <param name="afterFailure">The last heartbeat failed.</param>
+    public void Write(DbConnection connection, bool doubtful, bool afterFailure)
     {
-        connection.Execute(_insertNothing);
-        WaitForLocks(connection, OpenAllTables);
         _doubtful |= doubtful;
+        if (!_doubtful && !afterFailure && PassesAtOnce(connection))
+            return;
+        connection.Execute(string.Concat(_tables.Select(table => $"{Insert(table)} FROM DUAL WHERE FALSE;")));
+        WaitForLocks(connection, OpenAllTables);
         if (!_doubtful && !NewestPostIsLocked(connection) && !LacksValues(connection))
             return;
         _doubtful = true;
         InsertAndRollBack(connection);
-        WaitForLocks(connection, OpenAllTablesToWrite);
+        WaitForLocks(connection, string.Concat(AllTables.Select(Of).Select(t => $"INSERT INTO {t} SELECT * FROM {t} WHERE FALSE;")));
         _doubtful = false;
+    }
+
+    /// <summary>All tests in one statement. If it fails, the single ones find out whether that matters.</summary>
+    private bool PassesAtOnce(DbConnection connection)
+    {
+        // The comparison fails if a table has further columns. The server must read, and so lock, the post to know the length.
+        var widths = _tables.Select(t => $"AND ({Each(t, "''")}) NOT IN (SELECT * FROM {Of(t.Name)} WHERE FALSE) ");
+        var sql =
+            $"{Insert(CoreTables.Post)} FROM {NewestPost} AND LENGTH(p.author_id) < 0 "
+            + $"AND NOT EXISTS ({OpenAllTables}) {string.Concat(widths)}{Lock};";
+        // Only an INSERT finds a table that is locked for reading, so the other tables take turns.
+        if (_tables[_probes++ % _tables.Length] is var other && other != CoreTables.Post)
+            sql += $"{Insert(other)} FROM DUAL WHERE FALSE";
+        var began = Stopwatch.GetTimestamp();
+        try
+        {
+            connection.Execute(sql.TrimEnd(';'));
+            return true;
+        }
+        catch (DbException) when (connection.State == ConnectionState.Open && Stopwatch.GetElapsedTime(began) < LockWait)
+        {
+            return false;
+        }
     }
 
     private static void WaitForLocks(DbConnection connection, string statements)
@@ -93,8 +96,7 @@ public sealed class PostProbe
         {
             connection.Execute(statements);
         }
-        catch (DbException e)
-            when (Node.Database.Database.ErrorNumber(e) != LockWaitTimeout && connection.State == System.Data.ConnectionState.Open)
+        catch (DbException e) when (Node.Database.Database.ErrorNumber(e) != LockWaitTimeout && connection.State == ConnectionState.Open)
         {
             // The daemon reports missing and changed tables. Most posts may not need them.
         }
@@ -106,7 +108,7 @@ public sealed class PostProbe
     {
         try
         {
-            connection.Execute(_lockNewest);
+            connection.Execute($"SELECT MAX(id) INTO @newest FROM {Of("post")}; SELECT 1 FROM {Of("post")} WHERE id = @newest {Lock}");
             return false;
         }
         catch (DbException e) when (Node.Database.Database.ErrorNumber(e) is LockWaitTimeout or LockNotAvailable)
@@ -117,47 +119,47 @@ public sealed class PostProbe
 
     /// <summary>MySQL refuses a missing value only when there is a row.</summary>
     private bool LacksValues(DbConnection connection) =>
-        _engine == Engine.MySQL
-        && HasUnknownColumn(connection)
+        engine == Engine.MySQL
         && connection.ExecuteScalar<long>(
             """
             SELECT COUNT(*) FROM information_schema.COLUMNS
-            WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME IN @tables AND IS_NULLABLE = 'NO' AND COLUMN_DEFAULT IS NULL
+            WHERE TABLE_SCHEMA = @schema AND TABLE_NAME IN @tables AND IS_NULLABLE = 'NO' AND COLUMN_DEFAULT IS NULL
               AND CONCAT(TABLE_NAME, '.', COLUMN_NAME) NOT IN @known
             """,
-            new { tables = _written.Select(row => row.Table.Name), known = _knownColumns }
+            new
+            {
+                schema,
+                tables = _tables.Select(t => t.Name),
+                known = _tables.SelectMany(t => Columns(t).Split(',').Select(c => $"{t}.{c}")),
+            }
         ) > 0;
-
-    /// <summary>The header of an empty result names all columns. On MySQL, this costs a fraction of a query of the
-    /// information_schema.</summary>
-    private bool HasUnknownColumn(DbConnection connection)
-    {
-        using var command = connection.CreateCommand();
-        command.CommandText = _readNoRows;
-        using var reader = command.ExecuteReader();
-        return reader.GetColumnSchema().Any(column => !_knownColumns.Contains($"{column.BaseTableName}.{column.ColumnName}"));
-    }
 
     private void InsertAndRollBack(DbConnection connection)
     {
         connection.Execute("START TRANSACTION");
         try
         {
-            foreach (var row in _written)
+            foreach (var row in written)
             {
-                var values = new DynamicParameters(new { id = Uuid7.ToBytes(_ids.Next()) });
+                var values = new DynamicParameters(new { id = Uuid7.ToBytes(ids.Next()) });
                 for (var i = 0; i < row.Values.Length; i++)
                     values.Add($"v{i}", row.Values[i]);
                 var names = string.Concat(row.Values.Select((_, i) => $",@v{i}"));
-                connection.Execute($"INSERT INTO {row.Table.Name} ({Columns(row)}) VALUES (@id,@@server_id{names})", values);
+                connection.Execute($"INSERT INTO {Of(row.Table.Name)} ({Columns(row.Table)}) VALUES (@id,@@server_id{names})", values);
             }
         }
         finally
         {
-            if (connection.State == System.Data.ConnectionState.Open)
+            if (connection.State == ConnectionState.Open)
                 connection.Execute("ROLLBACK");
         }
     }
 
-    private static string Columns(NewRow row) => $"id,node,{string.Join(',', row.Table.Columns.Select(c => c.Name))}";
+    private string Of(string table) => $"`{schema}`.{table}";
+
+    private string Insert(Table table) => $"INSERT INTO {Of(table.Name)} ({Columns(table)}) SELECT {Each(table, "NULL")}";
+
+    private static string Columns(Table table) => $"id,node,{string.Join(',', table.Columns.Select(c => c.Name))}";
+
+    private static string Each(Table table, string value) => string.Join(',', Columns(table).Split(',').Select(_ => value));
 }

@@ -68,6 +68,7 @@ public sealed class TableWatch(Database database, string schema, OwnServerWatch 
             {
                 var steps = SchemaStep(connection);
                 var changes = $"{steps} {TableReader.Changes(connection)}";
+                own.Activity.Counted(changes);
                 var isKnown = !again && changes == last?.Changes && time.GetElapsedTime(last.At) < ReadAnyway;
                 return (steps, changes, isKnown ? null : TableReader.Read(connection));
             },

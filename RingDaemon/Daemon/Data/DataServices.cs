@@ -22,10 +22,17 @@ internal static class DataServices
         var server = settings.Database;
         var database = new Database(new(server.Host, server.Port), accounts.Daemon, server.Schema, server.ServerTls(), maxThreads: 1);
         var (ring, version) = (Note<OwnRing>(OwnRing.File), Note<string>("rows-version.json"));
+        var activity = new ServerActivity(settings.Clock);
+        void SaveVersion(string next)
+        {
+            activity.Note();
+            version.Write(next);
+        }
         services
+            .AddSingleton(activity)
             .AddSingleton<IStateFile<OwnRing>>(ring)
             .AddSingleton(new RingIdCheck(server.Schema, () => ring.Current?.Id))
-            .AddSingleton(new RowsVersion(version.Current ?? "", version.Write))
+            .AddSingleton(new RowsVersion(version.Current ?? "", SaveVersion))
             .AddSingleton(p => CreateInstance<RowGate>(p, TableDifferences? () => p.GetRequiredService<OwnServerWatch>().Tables))
             .AddSingleton(p => CreateInstance<CorruptionWatch>(p, Note<CorruptionNote>("corruption.json"), server.Schema))
             .AddSingleton(p => CreateInstance<LostRows>(p, database, Note<RowLoss>("lost-rows.json")))

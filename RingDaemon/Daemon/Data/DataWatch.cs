@@ -22,10 +22,16 @@ public sealed class DataWatch(
     LogWatch log,
     CorruptionWatch corruption,
     RowsVersion version,
+    ServerActivity activity,
     Func<bool> anotherServes
 )
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(3);
+
+    /// <summary>On a quiet server, every third look reads the ring's id. Loading other data ends the quiet.</summary>
+    private const int QuietLooksPerRing = 3;
+
+    private uint _looks;
 
     /// <summary>The ids in the server's table <c>ring</c> at the last look.</summary>
     public IReadOnlyList<Guid> Rings { get; private set; } = [];
@@ -46,7 +52,8 @@ public sealed class DataWatch(
     /// <exception cref="DbException">The server refused.</exception>
     public async Task LookAsync(ServerIdentity server, bool returns, CancellationToken cancel)
     {
-        var found = await database.RunAsync(ring.Read, Deadline, cancel);
+        var isKnown = !returns && activity.IsQuiet && Rings.Count == 1 && ++_looks % QuietLooksPerRing != 0;
+        var found = isKnown ? Rings : await database.RunAsync(ring.Read, Deadline, cancel);
         if (OtherRing is not null && !found.SequenceEqual(Rings))
             version.Raise();
         Rings = found;

@@ -40,6 +40,7 @@ public sealed class LogWatch(
     StoredNote<LogNote> note,
     LostRows lost,
     RowsVersion version,
+    ServerActivity activity,
     Func<LogEffect, bool> staysHere,
     Func<bool> isInMaintenance,
     TimeProvider time
@@ -88,6 +89,7 @@ public sealed class LogWatch(
         _isThisServer = true;
         var from = note.Current?.Read;
         var part = reader.Read(connection, from);
+        activity.LogRead(from, part);
         LogChange[] byHand = [.. part.Changes.Where(c => c.Effect != LogEffect.Inserted)];
         if (byHand.Length > 0)
             Judge(byHand, server);

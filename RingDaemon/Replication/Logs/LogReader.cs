@@ -12,7 +12,8 @@ public sealed record LogPlace(string File, long Bytes);
 /// <param name="Next">Where to continue.</param>
 /// <param name="IsAtEnd">Everything was read that the log had at the start of the call.</param>
 /// <param name="Continues">The log still has the place from which it was to be read. An old copy of the data folder does not.</param>
-public sealed record LogPart(IReadOnlySet<LogChange> Changes, LogPlace Next, bool IsAtEnd, bool Continues);
+/// <param name="HasAllFiles">There was no sign that a file of the log is missing.</param>
+public sealed record LogPart(IReadOnlySet<LogChange> Changes, LogPlace Next, bool IsAtEnd, bool Continues, bool HasAllFiles);
 
 /// <summary>Reads which of the board's tables the events of the own binary log change, and how. The server sends no rows for it.</summary>
 public sealed class LogReader(string schema)
@@ -30,15 +31,18 @@ public sealed class LogReader(string schema)
         var ends = BinaryLogFiles.Ends(connection);
         var at = from is null ? -1 : ends.FindIndex(end => Number(end) > Number(from) || (end.File == from.File && end.Bytes > from.Bytes));
         var continues = ends.Exists(end => end.File == from?.File && end.Bytes >= from.Bytes);
+        var hasAllFiles = ends.Where(end => end.Bytes > 0).DistinctBy(end => end.File).Count() == ends.Count;
         if (at < 0)
-            return new(changes, ends[^1], IsAtEnd: true, continues);
-        var next = ReadEvents(connection, ends[at].File == from!.File ? from.Bytes : 0, ends[at], changes);
-        return new(changes, next, next == ends[^1], continues);
+            return new(changes, ends[^1], IsAtEnd: true, continues, hasAllFiles);
+        var read = ReadEvents(connection, ends[at].File == from!.File ? from.Bytes : 0, ends[at], changes);
+        var next = read ?? ends[at];
+        return new(changes, next, next == ends[^1], continues, hasAllFiles && read is not null);
     }
 
     private static long Number(LogPlace place) => long.Parse(Path.GetExtension(place.File)[1..], CultureInfo.InvariantCulture);
 
-    private LogPlace ReadEvents(DbConnection connection, long from, LogPlace end, HashSet<LogChange> changes)
+    /// <returns>Where to continue; null if the rest of the file cannot be read.</returns>
+    private LogPlace? ReadEvents(DbConnection connection, long from, LogPlace end, HashSet<LogChange> changes)
     {
         try
         {
@@ -54,6 +58,7 @@ public sealed class LogReader(string schema)
         catch (DbException e) when (BinaryLogFiles.IsUnreadable(e))
         {
             // An event after the end is being written. Or the file is missing or damaged, and then no replica gets its rest either.
+            return null;
         }
         return end;
     }

@@ -25,8 +25,8 @@ public static class TableReader
             ? 1
             : connection.ExecuteScalar<int>($"SELECT step FROM `{schema}`.{BoardSchema.StepView}");
 
-    /// <summary>Numbers that change with each statement that can change a definition, also one that was replicated. It takes a quarter of
-    /// the time of <see cref="Read"/>: 0.7 ms instead of 3 ms on MariaDB, and 1 ms instead of 10 ms on MySQL.</summary>
+    /// <summary>Numbers that change with each statement that can change a definition or remove logs, also one that was replicated. It takes
+    /// a quarter of the time of <see cref="Read"/>: 0.7 ms instead of 3 ms on MariaDB, and 1 ms instead of 10 ms on MySQL.</summary>
     /// <remarks>Servers count a statement when it begins. <c>Opened_table_definitions</c> rises when the new definition is used.</remarks>
     public static string Changes(DbConnection connection) =>
         string.Join(
@@ -36,7 +36,8 @@ public static class TableReader
                     """
                     SHOW GLOBAL STATUS WHERE Variable_name IN (
                       'Com_alter_table', 'Com_create_index', 'Com_create_table', 'Com_create_view', 'Com_drop_db', 'Com_drop_index',
-                      'Com_drop_table', 'Com_rename_table', 'Com_create_trigger', 'Com_drop_trigger', 'Opened_table_definitions')
+                      'Com_drop_table', 'Com_rename_table', 'Com_create_trigger', 'Com_drop_trigger', 'Opened_table_definitions',
+                      'Com_reset', 'Com_purge', 'Com_purge_before_date', 'Com_truncate')
                     """
                 )
                 .Select(row => row.Count)
