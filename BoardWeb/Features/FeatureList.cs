@@ -7,6 +7,7 @@ internal static class FeatureList
     [
         new Reactions.ReactionsFeature(),
         new Drafts.DraftsFeature(),
+        new Bookmarks.BookmarksFeature(),
         new Drawings.DrawingsFeature(),
         new Documents.DocumentsFeature(),
         new Galleries.GalleriesFeature(),

@@ -70,6 +70,14 @@ public static class PostRevisions
     public static string IsCopy(string post) =>
         $"EXISTS (SELECT 1 FROM post_revision m WHERE m.post_id = {post} AND m.kind = '{RevisionKind.Move}')";
 
+    /// <summary>SQL for the id of the copy that replaces the post with this id; NULL unless it was moved away.</summary>
+    public static string MovedTo(string post) =>
+        $"""
+            (SELECT UNHEX(REPLACE(m.body, '-', '')) FROM post_revision m
+            WHERE m.post_id = {post} AND m.kind = '{RevisionKind.Delete}' AND {ValidId.Is("m.id")}
+              AND NOT ({PublicContent.NotDeleted(post)}) ORDER BY m.id DESC LIMIT 1)
+            """;
+
     /// <summary>The last <paramref name="limit"/> changes of a post, oldest first.</summary>
     public static List<Revision> History(DbConnection connection, Guid post, int limit)
     {

@@ -1,0 +1,50 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Features.Bookmarks;
+
+/// <summary>Adds and removes bookmarks. Pages and the API share these rules.</summary>
+public sealed class BookmarkWriter(BoardDatabase database, WriteBatcher writes, VisiblePosts posts, Uuid7 ids)
+{
+    /// <summary>For one account, because its bookmarks are kept in memory. Simultaneous requests can add a few more.</summary>
+    public const int MaxBookmarks = 2000;
+
+    /// <summary>Repeating a call changes nothing. Removing needs no access to the post.</summary>
+    /// <returns>Either the result or a refusal.</returns>
+    /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
+    public async Task<(WriteResult? Result, Refusal? Refusal)> SetAsync(
+        ClaimsPrincipal user,
+        Guid post,
+        bool saved,
+        CancellationToken cancel
+    )
+    {
+        if (writes.WhyNotWritable(BookmarkTable.Declaration.Step) is { } why)
+            throw new NodeBusyException(why);
+        if (saved && WhyNot(await posts.FindToWriteAsync(post, user, cancel)) is { } refusal)
+            return (null, refusal);
+
+        var me = Identity.AccountOf(user)!.Value;
+        var latest = await database.ReadAsync(c => BookmarkTable.Find(c, me, post), cancel);
+        if (latest.Saved == saved)
+            return (WriteResult.Unchanged, null);
+        if (saved && await database.ReadAsync(c => BookmarkTable.List(c, me, null, MaxBookmarks), cancel) is { Count: MaxBookmarks })
+            return (null, new(StatusCodes.Status409Conflict, T["Bookmarks.TooMany", MaxBookmarks]));
+
+        ids.Observe(latest.Id); // the new row must win, even if the clock of another node is ahead
+        return (await writes.WriteAsync(new(next => [new NewRow(next(), BookmarkTable.Declaration, [me, post, saved])])), null);
+    }
+
+    private static Refusal? WhyNot(PostView? post) =>
+        post switch
+        {
+            null => new(StatusCodes.Status404NotFound, T["PostNotFound"]),
+            { IsDeleted: true } => new(StatusCodes.Status403Forbidden, T["PostDeleted"]),
+            { IsHeld: true } => new(StatusCodes.Status403Forbidden, T["PostHeld"]),
+            _ => null,
+        };
+}

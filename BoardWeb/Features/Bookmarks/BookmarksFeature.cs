@@ -1,0 +1,19 @@
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Pages;
+
+namespace Connect.BoardWeb.Features.Bookmarks;
+
+/// <summary>Private bookmarks on posts (docs/bookmarks.md).</summary>
+internal sealed class BookmarksFeature : Feature
+{
+    public override void AddServices(IServiceCollection services)
+    {
+        services.AddSingleton(BookmarkTable.Declaration);
+        services.AddSingleton<BookmarkReader>().AddSingleton<BookmarkWriter>();
+        services.AddSingleton<IPostPart>(p => p.GetRequiredService<BookmarkReader>());
+        services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Bookmarks/_Bookmark.cshtml"));
+        services.AddSingleton(new MenuLink("/bookmarks", () => T["Bookmarks"]));
+    }
+
+    public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => BookmarkEndpoints.Map(api);
+}
