@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization.Metadata;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Pages;
@@ -17,11 +16,7 @@ internal sealed class DrawingsFeature : Feature
         services.AddSingleton<CursorWatch>().AddHostedService(p => p.GetRequiredService<CursorWatch>());
         services.AddSingleton<DrawingWriter>().AddSingleton<DrawingPictures>().AddSingleton<LiveDrawings>().AddSingleton<VisibleDrawings>();
         services.AddSingleton<ITopicKind, DrawingTopics>().AddSingleton<IFileDisplay, VisibleDrawings>();
-        services.ConfigureHttpJsonOptions(json =>
-        {
-            var resolvers = json.SerializerOptions.TypeInfoResolverChain;
-            resolvers[^1] = resolvers[^1].WithAddedModifier(DrawingTopics.AddField);
-        });
+        AddJsonField(services, DrawingTopics.AddField);
         services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Drawings/_NewDrawing.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/Drawings/_Drawing.cshtml"));
         services.AddSingleton(new LogText(DrawingFormat.Property, null, about => T.Html("Log.Drawing", about)));
