@@ -1,11 +1,12 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Dapper;
-using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Accounts;
@@ -15,7 +16,7 @@ public sealed class AccountCacheTests(MariaDbStage mariaDb, MySqlStage mysql)
 {
     private static readonly string[] Properties = [DecisionProperty.Role, DecisionProperty.Banned, DecisionProperty.SignedOut];
 
-    /// <summary>Rows of several nodes arrive in any order. Some are older than those that this node has already read.</summary>
+    /// <summary>The rows of each node arrive in order, but one node is an hour behind.</summary>
     [Theory]
     [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Rights_in_memory_match_the_rows_after_a_random_history(string engine)
@@ -32,11 +33,11 @@ public sealed class AccountCacheTests(MariaDbStage mariaDb, MySqlStage mysql)
                 Uuid7.FromBytes(await stage.SqlAsync(c => c.QuerySingle<byte[]>("SELECT id FROM account WHERE name = @name", new { name })))
             );
         }
+        var behind = DateTimeOffset.UtcNow.AddHours(-1);
         var latest = new Dictionary<(Guid Person, string Property), (Guid Id, string Value)>();
         for (var step = 0; step < 4; step++)
         {
             var rows = Enumerable.Range(0, 12).Select(_ => Draw()).ToArray();
-            random.Shuffle(rows);
             foreach (var some in rows.Chunk(5))
                 await stage.SqlAsync(c =>
                     c.Execute(
@@ -47,25 +48,16 @@ public sealed class AccountCacheTests(MariaDbStage mariaDb, MySqlStage mysql)
                         some
                     )
                 );
-            await Wait.UntilAsync(
-                async () =>
-                {
-                    foreach (var person in people)
-                    {
-                        var state = (await cache.FindAsync(person, CancellationToken.None))!.State;
-                        if (Properties.Any(p => state[p]?.Value != (latest.TryGetValue((person, p), out var row) ? row.Value : null)))
-                            return false;
-                    }
-                    return true;
-                },
-                $"the accounts match the rows of step {step} with seed {seed}"
-            );
+            await stage.B.StepAsync();
+            foreach (var ((person, property), row) in latest)
+                Assert.Equal((seed, row.Value), (seed, (await cache.FindAsync(person, default))!.State[property]!.Value));
         }
 
         object Draw()
         {
             var (person, property) = (people[random.Next(people.Count)], Properties[random.Next(Properties.Length)]);
-            var id = random.Next(3) == 0 ? Guid.CreateVersion7(DateTimeOffset.UtcNow.AddSeconds(-random.Next(3600))) : ids.Next();
+            var node = random.Next(3);
+            var id = node == 0 ? Guid.CreateVersion7(behind = behind.AddSeconds(1)) : ids.Next();
             var value = property switch
             {
                 DecisionProperty.Role => Roles.All[random.Next(Roles.All.Count)],
@@ -77,7 +69,7 @@ public sealed class AccountCacheTests(MariaDbStage mariaDb, MySqlStage mysql)
             return new
             {
                 Id = Uuid7.ToBytes(id),
-                Node = 4730 + random.Next(3),
+                Node = 4750 + node,
                 Person = Uuid7.ToBytes(person),
                 Property = property,
                 Value = value,
@@ -85,65 +77,61 @@ public sealed class AccountCacheTests(MariaDbStage mariaDb, MySqlStage mysql)
         }
     }
 
-    /// <summary>Otherwise the rights in the session cookie would be valid again, which can be days old.</summary>
+    /// <summary>The rights in the session cookie must not become valid again, because they can be days old.</summary>
     [Fact]
-    public async Task The_last_known_rights_are_valid_while_the_database_server_does_not_respond()
+    public async Task Rights_come_from_the_server_while_the_feed_is_stuck_and_from_memory_while_the_server_is()
     {
         await using var server = await Server.StartAsync(Engine.MariaDB);
-        await BoardNode.CreateRingAsync(server);
+        var token = await BoardNode.CreateRingAsync(server);
         await using var node = await BoardNode.StartAsync(server, "n1");
         await node.ReadyAsync();
-        var (cache, decisions) = (node.Service<AccountCache>(), node.Service<DecisionCounter>());
+        var (cache, tokens, feed) = (node.Service<AccountCache>(), node.Service<ApiTokens>(), node.Service<ChangeFeed>());
         var id = (await node.Service<AccountReader>().NamedAsync("administrator", CancellationToken.None))[0].Id;
-        var known = await cache.FindAsync(id, CancellationToken.None);
-        server.Signal("STOP");
-        await Wait.UntilAsync(() => Task.FromResult(decisions.HasNews(id, decisions.Count)), "the board cannot look for new decisions");
-        var later = await cache.FindAsync(id, CancellationToken.None);
-        server.Signal("CONT");
-        Assert.Equal(Roles.Administrator, known!.Role);
-        Assert.Equal(known.Role, later!.Role);
+        Assert.Equal(Roles.Administrator, (await cache.FindAsync(id, default))!.Role);
+        Assert.NotNull(await tokens.OwnerAsync(token, default));
+        await feed.InTurnAsync(WhileStuckAsync, default);
+
+        async Task WhileStuckAsync()
+        {
+            var row = $"0x{node.Service<Uuid7>().Next():N}, 4750";
+            var sql =
+                $"INSERT INTO decision VALUES ({row}, 0x{id:N}, 'role', '{Roles.Member}', 0x{id:N}, '');"
+                + $"INSERT INTO api_token_grant SELECT {row}, id, '' FROM api_token";
+            await node.Service<BoardDatabase>().ReadAsync(c => c.Execute(sql));
+            await Wait.UntilAsync(() => Task.FromResult(!feed.IsRecent), "the feed is late");
+            Assert.Equal(Roles.Member, (await cache.FindAsync(id, default))!.Role);
+            Assert.Null(await tokens.OwnerAsync(token, default));
+            server.Signal("STOP");
+            var later = await cache.FindAsync(id, default);
+            server.Signal("CONT");
+            Assert.Equal(Roles.Member, later!.Role);
+        }
     }
 
     [Fact]
-    public void Only_the_subjects_of_new_decisions_are_read_again()
+    public async Task A_new_password_and_a_namesake_reach_an_account_and_its_token_with_one_step()
     {
-        var (decisions, ann, ben) = (Checked(out _), Guid.NewGuid(), Guid.NewGuid());
-        var before = decisions.Count;
-        Assert.False(decisions.HasNews(ann, before));
-        decisions.Add([ann]);
-        Assert.True(decisions.HasNews(ann, before));
-        Assert.False(decisions.HasNews(ann, decisions.Count));
-        Assert.False(decisions.HasNews(ben, before));
-        decisions.AddAll();
-        Assert.True(decisions.HasNews(ben, before));
-        Assert.False(decisions.HasNews(ben, decisions.Count));
-    }
+        var token = await mariaDb.MemberAsync($"Program {PageTests.Unique()}");
+        var (cache, tokens) = (mariaDb.B.Service<AccountCache>(), mariaDb.B.Service<ApiTokens>());
+        await mariaDb.B.StepAsync();
+        var owner = (await tokens.OwnerAsync(token, default))!;
+        var id = owner.Account.Id;
+        Assert.False(owner.IsDelegated);
+        Assert.Null((await cache.FindAsync(id, default))!.PasswordHash);
 
-    [Fact]
-    public void No_decision_is_missed_when_there_are_more_subjects_than_are_remembered()
-    {
-        var decisions = Checked(out _);
-        var before = decisions.Count;
-        var subjects = Enumerable.Range(0, DecisionCounter.MaxSubjects + 10).Select(_ => Guid.NewGuid()).ToList();
-        decisions.Add(subjects);
-        Assert.All(subjects, s => Assert.True(decisions.HasNews(s, before)));
-    }
+        await ArriveAsync($"INSERT INTO login_key VALUES (0x{Guid.CreateVersion7():N}, 4753, 0x{id:N}, 'hash')");
+        Assert.Equal("hash", (await cache.FindAsync(id, default))!.PasswordHash);
+        Assert.True((await tokens.OwnerAsync(token, default))!.IsDelegated);
 
-    /// <summary>Otherwise a banned person would keep their rights if only new decisions could not be read.</summary>
-    [Fact]
-    public void Rights_in_memory_are_not_used_when_nobody_has_looked_for_new_decisions()
-    {
-        var decisions = Checked(out var clock);
-        Assert.False(decisions.HasNews(Guid.NewGuid(), decisions.Count));
-        clock.Advance(TimeSpan.FromSeconds(4));
-        Assert.True(decisions.HasNews(Guid.NewGuid(), decisions.Count));
-        Assert.True(new DecisionCounter(clock).HasNews(Guid.NewGuid(), 0));
-    }
+        var earlier = Guid.CreateVersion7(owner.Account.CreatedAt.AddMinutes(-1));
+        await ArriveAsync($"INSERT INTO account SELECT 0x{earlier:N}, 4754, name, name_key FROM account WHERE id = 0x{id:N}");
+        Assert.Contains('~', (await cache.FindAsync(id, default))!.Name);
+        Assert.Contains('~', (await tokens.OwnerAsync(token, default))!.Account.Name);
 
-    private static DecisionCounter Checked(out FakeTimeProvider clock)
-    {
-        var decisions = new DecisionCounter(clock = new FakeTimeProvider());
-        decisions.SetChecked(clock.GetTimestamp());
-        return decisions;
+        async Task ArriveAsync(string sql)
+        {
+            await mariaDb.SqlAsync(c => c.Execute(sql));
+            await mariaDb.B.StepAsync();
+        }
     }
 }

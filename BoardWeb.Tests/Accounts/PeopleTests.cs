@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Publishing;
 using Connect.BoardWeb.Tests.Stage;
@@ -24,11 +25,8 @@ public sealed class PeopleTests(MariaDbStage mariaDb, MySqlStage mysql)
         (await mira.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "I do, on Sundays." })).EnsureSuccessStatusCode();
 
         using var guest = new PlainBrowser(stage.A.Url);
-        IHtmlDocument page = null!;
-        await Wait.UntilAsync(
-            async () => (page = await guest.GoAsync($"/u/{Uri.EscapeDataString(name)}")).QuerySelector(".hits .title") is not null,
-            "the post is in the search index"
-        );
+        await stage.A.Service<SearchIndexer>().CatchUpAsync(default);
+        var page = await guest.GoAsync($"/u/{Uri.EscapeDataString(name)}");
         Assert.Equal(name, page.QuerySelector("h1")!.TextContent);
         Assert.Equal("About kites", page.QuerySelector(".hits .title")!.TextContent);
         Assert.Contains("I do, on Sundays.", page.QuerySelector(".hits")!.TextContent, StringComparison.Ordinal);
@@ -67,9 +65,9 @@ public sealed class PeopleTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Contains("an advertisement", (await moderator.GoAsync("/moderation/log")).Body!.TextContent, StringComparison.Ordinal);
     }
 
-    private static Task ShownAsync(PlainBrowser browser, string profile, bool shown) =>
-        Wait.UntilAsync(
-            async () => (await browser.GoAsync(profile)).QuerySelector(".person img.avatar") is not null == shown,
-            shown ? "the picture is shown" : "the picture is removed"
-        );
+    private async Task ShownAsync(PlainBrowser browser, string profile, bool shown)
+    {
+        await mariaDb.StepAsync();
+        Assert.Equal(shown, (await browser.GoAsync(profile)).QuerySelector(".person img.avatar") is not null);
+    }
 }

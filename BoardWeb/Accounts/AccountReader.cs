@@ -2,8 +2,10 @@ using System.Data.Common;
 using System.Globalization;
 using System.Text.Json;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Accounts;
@@ -40,25 +42,40 @@ public sealed record AccountView(Guid Id, string Name, string? PasswordHash, Sub
     /// out.</summary>
     public IReadOnlyList<long> EndedSessions { get; init; } = [];
 
+    /// <summary>See <see cref="AccountName.KeyOf"/>. An earlier account with the same key changes the displayed name.</summary>
+    internal string NameKey { get; init; } = "";
+
     private DateTimeOffset? EndOf(string property) =>
         DateTimeOffset.TryParse(State.Text(property), CultureInfo.InvariantCulture, out var until) ? until : null;
 }
 
 /// <summary>Reads accounts. The latest row of each kind is valid.</summary>
-public sealed class AccountReader(BoardDatabase database, DecisionReader decisions)
+public sealed class AccountReader(BoardDatabase database, DecisionReader decisions, ChangeFeed feed)
 {
     /// <summary>The maximum number of accounts with the same name that can sign in with it.</summary>
     private const int MaxSharing = 3;
 
+    /// <summary>With the sign-in methods, because they decide the <see cref="Delegation"/>.</summary>
+    private static readonly Table[] TablesOfTokens =
+    [
+        CoreTables.ApiTokenGrant,
+        CoreTables.Account,
+        CoreTables.Decision,
+        CoreTables.LoginKey,
+        CoreTables.Passkey,
+        CoreTables.ExternalLogin,
+        CoreTables.BegunSession,
+    ];
+
     private static readonly string Columns = $"""
-        a.id, a.name,
+        a.id, a.name, a.name_key,
           {Folding.HasEarlier("account", "a", "name_key")} AS taken,
           (SELECT k.password_hash FROM login_key k WHERE k.account_id = a.id AND {ValidId.Is("k.id")} ORDER BY k.id DESC LIMIT 1) AS hash
         """;
 
     /// <summary><see cref="AccountView.EndedSessions"/> as JSON.</summary>
     private static readonly string EndedSessions = $"""
-        (SELECT JSON_ARRAYAGG(e.began_at) FROM {BoardSchema.EndedSession} e
+        (SELECT JSON_ARRAYAGG(e.began_at) FROM ended_session e
           WHERE e.account_id = a.id AND e.began_at > (UNIX_TIMESTAMP() - {(long)Sessions.MaxAge.TotalSeconds}) * 1000)
         """;
 
@@ -74,7 +91,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
             c =>
                 Views(
                     c,
-                    c.Query($"{Select(c)} WHERE a.name_key = @key AND {ValidId.Is("a.id")} ORDER BY a.id LIMIT {MaxSharing}", new { key })
+                    c.Query($"{Select} WHERE a.name_key = @key AND {ValidId.Is("a.id")} ORDER BY a.id LIMIT {MaxSharing}", new { key })
                 ),
             cancel
         );
@@ -89,7 +106,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
         if (ids.Count == 0)
             return [];
         var found = await database.ReadAsync(
-            c => Views(c, c.Query($"{Select(c)} WHERE a.id IN @ids", new { ids = ids.Select(Ids.Bytes) })).ToDictionary(a => a.Id),
+            c => Views(c, c.Query($"{Select} WHERE a.id IN @ids", new { ids = ids.Select(Ids.Bytes) })).ToDictionary(a => a.Id),
             cancel
         );
         return [.. ids.Select(found.GetValueOrDefault).OfType<AccountView>()];
@@ -109,7 +126,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
                         // A range of the index. LIKE would need an escape character for wildcards.
                         c.Query(
                             $"""
-                            {Select(c)} WHERE a.name_key >= @key AND a.name_key < CONCAT(@key, @last) AND {ValidId.Is("a.id")}
+                            {Select} WHERE a.name_key >= @key AND a.name_key < CONCAT(@key, @last) AND {ValidId.Is("a.id")}
                             ORDER BY a.name_key, a.id LIMIT {limit}
                             """,
                             new { key, last = char.ConvertFromUtf32(0x10FFFF) }
@@ -122,11 +139,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
     /// <summary>The accounts that were created last.</summary>
     public Task<IReadOnlyList<AccountView>> NewestAsync(int limit, CancellationToken cancel) =>
         database.ReadAsync<IReadOnlyList<AccountView>>(
-            c =>
-                [
-                    .. Views(c, c.Query($"{Select(c)} WHERE {ValidId.Is("a.id")} ORDER BY a.id DESC LIMIT {limit}"))
-                        .Where(a => !a.IsFromMails),
-                ],
+            c => [.. Views(c, c.Query($"{Select} WHERE {ValidId.Is("a.id")} ORDER BY a.id DESC LIMIT {limit}")).Where(a => !a.IsFromMails)],
             cancel
         );
 
@@ -136,11 +149,29 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
 
     /// <summary>A person signs in to this account, or did so.</summary>
     public Task<bool> IsOfPersonAsync(Guid account, CancellationToken cancel) =>
-        database.ReadAsync(c => Delegation.IsOfPerson(database, c, account, sessionsBefore: Guid.AllBitsSet), cancel);
+        database.ReadAsync(c => Delegation.IsOfPerson(feed, c, account, sessionsBefore: Guid.AllBitsSet), cancel);
+
+    /// <inheritdoc cref="Delegation.SignedInThrough"/>
+    public Task<List<Guid>> SignedInThroughAsync(Guid giver, CancellationToken cancel) =>
+        database.ReadAsync(c => Delegation.SignedInThrough(feed, c, giver), cancel);
 
     /// <summary>Who last gave a token to an account that has no other way in; null for other accounts.</summary>
     public Task<Guid?> SourceOfAsync(Guid account, CancellationToken cancel) =>
         database.ReadAsync(c => Delegation.SourceOf(c, account, Guid.AllBitsSet)?.Giver, cancel);
+
+    /// <summary>When the rows of an account last changed.</summary>
+    internal long VersionOf(AccountView account) =>
+        Math.Max(
+            feed.Versions.Of(account.Id, CoreTables.Decision, CoreTables.LoginKey, CoreTables.EndedSession),
+            feed.Versions.Of(account.NameKey, CoreTables.Account)
+        );
+
+    /// <summary>When the rows last changed that decide what a token can do.</summary>
+    internal long VersionOf(TokenOwner owner) =>
+        Math.Max(VersionOf(owner.Account), owner.Subjects.Max(id => feed.Versions.Of(id, TablesOfTokens)));
+
+    // SHIM
+    internal ChangeFeed Feed => feed;
 
     private TokenOwner? WithToken(DbConnection connection, string secret)
     {
@@ -157,28 +188,28 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
             return null;
         if (Find(connection, Ids.Of(token.Account)) is not { } account)
             return null;
-        var owner = new TokenOwner(account, token.Unlimited, TokenScopes.Read(token.Scopes));
+        var owner = new TokenOwner(account, token.Unlimited, TokenScopes.Read(token.Scopes)) { Subjects = [Ids.Of(token.Id), account.Id] };
         if (!ApiTokens.IsGiven(secret))
             return owner with { IsDelegated = owner.Scopes is null && Delegation.HasOnlyScopedTokens(connection, account.Id) };
-        return
-            Delegation.Of(database, connection, account.Id, Ids.Of(token.Id)) is var (by, isDelegated) && Find(connection, by) is { } giver
-            ? owner with
-            {
-                Giver = giver,
-                Sources =
-                [
-                    .. Delegation.SourcesOf(connection, by, Ids.Of(token.Id)).Select(id => Find(connection, id)).OfType<AccountView>(),
-                ],
-                IsDelegated = isDelegated,
-            }
-            : null;
+        if (
+            Delegation.Of(feed, connection, account.Id, Ids.Of(token.Id)) is not var (by, isDelegated)
+            || Find(connection, by) is not { } giver
+        )
+            return null;
+        var sources = Delegation.SourcesOf(connection, by, Ids.Of(token.Id));
+        return owner with
+        {
+            Giver = giver,
+            Sources = [.. sources.Select(id => Find(connection, id)).OfType<AccountView>()],
+            Subjects = [.. owner.Subjects, by, .. sources],
+            IsDelegated = isDelegated,
+        };
     }
 
     private AccountView? Find(DbConnection connection, Guid id) =>
-        Views(connection, connection.Query($"{Select(connection)} WHERE a.id = @id", new { id = Ids.Bytes(id) })).FirstOrDefault();
+        Views(connection, connection.Query($"{Select} WHERE a.id = @id", new { id = Ids.Bytes(id) })).FirstOrDefault();
 
-    private string Select(DbConnection connection) =>
-        $"SELECT {Columns}, {(database.HasTable(connection, BoardSchema.EndedSession) ? EndedSessions : "NULL")} AS ended FROM account a";
+    private string Select => $"SELECT {Columns}, {(feed.Has(CoreTables.EndedSession) ? EndedSessions : "NULL")} AS ended FROM account a";
 
     private List<AccountView> Views(DbConnection connection, IEnumerable<dynamic> found)
     {
@@ -187,6 +218,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
                 (
                     Id: Ids.Of((byte[])r.id),
                     Name: (string)r.name,
+                    NameKey: (string)r.name_key,
                     Taken: (long)r.taken != 0,
                     Hash: (string?)r.hash is { Length: > 0 } hash ? hash : null,
                     Ended: (string?)r.ended
@@ -206,6 +238,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
             )
             {
                 EndedSessions = r.Ended is null ? [] : JsonSerializer.Deserialize<long[]>(r.Ended)!,
+                NameKey = r.NameKey,
                 RoleHistory = [.. roles[r.Id]],
             }),
         ];

@@ -13,11 +13,8 @@ public sealed record TokenView(Guid Id, string Label, bool Unlimited, TokenScope
     public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);
 }
 
-/// <summary>
-/// Lists and revokes the tokens of an account. The latest row of a token is valid. Other nodes cache tokens for <see
-/// cref="ApiTokens.CacheDuration"/>, so a revocation takes effect there after at most this time.
-/// </summary>
-public sealed class AccountTokens(BoardDatabase database, WriteBatcher writes, ApiTokens tokens, Sessions sessions, Uuid7 ids)
+/// <summary>Lists and revokes the tokens of an account. The latest row of a token is valid.</summary>
+public sealed class AccountTokens(BoardDatabase database, WriteBatcher writes, Uuid7 ids)
 {
     /// <summary>The maximum number of listed tokens, latest first.</summary>
     public const int MaxListed = 200;
@@ -56,7 +53,7 @@ public sealed class AccountTokens(BoardDatabase database, WriteBatcher writes, A
         );
         if (found is null)
             return null;
-        var result = await writes.WriteAsync(
+        return await writes.WriteAsync(
             new(next =>
                 found.Scopes is not null
                     ? [new NewApiTokenGrant(next(), token, "")]
@@ -67,10 +64,6 @@ public sealed class AccountTokens(BoardDatabase database, WriteBatcher writes, A
                     ]
             )
         );
-        tokens.OnRevoked();
-        if (found.Scopes is null)
-            sessions.Forget(account);
-        return result;
     }
 
     private TokenView View(dynamic row)

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
-using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 
 namespace Connect.BoardWeb.Accounts;
@@ -20,6 +20,9 @@ public sealed record TokenOwner(AccountView Account, bool Unlimited, TokenScopes
     /// <summary>See <see cref="Delegation"/>.</summary>
     public bool IsDelegated { get; init; }
 
+    /// <summary>The ids of the token and of all accounts on which it depends, also of those that have not arrived.</summary>
+    internal IReadOnlyList<Guid> Subjects { get; init; } = [];
+
     /// <summary>Programs outlast the role of the administrator who set them up, but not a ban. Acting for a person needs the
     /// role.</summary>
     public bool IsValidAt(DateTimeOffset now)
@@ -33,12 +36,9 @@ public sealed record TokenOwner(AccountView Account, bool Unlimited, TokenScopes
 }
 
 /// <summary>API tokens: 256 random bits. The board stores only their SHA-256 hash.</summary>
-public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions, TimeProvider time)
+public sealed class ApiTokens(AccountReader accounts, ChangeFeed feed, TimeProvider time)
 {
     public const string Prefix = "connect_";
-
-    /// <summary>How long a token is cached. 10 s.</summary>
-    public static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// The prefix of tokens with scopes. Such a token is invalid until the row with its scopes has arrived, so it never has too many
@@ -59,17 +59,16 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
     /// <summary>The maximum number of requests that wait for their token. Further ones are refused at once.</summary>
     private const int MaxWaiting = 16;
 
-    /// <summary>The owners of tokens, and the number of decisions before they were read.</summary>
-    private readonly BoundedCache<string, (TokenOwner Owner, long Since)> _known = new(MaxKnown, time);
+    private readonly Cache<string, TokenOwner?> _known = new(MaxKnown, feed.Versions, (_, owner) => accounts.VersionOf(owner!))
+    {
+        // Invented tokens must not push out real ones.
+        SizeOf = owner => owner is null ? long.MaxValue : 1,
+    };
 
     /// <summary>Tokens that did not arrive in time. Nobody waits for them again.</summary>
-    private readonly BoundedCache<string, bool> _unknown = new(MaxKnown, time);
+    private readonly Cache<string, bool> _unknown = new(MaxKnown);
 
-    /// <summary>When a cached token expires, hundreds of its requests can be running. They need only one query.</summary>
-    private readonly SharedWork<(string Key, long Decisions, int Revoked), TokenOwner?> _reading = new();
-
-    private int _waiting,
-        _revoked;
+    private int _waiting;
 
     public static string New(TokenScopes? scopes = null, bool isGiven = false) =>
         (scopes is null ? Prefix : ScopedPrefix)
@@ -83,38 +82,28 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
 
     public static byte[] HashOf(string token) => SHA256.HashData(Encoding.UTF8.GetBytes(token));
 
-    /// <summary>
-    /// The owner of a token; null if it is not valid. The result is cached until there is news about the owner, at most for <see
-    /// cref="CacheDuration"/>.
-    /// </summary>
+    /// <summary>The owner of a token; null if it is not valid.</summary>
     /// <exception cref="Connect.Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<TokenOwner?> OwnerAsync(string token, CancellationToken cancel)
     {
         if (token.Length > 100)
             return null;
         var key = Convert.ToHexString(HashOf(token));
-        var revoked = Volatile.Read(ref _revoked);
-        if (
-            _known.Find(key, revoked) is { } known
-            && known.Age < CacheDuration
-            && !decisions.HasNews(known.Value.Owner.Account.Id, known.Value.Since)
-            && !(known.Value.Owner.Giver is { } giver && decisions.HasNews(giver.Id, known.Value.Since))
-            && !known.Value.Owner.Sources.Any(source => decisions.HasNews(source.Id, known.Value.Since))
-        )
-            return Valid(known.Value.Owner);
-        // The count is read first. So a decision during the query makes the result outdated, never the other way round.
-        var since = decisions.Count;
-        var owner = await _reading.RunAsync((key, since, revoked), () => accounts.WithTokenAsync(token, CancellationToken.None), cancel);
-        if (owner is null && token.StartsWith(Prefix, StringComparison.Ordinal) && _unknown.Find(key) is null)
+        if (!feed.IsRecent)
+            _known.Remove(key);
+        var owner = await _known.GetAsync(key, () => accounts.WithTokenAsync(token, CancellationToken.None), cancel);
+        if (owner is null && token.StartsWith(Prefix, StringComparison.Ordinal) && !_unknown.TryGet(key, out _))
             owner = await WaitAsync(token, cancel);
         if (owner is null)
             _unknown.Put(key, true);
-        else
-            _known.Put(key, (owner, since), revoked);
-        return Valid(owner);
+        return owner?.IsValidAt(time.GetUtcNow()) == true ? owner : null;
     }
 
-    private TokenOwner? Valid(TokenOwner? owner) => owner?.IsValidAt(time.GetUtcNow()) == true ? owner : null;
+    // SHIM
+    public ApiTokens(AccountReader reader, object shim, TimeProvider clock)
+        : this(reader, reader.Feed, clock) { }
+
+    public void OnRevoked() => _known.Remove("");
 
     private async Task<TokenOwner?> WaitAsync(string token, CancellationToken cancel)
     {
@@ -135,7 +124,4 @@ public sealed class ApiTokens(AccountReader accounts, DecisionCounter decisions,
             Interlocked.Decrement(ref _waiting);
         }
     }
-
-    /// <summary>Must be called after a token was revoked. All tokens are read again, also those that are being read now.</summary>
-    public void OnRevoked() => Interlocked.Increment(ref _revoked);
 }

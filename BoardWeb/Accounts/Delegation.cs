@@ -1,8 +1,10 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Accounts;
@@ -30,7 +32,7 @@ internal static class Delegation
         $"d.property IN ('{DecisionProperty.Token}', '{DecisionProperty.ProgramToken}') AND d.node <> {ImportedRow.Origin}";
 
     /// <summary>Who created a token, and whether it is delegated; null until the log entry has arrived.</summary>
-    public static (Guid Giver, bool IsDelegated)? Of(BoardDatabase database, DbConnection connection, Guid account, Guid token)
+    public static (Guid Giver, bool IsDelegated)? Of(ChangeFeed feed, DbConnection connection, Guid account, Guid token)
     {
         var (giver, property) = connection.QueryFirstOrDefault<(byte[]?, string)>(
             $"""
@@ -41,7 +43,7 @@ internal static class Delegation
         );
         if (giver is null)
             return null;
-        return (Ids.Of(giver), IsOfPerson(database, connection, account, property == DecisionProperty.Token ? token : Guid.Empty));
+        return (Ids.Of(giver), IsOfPerson(feed, connection, account, property == DecisionProperty.Token ? token : Guid.Empty));
     }
 
     /// <summary>Who last gave a token to an account that has no other way in, before this id; null for other accounts.</summary>
@@ -72,15 +74,14 @@ internal static class Delegation
     }
 
     /// <param name="sessionsBefore">Sessions count up to this id. A token must not lock itself out by being used as a password.</param>
-    public static bool IsOfPerson(BoardDatabase database, DbConnection connection, Guid account, Guid sessionsBefore) =>
+    public static bool IsOfPerson(ChangeFeed feed, DbConnection connection, Guid account, Guid sessionsBefore) =>
         connection.ExecuteScalar<bool>(
-            $"SELECT COUNT(*) FROM account a WHERE a.id = @id AND {IsPerson(database, connection)}",
+            $"SELECT COUNT(*) FROM account a WHERE a.id = @id AND {IsPerson(feed)}",
             new { id = Ids.Bytes(account), before = Ids.Bytes(sessionsBefore) }
         );
 
     /// <summary><see cref="IsOfPerson"/> as an SQL condition for the account <c>a</c>, with the sessions up to <c>@before</c>.</summary>
-    public static string IsPerson(BoardDatabase database, DbConnection connection) =>
-        $"({HasSignInMethod} OR {IsFounder} OR {HasSession(database, connection)})";
+    public static string IsPerson(ChangeFeed feed) => $"({HasSignInMethod} OR {IsFounder} OR {HasSession(feed)})";
 
     /// <summary>People can create only tokens with scopes. So one without them comes from an administrator, also if an earlier release has
     /// not recorded that.</summary>
@@ -91,22 +92,32 @@ internal static class Delegation
         );
 
     /// <summary>The accounts whose sessions can have begun with a token from this administrator as the password.</summary>
-    public static List<Guid> SignedInThrough(BoardDatabase database, DbConnection connection, Guid giver) =>
+    public static List<Guid> SignedInThrough(ChangeFeed feed, DbConnection connection, Guid giver) =>
+        SignedInThrough(HasSession(feed), connection, giver);
+
+    // SHIM
+    public static List<Guid> SignedInThrough(BoardDatabase database, DbConnection c, Guid giver) =>
+        SignedInThrough(HasSession(database.HasTable(c, "begun_session")), c, giver);
+
+    public static string IsPerson(BoardDatabase database, DbConnection c) =>
+        $"({HasSignInMethod} OR {IsFounder} OR {HasSession(database.HasTable(c, "begun_session"))})";
+
+    private static List<Guid> SignedInThrough(string hasSession, DbConnection connection, Guid giver) =>
         [
             .. connection
                 .Query<byte[]>(
                     $"""
                     SELECT DISTINCT a.id FROM decision d JOIN account a ON a.id = d.subject_id
                     WHERE {IsAboutToken} AND d.author_id = @giver AND a.id <> @giver
-                      AND NOT {HasSignInMethod} AND NOT {IsFounder} AND {HasSession(database, connection)}
+                      AND NOT {HasSignInMethod} AND NOT {IsFounder} AND {hasSession}
                     """,
                     new { giver = Ids.Bytes(giver), before = Ids.Bytes(Guid.AllBitsSet) }
                 )
                 .Select(Ids.Of),
         ];
 
-    private static string HasSession(BoardDatabase database, DbConnection connection) =>
-        database.HasTable(connection, "begun_session")
-            ? "EXISTS (SELECT 1 FROM begun_session s WHERE s.account_id = a.id AND s.id < @before)"
-            : "FALSE";
+    private static string HasSession(ChangeFeed feed) => HasSession(feed.Has(CoreTables.BegunSession));
+
+    private static string HasSession(bool hasTable) =>
+        hasTable ? "EXISTS (SELECT 1 FROM begun_session s WHERE s.account_id = a.id AND s.id < @before)" : "FALSE";
 }

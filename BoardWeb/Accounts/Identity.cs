@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using Connect.BoardWeb.Accounts.Passkeys;
 using Connect.BoardWeb.Accounts.TwoFactor;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Web;
@@ -161,7 +162,6 @@ public static class Identity
             .AddSingleton<Passwords>()
             .AddSingleton<AccountReader>()
             .AddSingleton<AccountCache>()
-            .AddHostedService(p => p.GetRequiredService<AccountCache>())
             .AddSingleton<ApiTokens>()
             .AddSingleton<AccountTokens>()
             .AddSingleton<TokenCreation>()
@@ -173,8 +173,7 @@ public static class Identity
             .AddSingleton<FormTickets>()
             .AddSingleton<PasswordResets>()
             .AddSingleton<PasskeyService>()
-            .AddSingleton<Avatars>()
-            .AddHostedService(p => p.GetRequiredService<Avatars>());
+            .AddProjection<Avatars>();
         services
             .AddAuthentication(CookieAuthenticationDefaults.AuthenticationScheme)
             .AddCookie(options =>

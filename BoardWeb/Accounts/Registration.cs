@@ -12,8 +12,7 @@ public sealed class Registration(
     AccountTokens accountTokens,
     Passwords passwords,
     SignUpRules rules,
-    WriteBatcher writes,
-    Sessions sessions
+    WriteBatcher writes
 )
 {
     /// <summary>Creates an account. <see cref="WriteResult.Existing"/> is set if the name exists on this node.</summary>
@@ -108,7 +107,7 @@ public sealed class Registration(
     )
     {
         var revoked = revokesTokens ? await accountTokens.OfAsync(account, int.MaxValue, cancel) : [];
-        var result = await writes.WriteAsync(
+        return await writes.WriteAsync(
             new(next =>
                 [
                     .. more(next),
@@ -117,8 +116,6 @@ public sealed class Registration(
                 ]
             )
         );
-        sessions.Forget(account);
-        return result;
     }
 
     /// <summary>The write of a new account with further rows.</summary>

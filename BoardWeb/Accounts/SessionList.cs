@@ -1,6 +1,8 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 using UAParser;
 
@@ -10,18 +12,15 @@ namespace Connect.BoardWeb.Accounts;
 public sealed record SessionView(DateTimeOffset Began, string Browser);
 
 /// <param name="UserAgent">The HTTP header. Only its first 200 printable ASCII characters are saved.</param>
-public sealed record NewBegunSession(Guid Id, Guid Account, DateTimeOffset Began, string UserAgent) : NewRow(Id)
-{
-    private static readonly (string, string[]) TheShape = ("begun_session", ["account_id", "began_at", "user_agent"]);
-
-    public override (string, string[]) Shape => TheShape;
-
-    public override object?[] Values =>
-        [Ids.Bytes(Account), Began.ToUnixTimeMilliseconds(), string.Concat(UserAgent.Where(c => c is >= ' ' and <= '~').Take(200))];
-}
+public sealed record NewBegunSession(Guid Id, Guid Account, DateTimeOffset Began, string UserAgent)
+    : NewRow(
+        Id,
+        CoreTables.BegunSession,
+        [Account, Began.ToUnixTimeMilliseconds(), string.Concat(UserAgent.Where(c => c is >= ' ' and <= '~').Take(200))]
+    );
 
 /// <summary>Lists the sessions of an account that have not been ended.</summary>
-public sealed class SessionList(BoardDatabase database, TimeProvider time)
+public sealed class SessionList(BoardDatabase database, ChangeFeed feed, TimeProvider time)
 {
     /// <summary>The maximum number of listed sessions.</summary>
     public const int MaxListed = 50;
@@ -45,7 +44,7 @@ public sealed class SessionList(BoardDatabase database, TimeProvider time)
             ORDER BY s.began_at DESC LIMIT {MaxListed}
             """;
         var rows = await database.ReadAsync(
-            c => database.HasTable(c, "begun_session") ? c.Query<(long Began, string Agent)>(query, range).AsList() : [],
+            c => feed.Has(CoreTables.BegunSession) ? c.Query<(long Began, string Agent)>(query, range).AsList() : [],
             cancel
         );
         return [.. rows.Select(row => new SessionView(DateTimeOffset.FromUnixTimeMilliseconds(row.Began), BrowserOf(row.Agent)))];

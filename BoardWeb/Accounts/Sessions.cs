@@ -3,6 +3,7 @@ using System.Security.Claims;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 
@@ -10,16 +11,9 @@ namespace Connect.BoardWeb.Accounts;
 
 /// <summary>
 /// Begins and ends sessions, and keeps them up to date. A session cookie contains the account as it was at sign-in. Later changes (role,
-/// ban, signing out) come from <see cref="AccountCache"/>, a few seconds after they have arrived on this node.
+/// ban, signing out) come from <see cref="AccountCache"/>.
 /// </summary>
-public sealed class Sessions(
-    AccountCache accounts,
-    DecisionCounter decisions,
-    KnownBrowsers browsers,
-    WriteBatcher writes,
-    IWriteGate gate,
-    TimeProvider time
-)
+public sealed class Sessions(AccountCache accounts, KnownBrowsers browsers, WriteBatcher writes, IWriteGate gate, TimeProvider time)
 {
     /// <summary>Users must sign in again after this time, also if they use the board every day. 90 days.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromDays(90);
@@ -27,9 +21,6 @@ public sealed class Sessions(
     /// <summary>How many ended sessions are saved one by one for an account, within <see cref="MaxAge"/>. When there are more, signing out
     /// ends all of its sessions.</summary>
     private const int MaxEnded = 1000;
-
-    /// <summary>Makes a decision effective at once that was saved through this node.</summary>
-    public void Forget(Guid account) => decisions.Add([account]);
 
     /// <summary>Starts a session with a cookie that is valid on every node.</summary>
     public async Task BeginAsync(HttpContext context, AccountView account)
@@ -55,7 +46,7 @@ public sealed class Sessions(
         await context.SignOutAsync(CookieAuthenticationDefaults.AuthenticationScheme);
         if (Identity.AccountOf(context.User) is not { } id || Identity.BeganAt(context.User) is not { } began)
             return true;
-        if (gate.SchemaStep < BoardSchema.EndedSessionStep)
+        if (gate.SchemaStep < CoreTables.EndedSession.Step)
             return false;
         try
         {
@@ -73,13 +64,11 @@ public sealed class Sessions(
     public async Task<WriteResult> EndAsync(Guid id, DateTimeOffset began)
     {
         var isFull = await accounts.FindAsync(id, CancellationToken.None) is { EndedSessions.Count: >= MaxEnded };
-        var result = await writes.WriteAsync(
+        return await writes.WriteAsync(
             new(next =>
                 [isFull ? new NewDecision(next(), id, DecisionProperty.SignedOut, "", id, "") : new NewEndedSession(next(), id, began)]
             )
         );
-        Forget(id);
-        return result;
     }
 
     /// <summary>The user as they are now, for a request that stays open: with their current role, or a guest if the session has
@@ -135,7 +124,7 @@ public sealed class Sessions(
     /// <summary>Adds a new session to the <see cref="SessionList"/>, and ends the one that it replaces in this browser.</summary>
     private async Task SaveAsync(HttpContext context, AccountView account, DateTimeOffset began)
     {
-        if (gate.Closed is not null || gate.SchemaStep < BoardSchema.SecondFactorStep)
+        if (gate.Closed is not null || gate.SchemaStep < CoreTables.BegunSession.Step)
             return;
         var (user, agent) = (context.User, context.Request.Headers.UserAgent.ToString());
         var replaces = Identity.AccountOf(user) == account.Id && !HasEnded(user, account) && account.EndedSessions.Count < MaxEnded;
@@ -143,8 +132,6 @@ public sealed class Sessions(
         try
         {
             await writes.WriteAsync(new(next => [.. Rows(next)]));
-            if (replaces)
-                Forget(account.Id);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {

@@ -2,6 +2,7 @@ using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Accounts;
@@ -28,7 +29,7 @@ public sealed class WrongPasswords(BoardDatabase database, IWriteGate gate, Uuid
     /// <summary>How long the next attempt must wait; null if it need not.</summary>
     public async Task<TimeSpan?> WaitOfAsync(Guid subject, CancellationToken cancel)
     {
-        if (gate.SchemaStep < BoardSchema.WrongPasswordStep)
+        if (gate.SchemaStep < CoreTables.WrongPassword.Step)
             return null;
         var now = time.GetUtcNow();
         var (wrong, last) = await database.ReadAsync(
@@ -52,7 +53,7 @@ public sealed class WrongPasswords(BoardDatabase database, IWriteGate gate, Uuid
     /// <summary>Counts a wrong password. If this fails, the user sees nothing of it.</summary>
     public async Task AddAsync(Guid subject)
     {
-        if (gate.Closed is not null || gate.SchemaStep < BoardSchema.WrongPasswordStep)
+        if (gate.Closed is not null || gate.SchemaStep < CoreTables.WrongPassword.Step)
             return;
         try
         {

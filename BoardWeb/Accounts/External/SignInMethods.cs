@@ -10,13 +10,8 @@ namespace Connect.BoardWeb.Accounts.External;
 /// Removes sign-in methods of an account, but never the last one. Two sides of a partition can remove one each. Then an administrator can
 /// create a password reset code (<see cref="PasswordResets"/>).
 /// </summary>
-public sealed class SignInMethods(
-    ExternalLogins logins,
-    PasskeyService passkeys,
-    SignInProviders providers,
-    WriteBatcher writes,
-    Sessions sessions
-) : IDisposable
+public sealed class SignInMethods(ExternalLogins logins, PasskeyService passkeys, SignInProviders providers, WriteBatcher writes)
+    : IDisposable
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
 
@@ -97,7 +92,6 @@ public sealed class SignInMethods(
                     [row(next), new NewDecision(next(), account.Id, DecisionProperty.SignedOut, "", account.Id, "sign-in method removed")]
                 )
             );
-            sessions.Forget(account.Id);
             return (result, null);
         }
         finally

@@ -1,8 +1,10 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Web;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 using Microsoft.AspNetCore.DataProtection;
 
@@ -16,6 +18,7 @@ public sealed record SecondFactor(Guid Id, string Secret, IReadOnlyList<string> 
 /// <summary>Turns two-factor authentication on and off, and checks its codes (docs/sign-in.md).</summary>
 public sealed class SecondFactors(
     BoardDatabase database,
+    ChangeFeed feed,
     WriteBatcher writes,
     IWriteGate gate,
     Registration registration,
@@ -31,14 +34,14 @@ public sealed class SecondFactors(
     private readonly SemaphoreSlim _turn = new(1, 1);
 
     /// <summary>False while a member has an older version, which would not ask for a code.</summary>
-    public bool IsAvailable => gate.SchemaStep >= BoardSchema.SecondFactorStep;
+    public bool IsAvailable => gate.SchemaStep >= CoreTables.SecondFactor.Step;
 
     /// <summary>Null if the account has no second factor.</summary>
     public Task<SecondFactor?> OfAsync(Guid account, CancellationToken cancel) =>
         database.ReadAsync(
             connection =>
             {
-                if (!database.HasTable(connection, "second_factor"))
+                if (!feed.Has(CoreTables.SecondFactor) && !IsAvailable)
                     return null;
                 var row = connection.QueryFirstOrDefault<(byte[]? Id, string Secret, string Hashes)>(
                     $"""

@@ -1,6 +1,8 @@
 using System.Xml.Linq;
+using Connect.BoardWeb.Data.Changes;
 using Connect.Node.Database;
 using Connect.Node.Security;
+using Connect.Node.Tables;
 using Dapper;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.Internal;
@@ -110,21 +112,25 @@ public sealed class KeyRingManager(KeyRingRepository repository, IOptions<KeyMan
     public void RevokeAllKeys(DateTimeOffset revocationDate, string? reason = null) => _inner.RevokeAllKeys(revocationDate, reason);
 }
 
-/// <summary>Reads the keys: every 250 ms until one works, then every 10 s.</summary>
+/// <summary>Reads the keys when their rows change. It is no projection, because the console needs cookies also without the feed.</summary>
 public sealed class KeyRingReader(
     BoardDatabase database,
+    ChangeFeed feed,
     KeyRingRepository repository,
     IDataProtectionProvider protection,
     SkippedRows skipped,
     ILogger<KeyRingReader> log
 ) : BackgroundService
 {
+    /// <summary>The pause until a key works, and afterwards. The cluster key for a row can arrive later than the row.</summary>
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250),
         RefreshInterval = TimeSpan.FromSeconds(10);
 
     /// <summary>The maximum length of a key in characters. A real one has about 2,000.</summary>
     private const int MaxKey = 16_000;
 
+    private List<(Guid Row, string Xml)> _rows = [];
+    private long _readAt;
     private volatile bool _usable;
 
     /// <summary>A key is available and works.</summary>
@@ -136,9 +142,9 @@ public sealed class KeyRingReader(
         {
             while (true)
             {
-                var rows = database.Rows;
-                await ReadAsync(stoppingToken);
-                await rows.WaitAsync(_usable ? RefreshInterval : RetryInterval, stoppingToken);
+                var version = feed.Versions.Of(CoreTables.DataProtectionKey);
+                await ReadAsync(version, stoppingToken);
+                await feed.WaitAsync(version, [CoreTables.DataProtectionKey], _usable ? RefreshInterval : RetryInterval, stoppingToken);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -147,22 +153,19 @@ public sealed class KeyRingReader(
         }
     }
 
-    private async Task ReadAsync(CancellationToken cancel)
+    private async Task ReadAsync(long version, CancellationToken cancel)
     {
         try
         {
-            var keys = await database.ReadAsync(
-                c =>
-                    c.Query<(byte[] Id, string Xml)>(
-                            $"SELECT id, LEFT(xml, {MaxKey}) FROM data_protection_key WHERE {ValidId.Is("id")} ORDER BY id LIMIT 1000"
-                        )
-                        .Select(k => (Ids.Of(k.Id), k.Xml))
-                        .ToList(),
-                cancel
-            );
-            if (keys.Count == 0)
+            var sql = $"SELECT id, LEFT(xml, {MaxKey}) FROM data_protection_key WHERE {ValidId.Is("id")} ORDER BY id LIMIT 1000";
+            if (version != _readAt || !_usable || !feed.IsRecent)
+            {
+                var rows = await database.ReadAsync(c => c.Query<(byte[] Id, string Xml)>(sql), cancel);
+                (_rows, _readAt) = ([.. rows.Select(row => (Ids.Of(row.Id), row.Xml))], version);
+            }
+            if (_rows.Count == 0)
                 return;
-            var (closed, unusable) = repository.Replace(keys);
+            var (closed, unusable) = repository.Replace(_rows);
             skipped.Found(
                 "keys",
                 [.. unusable.Select(id => SkippedRows.Name("data_protection_key", id, "it contains no key for cookies"))]

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Presence;
 using Connect.BoardWeb.Web;
@@ -43,7 +44,12 @@ public sealed class AccountModel(
 
     protected override bool AllowsReadOnlyUsers => true;
 
-    public async Task<IActionResult> OnGetAsync(CancellationToken cancel) => await LoadAsync(cancel) ? Page() : NotFound();
+    public async Task<IActionResult> OnGetAsync([FromServices] ChangeFeed feed, CancellationToken cancel)
+    {
+        BeginReading();
+        await feed.CurrentAsync(cancel); // for a picture that was just chosen
+        return await LoadAsync(cancel) ? Page() : NotFound();
+    }
 
     /// <param name="remove">Not null if the user wants no picture any more.</param>
     public async Task<IActionResult> OnPostPictureAsync(string? remove, CancellationToken cancel)

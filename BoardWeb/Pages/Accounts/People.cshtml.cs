@@ -13,7 +13,7 @@ namespace Connect.BoardWeb.Pages.Accounts;
 public sealed record ListedPerson(AccountView Account, int Posts);
 
 /// <summary>The people of the board: who posted most this week, the newest members, and a search by name.</summary>
-[GuestPage(ShowsAccounts = true)]
+[GuestPage]
 public sealed class PeopleModel(
     AccountReader accounts,
     WeekActivity week,

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Integrations.Mail;
@@ -72,8 +73,9 @@ public sealed class PersonModel(
 
     public bool IsLaterPage { get; private set; }
 
-    public async Task<IActionResult> OnGetAsync(string id, Guid? before, CancellationToken cancel)
+    public async Task<IActionResult> OnGetAsync(string id, Guid? before, [FromServices] ChangeFeed feed, CancellationToken cancel)
     {
+        await feed.RecentAsync(cancel); // for a picture that was just removed
         if (!await LoadAsync(id, cancel))
             return NotFound();
         IsLaterPage = before is not null;

@@ -8,7 +8,7 @@ using Connect.Node.Files;
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>Saves the pictures that people choose for their profiles (<see cref="Avatars"/>), and the logo of the board.</summary>
-public sealed class AvatarStorage(FileStorage files, DecisionWriter decisions, Avatars avatars)
+public sealed class AvatarStorage(FileStorage files, DecisionWriter decisions)
 {
     /// <summary>Uses the middle of a picture as the user's avatar.</summary>
     /// <returns>The result of the write, or why the picture was refused.</returns>
@@ -43,10 +43,6 @@ public sealed class AvatarStorage(FileStorage files, DecisionWriter decisions, A
     /// <param name="reason">Shown in the moderation log.</param>
     public Task<WriteResult> RemoveAsync(ClaimsPrincipal by, Guid account, string? reason) => SaveAsync(by, account, reason, "");
 
-    private async Task<WriteResult> SaveAsync(ClaimsPrincipal by, Guid account, string? reason, string file)
-    {
-        var result = await decisions.DecideAsync(by, reason, [new(account, DecisionProperty.Avatar, file)]);
-        avatars.Set(account, result.Ids[0], file);
-        return result;
-    }
+    private Task<WriteResult> SaveAsync(ClaimsPrincipal by, Guid account, string? reason, string file) =>
+        decisions.DecideAsync(by, reason, [new(account, DecisionProperty.Avatar, file)]);
 }
