@@ -81,6 +81,32 @@ public sealed class FileCacheTests(MariaDbStage ring) : IAsyncLifetime
         Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(hidden)).StatusCode);
     }
 
+    /// <summary>Earlier releases do not record which files a post uses.</summary>
+    [Fact]
+    public async Task A_file_follows_an_unrecorded_post_of_another_node_with_one_step()
+    {
+        using var admin = ring.Admin(ring.A);
+        using var guest = ring.B.Client();
+        var file = await JsonAsync(admin.PostAsync("/api/v1/files?name=a.png", new ByteArrayContent(Photo())), 201);
+        var (address, topic) = ((string)file["address"]!, await ring.TopicAsync());
+        var post = Guid.CreateVersion7(DateTimeOffset.UtcNow.AddHours(-1));
+        await AssertAsync(HttpStatusCode.NotFound);
+        var sql =
+            $"INSERT INTO post (id,node,topic_id,author_id,body) SELECT 0x{post:N}, 4744, id, author_id, '[a]({address})' "
+            + $"FROM topic WHERE id = 0x{topic:N}";
+        await ring.SqlAsync(c => c.Execute(sql));
+        await AssertAsync(HttpStatusCode.OK);
+        await CachedAsync(() => guest.GetByteArrayAsync(address));
+        await JsonAsync(admin.DeleteAsync($"/api/v1/posts/{post}"));
+        await AssertAsync(HttpStatusCode.NotFound);
+
+        async Task AssertAsync(HttpStatusCode status)
+        {
+            await ring.B.StepAsync();
+            Assert.Equal(status, (await guest.GetAsync(address)).StatusCode);
+        }
+    }
+
     [Fact]
     public async Task A_content_that_a_repair_has_replaced_is_cached_again()
     {
@@ -99,6 +125,7 @@ public sealed class FileCacheTests(MariaDbStage ring) : IAsyncLifetime
         var rows = board.Service<BoardDatabase>().Rows;
         board.Daemon.RowsVersion = "repaired";
         await Wait.UntilAsync(() => Task.FromResult(rows.HasEnded), "the board has the report");
+        await board.StepAsync();
         await CachedAsync(async () => Assert.Equal(right, await guest.GetByteArrayAsync(address)));
         await ring.SqlAsync(c => c.Execute("UPDATE file_part SET bytes = @damaged WHERE bytes = @right", new { right, damaged }));
     }
@@ -119,7 +146,7 @@ public sealed class FileCacheTests(MariaDbStage ring) : IAsyncLifetime
         Assert.Equal(before + 20, misses.Value);
     }
 
-    /// <summary>Repeats a request until it needs no statement. Tokens and channels are read again every few seconds.</summary>
+    /// <summary>Repeats a request until it needs no statement. The cache nodes get items in the background.</summary>
     private static Task CachedAsync(Func<Task> request) =>
         Wait.UntilAsync(
             async () =>

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Metrics;
 using Connect.Node.Pools;
 using Connect.Node.Security;
@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>The contents of files on the cache nodes (docs/pools.md#the-cache). Only a repair can change a content. No
 /// method fails: a node that is dead or slow causes misses. Thread-safe.</summary>
-public sealed class FileCache(BoardDatabase database, IClusterKeys keys, BoardMetrics metrics, TimeProvider time) : IDisposable
+public sealed class FileCache(ChangeFeed feed, IClusterKeys keys, BoardMetrics metrics, TimeProvider time) : IDisposable
 {
     /// <summary>A slower lookup counts as a miss. 250 ms.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromMilliseconds(250);
@@ -27,7 +27,7 @@ public sealed class FileCache(BoardDatabase database, IClusterKeys keys, BoardMe
     private const int MaxDropped = 100_000;
 
     /// <summary>The items that this board has removed since its rows changed. All boards share them, so keys have no version.</summary>
-    private readonly BoundedCache<string, bool> _dropped = new(MaxDropped, time);
+    private readonly Cache<(string Key, long Rows), bool> _dropped = new(MaxDropped);
 
     private readonly CacheConnections _connections = new(keys, isDaemon: false);
     private readonly ConcurrentDictionary<CacheAddress, long> _failedAt = new();
@@ -74,11 +74,14 @@ public sealed class FileCache(BoardDatabase database, IClusterKeys keys, BoardMe
     /// <summary>Removes an item if it can be older than the version of the rows, and says whether it can.</summary>
     private async ValueTask<bool> DropOutdatedAsync(IDatabase items, string key)
     {
-        var rows = database.Rows;
-        if (rows.ChangedAt is not { } at || DateTimeOffset.UtcNow - at > Lifetime || _dropped.Find(key, rows.Number) is not null)
+        if (
+            feed.Rows is not { ChangedAt: { } at } rows
+            || DateTimeOffset.UtcNow - at > Lifetime
+            || _dropped.TryGet((key, rows.Number), out _)
+        )
             return false;
         await items.KeyDeleteAsync(key).WaitAsync(Deadline, time);
-        _dropped.Put(key, true, rows.Number);
+        _dropped.Put((key, rows.Number), true);
         return true;
     }
 

@@ -1,9 +1,11 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Publishing.Files;
@@ -12,10 +14,11 @@ namespace Connect.BoardWeb.Publishing.Files;
 /// <param name="IsOfBoard">It is an avatar or the logo, or is in the welcome text or the rules. The other fields are then empty.</param>
 /// <param name="Showing">The topics in which a post shows it now: not held, not deleted, and in its latest version.</param>
 /// <param name="Ever">The topics and galleries in which it is or was used.</param>
-public sealed record FilePlaces(bool IsOfBoard, IReadOnlyList<Guid> Showing, IReadOnlyList<Guid> Ever);
+/// <param name="Posts">The posts that were read to find this out.</param>
+public sealed record FilePlaces(bool IsOfBoard, IReadOnlyList<Guid> Showing, IReadOnlyList<Guid> Ever, IReadOnlyList<Guid> Posts);
 
 /// <summary>Reads the <see cref="FilePlaces"/> from the texts themselves. The rows of <c>file_use</c> only say where to look.</summary>
-public sealed class FilePlaceReader(BoardDatabase database, FileMentions mentions)
+public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, FileMentions mentions)
 {
     /// <summary>The maximum number of places and of posts of one file. The latest ones count.</summary>
     private const int MaxPlaces = 500;
@@ -61,7 +64,7 @@ public sealed class FilePlaceReader(BoardDatabase database, FileMentions mention
     private Guid? StandIn(DbConnection connection, StoredFile file)
     {
         const string IsNew = $"SELECT COUNT(*) FROM file_use WHERE file_id = @file AND {NewFileUse.IsOfUpload}";
-        if (database.HasPrivatePlaces(connection) && connection.ExecuteScalar<bool>(IsNew, Parameters(file, [])))
+        if (feed.Has(CoreTables.FileUse) && connection.ExecuteScalar<bool>(IsNew, Parameters(file, [])))
             return null;
         if (mentions.TextsWith(file)?.ToList() is not { } texts)
             return null;
@@ -76,7 +79,7 @@ public sealed class FilePlaceReader(BoardDatabase database, FileMentions mention
     private FilePlaces Read(DbConnection connection, StoredFile file)
     {
         if (connection.ExecuteScalar<bool>(IsOfBoard, Parameters(file, [])))
-            return new(true, [], []);
+            return new(true, [], [], []);
         var uses = Uses(connection, file);
         var posts = WrittenByOwner(connection, file, [file.Id, .. uses.Take(MaxUses).Select(use => use.Id)]);
         HashSet<Guid> seen = [.. posts],
@@ -100,12 +103,12 @@ public sealed class FilePlaceReader(BoardDatabase database, FileMentions mention
             // A moved post is deleted, and names its copy.
             posts = [.. states.Values.Select(state => state.Deleted?.Other).OfType<Guid>().Where(seen.Add)];
         }
-        return new(false, [.. showing], [.. ever]);
+        return new(false, [.. showing], [.. ever], [.. seen]);
     }
 
     private List<(Guid Id, Guid Place)> Uses(DbConnection connection, StoredFile file)
     {
-        if (!database.HasPrivatePlaces(connection))
+        if (!feed.Has(CoreTables.FileUse))
             return [];
         var uses = connection.Query<(byte[] Id, byte[] Place)>(
             $"""
@@ -126,7 +129,7 @@ public sealed class FilePlaceReader(BoardDatabase database, FileMentions mention
         var ranges = near.Select(Uuid7.TimeOf)
             .Select(at => $"id BETWEEN 0x{Uuid7.LowestAt(at - SameTime):N} AND 0x{Uuid7.LowestAt(at + SameTime):N}");
         var isNear = $"({string.Join(" OR ", ranges)}) AND author_id = @owner AND body LIKE @link";
-        var isRecorded = database.HasPrivatePlaces(connection)
+        var isRecorded = feed.Has(CoreTables.FileUse)
             ? "EXISTS (SELECT 1 FROM file_use u WHERE u.file_id = @file AND u.author_id = @owner AND u.topic_id = p.topic_id)"
             : "FALSE";
         var found = connection.Query<byte[]>(

@@ -2,15 +2,17 @@ using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.Node.Database;
 using Connect.Node.Files;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>Reads files and their contents. <see cref="VisibleFiles"/> decides who can see them.</summary>
-public sealed class FileReader(BoardDatabase database, DecisionReader decisions)
+public sealed class FileReader(BoardDatabase database, ChangeFeed feed, DecisionReader decisions)
 {
     public const int PageSize = 50;
 
@@ -43,7 +45,7 @@ public sealed class FileReader(BoardDatabase database, DecisionReader decisions)
                     c,
                     c.Query(
                         $"{Columns} WHERE f.author_id = @author {(before is null ? "" : "AND f.id < @before")} "
-                            + (Identity.IsDelegated(user) && database.HasPrivatePlaces(c) ? $"AND NOT {WasInConversation} " : "")
+                            + (Identity.IsDelegated(user) && feed.Has(CoreTables.FileUse) ? $"AND NOT {WasInConversation} " : "")
                             + $"ORDER BY f.id DESC LIMIT {limit}",
                         new { author = Ids.Bytes(Identity.AccountOf(user)!.Value), before = Ids.Bytes(before ?? Guid.Empty) }
                     )

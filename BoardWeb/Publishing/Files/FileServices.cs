@@ -1,3 +1,5 @@
+using Connect.BoardWeb.Data.Changes;
+
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>Registers the services for files.</summary>
@@ -8,7 +10,7 @@ internal static class FileServices
             .AddSingleton<PictureConverter>()
             .AddSingleton<FileReader>()
             .AddSingleton<FileCache>()
-            .AddSingleton<FileMentions>()
+            .AddProjection<FileMentions>()
             .AddSingleton<FilePlaceReader>()
             .AddSingleton<KnownFiles>()
             .AddSingleton<VisibleFiles>()

@@ -1,63 +1,51 @@
-using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Settings;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>Remembers the details and places of files while there is a <see cref="FileCache"/>, so that a cached file needs no query. A
 /// change counts at once if it is from this node, and about a second after its arrival from others.</summary>
-/// <remarks>Versions are read first. So a change during a query makes the result outdated, never the other way round.</remarks>
-public sealed class KnownFiles(
-    FileReader files,
-    FilePlaceReader places,
-    FileCache cache,
-    TopicDirectory directory,
-    DecisionCounter decisions,
-    TimeProvider time
-)
+public sealed class KnownFiles(FileReader files, FilePlaceReader places, FileCache cache, ChangeFeed feed)
 {
     /// <summary>The maximum number of files, about 1 KB each, and of their places.</summary>
     private const int MaxKnown = 20_000;
 
-    private readonly BoundedCache<Guid, KnownFile> _files = new(MaxKnown, time);
-    private readonly BoundedCache<Guid, KnownPlaces> _places = new(MaxKnown, time);
+    private readonly Cache<Guid, StoredFile?> _files = new(MaxKnown, feed.Versions, (id, _) => VersionOf(id, feed.Versions))
+    {
+        // The feed does not show when the parts of a file arrive or are erased.
+        SizeOf = file => file is { IsErased: false } ? 1 : long.MaxValue,
+    };
+
+    private readonly Cache<Guid, FilePlaces> _places = new(MaxKnown, feed.Versions, (id, known) => VersionOf(id, known, feed.Versions))
+    {
+        // Moderators must lose an unused file as soon as it gets into a conversation.
+        SizeOf = known => known.IsOfBoard || known.Showing.Count > 0 ? 1 + known.Posts.Count : long.MaxValue,
+    };
 
     /// <summary>A file whose readers the caller checks.</summary>
-    public async Task<StoredFile?> FindAsync(Guid id, CancellationToken cancel)
+    public Task<StoredFile?> FindAsync(Guid id, CancellationToken cancel) =>
+        GetAsync(_files, id, async until => (await files.FindAsync([id], until)).FirstOrDefault(), cancel);
+
+    /// <param name="again">Also finds the places that <see cref="FileMentions"/> has learnt in the meantime.</param>
+    public Task<FilePlaces> PlacesAsync(StoredFile file, bool again, CancellationToken cancel)
     {
-        if (!cache.IsOn)
-            return (await files.FindAsync([id], cancel)).FirstOrDefault();
-        var version = ((await directory.DecidedAsync(cancel)).Decisions, decisions.Count);
-        if (_files.Find(id) is var (known, _) && known.Version == version)
-            return known.File;
-        var file = (await files.FindAsync([id], cancel)).FirstOrDefault();
-        if (file is not null)
-            _files.Put(id, new(file, version));
-        return file;
+        if (again)
+            _places.Remove(file.Id);
+        return GetAsync(_places, file.Id, until => places.ReadAsync(file, until), cancel);
     }
 
-    /// <summary>The places of a file. Further ones can be missing until <see cref="ForgetPlaces"/>.</summary>
-    public async Task<FilePlaces> PlacesAsync(StoredFile file, CancellationToken cancel)
+    /// <summary>A new account can change the displayed name of the author.</summary>
+    private static long VersionOf(Guid file, Versions versions) =>
+        Math.Max(versions.Of(file, CoreTables.Decision), versions.Of(CoreTables.Account));
+
+    private static long VersionOf(Guid file, FilePlaces known, Versions versions)
     {
-        if (!cache.IsOn)
-            return await places.ReadAsync(file, cancel);
-        var known = _places.Find(file.Id)?.Value;
-        var topics = known?.Places.Showing ?? [];
-        var (table, _) = await directory.RecentAsync(topics.Count > 0 ? topics[0] : Guid.Empty, cancel);
-        var version = (table.Decisions, decisions.Count, topics.Select(table.VersionOf).DefaultIfEmpty().Max());
-        if (known is not null && known.Version == version)
-            return known.Places;
-        var found = await places.ReadAsync(file, cancel);
-        // Moderators lose an unused file when it gets into a conversation, which no version shows.
-        if (found.IsOfBoard || found.Showing.Count > 0)
-            _places.Put(file.Id, new(found, found.Showing.SequenceEqual(topics) ? version : null), size: Math.Max(1, found.Ever.Count));
-        return found;
+        Guid[] subjects = [file, BoardSettings.Subject, .. known.Ever, .. known.Posts];
+        var texts = subjects.Max(id => versions.Of(id, CoreTables.FileUse, CoreTables.Post, CoreTables.PostRevision));
+        return Math.Max(texts, versions.Of(CoreTables.Decision));
     }
 
-    public void ForgetPlaces(StoredFile file) => _places.Forget(file.Id);
-
-    private sealed record KnownFile(StoredFile File, (long, long) Version);
-
-    /// <param name="Version">Null if the topics were not known before the query.</param>
-    private sealed record KnownPlaces(FilePlaces Places, (long, long, long)? Version);
+    private async Task<T> GetAsync<T>(Cache<Guid, T> known, Guid id, Func<CancellationToken, Task<T>> read, CancellationToken cancel) =>
+        cache.IsOn && feed.IsRecent ? await known.GetAsync(id, () => read(CancellationToken.None), cancel) : await read(cancel);
 }

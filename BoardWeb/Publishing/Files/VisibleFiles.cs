@@ -29,12 +29,11 @@ public sealed class VisibleFiles(
     {
         if (await known.FindAsync(id, cancel) is not { } file)
             return null;
-        if (await IfSeenAsync(file, await known.PlacesAsync(file, cancel), user, cancel) is { } seen)
+        if (await IfSeenAsync(file, await known.PlacesAsync(file, again: false, cancel), user, cancel) is { } seen)
             return seen;
         // The file can have a place that is new, or that was never recorded.
         await mentions.UpdateAsync(cancel);
-        known.ForgetPlaces(file);
-        return await IfSeenAsync(file, await known.PlacesAsync(file, cancel), user, cancel);
+        return await IfSeenAsync(file, await known.PlacesAsync(file, again: true, cancel), user, cancel);
     }
 
     /// <summary>Those of a few files that the user can see.</summary>
