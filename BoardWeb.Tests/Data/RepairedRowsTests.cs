@@ -151,7 +151,7 @@ public sealed class RepairedRowsTests(MariaDbStage mariaDb)
         using var admin = mariaDb.Admin(mariaDb.A);
         var topic = await mariaDb.TopicAsync();
         var (deleted, replaced) = (await PostAsync(admin, topic, gone), await PostAsync(admin, topic, old));
-        await Wait.UntilAsync(() => FindsAsync(admin, old, replaced), "the post is indexed");
+        await mariaDb.A.Service<SearchIndexer>().CatchUpAsync(default);
         var file = Path.Combine(mariaDb.Server.Folder, $"{Guid.NewGuid():N}.db");
         Sqlite(mariaDb.A.Settings.Web.SearchFile, $"VACUUM INTO '{file}'");
         Sqlite(file, state);
@@ -173,8 +173,8 @@ public sealed class RepairedRowsTests(MariaDbStage mariaDb)
         var file = Path.Combine(mariaDb.Server.Folder, $"{Guid.NewGuid():N}.db");
         using var index = new SearchIndex(file, Guid.NewGuid());
         var posts = Enumerable.Range(0, 400).Select(_ => new IndexedPost(Guid.CreateVersion7(), 1, default, default, "", Word())).ToList();
-        posts.ForEach(post => index.Add([post], null));
-        index.Add([.. posts.Take(100).Select(post => post with { Body = null, IsErased = true })], null);
+        posts.ForEach(post => index.Add([post]));
+        index.Add([.. posts.Take(100).Select(post => post with { Body = null, IsErased = true })]);
         Assert.DoesNotContain(posts.Take(100), post => HasWord(file, post.Body!));
         Assert.True(HasWord(file, posts[^1].Body!));
     }
@@ -241,15 +241,12 @@ public sealed class RepairedRowsTests(MariaDbStage mariaDb)
         return Wait.UntilAsync(() => Task.FromResult(board.Service<TopicRenewal>().Completed > before), "the topics are read");
     }
 
-    private static Task IndexedAsync(BoardNode board) =>
-        Wait.UntilAsync(
-            () =>
-                Task.FromResult(
-                    board.Service<SearchIndexer>().IsComplete
-                        && Sqlite(board.Settings.Web.SearchFile, "SELECT version FROM compared") == board.Daemon.RowsVersion
-                ),
-            "the search file is current"
-        );
+    private static async Task IndexedAsync(BoardNode board)
+    {
+        await board.ReadyAsync();
+        await board.Service<SearchIndexer>().CatchUpAsync(default);
+        Assert.Equal(board.Daemon.RowsVersion, Sqlite(board.Settings.Web.SearchFile, "SELECT version FROM compared"));
+    }
 
     private static string? Sqlite(string file, string sql)
     {

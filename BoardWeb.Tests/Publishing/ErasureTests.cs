@@ -241,16 +241,13 @@ public sealed class ErasureTests(MariaDbStage mariaDb, MySqlStage mysql)
         var ids = new Uuid7(TimeProvider.System);
         using var index = new SearchIndex(file, Guid.NewGuid());
         var post = ids.Next();
-        index.Add(
-            [.. Enumerable.Range(0, 300).Select(i => ids.Next()).Select(id => new IndexedPost(id, 1, id, id, "", $"filler {id}"))],
-            null
-        );
-        index.Add([new(post, 1, post, post, "", "zzyzxqwertyuiop and more")], null);
+        index.Add([.. Enumerable.Range(0, 300).Select(i => ids.Next()).Select(id => new IndexedPost(id, 1, id, id, "", $"filler {id}"))]);
+        index.Add([new(post, 1, post, post, "", "zzyzxqwertyuiop and more")]);
         Assert.Single(
             await index.FindAsync(SearchQuery.Parse("zzyzxqwertyuiop").Query!, SearchScope.Everything, null, 10, CancellationToken.None)
         );
         Assert.True(Has());
-        index.Add([new(post, 1, post, post, "", null, IsErased: true)], null);
+        index.Add([new(post, 1, post, post, "", null, IsErased: true)]);
         Assert.Empty(
             await index.FindAsync(SearchQuery.Parse("zzyzxqwertyuiop").Query!, SearchScope.Everything, null, 10, CancellationToken.None)
         );

@@ -3,6 +3,7 @@ using System.Net.Http.Json;
 using System.Security.Claims;
 using System.Text.Json;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Tests.Pages;
@@ -30,13 +31,14 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         var topic = await stage.TopicAsync($"About {title}", "Its beginning");
         var other = await stage.TopicAsync("Another one", $"Here is {word} too");
         var reply = await PostAsync(writer, topic, $"Un café {word} à Tōkyō, 東京都 <script>alert('{word}')</script>");
-        await CreateAsync(ann, title, "Its beginning"); // found by its title
+        await IndexAsync(stage.A, stage.B);
+        await AssertFindsAsync(ann, title, "Its beginning"); // found by its title
         foreach (
             var found in new[] { $"CAFE {word}", $"\"cafe {word} a\"", $"{word[..8]}* tokyo", $"京都 {word}", $"{word} café -beginning" }
         )
             Assert.Equal(reply, await OnlyAsync(ann, found));
         // The other node has its own index.
-        await Wait.UntilAsync(async () => (await SearchAsync(admin, word)).Count == 2, "the other node finds both");
+        Assert.Equal(2, (await SearchAsync(admin, word)).Count);
         foreach (var not in new[] { $"\"{word} cafe\"", $"{word} -tokyo {title}", $"都東 {word}", $"{word} absent{word}" })
             Assert.Empty(await SearchAsync(admin, not));
         Assert.Equal(reply, Assert.Single(await SearchAsync(admin, word, topic)).GetProperty("post").GetProperty("id").GetGuid());
@@ -45,13 +47,15 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.DoesNotContain("<script", excerpt, StringComparison.Ordinal);
 
         (await writer.PutAsJsonAsync($"/api/v1/posts/{reply}", new { body = $"Edited: {word}x" })).EnsureSuccessStatusCode();
+        await IndexAsync(stage.A, stage.B);
         foreach (var http in new[] { admin, ann })
-            await CreateAsync(http, $"{word}x", $"Edited: {word}x"); // each node has its own index
+            await AssertFindsAsync(http, $"{word}x", $"Edited: {word}x"); // each node has its own index
         Assert.Empty(await SearchAsync(ann, $"{word} cafe"));
         (await writer.DeleteAsync($"/api/v1/posts/{reply}")).EnsureSuccessStatusCode();
         Assert.Empty(await SearchAsync(admin, $"{word}x")); // at once, even if the index still has the post
         (await admin.PostAsync($"/api/v1/posts/{reply}/restore", null)).EnsureSuccessStatusCode();
-        await CreateAsync(ann, $"{word}x", $"Edited: {word}x");
+        await IndexAsync(stage.B);
+        await AssertFindsAsync(ann, $"{word}x", $"Edited: {word}x");
         (await admin.PatchAsJsonAsync($"/api/v1/topics/{other}", new { hidden = true })).EnsureSuccessStatusCode();
         Assert.Empty(await SearchAsync(ann, word));
         Assert.Single(await SearchAsync(admin, word));
@@ -68,8 +72,9 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         for (var i = 0; i < 7; i++)
             posts.Add(await PostAsync(admin, topic, $"{word} number{i}"));
         using var there = mariaDb.Admin(mariaDb.B);
+        await IndexAsync(mariaDb.A, mariaDb.B);
         foreach (var http in new[] { admin, there })
-            await CreateAsync(http, $"{word} number6", $"{word} number6");
+            await AssertFindsAsync(http, $"{word} number6", $"{word} number6");
         (await admin.DeleteAsync($"/api/v1/posts/{posts[4]}")).EnsureSuccessStatusCode();
         var (found, next) = (new List<Guid>(), "");
         do
@@ -101,7 +106,7 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         (await ann.DeleteAsync($"/api/v1/posts/{posts[1]}")).EnsureSuccessStatusCode();
         (await admin.PatchAsJsonAsync($"/api/v1/topics/{hidden}", new { hidden = true })).EnsureSuccessStatusCode();
         var search = mariaDb.A.Service<BoardSearch>();
-        await Wait.UntilAsync(async () => (await PageAsync(null, 9, Identity.Guest)).Hits.Count == 3, "the posts are indexed");
+        await IndexAsync(mariaDb.A);
 
         var first = await PageAsync(null, 2, Identity.Guest);
         var second = await PageAsync(first.Next, 2, Identity.Guest);
@@ -125,7 +130,7 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         (await admin.PostAsJsonAsync("/api/v1/channels", new { slug, title = "A new channel" })).EnsureSuccessStatusCode();
         var topic = await mariaDb.TopicAsync("Tides", $"{word} first");
         var reply = await PostAsync(ann, topic, $"{word} second");
-        await Wait.UntilAsync(async () => (await SearchAsync(admin, word)).Count == 2, "both posts are indexed");
+        await IndexAsync(mariaDb.A);
 
         Assert.Equal(reply, await OnlyAsync(admin, $"{word} from:\"{name}\""));
         Assert.Equal(reply, await OnlyAsync(admin, $"from:\"{name}\" in:general after:2026"));
@@ -139,7 +144,8 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
 
         (await admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { channel = slug })).EnsureSuccessStatusCode();
         Assert.Empty(await SearchAsync(admin, $"{word} in:general")); // at once
-        await Wait.UntilAsync(async () => (await SearchAsync(admin, $"{word} in:{slug}")).Count == 2, "the index has the new channel");
+        await IndexAsync(mariaDb.A);
+        Assert.Equal(2, (await SearchAsync(admin, $"{word} in:{slug}")).Count);
 
         using var reader = new PlainBrowser(mariaDb.A.Url);
         var page = await reader.GoAsync($"/search?q={word}&channel={slug}&author={Uri.EscapeDataString(name)}&since=2026-01-01");
@@ -219,14 +225,16 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         if (what == "of another ring")
         {
             using var index = new SearchIndex(file, Guid.NewGuid());
-            index.Add([new(Guid.NewGuid(), 1, topic, topic, "", word)], (1, Guid.AllBitsSet));
+            index.Add([new(Guid.NewGuid(), 1, topic, topic, "", word)]);
+            index.Mark(Watermarks.None.With(1, Guid.AllBitsSet));
         }
         for (var start = 0; start < 2; start++)
         {
             await using var board = await BoardNode.StartAsync(mariaDb.Server, "n9", s => s.Web.SearchFile = file);
             await board.ReadyAsync();
             using var admin = board.Client(mariaDb.Token);
-            await CreateAsync(admin, word, "Rows");
+            await IndexAsync(board);
+            await AssertFindsAsync(admin, word, "Rows");
             Assert.True(File.Exists(file));
         }
     }
@@ -252,13 +260,13 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
 
     /// <summary>Ids that two nodes create in the same millisecond start with the same bytes.</summary>
     [Fact]
-    public async Task The_index_separates_posts_with_almost_equal_ids()
+    public async Task The_index_sorts_posts_with_almost_equal_ids_by_id()
     {
         using var index = new SearchIndex(Path.Combine(mariaDb.Server.Folder, $"{Guid.NewGuid():N}.db"), Guid.NewGuid());
         var now = Uuid7.ToBytes(new Uuid7(TimeProvider.System).Next());
         var ids = Enumerable.Range(0, 40).Select(i => Uuid7.FromBytes([.. now[..^1], (byte)i])).ToList();
-        index.Add([.. ids.Select(id => new IndexedPost(id, 1, id, id, "", "same"))], null);
-        index.Add([new(ids[7], 1, ids[7], ids[7], "", "changed"), new(ids[8], 1, ids[8], ids[8], "", null)], (1, ids[^1]));
+        index.Add([.. ids.OrderBy(id => id.ToByteArray()[^1] % 7).Select(id => new IndexedPost(id, 1, id, id, "", "same"))]);
+        index.Add([new(ids[7], 1, ids[7], ids[7], "", "changed"), new(ids[8], 1, ids[8], ids[8], "", null)]);
         var (same, _) = SearchQuery.Parse("same");
         var found = new List<Guid>();
         for (
@@ -267,46 +275,44 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
             before = some[^1]
         )
             found.AddRange(some);
-        Assert.Equal(ids.Where(id => id != ids[7] && id != ids[8]).Order(), found.Order());
+        Assert.Equal(ids.Where(id => id != ids[7] && id != ids[8]).OrderDescending(), found);
         Assert.Equal(
             [ids[7]],
             await index.FindAsync(SearchQuery.Parse("changed").Query!, SearchScope.Everything, null, 10, CancellationToken.None)
         );
         Assert.Equal([ids[3]], await index.FindAsync(same!, new(ids[3], [], []), null, 10, CancellationToken.None));
-        Assert.Equal(40, index.Counts()[1]);
-        Assert.Equal(ids[^1], index.IndexedUpTo()[1]);
     }
 
-    /// <summary>Otherwise a busy board would index all posts again every hour.</summary>
-    [Fact]
-    public async Task Posts_newer_than_the_last_indexed_one_do_not_count_as_missing()
+    [Theory]
+    [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
+    public async Task The_index_does_not_depend_on_the_order_in_which_rows_arrive(string engine)
     {
-        using var index = new SearchIndex(Path.Combine(mariaDb.Server.Folder, $"{Guid.NewGuid():N}.db"), Guid.NewGuid());
-        var indexer = mariaDb.A.Service<SearchIndexer>();
-        const int Origin = 4718; // only this test uses it; other tests write posts too
-        var (topic, ids) = (await mariaDb.TopicAsync(), new Uuid7(TimeProvider.System));
-        var posts = Enumerable.Range(0, 3).Select(_ => ids.Next()).ToList();
-        await ArriveAsync(posts);
-        index.Add([Indexed(posts[0]), Indexed(posts[1])], (Origin, posts[1]));
-        Assert.Empty(await indexer.FindIncompleteOriginsAsync(index, CancellationToken.None));
-        // An older post that a repair copied here.
-        await ArriveAsync([Guid.CreateVersion7(DateTimeOffset.UtcNow.AddDays(-1))]);
-        Assert.Equal([Origin], await indexer.FindIncompleteOriginsAsync(index, CancellationToken.None));
+        var (stage, ids) = (StageOn.Of(engine, mariaDb, mysql), new Uuid7(TimeProvider.System));
+        var (title, word) = (Word(), Word());
+        var channel = Ids.Of(await stage.SqlAsync(c => c.QueryFirst<byte[]>("SELECT id FROM channel WHERE slug = 'general' ORDER BY id")));
+        var (topic, earliest, first, twin, repeat, reply) = (ids.Next(), ids.Next(), ids.Next(), ids.Next(), ids.Next(), ids.Next());
+        await ArriveAsync($"{Post(repeat, 4741, key: twin)}; {Post(reply, 4741, reply)}");
+        await ArriveAsync(
+            $"INSERT INTO topic (id,node,channel_id,author_id,title) VALUES (0x{topic:N},4742,0x{channel:N},0x{topic:N},'{title}');"
+                + Post(first, 4742, first)
+        );
+        Assert.Equal([reply, repeat, first], await FindAsync(word));
+        await ArriveAsync($"{Post(earliest, 4743, earliest)}; {Post(twin, 4743, key: twin)}");
+        Assert.Equal([reply, twin, first, earliest], await FindAsync(word));
+        Assert.Equal([earliest], await FindAsync(title));
 
-        Task ArriveAsync(List<Guid> arrived) =>
-            mariaDb.SqlAsync(c =>
-                c.Execute(
-                    "INSERT INTO post (id,node,topic_id,author_id,body) VALUES (@id,@Origin,@topic,@topic,'x')",
-                    arrived.Select(id => new
-                    {
-                        id = Uuid7.ToBytes(id),
-                        Origin,
-                        topic = Uuid7.ToBytes(topic),
-                    })
-                )
-            );
+        string Post(Guid id, int origin, Guid key) =>
+            "INSERT INTO post (id,node,topic_id,author_id,body,request_key) "
+            + $"VALUES (0x{id:N},{origin},0x{topic:N},0x{topic:N},'{word}',0x{key:N})";
 
-        IndexedPost Indexed(Guid id) => new(id, Origin, topic, topic, "", "x");
+        async Task ArriveAsync(string sql)
+        {
+            await stage.SqlAsync(c => c.Execute(sql));
+            await IndexAsync(stage.A);
+        }
+
+        Task<List<Guid>> FindAsync(string text) =>
+            stage.A.Service<SearchIndexer>().Index!.FindAsync(SearchQuery.Parse(text).Query!, new(null, [channel], []), null, 9, default);
     }
 
     /// <summary>Replication has priority: a post that has not arrived has one copy less, a post that is not indexed is safe.</summary>
@@ -402,15 +408,12 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
                 .EnumerateArray(),
         ];
 
-    private static async Task<Guid> OnlyAsync(HttpClient http, string q)
-    {
-        await Wait.UntilAsync(async () => (await SearchAsync(http, q)).Count > 0, $"'{q}' is found");
-        return Assert.Single(await SearchAsync(http, q)).GetProperty("post").GetProperty("id").GetGuid();
-    }
+    private static Task IndexAsync(params BoardNode[] boards) =>
+        Task.WhenAll(boards.Select(b => b.Service<SearchIndexer>().CatchUpAsync(default)));
 
-    private static Task CreateAsync(HttpClient http, string q, string body) =>
-        Wait.UntilAsync(
-            async () => await SearchAsync(http, q) is [var hit] && hit.GetProperty("post").GetProperty("body").GetString() == body,
-            $"'{q}' is found, and nothing else"
-        );
+    private static async Task<Guid> OnlyAsync(HttpClient http, string q) =>
+        Assert.Single(await SearchAsync(http, q)).GetProperty("post").GetProperty("id").GetGuid();
+
+    private static async Task AssertFindsAsync(HttpClient http, string q, string body) =>
+        Assert.Equal(body, Assert.Single(await SearchAsync(http, q)).GetProperty("post").GetProperty("body").GetString());
 }

@@ -94,7 +94,7 @@ public sealed class SearchWordTests : IDisposable
         using var index = new SearchIndex(_file, Guid.NewGuid());
         var (a, b, now) = (Guid.NewGuid(), Guid.NewGuid(), DateTimeOffset.UtcNow);
         var posts = Enumerable.Range(0, 4).Select(i => Guid.CreateVersion7(now.AddDays(i - 4))).ToList();
-        index.Add([.. posts.Select((id, i) => new IndexedPost(id, 1, i < 2 ? a : b, i % 2 == 0 ? a : b, "", "tea", i == 3 ? a : b))], null);
+        index.Add([.. posts.Select((id, i) => new IndexedPost(id, 1, i < 2 ? a : b, i % 2 == 0 ? a : b, "", "tea", i == 3 ? a : b))]);
         foreach (
             var (scope, expected) in new (SearchScope, int[])[]
             {
@@ -155,7 +155,7 @@ public sealed class SearchWordTests : IDisposable
     private async Task<bool> FindsAsync(string query, string text)
     {
         using var index = new SearchIndex(_file, Guid.NewGuid());
-        index.Add([new(Post, 1, Guid.NewGuid(), Guid.NewGuid(), "", text)], null);
+        index.Add([new(Post, 1, Guid.NewGuid(), Guid.NewGuid(), "", text)]);
         return (await index.FindAsync(Parse(query), SearchScope.Everything, null, 1, CancellationToken.None)).Count == 1;
     }
 }

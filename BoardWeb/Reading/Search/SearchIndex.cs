@@ -51,6 +51,9 @@ public sealed class SearchIndex : IDisposable
     /// <summary>The bits of a post's number that follow the milliseconds.</summary>
     private const int BitsAfterTime = 15;
 
+    /// <summary>How many posts of a topic are expected to have the same time. They are numbered in the order of their arrival.</summary>
+    private const int MaxTies = 16;
+
     private readonly SemaphoreSlim _readers = new(MaxReaders, MaxReaders);
     private readonly string _file;
     private readonly SqliteConnection _writer;
@@ -115,7 +118,7 @@ public sealed class SearchIndex : IDisposable
     {
         using var command = Command(_writer, "SELECT origin, id FROM mark");
         using var rows = command.ExecuteReader();
-        var (marks, last) = (Watermarks.None, Ids.Of(ValidId.LastArrived));
+        var (marks, last) = (Watermarks.None, Uuid7.LowestAt(DateTimeOffset.UtcNow));
         while (rows.Read())
         {
             // An earlier version may have stored an id from the future. Then this origin is indexed again.
@@ -125,19 +128,28 @@ public sealed class SearchIndex : IDisposable
         return marks;
     }
 
-    /// <summary>The number of indexed posts by origin, including deleted ones.</summary>
-    public IReadOnlyDictionary<long, long> Counts()
+    /// <summary>Sets <see cref="IndexedUpTo"/>.</summary>
+    public void Mark(Watermarks marks)
     {
-        using var command = Command(_writer, "SELECT origin, COUNT(*) FROM post GROUP BY origin");
-        using var rows = command.ExecuteReader();
-        var counts = new Dictionary<long, long>();
-        while (rows.Read())
-            counts[rows.GetInt64(0)] = rows.GetInt64(1);
-        return counts;
+        using var transaction = _writer.BeginTransaction();
+        Execute(_writer, "DELETE FROM mark");
+        foreach (var (origin, id) in marks.Origins)
+            Execute(_writer, "INSERT INTO mark VALUES (@origin, @id)", ("@origin", origin), ("@id", Ids.Bytes(id)));
+        transaction.Commit();
     }
 
-    /// <summary>Call it only from the thread that adds posts.</summary>
-    public bool Contains(Guid post) => NumberOf(post) is not null;
+    /// <summary>The indexed posts that came too early: before their topic, or with its title before an earlier post.</summary>
+    internal IEnumerable<Guid> OutdatedBy(IEnumerable<IndexedPost> posts) =>
+        posts
+            .Where(post => post.Channel != Guid.Empty)
+            .GroupBy(post => post.Topic, post => post.Id)
+            .SelectMany(topic =>
+                Oldest($"topic : \"{topic.Key:N}\"", MaxTies)
+                    .Order()
+                    .Take(1)
+                    .Where(first => first > topic.Min())
+                    .Concat(Oldest($"channel : \"{Guid.Empty:N}\" AND topic : \"{topic.Key:N}\"", int.MaxValue))
+            );
 
     /// <summary>True if the post is indexed in this state.</summary>
     internal bool Matches(IndexedPost post) =>
@@ -161,17 +173,16 @@ public sealed class SearchIndex : IDisposable
         return found;
     }
 
-    /// <summary>Adds or updates posts, and the watermark of their origin, in one transaction.</summary>
-    /// <param name="seen">Null keeps the watermark.</param>
-    public void Add(IReadOnlyCollection<IndexedPost> posts, (long Origin, Guid Id)? seen)
+    /// <summary>Adds or updates posts in one transaction.</summary>
+    public void Add(IReadOnlyCollection<IndexedPost> posts)
     {
-        Write(posts, seen);
+        Write(posts);
         if (posts.Any(p => p.IsErased))
             Purge();
     }
 
     /// <summary>Adds or updates posts. Their earlier words stay in the files until <see cref="Purge"/>.</summary>
-    internal void Write(IReadOnlyCollection<IndexedPost> posts, (long Origin, Guid Id)? seen)
+    internal void Write(IReadOnlyCollection<IndexedPost> posts)
     {
         using var transaction = _writer.BeginTransaction();
         _transaction = transaction;
@@ -189,13 +200,6 @@ public sealed class SearchIndex : IDisposable
         {
             _transaction = null;
         }
-        if (seen is { } mark)
-            Execute(
-                _writer,
-                "INSERT INTO mark VALUES (@origin, @id) ON CONFLICT (origin) DO UPDATE SET id = excluded.id",
-                ("@origin", mark.Origin),
-                ("@id", Ids.Bytes(mark.Id))
-            );
         transaction.Commit();
     }
 
@@ -294,27 +298,39 @@ public sealed class SearchIndex : IDisposable
         connection.Open();
         using var interrupting = cancel.Register(() => raw.sqlite3_interrupt(connection.Handle));
         var match = new IndexExpression(beginning => SearchVocabulary.StartingWith(beginning, connection)).Of(query, scope);
-        var end = Math.Min(
-            scope.Until is { } until ? Number(until) : long.MaxValue,
-            before is { } b ? NumberOf(n => Scalar(connection, IdOfNumber, ("@number", n)) as byte[], b) ?? Number(b) : long.MaxValue
-        );
+        // A post whose number was taken has a higher one. Results are sorted by their proper numbers, which are equal on all nodes.
+        var last = (Number: before is { } b ? Number(b) : long.MaxValue, Id: before ?? Guid.Empty);
+        var end = last.Number;
+        while (Scalar(connection, IdOfNumber, ("@number", end)) is not null)
+            end++;
         using var command = Command(
             connection,
             $"""
-            SELECT p.id FROM word JOIN post p ON p.number = word.rowid
+            SELECT p.id, p.number FROM word JOIN post p ON p.number = word.rowid
               WHERE {(match is null ? "" : "word MATCH @match AND")} word.rowid >= @first AND word.rowid < @end
-              ORDER BY word.rowid DESC LIMIT @limit
+              ORDER BY word.rowid DESC
             """,
             ("@match", match ?? ""),
             ("@first", scope.From is { } from ? Number(from) : 0),
-            ("@end", end),
-            ("@limit", limit)
+            ("@end", scope.Until is { } until ? Math.Min(end, Number(until)) : end)
         );
         using var rows = command.ExecuteReader();
-        var found = new List<Guid>();
+        var found = new SortedSet<(long Number, Guid Id)>();
+        while (rows.Read() && (found.Count < limit || rows.GetInt64(1) >= found.Min.Number))
+        {
+            var id = Ids.Of((byte[])rows[0]);
+            if ((Number(id), id).CompareTo(last) < 0 && found.Add((Number(id), id)) && found.Count > limit)
+                found.Remove(found.Min);
+        }
+        return [.. found.Reverse().Select(post => post.Id)];
+    }
+
+    private IEnumerable<Guid> Oldest(string match, int limit)
+    {
+        const string Sql = "SELECT id FROM word JOIN post ON number = word.rowid WHERE word MATCH @match ORDER BY word.rowid LIMIT @limit";
+        using var rows = Prepared(Sql, ("@match", match), ("@limit", limit)).ExecuteReader();
         while (rows.Read())
-            found.Add(Ids.Of((byte[])rows[0]));
-        return found;
+            yield return Ids.Of((byte[])rows[0]);
     }
 
     private void Add(IndexedPost post)
@@ -372,12 +388,10 @@ public sealed class SearchIndex : IDisposable
     /// <summary>The lowest number of a post of this time.</summary>
     private static long Number(DateTimeOffset time) => Math.Max(0, time.ToUnixTimeMilliseconds()) << BitsAfterTime;
 
-    private long? NumberOf(Guid id) => NumberOf(IdAt, id);
-
-    private static long? NumberOf(Func<long, byte[]?> idAt, Guid id)
+    private long? NumberOf(Guid id)
     {
         var bytes = Ids.Bytes(id);
-        for (var number = Number(id); idAt(number) is { } found; number++)
+        for (var number = Number(id); IdAt(number) is { } found; number++)
         {
             if (found.AsSpan().SequenceEqual(bytes))
                 return number;

@@ -1,0 +1,142 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.Node.Database;
+using Connect.Node.Tables;
+using Dapper;
+using Microsoft.Data.Sqlite;
+
+namespace Connect.BoardWeb.Reading.Search;
+
+/// <summary>Indexes the posts that new rows affect, in their current state. So the order in which rows arrive does not matter.</summary>
+internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, TimeProvider time, ILogger log)
+{
+    public const int PostsAtOnce = 500;
+
+    public static readonly Table[] Tables = [CoreTables.Post, CoreTables.PostRevision, CoreTables.Decision, CoreTables.ImportNote];
+
+    /// <summary>The pause after a full batch, so that pages are not delayed. 5 ms.</summary>
+    private static readonly TimeSpan BatchPause = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>Of several posts with one request key, only the earliest is shown.</summary>
+    private const string Repeats =
+        "SELECT r.id FROM post p STRAIGHT_JOIN post r FORCE INDEX (by_request) "
+        + "ON r.request_key = p.request_key AND r.id > p.id WHERE p.id IN @ids";
+
+    public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
+    {
+        var rows = changes.ToLookup(change => change.Table);
+        var decided = rows[CoreTables.Decision]
+            .Where(d => d.TextIn("property") is DecisionProperty.Review or DecisionProperty.Title or DecisionProperty.Channel)
+            .Select(d => d.IdIn("subject_id"))
+            .ToList();
+        var posts = rows[CoreTables.Post].Select(p => p.Id).Union(rows[CoreTables.PostRevision].Select(r => r.IdIn("post_id")));
+        foreach (var some in posts.Union(decided).Chunk(PostsAtOnce))
+            await AddAsync(await ReadAsync(some, cancel), cancel);
+        var topics = await IdsAsync("SELECT DISTINCT topic_id FROM post WHERE topic_id IN @ids", decided, cancel);
+        foreach (var topic in topics.Union(rows[CoreTables.ImportNote].Select(note => note.IdIn("topic_id"))))
+            await CompareTopicAsync(topic, cancel);
+    }
+
+    /// <summary>Indexes those of these posts that differ from their rows. Their earlier words stay in the file until a purge.</summary>
+    public async Task CompareAsync(IEnumerable<Guid> posts, CancellationToken cancel)
+    {
+        foreach (var some in posts.Chunk(PostsAtOnce))
+            AddValid(index.Write, (await ReadAsync(some, cancel)).FindAll(post => !index.Matches(post)));
+    }
+
+    /// <summary>Runs a query that takes <c>@ids</c> and returns ids.</summary>
+    public async Task<Guid[]> IdsAsync(string sql, IReadOnlyCollection<Guid> ids, CancellationToken cancel) =>
+        ids.Count == 0 ? [] : await QueryAsync(sql, new { ids = ids.Select(Ids.Bytes) }, cancel);
+
+    public Task<Guid[]> QueryAsync(string sql, object parameters, CancellationToken cancel) =>
+        database.ReadAsync(c => c.Query<byte[]>(sql, parameters).Select(Ids.Of).ToArray(), cancel);
+
+    private async Task CompareTopicAsync(Guid topic, CancellationToken cancel)
+    {
+        var sql = $"SELECT id FROM post WHERE topic_id = @topic AND id > @last ORDER BY id LIMIT {PostsAtOnce}";
+        for (Guid? last = Guid.Empty; last is not null; )
+        {
+            var some = await QueryAsync(sql, new { topic = Ids.Bytes(topic), last = Ids.Bytes(last.Value) }, cancel);
+            await AddAsync((await ReadAsync(some, cancel)).FindAll(post => !index.Matches(post)), cancel);
+            last = some.Length == PostsAtOnce ? some[^1] : null;
+        }
+    }
+
+    private async Task AddAsync(List<IndexedPost> posts, CancellationToken cancel)
+    {
+        // The others come first, because the index cannot name them afterwards.
+        var repeats = await IdsAsync(Repeats, posts.ConvertAll(post => post.Id), cancel);
+        await CompareAsync([.. repeats.Union(index.OutdatedBy(posts))], cancel);
+        AddValid(index.Add, posts);
+    }
+
+    /// <summary>After an unexpected error, posts are added one by one, and the failing ones are left out.</summary>
+    private void AddValid(Action<List<IndexedPost>> add, List<IndexedPost> posts)
+    {
+        try
+        {
+            add(posts);
+        }
+        catch (Exception e) when (e is not (SqliteException or IOException or UnauthorizedAccessException))
+        {
+            if (posts.Count <= 1)
+                log.LogError(e, "Post {Post} cannot be indexed and is left out", posts.FirstOrDefault()?.Id);
+            else
+                posts.ForEach(post => AddValid(add, [post]));
+        }
+    }
+
+    private async Task<List<IndexedPost>> ReadAsync(Guid[] posts, CancellationToken cancel)
+    {
+        if (posts.Length == PostsAtOnce)
+            await Task.Delay(BatchPause, time, cancel);
+        return posts.Length == 0 ? [] : await database.ReadAsync(c => Read(c, posts), cancel);
+    }
+
+    /// <summary>An SQL expression: the latest value of a property of the topic <c>t</c>.</summary>
+    private static string Decided(string property) =>
+        $"(SELECT d.value FROM decision d FORCE INDEX (by_subject) WHERE d.subject_id = t.id AND d.property = '{property}' "
+        + $"AND {ValidId.Is("d.id")} ORDER BY d.id DESC LIMIT 1)";
+
+    private static List<IndexedPost> Read(DbConnection connection, Guid[] posts)
+    {
+        var states = PostRevisions.Of(connection, posts);
+        // Duplicates from repeated requests and posts that are held for review are not indexed.
+        var rows = connection
+            .Query(
+                $"""
+                SELECT p.id, p.node, p.topic_id, p.author_id, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body, t.title, t.channel_id,
+                  {Decided(DecisionProperty.Channel)} AS moved, {Decided(DecisionProperty.Title)} AS renamed,
+                  {PublicContent.Post("p.id")} AND {PublicContent.Post("p.topic_id")} AS approved,
+                  {Folding.HasEarlier("post", "p", "request_key")} AS repeats
+                FROM post p LEFT JOIN topic t ON t.id = p.topic_id WHERE p.id IN @ids AND {ValidId.Is("p.id")}
+                """,
+                new { ids = posts.Select(Ids.Bytes) }
+            )
+            .ToList();
+        var opening = FirstPost.Of(connection, rows.Select(row => Ids.Of((byte[])row.topic_id)).ToHashSet());
+        return
+        [
+            .. rows.Select(row =>
+            {
+                var id = Ids.Of((byte[])row.id);
+                var state = states.GetValueOrDefault(id, PostState.AsWritten);
+                var shown = state.Deleted is null && (long)row.repeats == 0 && (long)row.approved != 0;
+                return new IndexedPost(
+                    id,
+                    (long)row.node,
+                    Ids.Of((byte[])row.topic_id),
+                    Ids.Of((byte[])row.author_id),
+                    opening.Contains(id) ? (string?)row.renamed ?? (string?)row.title ?? "" : "",
+                    shown ? state.Edit?.Body ?? (string)row.body : null,
+                    row.channel_id is byte[] channel ? DecisionProperty.ChannelOf((string?)row.moved, Ids.Of(channel)) : Guid.Empty,
+                    state.Erasure is not null
+                );
+            }),
+        ];
+    }
+}
