@@ -1,11 +1,13 @@
 using System.Data.Common;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.Node.Database;
 using Connect.Node.Settings;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Alerts;
@@ -16,8 +18,8 @@ public sealed record Administrator(string Name, string Address);
 /// <summary>Who gets alerts. The lists are in memory, because the database server may be down when they are needed.</summary>
 public sealed class AlertReceivers(
     BoardDatabase database,
-    AccountReader accounts,
-    MailAddresses addresses,
+    Versions versions,
+    AccountCache accounts,
     WebhookReader hooks,
     NodeSettings settings,
     TimeProvider time,
@@ -28,12 +30,16 @@ public sealed class AlertReceivers(
     private const int MaxAdministrators = 20;
 
     /// <summary>Administrators with a confirmed address, the oldest accounts first.</summary>
-    private static readonly string AdministratorIds = $"""
-        SELECT d.subject_id FROM decision d JOIN mail_address m ON m.account_id = d.subject_id
+    private static readonly string Addresses = $"""
+        SELECT d.subject_id, m.address FROM decision d JOIN mail_address m ON m.account_id = d.subject_id
         WHERE d.property = '{DecisionProperty.Role}' AND d.value = '{Roles.Administrator}' AND m.confirmed
           AND {Folding.IsLatest("decision", "d", "subject_id", "property")} AND {Folding.IsLatest("mail_address", "m", "account_id")}
         ORDER BY d.subject_id LIMIT {MaxAdministrators}
         """;
+
+    private readonly Cache<bool, IEnumerable<(byte[], string)>> _addresses = new(1, versions, (_, _) =>
+        Math.Max(versions.Of(DecisionProperty.Role, CoreTables.Decision), versions.Of(CoreTables.MailAddress))
+    );
 
     /// <summary>Empty if no mail server is configured.</summary>
     public IReadOnlyList<Administrator> Administrators { get; private set; } = [];
@@ -41,12 +47,12 @@ public sealed class AlertReceivers(
     /// <summary>The enabled webhooks with the event <see cref="WebhookEvent.RingHealth"/>.</summary>
     public IReadOnlyList<Webhook> Webhooks { get; private set; } = [];
 
-    /// <summary>Reads the lists again. If that fails, they stay as they are.</summary>
+    /// <summary>Updates the lists. If that fails, they stay as they are.</summary>
     public async Task RefreshAsync(CancellationToken cancel)
     {
         try
         {
-            Webhooks = [.. (await hooks.AllAsync(cancel)).Where(h => h.IsOn && h.Events.Contains(WebhookEvent.RingHealth))];
+            Webhooks = [.. (await hooks.EnabledAsync(cancel)).Where(h => h.Events.Contains(WebhookEvent.RingHealth))];
             if (settings.Mail.IsSetUp)
                 Administrators = await AdministratorsAsync(cancel);
         }
@@ -58,15 +64,15 @@ public sealed class AlertReceivers(
 
     private async Task<List<Administrator>> AdministratorsAsync(CancellationToken cancel)
     {
-        var ids = await database.ReadAsync(c => c.Query<byte[]>(AdministratorIds).Select(Ids.Of).ToList(), cancel);
+        var rows = await _addresses.GetAsync(
+            true,
+            () => database.ReadAsync(c => c.Query<(byte[], string)>(Addresses), CancellationToken.None),
+            cancel
+        );
         var found = new List<Administrator>();
-        foreach (var account in await accounts.FindAsync(ids, cancel))
-        {
-            if (Standings.Of(account, time.GetUtcNow()).IsExcluded())
-                continue;
-            if ((await addresses.OfAsync(account.Id, cancel)).ConfirmedAddress is { } address && MailRules.Fault(address) is null)
+        foreach (var (id, address) in rows.Where(row => MailRules.Fault(row.Item2) is null))
+            if (await accounts.FindAsync(Ids.Of(id), cancel) is { } account && !Standings.Of(account, time.GetUtcNow()).IsExcluded())
                 found.Add(new(account.Name, address));
-        }
         return [.. found.DistinctBy(a => a.Address)];
     }
 }

@@ -1,8 +1,10 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.Node.Database;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Mail;
@@ -10,6 +12,7 @@ namespace Connect.BoardWeb.Integrations.Mail;
 /// <summary>Sends the digests that are due. Only one node does this (<see cref="SenderSelection"/>).</summary>
 public sealed class DigestScheduler(
     BoardDatabase database,
+    ChangeFeed feed,
     DigestSender digests,
     SenderSelection sender,
     NodeSettings settings,
@@ -18,8 +21,11 @@ public sealed class DigestScheduler(
     ILogger<DigestScheduler> log
 ) : BackgroundService
 {
-    /// <summary>Time between two searches for digests that are due. 5 s.</summary>
-    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(5);
+    /// <summary>The shortest time between two rounds, and the longest wait for new subscribers.</summary>
+    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1),
+        MaxWait = TimeSpan.FromSeconds(4);
+
+    private static readonly Table[] Tables = [CoreTables.MailAddress, CoreTables.DigestChoice];
 
     private const int SubscribersAtOnce = 100;
 
@@ -32,6 +38,9 @@ public sealed class DigestScheduler(
     /// <summary>Subscribers whose digest of a period failed with an unexpected error. They get the next one.</summary>
     private readonly HashSet<(Guid, int)> _failed = [];
 
+    /// <summary>The period and the version of the subscribers for which nothing is left to send.</summary>
+    private (int?, long)? _finished;
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         if (!settings.Mail.IsSetUp)
@@ -40,11 +49,12 @@ public sealed class DigestScheduler(
         {
             while (true)
             {
-                await Task.Delay(
-                    await RoundAsync(stoppingToken) ? Pace : TimeSpan.FromSeconds(Math.Max(Pace.TotalSeconds, settings.Mail.RetrySeconds)),
-                    time,
-                    stoppingToken
-                );
+                var version = feed.Versions.Of(Tables);
+                var work = (DigestPeriod.At(time.GetUtcNow(), settings.Mail.DigestHour, DigestFrequency.Daily), version);
+                var isAccepted = (sender.IsThisNode && work == _finished) || await RoundAsync(work, stoppingToken);
+                await Task.Delay(isAccepted ? Pace : TimeSpan.FromSeconds(settings.Mail.RetrySeconds), time, stoppingToken);
+                if (isAccepted)
+                    await feed.WaitAsync(version, Tables, MaxWait, stoppingToken);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -54,13 +64,14 @@ public sealed class DigestScheduler(
     }
 
     /// <returns>False if the mail server accepts no emails at the moment.</returns>
-    private async Task<bool> RoundAsync(CancellationToken cancel)
+    private async Task<bool> RoundAsync((int?, long) work, CancellationToken cancel)
     {
+        _finished = null;
         try
         {
             if (_nothing.Count >= MaxKnown)
                 _nothing.Clear();
-            var (after, unusable) = (Guid.Empty, new List<SkippedRow>());
+            var (after, unusable, isFinished) = (Guid.Empty, new List<SkippedRow>(), sender.IsThisNode);
             while (sender.IsThisNode && DigestPeriod.At(time.GetUtcNow(), settings.Mail.DigestHour, DigestFrequency.Daily) is { } period)
             {
                 _nothing.RemoveWhere(n => n.Item2 != period);
@@ -83,13 +94,9 @@ public sealed class DigestScheduler(
                         unusable.Add(SkippedRows.Name("mail_address", subscriber.Row, "it contains no valid email address"));
                         continue;
                     }
-                    if (
-                        !DigestPeriod.IsDue(
-                            [.. rows[subscriber.Account]],
-                            time.GetUtcNow(),
-                            TimeSpan.FromSeconds(settings.Mail.RetrySeconds)
-                        )
-                    )
+                    var (attempts, retry) = (rows[subscriber.Account].ToList(), TimeSpan.FromSeconds(settings.Mail.RetrySeconds));
+                    isFinished &= !DigestPeriod.IsDue(attempts, time.GetUtcNow() + DigestPeriod.Window, retry);
+                    if (!DigestPeriod.IsDue(attempts, time.GetUtcNow(), retry))
                         continue;
                     if (!sender.IsThisNode)
                         return true;
@@ -98,6 +105,7 @@ public sealed class DigestScheduler(
                 }
             }
             skipped.Found("digests", unusable);
+            _finished = isFinished && sender.IsThisNode ? work : null;
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException or TimeoutException)
         {

@@ -1,9 +1,10 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
+using Connect.Node.Settings;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Webhooks;
@@ -19,13 +20,15 @@ public sealed record WebhookTask(Guid Id, Guid Post, long Origin, string Event, 
 
 /// <summary>
 /// The events that still have to be delivered to a webhook. The database is the queue, and only <see cref="MaxWaiting"/> events are in
-/// memory. For each origin, delivery continues after the highest row that was tried; failed events are retried separately. If another node
-/// takes over, it can repeat a few events.
+/// memory. New events are rows that have no row in <c>hook_delivery</c>; failed events are retried separately. If another node takes
+/// over, it can repeat a few events.
 /// </summary>
 public sealed class PendingDeliveries
 {
     /// <summary>The maximum number of events in memory.</summary>
     public const int MaxWaiting = 200;
+
+    public static readonly Table[] Tables = [CoreTables.Post, CoreTables.PostRevision, CoreTables.Decision, CoreTables.Report];
 
     /// <summary>The number of rows of one origin in a query.</summary>
     private const int AtOnce = 50;
@@ -33,13 +36,17 @@ public sealed class PendingDeliveries
     /// <summary>Older reports are not delivered. 7 days.</summary>
     private static readonly TimeSpan LatestReport = TimeSpan.FromDays(7);
 
-    private const int MaxReports = 1000;
+    /// <summary>The highest event that was tried can have been two minutes ahead of the clock. A new sender begins before that.</summary>
+    private static readonly TimeSpan Overlap = 3 * Uuid7.MaxDrift;
 
     /// <summary>Events that have no row. Their attempts are recorded, but not repeated from here.</summary>
     private const string NotQueued = $"'{WebhookEvent.Test}', '{WebhookEvent.RingHealth}'";
 
+    /// <summary>For each origin, the id up to which all events were read. It never passes <see cref="ChangeFeed.Settled"/>.</summary>
     private readonly Dictionary<long, Guid> _marks = [];
-    private readonly HashSet<Guid> _reports = [];
+
+    /// <summary>The state of the feed for which all events were read.</summary>
+    private (long, int)? _filled;
 
     private PendingDeliveries(Webhook hook) => Webhook = hook;
 
@@ -54,14 +61,10 @@ public sealed class PendingDeliveries
     /// <summary>No delivery is tried before this time.</summary>
     public DateTimeOffset PausedUntil { get; set; } = DateTimeOffset.MinValue;
 
+    private bool HasRoom => Waiting.Count + AtOnce <= MaxWaiting;
+
     /// <summary>Loads the state from the database, where the previous node stopped.</summary>
-    public static PendingDeliveries Load(
-        DbConnection connection,
-        Webhook hook,
-        DateTimeOffset now,
-        Func<int, TimeSpan> pauseAfter,
-        int maxFailures
-    )
+    public static PendingDeliveries Load(DbConnection connection, Webhook hook, DateTimeOffset now, HookSettings settings)
     {
         var queue = new PendingDeliveries(hook);
         var of = new
@@ -70,7 +73,6 @@ public sealed class PendingDeliveries
             last = ValidId.LastArrived,
             since = Ids.Bytes(hook.Since),
             lately = Ids.Bytes(Later(hook.Since, Uuid7.LowestAt(now - WebhookRules.GiveUpAfter - TimeSpan.FromHours(1)))),
-            reported = Ids.Bytes(Later(hook.Since, Uuid7.LowestAt(now - LatestReport))),
         };
         foreach (
             var (origin, id) in connection.Query<(long, byte[])>(
@@ -83,7 +85,11 @@ public sealed class PendingDeliveries
                 of
             )
         )
-            queue._marks[origin] = Later(hook.Since, Ids.Of(id));
+        {
+            // Before its last change, the webhook may not have wanted the same events.
+            var before = Later(hook.Version, Uuid7.LowestAt(Uuid7.TimeOf(Ids.Of(id)) - Overlap));
+            queue._marks[origin] = Earlier(Ids.Of(id), before);
+        }
         foreach (
             var row in connection.Query(
                 $"""
@@ -112,7 +118,7 @@ public sealed class PendingDeliveries
                 kind,
                 attempts,
                 Uuid7.TimeOf(Ids.Of((byte[])row.first)),
-                Uuid7.TimeOf(Ids.Of((byte[])row.latest)) + pauseAfter(attempts)
+                Uuid7.TimeOf(Ids.Of((byte[])row.latest)) + WebhookRules.PauseAfter(attempts, settings)
             );
         }
         foreach (
@@ -121,7 +127,7 @@ public sealed class PendingDeliveries
                 SELECT outcome
                 FROM hook_delivery
                 WHERE hook_id = @hook AND id > @since AND {ValidId.Is("id")} AND event NOT IN ({NotQueued})
-                ORDER BY id DESC LIMIT {maxFailures}
+                ORDER BY id DESC LIMIT {settings.MaxFailures}
                 """,
                 of
             )
@@ -131,156 +137,59 @@ public sealed class PendingDeliveries
                 break;
             queue.Failures++;
         }
-        if (hook.Events.Contains(WebhookEvent.ReportCreated))
-        {
-            foreach (
-                var id in connection.Query<byte[]>(
-                    $"""
-                    SELECT DISTINCT event_id
-                    FROM hook_delivery
-                    WHERE hook_id = @hook AND id > @reported AND event = '{WebhookEvent.ReportCreated}'
-                    """,
-                    of
-                )
-            )
-                queue._reports.Add(Ids.Of(id));
-        }
         return queue;
     }
 
-    /// <summary>Adds new events from the database while there is room.</summary>
-    /// <param name="newest">The current watermarks.</param>
-    public void Fill(DbConnection connection, Watermarks newest, DateTimeOffset now)
+    /// <summary>True if there can be new events, and there is room for them.</summary>
+    public bool CanFill(ChangeFeed feed) => HasRoom && _filled != StateOf(feed);
+
+    /// <summary>Adds new events while there is room. All attempts must have been recorded. Returns true if none is left.</summary>
+    public bool Fill(DbConnection connection, ChangeFeed feed, DateTimeOffset now)
     {
-        foreach (var (origin, id) in newest.Origins)
+        var (state, settled, isAll) = (StateOf(feed), feed.Settled, true);
+        foreach (var (origin, _) in feed.Seen.Origins)
         {
-            if (Waiting.Count + 2 * AtOnce > MaxWaiting)
-                break;
-            var mark = _marks.GetValueOrDefault(origin, Webhook.Since);
-            if (id.CompareTo(mark) > 0)
-                _marks[origin] = AddNew(connection, origin, mark, id, now);
+            var read = Add(connection, EventQuery.OfOrigin, origin, Earlier(_marks.GetValueOrDefault(origin), settled[origin]), now);
+            _marks[origin] = Earlier(read, settled[origin]);
+            isAll &= read == Guid.AllBitsSet;
         }
-        if (!Webhook.Events.Contains(WebhookEvent.ReportCreated))
-            return;
-        // Reports have no index by origin. There are few, so read all of the last days.
-        foreach (
-            var report in connection
-                .Query<byte[]>(
-                    $"SELECT id FROM report WHERE id > @after AND {ValidId.Is("id")} ORDER BY id DESC LIMIT {MaxReports}",
-                    new { after = Ids.Bytes(Later(Webhook.Since, Uuid7.LowestAt(now - LatestReport))) }
-                )
-                .Select(Ids.Of)
-                .Reverse()
-        )
-        {
-            if (Waiting.Count >= MaxWaiting)
-                return;
-            if (_reports.Add(report))
-                Waiting[report] = new(report, report, 0, WebhookEvent.ReportCreated, 0, null, now);
-        }
+        // Deliveries of reports have no origin. There are few, so all of the last days are checked.
+        isAll &= Add(connection, EventQuery.OfReports, 0, Uuid7.LowestAt(now - LatestReport), now) == Guid.AllBitsSet;
+        _filled = isAll ? state : null;
+        return isAll;
     }
 
-    /// <returns>The last id of the origin that was read.</returns>
-    private Guid AddNew(DbConnection connection, long origin, Guid after, Guid newest, DateTimeOffset now)
+    /// <returns>The id up to which the events were read; the highest possible one if none is left.</returns>
+    private Guid Add(DbConnection connection, EventQuery[] queries, long origin, Guid after, DateTimeOffset now)
     {
+        var sql = string.Join(
+            " UNION ALL ",
+            queries.Where(query => Webhook.Events.Contains(query.Event)).Select(query => query.Sql(AtOnce))
+        );
+        if (sql.Length == 0)
+            return Guid.AllBitsSet;
+        if (!HasRoom)
+            return after;
         var of = new
         {
+            hook = Ids.Bytes(Webhook.Id),
             origin,
-            after = Ids.Bytes(after),
-            newest = Ids.Bytes(newest),
+            after = Ids.Bytes(Later(after, Webhook.Since)),
+            last = ValidId.LastArrived,
         };
-        if (Webhook.Events.Contains(WebhookEvent.PostCreated) || Webhook.Events.Contains(WebhookEvent.TopicCreated))
-        {
-            // A topic is written directly before its first post, by the same node. Posts that were held for review are delivered when they
-            // are approved.
-            var posts = connection
-                .Query(
-                    $"""
-                    SELECT p.id, t.id AS topic FROM post p LEFT JOIN topic t ON t.id = p.topic_id AND t.node = p.node AND t.id > @after
-                      AND {FirstPost.Is("p")}
-                    WHERE p.node = @origin AND p.id > @after AND p.id <= @newest AND NOT {Folding.HasEarlier("post", "p", "request_key")}
-                      AND NOT EXISTS (SELECT 1 FROM decision d WHERE d.subject_id = p.id AND d.property = '{DecisionProperty.Review}')
-                      AND NOT (EXISTS (SELECT 1 FROM decision d WHERE d.subject_id = p.topic_id
-                        AND d.property = '{DecisionProperty.Review}')
-                        AND {FirstPost.Is("p")})
-                    ORDER BY p.id LIMIT {AtOnce}
-                    """,
-                    of
-                )
-                .Select(r => (Id: Ids.Of((byte[])r.id), Topic: Ids.OrNull((byte[]?)r.topic)))
-                .ToList();
-            if (posts.Count == AtOnce)
-                newest = posts[^1].Id;
-            foreach (var (id, topic) in posts)
-            {
-                if (topic is { } opened && Webhook.Events.Contains(WebhookEvent.TopicCreated))
-                    Waiting[opened] = new(opened, id, origin, WebhookEvent.TopicCreated, 0, null, now);
-                if (Webhook.Events.Contains(WebhookEvent.PostCreated))
-                    Waiting[id] = new(id, id, origin, WebhookEvent.PostCreated, 0, null, now);
-            }
-            newest = AddApproved(connection, origin, after, newest, now);
-        }
-        if (!Webhook.Events.Contains(WebhookEvent.PostChanged))
-            return newest;
-        // Changes before the approval are part of the approved post.
-        var changes = connection
-            .Query<(byte[] Id, byte[] Post)>(
-                $"""
-                SELECT r.id, r.post_id FROM post_revision r WHERE r.node = @origin AND r.id > @after AND r.id <= @newest
-                  AND NOT EXISTS (SELECT 1 FROM decision d WHERE d.subject_id = r.post_id AND d.property = '{DecisionProperty.Review}'
-                    AND d.id > r.id) ORDER BY r.id LIMIT {AtOnce}
-                """,
-                new
-                {
-                    origin,
-                    after = Ids.Bytes(after),
-                    newest = Ids.Bytes(newest),
-                }
-            )
+        var found = connection
+            .Query<(byte[] Id, byte[]? Post, string Event)>(sql, of)
+            .Select(row => new WebhookTask(Ids.Of(row.Id), Ids.Of(row.Post ?? row.Id), origin, row.Event, 0, null, now))
+            .OrderBy(task => task.Id)
+            .Take(AtOnce)
             .ToList();
-        foreach (var (id, post) in changes)
-            Waiting[Ids.Of(id)] = new(Ids.Of(id), Ids.Of(post), origin, WebhookEvent.PostChanged, 0, null, now);
-        return changes.Count < AtOnce ? newest : LimitTo(origin, Ids.Of(changes[^1].Id));
+        found.ForEach(task => Waiting.TryAdd(task.Id, task));
+        return found.Count == AtOnce ? found[^1].Id : Guid.AllBitsSet;
     }
 
-    /// <summary>Adds approved posts and topics. Only the first approval of each is an event.</summary>
-    /// <returns>The last id of the origin that was read.</returns>
-    private Guid AddApproved(DbConnection connection, long origin, Guid after, Guid newest, DateTimeOffset now)
-    {
-        var approved = connection
-            .Query<(byte[] Id, byte[] Subject, byte[]? Post)>(
-                $"""
-                SELECT d.id, d.subject_id, p.id FROM decision d LEFT JOIN post p ON p.id = d.subject_id
-                WHERE d.node = @origin AND d.id > @after AND d.id <= @newest AND d.property = '{DecisionProperty.Review}'
-                  AND d.value = '{Approval.Approved}'
-                  AND NOT EXISTS (SELECT 1 FROM decision e WHERE e.subject_id = d.subject_id AND e.property = d.property
-                    AND e.value = d.value AND e.id < d.id) ORDER BY d.id LIMIT {AtOnce}
-                """,
-                new
-                {
-                    origin,
-                    after = Ids.Bytes(after),
-                    newest = Ids.Bytes(newest),
-                }
-            )
-            .Select(a => (Id: Ids.Of(a.Id), Subject: Ids.Of(a.Subject), Post: Ids.OrNull(a.Post)))
-            .ToList();
-        foreach (var (id, subject, post) in approved)
-        {
-            var kind = post is null ? WebhookEvent.TopicCreated : WebhookEvent.PostCreated;
-            if (Webhook.Events.Contains(kind) && (post ?? FirstPost.Of(connection, subject)) is { } about)
-                Waiting[id] = new(id, about, origin, kind, 0, null, now);
-        }
-        return approved.Count < AtOnce ? newest : LimitTo(origin, approved[^1].Id);
-    }
+    private static (long, int) StateOf(ChangeFeed feed) => (feed.Versions.Of(Tables), feed.Seen.Origins.Count());
 
-    /// <summary>Removes new events after this id, so that the events of an origin are delivered in the order of their ids.</summary>
-    private Guid LimitTo(long origin, Guid last)
-    {
-        foreach (var later in Waiting.Values.Where(w => w.Origin == origin && w.Attempts == 0 && w.Id.CompareTo(last) > 0).ToList())
-            Waiting.Remove(later.Id);
-        return last;
-    }
+    private static Guid Earlier(Guid one, Guid other) => one < other ? one : other;
 
     private static Guid Later(Guid one, Guid other) => one.CompareTo(other) > 0 ? one : other;
 }

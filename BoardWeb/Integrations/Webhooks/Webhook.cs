@@ -1,7 +1,9 @@
 using System.Data.Common;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Integrations.Webhooks;
@@ -47,7 +49,7 @@ public sealed record WebhookDelivery(Guid Id, Guid EventId, string Event, int At
 }
 
 /// <summary>Reads webhooks. The latest row of a webhook is valid.</summary>
-public sealed class WebhookReader(BoardDatabase database, Uuid7 ids, AccountCache accounts)
+public sealed class WebhookReader(BoardDatabase database, Versions versions, Uuid7 ids, AccountCache accounts)
 {
     /// <summary>The maximum number of listed deliveries.</summary>
     public const int MaxShown = 50;
@@ -57,10 +59,19 @@ public sealed class WebhookReader(BoardDatabase database, Uuid7 ids, AccountCach
 
     private static readonly string IsLatest = $"h.state <> '{WebhookState.Deleted}' AND {Folding.IsLatest("hook", "h", "hook_id")}";
 
-    public Task<List<Webhook>> AllAsync(CancellationToken cancel) => ReadAsync("ORDER BY h.hook_id LIMIT 100", null, cancel);
+    private readonly Cache<bool, List<Stored>> _known = new(1, versions, (_, _) => versions.Of(CoreTables.Hook));
+
+    public async Task<List<Webhook>> AllAsync(CancellationToken cancel) => await WithBansAsync(await ReadAsync(null, cancel), cancel);
 
     public async Task<Webhook?> FindAsync(Guid id, CancellationToken cancel) =>
-        (await ReadAsync("AND h.hook_id = @id", new { id = Ids.Bytes(id) }, cancel)).FirstOrDefault();
+        (await WithBansAsync(await ReadAsync(id, cancel), cancel)).FirstOrDefault();
+
+    /// <summary>The webhooks that are on, as of the last step of the feed. Mostly without a query.</summary>
+    public async Task<List<Webhook>> EnabledAsync(CancellationToken cancel)
+    {
+        var known = await _known.GetAsync(true, () => ReadAsync(null, CancellationToken.None), cancel);
+        return (await WithBansAsync(known, cancel)).FindAll(hook => hook.IsOn);
+    }
 
     /// <summary>The deliveries of a webhook, latest first.</summary>
     /// <param name="before">The id of the last delivery on the previous page; null for the first page.</param>
@@ -92,11 +103,22 @@ public sealed class WebhookReader(BoardDatabase database, Uuid7 ids, AccountCach
 
     /// <summary>Webhooks get more than guests see. So one is off during the ban of somebody who turned it on or has changed it since.
     /// Another administrator takes it over by turning it on.</summary>
-    private async Task<List<Webhook>> ReadAsync(string which, object? parameters, CancellationToken cancel)
+    private async Task<List<Webhook>> WithBansAsync(List<Stored> stored, CancellationToken cancel)
     {
-        var found = await database.ReadAsync(c => Views(c.Query($"{Columns} WHERE {IsLatest} {which}", parameters)), cancel);
+        var banned = new HashSet<Guid>();
+        foreach (var editor in stored.SelectMany(s => s.Editors).Distinct())
+            if (await accounts.IsExcludedAsync(editor, cancel))
+                banned.Add(editor);
+        return stored.ConvertAll(s => banned.Overlaps(s.Editors) ? s.Hook with { State = WebhookState.Off } : s.Hook);
+    }
+
+    /// <param name="id">Null for all webhooks.</param>
+    private async Task<List<Stored>> ReadAsync(Guid? id, CancellationToken cancel)
+    {
+        var sql = $"{Columns} WHERE {IsLatest} {(id is null ? "ORDER BY h.hook_id LIMIT 100" : "AND h.hook_id = @id")}";
+        var found = await database.ReadAsync(c => Views(c.Query(sql, new { id = Ids.Bytes(id ?? Guid.Empty) })), cancel);
         if (!found.Exists(hook => hook.IsOn))
-            return found;
+            return found.ConvertAll(hook => new Stored(hook, []));
         var editors = await database.ReadAsync(
             c =>
                 c.Query<(byte[] Hook, byte[] Author)>(
@@ -108,11 +130,8 @@ public sealed class WebhookReader(BoardDatabase database, Uuid7 ids, AccountCach
                 ),
             cancel
         );
-        var off = new HashSet<Guid>();
-        foreach (var (hook, author) in editors)
-            if (await accounts.IsExcludedAsync(Ids.Of(author), cancel))
-                off.Add(Ids.Of(hook));
-        return found.ConvertAll(hook => off.Contains(hook.Id) ? hook with { State = WebhookState.Off } : hook);
+        var ofHook = editors.ToLookup(e => Ids.Of(e.Hook), e => Ids.Of(e.Author));
+        return found.ConvertAll(hook => new Stored(hook, ofHook[hook.Id]));
     }
 
     private List<Webhook> Views(IEnumerable<dynamic> rows)
@@ -135,4 +154,6 @@ public sealed class WebhookReader(BoardDatabase database, Uuid7 ids, AccountCach
             ids.Observe(found.Max(h => h.Version));
         return found;
     }
+
+    private sealed record Stored(Webhook Hook, IEnumerable<Guid> Editors);
 }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Settings;
@@ -13,6 +14,7 @@ namespace Connect.BoardWeb.Integrations.Webhooks;
 /// </summary>
 public sealed class WebhookDispatcher(
     BoardDatabase database,
+    ChangeFeed feed,
     WebhookReader hooks,
     WebhookEditor editor,
     WebhookSender deliveries,
@@ -25,8 +27,9 @@ public sealed class WebhookDispatcher(
     /// <summary>The number of events for a webhook in one round. Then the results are recorded.</summary>
     private const int AtOnce = 20;
 
+    /// <summary>The time between two rounds, and the longest wait for rows: senders change and bans end without a row.</summary>
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(500),
-        PaceOfOtherNodes = TimeSpan.FromSeconds(1);
+        MaxWait = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<Guid, PendingDeliveries> _queues = [];
 
@@ -36,11 +39,14 @@ public sealed class WebhookDispatcher(
         {
             while (true)
             {
+                var since = feed.Versions.Now;
                 if (sender.IsThisNode)
                     await RoundAsync(stoppingToken);
                 else
                     _queues.Clear();
-                await time.NextTickAsync(sender.IsThisNode ? Pace : PaceOfOtherNodes, stoppingToken);
+                await time.NextTickAsync(Pace, stoppingToken);
+                if (!_queues.Values.Any(queue => queue.Waiting.Count > 0 || queue.CanFill(feed)))
+                    await feed.WaitAsync(since, PendingDeliveries.Tables, MaxWait, stoppingToken);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -53,21 +59,13 @@ public sealed class WebhookDispatcher(
     {
         try
         {
-            var on = (await hooks.AllAsync(cancel)).Where(h => h.IsOn).ToList();
+            // A webhook must not get events that came after it was turned off.
+            await (_queues.Values.Any(queue => queue.CanFill(feed)) ? feed.CurrentAsync(cancel) : feed.RecentAsync(cancel));
+            var on = await hooks.EnabledAsync(cancel);
             foreach (var gone in _queues.Keys.Except(on.Select(h => h.Id)).ToList())
                 _queues.Remove(gone);
-            if (on.Count == 0)
-                return;
-            await database.ReadAsync(
-                c =>
-                {
-                    var newest = Watermarks.Newest(c, "post", "post_revision", "decision");
-                    foreach (var hook in on)
-                        Refresh(c, hook, newest);
-                    return true;
-                },
-                cancel
-            );
+            foreach (var hook in on)
+                await RefreshAsync(hook, cancel);
             await Task.WhenAll(_queues.Values.Select(q => TryDeliverAsync(q, cancel)));
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException or TimeoutException)
@@ -82,22 +80,20 @@ public sealed class WebhookDispatcher(
         }
     }
 
-    private void Refresh(DbConnection connection, Webhook hook, Watermarks newest)
+    private async Task RefreshAsync(Webhook hook, CancellationToken cancel)
     {
         if (
             !_queues.TryGetValue(hook.Id, out var queue)
             || queue.Webhook.Since != hook.Since
             || !queue.Webhook.Events.SequenceEqual(hook.Events)
         )
-            _queues[hook.Id] = queue = PendingDeliveries.Load(
-                connection,
-                hook,
-                time.GetUtcNow(),
-                n => WebhookRules.PauseAfter(n, settings.Hooks),
-                settings.Hooks.MaxFailures
+            _queues[hook.Id] = queue = await database.ReadAsync(
+                c => PendingDeliveries.Load(c, hook, time.GetUtcNow(), settings.Hooks),
+                cancel
             );
         queue.Webhook = hook;
-        queue.Fill(connection, newest, time.GetUtcNow());
+        if (queue.CanFill(feed))
+            await database.ReadAsync(c => queue.Fill(c, feed, time.GetUtcNow()), cancel);
     }
 
     /// <summary>An unexpected error pauses one webhook, not all of them.</summary>
