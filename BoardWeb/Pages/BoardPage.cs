@@ -35,7 +35,7 @@ public abstract class BoardPage(LastWrite lastWrite) : PageModel
             ViewData["Behind"] = !await lastWrite.HasArrivedAsync(HttpContext);
             BeginReading();
             // Also for the layout, which uses only what is in memory.
-            if (Request.Cookies.ContainsKey(LastWrite.Cookie))
+            if (lastWrite.PositionElsewhere(HttpContext) is not null)
                 await Feed.CurrentAsync(HttpContext.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         ViewData["Pending"] = Request.Query.ContainsKey(PendingQuery);

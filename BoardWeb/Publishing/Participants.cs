@@ -12,14 +12,7 @@ namespace Connect.BoardWeb.Publishing;
 
 /// <summary>Finds and changes the participants of private conversations. Only participants can add others, and only themselves can
 /// leave.</summary>
-public sealed class Participants(
-    AccountReader accounts,
-    TopicReader topics,
-    TopicDirectory directory,
-    ReadAccess access,
-    WriteBatcher writes,
-    NotificationCount counts
-)
+public sealed class Participants(AccountReader accounts, TopicReader topics, ReadAccess access, WriteBatcher writes)
 {
     /// <summary>The maximum number of people in a conversation.</summary>
     public const int MaxPeople = 20;
@@ -81,13 +74,13 @@ public sealed class Participants(
             return (WriteResult.Unchanged, null);
         var first = (await topics.OpeningAsync(topic.Id, cancel))?.Post ?? topic.Id;
         return (
-            await WriteAsync(
-                next =>
+            await writes.WriteAsync(
+                new(next =>
                     [
                         .. added.SelectMany(p => Rows(next, topic.Id, first, p, by)),
                         .. NewRestriction.Of(writes, next, NewRestriction.Versions),
-                    ],
-                added
+                    ]
+                )
             ),
             null
         );
@@ -98,7 +91,7 @@ public sealed class Participants(
     {
         var me = Identity.AccountOf(user)!.Value;
         return (await access.PeopleAsync(topic.Id, cancel)).Contains(me)
-            ? await WriteAsync(next => [new NewParticipant(next(), topic.Id, me, false, me)], [me])
+            ? await writes.WriteAsync(new(next => [new NewParticipant(next(), topic.Id, me, false, me)]))
             : WriteResult.Unchanged;
     }
 
@@ -111,27 +104,5 @@ public sealed class Participants(
             yield break;
         yield return new NewMention(next(), firstPost, firstPost, topic, person, by, NotificationKind.Conversation, "");
         yield return new NewNotificationLevel(next(), person, topic, NotificationLevel.Joined);
-    }
-
-    /// <summary>Call this when people were added or have left, so that it takes effect on this node at once.</summary>
-    internal async Task RefreshAsync(IEnumerable<Guid> people)
-    {
-        foreach (var person in people)
-            counts.Forget(person);
-        try
-        {
-            await directory.CurrentAsync(CancellationToken.None);
-        }
-        catch (Exception e) when (e is DatabaseUnavailableException or System.Data.Common.DbException)
-        {
-            // The change is saved. It takes effect when the database answers again.
-        }
-    }
-
-    private async Task<WriteResult> WriteAsync(Func<Func<Guid>, IReadOnlyList<NewRow>> rows, IReadOnlyCollection<Guid> people)
-    {
-        var result = await writes.WriteAsync(new(rows));
-        await RefreshAsync(people);
-        return result;
     }
 }

@@ -165,7 +165,7 @@ public sealed class Posting(
         if ((reviewed.Refusal ?? WhyNotPrivate(people, reviewed)) is { } refused)
             return refused;
         var author = AuthorOf(user);
-        var result = await SaveTopicAsync(
+        return await SaveTopicAsync(
             Conversations.Channel,
             author,
             title!,
@@ -175,8 +175,6 @@ public sealed class Posting(
             (next, topic, post) => people.Prepend(author).SelectMany(p => Participants.Rows(next, topic, post, p, author)),
             cancel
         );
-        await participants.RefreshAsync(people);
-        return result;
     }
 
     /// <param name="inReplyTo">A post of the same topic; null if the post answers the topic.</param>

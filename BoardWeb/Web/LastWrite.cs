@@ -44,18 +44,19 @@ public sealed class LastWrite(BoardDatabase database, NodeSettings settings)
         );
     }
 
+    /// <summary>The position of the user's last write if another node has just taken it; else null.</summary>
+    public string? PositionElsewhere(HttpContext context) =>
+        context.Request.Cookies[Cookie]?.Split('|') is [var node, { Length: < 2000 } position] && node != settings.Name ? position : null;
+
     /// <summary>True if this node has the user's last write, perhaps after a short wait.</summary>
     public async Task<bool> HasArrivedAsync(HttpContext context)
     {
-        if (context.Request.Cookies[Cookie] is not { Length: > 2 and < 2000 } text)
-            return true;
-        var bar = text.IndexOf('|', StringComparison.Ordinal);
-        if (bar < 1 || text[..bar] == settings.Name)
+        if (PositionElsewhere(context) is not { } position)
             return true;
         GtidSet wanted;
         try
         {
-            wanted = GtidSet.Parse(database.Engine, text[(bar + 1)..]);
+            wanted = GtidSet.Parse(database.Engine, position);
         }
         catch (FormatException)
         {

@@ -58,7 +58,4 @@ public sealed class NotificationCount(NotificationReader notifications, Versions
 
     private async Task<(int Count, List<Guid> Topics)> ReadAsync(ClaimsPrincipal user) =>
         (await notifications.CountAsync(user, CancellationToken.None), await notifications.TopicsAsync(user));
-
-    // SHIM
-    public void Forget(Guid account) { }
 }
