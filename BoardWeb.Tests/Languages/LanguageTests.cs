@@ -9,6 +9,7 @@ using System.Text.RegularExpressions;
 using AngleSharp.Dom;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Features.Reactions;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Integrations.Mail;

@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Features.Reactions;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;

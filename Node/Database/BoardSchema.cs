@@ -20,9 +20,6 @@ public static class BoardSchema
     /// <summary>The table of texts that people are still writing.</summary>
     public const string Draft = "draft";
 
-    /// <summary>The step that creates <see cref="Draft"/>.</summary>
-    public const int DraftStep = 4;
-
     /// <summary>The table of sessions that were ended by signing out.</summary>
     public const string EndedSession = "ended_session";
 
@@ -37,18 +34,6 @@ public static class BoardSchema
 
     /// <summary>The step that creates the tables of second factors and of the list of sessions.</summary>
     public const int SecondFactorStep = 8;
-
-    /// <summary>The table with the strokes of whiteboards and the pixels of canvases.</summary>
-    public const string DrawingEdit = "drawing_edit";
-
-    /// <summary>The step that creates <see cref="DrawingEdit"/>.</summary>
-    public const int DrawingStep = 10;
-
-    /// <summary>The table of the data service.</summary>
-    public const string Document = "document";
-
-    /// <summary>The step that creates <see cref="Document"/>.</summary>
-    public const int DocumentStep = 11;
 
     /// <summary>The table of invalid rows that an operator has deleted.</summary>
     public const string RemovedRow = "removed_row";

@@ -27,7 +27,7 @@ public sealed class SnapshotTests(TestServers servers) : IDisposable
         using var to = await servers.StartAsync(Engine.MariaDB);
         await from.AdminAsync(
             """
-            USE connect; DROP TABLE begun_session, second_factor, used_code, drawing_edit, document, restriction, removed_row;
+            USE connect; DROP TABLE begun_session, second_factor, used_code, drawing_edit, document, restriction, removed_row, bookmark;
             CREATE OR REPLACE VIEW schema_step AS SELECT 7 AS step;
             INSERT INTO post (id, node, topic_id, author_id, body) SELECT UNHEX(MD5(seq)), 1, '', '', seq FROM seq_1_to_4000
             """

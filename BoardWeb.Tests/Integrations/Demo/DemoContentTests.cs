@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Features.Drawings;
+using Connect.BoardWeb.Features.Reactions;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Cli.Demo;

@@ -46,11 +46,6 @@ public sealed record NewChannel(Guid Id, Guid Author, string Slug, string Title)
 public sealed record NewPostRevision(Guid Id, Guid Post, Guid Author, string Kind, string Reason, string? Body = null)
     : NewRow(Id, CoreTables.PostRevision, [Post, Author, Kind, Body, Reason]);
 
-/// <param name="Kind">One of <c>ReactionKind.All</c>.</param>
-/// <param name="Given">False if the reaction was removed.</param>
-public sealed record NewReaction(Guid Id, Guid Post, Guid Author, string Kind, bool Given)
-    : NewRow(Id, CoreTables.Reaction, [Post, Author, Kind, Given]);
-
 /// <param name="Property">One of <see cref="DecisionProperty"/>.</param>
 public sealed record NewDecision(Guid Id, Guid Subject, string Property, string Value, Guid Author, string Reason)
     : NewRow(Id, CoreTables.Decision, [Subject, Property, Value, Author, Reason]);

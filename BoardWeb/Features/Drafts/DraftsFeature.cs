@@ -10,6 +10,7 @@ internal sealed class DraftsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)
     {
+        services.AddSingleton(DraftTable.Declaration);
         services.AddSingleton<DraftOwners>().AddSingleton<DraftStore>();
         services
             .AddSingleton<IFormKeeper>(p => p.GetRequiredService<DraftStore>())
@@ -19,7 +20,8 @@ internal sealed class DraftsFeature : Feature
         services.Configure<MvcOptions>(o => o.Filters.Add<ExpiredFormFilter>());
     }
 
-    public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => write.MapPost("/draft", SaveDraftAsync);
+    public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) =>
+        write.MapPost("/draft", SaveDraftAsync).WithMetadata(new RateLimitAttribute("draft", burst: 20, everySeconds: 3));
 
     /// <summary>Returns the new version, or a later draft that the author has not seen.</summary>
     private static async Task<IResult> SaveDraftAsync(HttpContext context, DraftStore drafts, CancellationToken cancel)

@@ -30,7 +30,18 @@ public sealed record ReactionCount(ReactionKind Kind, int People);
 /// </summary>
 public sealed class ReactionTable(Uuid7 ids) : IPostPart
 {
-    public static readonly Table Declaration = CoreTables.Reaction;
+    public static readonly Table Declaration = new()
+    {
+        Name = "reaction",
+        Step = 1,
+        Columns = [Column.Id("post_id"), Column.Id("author_id"), Column.Text("kind", 10, TextForm.Word), Column.Flag("given")],
+        Owner = "author_id",
+        Place = Place.Post("post_id"),
+        Export = new("reaction"),
+        Erasure = [],
+        Move = Move.WithPost("post_id", "author_id", "kind"),
+        Followed = ["post_id"],
+    };
 
     internal static readonly string IsLatest = Folding.IsLatest("reaction", "r", "post_id", "author_id", "kind");
 

@@ -1,1 +1,0 @@
-global using Connect.BoardWeb.Features.Reactions;
