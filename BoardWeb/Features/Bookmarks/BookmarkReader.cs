@@ -11,41 +11,9 @@ namespace Connect.BoardWeb.Features.Bookmarks;
 /// <summary>An entry in the list. The post and the title of its topic are null if the reader cannot see them any more.</summary>
 public sealed record Bookmark(Guid PostId, DateTimeOffset CreatedAt, string? Title, PostView? Post);
 
-/// <summary>The detail of a post that its reader has bookmarked.</summary>
-internal sealed record Bookmarked;
-
-/// <summary>Reads a person's bookmarks: for the marks on posts from memory, and for the list from the database.</summary>
-public sealed class BookmarkReader(BoardDatabase database, ChangeFeed feed, PostReader postReader, TopicReader topicReader) : IPostPart
+/// <summary>Reads the list of a person's bookmarks.</summary>
+public sealed class BookmarkReader(BoardDatabase database, ChangeFeed feed, PostReader postReader, TopicReader topicReader)
 {
-    /// <summary>16 MiB: 40,000 people with a few bookmarks each.</summary>
-    private const int MaxBytes = 16 << 20;
-
-    /// <summary>The bookmarked posts of an account, until a row with that account arrives.</summary>
-    private readonly Cache<Guid, HashSet<Guid>> _posts = new(MaxBytes, feed.Versions, (account, _) =>
-        feed.Versions.Of(account, BookmarkTable.Declaration)
-    )
-    {
-        SizeOf = posts => 300 + (32 * posts.Count),
-    };
-
-    public Type Component => typeof(BookmarkLink);
-
-    public async ValueTask<IEnumerable<(Guid Post, object Detail)>> ReadOwnAsync(
-        Guid reader,
-        IEnumerable<Guid> posts,
-        CancellationToken cancel
-    )
-    {
-        var saved = await PostsAsync(reader, cancel);
-        return posts.Where(saved.Contains).Select(post => (post, (object)new Bookmarked()));
-    }
-
-    /// <summary>The bookmarked posts, as of the last step of the feed. Writes of this node count at once.</summary>
-    public async ValueTask<IReadOnlySet<Guid>> PostsAsync(Guid account, CancellationToken cancel) =>
-        feed.Has(BookmarkTable.Declaration)
-            ? await _posts.GetAsync(account, () => database.ReadAsync(c => BookmarkTable.Posts(c, account)), cancel)
-            : [];
-
     /// <summary>A page of the user's bookmarks, the latest first, and the cursor of the next page.</summary>
     public async Task<(List<Bookmark> Items, Guid? Next)> PageAsync(ClaimsPrincipal user, Guid? cursor, int limit, CancellationToken cancel)
     {

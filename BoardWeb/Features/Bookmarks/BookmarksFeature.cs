@@ -10,7 +10,7 @@ internal sealed class BookmarksFeature : Feature
     {
         services.AddSingleton(BookmarkTable.Declaration);
         services.AddSingleton<BookmarkReader>().AddSingleton<BookmarkWriter>();
-        services.AddSingleton<IPostPart>(p => p.GetRequiredService<BookmarkReader>());
+        services.AddSingleton<BookmarkMarks>().AddSingleton<IPostPart>(p => p.GetRequiredService<BookmarkMarks>());
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Bookmarks/_Bookmark.cshtml"));
         services.AddSingleton(new MenuLink("/bookmarks", () => T["Bookmarks"]));
     }

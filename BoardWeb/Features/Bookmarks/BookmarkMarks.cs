@@ -1,0 +1,41 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Posts;
+
+namespace Connect.BoardWeb.Features.Bookmarks;
+
+/// <summary>The detail of a post that its reader has bookmarked.</summary>
+internal sealed record Bookmarked;
+
+/// <summary>Marks the posts that their reader has bookmarked, from memory.</summary>
+public sealed class BookmarkMarks(BoardDatabase database, ChangeFeed feed) : IPostPart
+{
+    /// <summary>16 MiB: 40,000 people with a few bookmarks each.</summary>
+    private const int MaxBytes = 16 << 20;
+
+    /// <summary>The bookmarked posts of an account, until a row with that account arrives.</summary>
+    private readonly Cache<Guid, HashSet<Guid>> _posts = new(MaxBytes, feed.Versions, (account, _) =>
+        feed.Versions.Of(account, BookmarkTable.Declaration)
+    )
+    {
+        SizeOf = posts => 300 + (32 * posts.Count),
+    };
+
+    public Type Component => typeof(BookmarkLink);
+
+    public async ValueTask<IEnumerable<(Guid Post, object Detail)>> ReadOwnAsync(
+        Guid reader,
+        IEnumerable<Guid> posts,
+        CancellationToken cancel
+    )
+    {
+        var saved = await PostsAsync(reader, cancel);
+        return posts.Where(saved.Contains).Select(post => (post, (object)new Bookmarked()));
+    }
+
+    /// <summary>The bookmarked posts, as of the last step of the feed. Writes of this node count at once.</summary>
+    public async ValueTask<IReadOnlySet<Guid>> PostsAsync(Guid account, CancellationToken cancel) =>
+        feed.Has(BookmarkTable.Declaration)
+            ? await _posts.GetAsync(account, () => database.ReadAsync(c => BookmarkTable.Posts(c, account)), cancel)
+            : [];
+}
