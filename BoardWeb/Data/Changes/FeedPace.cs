@@ -11,7 +11,7 @@ public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, WriteBatch
 {
     /// <summary>The time between two steps: without streams; with streams; with streams while rows are arriving.</summary>
     public static readonly TimeSpan Regular = TimeSpan.FromSeconds(1),
-        Waiting = TimeSpan.FromMilliseconds(200),
+        Waiting = TimeSpan.FromMilliseconds(250),
         Busy = TimeSpan.FromMilliseconds(25);
 
     /// <summary>How long further rows are expected after one has arrived.</summary>
