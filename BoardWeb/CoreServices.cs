@@ -36,7 +36,6 @@ internal static class CoreServices
             .AddSingleton<BoardOverviewReader>();
         services
             .AddSingleton<DecisionReader>()
-            .AddSingleton(p => new DecisionCounter(p.GetRequiredService<ChangeFeed>()))
             .AddSingleton<DecisionWriter>()
             .AddSingleton<DecisionNotices>()
             .AddSingleton<Reports>()

@@ -30,7 +30,8 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
 
         await SignOutAsync(owner);
         Assert.False(await IsSignedInAsync(here));
-        await Wait.UntilAsync(async () => !await IsSignedInAsync(there), "the other node knows");
+        await stage.StepAsync();
+        Assert.False(await IsSignedInAsync(there));
         Assert.True(await IsSignedInAsync(laptop), "the other session of the account ended too");
 
         async Task<PlainBrowser> CopyAsync(BoardNode node)
@@ -64,7 +65,8 @@ public sealed class SessionTests(MariaDbStage mariaDb, MySqlStage mysql)
         var page = await owner.SendAsync("#sessions form");
 
         Assert.Empty(page.QuerySelectorAll("#sessions form"));
-        await Wait.UntilAsync(async () => !await IsSignedInAsync(lost), "the other node knows");
+        await stage.StepAsync();
+        Assert.False(await IsSignedInAsync(lost));
         Assert.True(await IsSignedInAsync(owner));
     }
 

@@ -3,7 +3,7 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Tests.Api;
 using Connect.BoardWeb.Tests.Pages;
@@ -141,10 +141,8 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(HttpStatusCode.OK, (await owner.DeleteAsync($"/api/v1/tokens/{id}")).StatusCode);
         Assert.Equal(HttpStatusCode.NotFound, (await owner.DeleteAsync($"/api/v1/tokens/{id}")).StatusCode);
         Assert.Equal(HttpStatusCode.Unauthorized, (await here.GetAsync("/api/v1/channels")).StatusCode);
-        await Wait.UntilAsync(
-            async () => (await there.GetAsync("/api/v1/channels")).StatusCode == HttpStatusCode.Unauthorized,
-            "the other node knows"
-        );
+        await stage.B.StepAsync();
+        Assert.Equal(HttpStatusCode.Unauthorized, (await there.GetAsync("/api/v1/channels")).StatusCode);
         Assert.Single((await owner.GetFromJsonAsync<JsonElement>("/api/v1/tokens")).GetProperty("items").EnumerateArray());
     }
 
@@ -153,7 +151,7 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
     public async Task A_token_that_was_just_created_on_another_node_works_as_soon_as_its_row_arrives()
     {
         var clock = new StoppedClock();
-        var tokens = new ApiTokens(mariaDb.B.Service<AccountReader>(), new DecisionCounter(clock), clock);
+        var tokens = new ApiTokens(mariaDb.B.Service<AccountReader>(), mariaDb.B.Service<ChangeFeed>(), clock);
         var token = ApiTokens.New();
         var owner = tokens.OwnerAsync(token, TestContext.Current.CancellationToken);
         await clock.Waits;
@@ -203,7 +201,7 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
         await CreateAsync(program, end.AddDays(-2), HttpStatusCode.UnprocessableEntity);
 
         var clock = new FakeTimeProvider(DateTimeOffset.UtcNow);
-        var tokens = new ApiTokens(mariaDb.B.Service<AccountReader>(), new DecisionCounter(clock), clock);
+        var tokens = new ApiTokens(mariaDb.B.Service<AccountReader>(), mariaDb.B.Service<ChangeFeed>(), clock);
         Assert.NotNull(await tokens.OwnerAsync(token, CancellationToken.None));
         clock.SetUtcNow(end);
         Assert.Null(await tokens.OwnerAsync(token, CancellationToken.None));

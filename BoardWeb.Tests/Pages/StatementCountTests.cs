@@ -61,7 +61,6 @@ public sealed class StatementCountTests(MariaDbStage ring)
         const int Requests = 200;
         var token = await ring.MemberAsync($"Program {PageTests.Unique()}");
         var tokens = ring.A.Service<ApiTokens>();
-        tokens.OnRevoked();
         var owners = await Task.WhenAll(Enumerable.Range(0, Requests).Select(_ => tokens.OwnerAsync(token, CancellationToken.None)));
         Assert.All(owners, Assert.NotNull);
         // Each query creates a new object. A decision that arrives meanwhile causes a further one.

@@ -170,9 +170,6 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
     internal long VersionOf(TokenOwner owner) =>
         Math.Max(VersionOf(owner.Account), owner.Subjects.Max(id => feed.Versions.Of(id, TablesOfTokens)));
 
-    // SHIM
-    internal ChangeFeed Feed => feed;
-
     private TokenOwner? WithToken(DbConnection connection, string secret)
     {
         var hash = ApiTokens.HashOf(secret);

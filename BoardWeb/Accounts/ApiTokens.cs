@@ -99,12 +99,6 @@ public sealed class ApiTokens(AccountReader accounts, ChangeFeed feed, TimeProvi
         return owner?.IsValidAt(time.GetUtcNow()) == true ? owner : null;
     }
 
-    // SHIM
-    public ApiTokens(AccountReader reader, object shim, TimeProvider clock)
-        : this(reader, reader.Feed, clock) { }
-
-    public void OnRevoked() => _known.Remove("");
-
     private async Task<TokenOwner?> WaitAsync(string token, CancellationToken cancel)
     {
         TokenOwner? owner = null;

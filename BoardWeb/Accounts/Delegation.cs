@@ -93,31 +93,19 @@ internal static class Delegation
 
     /// <summary>The accounts whose sessions can have begun with a token from this administrator as the password.</summary>
     public static List<Guid> SignedInThrough(ChangeFeed feed, DbConnection connection, Guid giver) =>
-        SignedInThrough(HasSession(feed), connection, giver);
-
-    // SHIM
-    public static List<Guid> SignedInThrough(BoardDatabase database, DbConnection c, Guid giver) =>
-        SignedInThrough(HasSession(database.HasTable(c, "begun_session")), c, giver);
-
-    public static string IsPerson(BoardDatabase database, DbConnection c) =>
-        $"({HasSignInMethod} OR {IsFounder} OR {HasSession(database.HasTable(c, "begun_session"))})";
-
-    private static List<Guid> SignedInThrough(string hasSession, DbConnection connection, Guid giver) =>
         [
             .. connection
                 .Query<byte[]>(
                     $"""
                     SELECT DISTINCT a.id FROM decision d JOIN account a ON a.id = d.subject_id
                     WHERE {IsAboutToken} AND d.author_id = @giver AND a.id <> @giver
-                      AND NOT {HasSignInMethod} AND NOT {IsFounder} AND {hasSession}
+                      AND NOT {HasSignInMethod} AND NOT {IsFounder} AND {HasSession(feed)}
                     """,
                     new { giver = Ids.Bytes(giver), before = Ids.Bytes(Guid.AllBitsSet) }
                 )
                 .Select(Ids.Of),
         ];
 
-    private static string HasSession(ChangeFeed feed) => HasSession(feed.Has(CoreTables.BegunSession));
-
-    private static string HasSession(bool hasTable) =>
-        hasTable ? "EXISTS (SELECT 1 FROM begun_session s WHERE s.account_id = a.id AND s.id < @before)" : "FALSE";
+    private static string HasSession(ChangeFeed feed) =>
+        feed.Has(CoreTables.BegunSession) ? "EXISTS (SELECT 1 FROM begun_session s WHERE s.account_id = a.id AND s.id < @before)" : "FALSE";
 }

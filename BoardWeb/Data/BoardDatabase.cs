@@ -7,7 +7,7 @@ using Dapper;
 namespace Connect.BoardWeb.Data;
 
 /// <summary>
-/// The connections to this node's database server. Page reads, the writer, the checks (new posts and health), the heartbeats and
+/// The connections to this node's database server. Page reads, the writer, the health check, the heartbeats and
 /// temporary rows have separate connections, so that none of them can block another.
 /// </summary>
 public sealed class BoardDatabase : IDisposable
@@ -19,7 +19,6 @@ public sealed class BoardDatabase : IDisposable
     private const int Reserved = 4;
 
     private readonly Database _reads;
-    private readonly ConcurrentDictionary<(string Table, string Index), bool> _found = new();
     private RowsVersion _rows = new();
 
     /// <param name="writeTimeout">As <see cref="WriteTimeout"/>, in whole seconds; 2 s if null.</param>
@@ -73,24 +72,6 @@ public sealed class BoardDatabase : IDisposable
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public Task<T> ReadAsync<T>(Func<DbConnection, T> query, CancellationToken cancel = default) =>
         _reads.RunAsync(query, PageDeadline, cancel);
-
-    /// <summary>The server has the tables of <see cref="BoardSchema.PrivatePlacesStep"/>. If not, nothing is private yet.</summary>
-    public bool HasPrivatePlaces(DbConnection connection) => HasTable(connection, "file_use");
-
-    /// <summary>During an upgrade, a board can start before its server has run the schema step that creates a table.</summary>
-    public bool HasTable(DbConnection connection, string table) =>
-        Has(connection, table, "", "tables WHERE table_schema = DATABASE() AND table_name = @table");
-
-    /// <summary>As <see cref="HasTable"/>, for an index that a later step adds.</summary>
-    public bool HasIndex(DbConnection connection, string table, string index) =>
-        Has(connection, table, index, "statistics WHERE table_schema = DATABASE() AND table_name = @table AND index_name = @index");
-
-    private bool Has(DbConnection connection, string table, string index, string rows) =>
-        _found.ContainsKey((table, index))
-        || (
-            connection.ExecuteScalar<long>($"SELECT COUNT(*) FROM information_schema.{rows}", new { table, index }) > 0
-            && (_found[(table, index)] = true)
-        );
 
     public void Dispose()
     {

@@ -16,9 +16,6 @@ public sealed class Watermarks
     /// <summary>The maximum number of origins in a text. A real ring has fewer, so a longer text is invalid.</summary>
     public const int MaxOrigins = 64;
 
-    /// <summary>The table of drafts.</summary>
-    public const string Drafts = "draft";
-
     public static readonly Watermarks None = new(ImmutableSortedDictionary<long, Guid>.Empty);
 
     private readonly ImmutableSortedDictionary<long, Guid> _origins;
@@ -28,44 +25,12 @@ public sealed class Watermarks
 
     private Watermarks(ImmutableSortedDictionary<long, Guid> origins) => _origins = origins;
 
-    /// <summary>The latest time of a draft that counts, in milliseconds since 1970. A later one would hide all others.</summary>
-    public static long LastDraft => (DateTimeOffset.UtcNow + ValidId.MaxAhead).ToUnixTimeMilliseconds();
-
     public IEnumerable<KeyValuePair<long, Guid>> Origins => _origins;
 
     /// <summary>The highest id that was seen from an origin; the empty id if there is none.</summary>
     public Guid this[long origin] => _origins.GetValueOrDefault(origin);
 
     public static Watermarks Of(IEnumerable<KeyValuePair<long, Guid>> origins) => new(origins.ToImmutableSortedDictionary());
-
-    /// <summary>
-    /// The highest id of each origin in these tables on this node's server. It only reads the ends of indexes. Ids of an origin increase
-    /// across all tables. Imported rows are left out, because their ids do not increase.
-    /// </summary>
-    /// <param name="tables">Table names: constants, never input. Each needs an index by origin, or few rows.</param>
-    public static Watermarks Newest(DbConnection connection, params string[] tables) => NewestOfEach(connection, tables)[0];
-
-    /// <summary>As <see cref="Newest"/>, for several groups of tables in one query.</summary>
-    /// <remarks>The ids of <see cref="Drafts"/> do not increase. Their watermarks are ids that contain only the time of saving.</remarks>
-    public static Watermarks[] NewestOfEach(DbConnection connection, params string[][] groups)
-    {
-        var queries = groups.SelectMany(
-            (tables, group) => tables.Select(table => $"SELECT {group}, node, {NewestIn(table)} GROUP BY node")
-        );
-        var newest = Array.ConvertAll(groups, _ => None);
-        var rows = connection.Query<(int Group, long Node, byte[] Id)>(
-            string.Join(" UNION ALL ", queries),
-            new { last = ValidId.LastArrived, lastDraft = LastDraft }
-        );
-        foreach (var (group, node, id) in rows.Where(row => row.Node != ImportedRow.Origin))
-            newest[group] = newest[group].With(node, Ids.Of(id));
-        return newest;
-    }
-
-    private static string NewestIn(string table) =>
-        table == Drafts
-            ? "UNHEX(RPAD(LPAD(HEX(MAX(saved_at)), 12, '0'), 32, '0')) FROM draft WHERE saved_at BETWEEN 0 AND @lastDraft"
-            : $"MAX(id) FROM {table} WHERE id <= @last";
 
     /// <summary>Adds an id. A watermark never decreases.</summary>
     public Watermarks With(long origin, Guid id) => id.CompareTo(this[origin]) > 0 ? new(_origins.SetItem(origin, id)) : this;

@@ -22,7 +22,7 @@ public sealed record Change(Guid Subject, string Property, string Value, Guid? T
 }
 
 /// <summary>Saves decisions of moderators and administrators. Each decision is a row with its author and reason.</summary>
-public sealed class DecisionWriter(WriteBatcher writes, DecisionNotices notices, BoardDatabase database)
+public sealed class DecisionWriter(WriteBatcher writes, DecisionNotices notices, AccountReader people)
 {
     /// <summary>The maximum length of a ban. 10 years.</summary>
     public static readonly TimeSpan LongestBan = TimeSpan.FromDays(3653);
@@ -107,9 +107,7 @@ public sealed class DecisionWriter(WriteBatcher writes, DecisionNotices notices,
     public async Task<bool> LocksOutAsync(ClaimsPrincipal user, Guid banned, CancellationToken cancel) =>
         Identity.GiverOf(user) is { } giver
             ? (giver == banned || Identity.HasSource(user, banned)) && !Identity.IsDelegated(user)
-            : (await database.ReadAsync(c => Delegation.SignedInThrough(database, c, banned), cancel)).Contains(
-                Identity.AccountOf(user)!.Value
-            );
+            : (await people.SignedInThroughAsync(banned, cancel)).Contains(Identity.AccountOf(user)!.Value);
 
     /// <summary>Saves all changes in one transaction. They take effect on this node before this method returns.</summary>
     /// <param name="changes">At least one.</param>
@@ -141,7 +139,7 @@ public sealed class DecisionWriter(WriteBatcher writes, DecisionNotices notices,
     {
         var accounts = new List<Guid>();
         foreach (var ban in changes.Where(c => c is { Property: DecisionProperty.Banned, Value.Length: > 0 }))
-            accounts.AddRange(await database.ReadAsync(c => Delegation.SignedInThrough(database, c, ban.Subject)));
+            accounts.AddRange(await people.SignedInThroughAsync(ban.Subject, CancellationToken.None));
         return accounts.Select(account => new Change(account, DecisionProperty.SignedOut, ""));
     }
 

@@ -2,11 +2,7 @@ namespace Connect.BoardWeb.Web;
 
 /// <summary>Marks a page that all guests see alike, so that <see cref="GuestPageCache"/> can keep it.</summary>
 [AttributeUsage(AttributeTargets.Class)]
-public sealed class GuestPageAttribute : Attribute
-{
-    // SHIM
-    public bool ShowsAccounts { get; init; }
-}
+public sealed class GuestPageAttribute : Attribute;
 
 /// <summary>Knows what the pages for guests show.</summary>
 public interface IGuestPageVersions

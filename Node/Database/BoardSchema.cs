@@ -20,20 +20,8 @@ public static class BoardSchema
     /// <summary>The table of texts that people are still writing.</summary>
     public const string Draft = "draft";
 
-    /// <summary>The table of sessions that were ended by signing out.</summary>
-    public const string EndedSession = "ended_session";
-
-    /// <summary>The step that creates <see cref="EndedSession"/>.</summary>
-    public const int EndedSessionStep = 5;
-
     /// <summary>The table that counts wrong passwords.</summary>
     public const string WrongPassword = "wrong_password";
-
-    /// <summary>The step that creates <see cref="WrongPassword"/>.</summary>
-    public const int WrongPasswordStep = 6;
-
-    /// <summary>The step that creates the tables of second factors and of the list of sessions.</summary>
-    public const int SecondFactorStep = 8;
 
     /// <summary>The table of invalid rows that an operator has deleted.</summary>
     public const string RemovedRow = "removed_row";

@@ -14,18 +14,13 @@ public record NewRow
         (Id, Table, Values) = (id, table, Array.ConvertAll(values, value => value is Guid other ? Ids.Bytes(other) : value));
     }
 
-    /// <summary>For rows that override <see cref="Shape"/> and <see cref="Values"/>.</summary>
-    protected NewRow(Guid id) => (Id, Table, Values) = (id, CoreTables.All.First(t => t.Name == Shape.Table), []);
-
-    public virtual (string Table, string[] Columns) Shape => (Table.Name, [.. Table.Columns.Select(c => c.Name)]);
-
     /// <summary>Created by the writer, so that the ids of a node increase in the order of their commits.</summary>
     public Guid Id { get; }
 
     public Table Table { get; }
 
     /// <summary>The values as the database has them: ids are 16 bytes.</summary>
-    public virtual object?[] Values { get; }
+    public object?[] Values { get; }
 
     /// <summary>The row has its original id and may already exist.</summary>
     public bool IsImported => this is ImportedRow;
@@ -35,7 +30,7 @@ public record NewRow
         Table == CoreTables.Decision && this["property"] is Erasure.Property ? Erasure.StepOf((string)this["value"]!) : Table.Step;
 
     /// <summary>The size in the network packet at most, in bytes. A character has up to three, and escaping can double bytes.</summary>
-    public virtual int Size => 100 + Values.Sum(v => 20 + (3 * (v as string)?.Length ?? 2 * (v as byte[])?.Length ?? 0));
+    public int Size => 100 + Values.Sum(v => 20 + (3 * (v as string)?.Length ?? 2 * (v as byte[])?.Length ?? 0));
 
     /// <summary>One of <see cref="Values"/>, or <c>id</c>.</summary>
     public object? this[string column] => column == "id" ? Ids.Bytes(Id) : Values[Table.IndexOf(column)];

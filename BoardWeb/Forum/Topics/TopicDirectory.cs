@@ -154,12 +154,4 @@ public sealed class TopicDirectory(BoardDatabase database, ChangeFeed feed, ILog
                 .Query<byte[]>($"SELECT id FROM topic WHERE id > @id ORDER BY id LIMIT {ReadAtOnce}", new { id = Ids.Bytes(last) })
                 .Select(Ids.Of),
         ];
-
-    // SHIM
-    public bool IsRead => feed.Started.IsCompleted;
-
-    public Task<Watermarks?> DraftsSeenAsync(CancellationToken cancel) => Task.FromResult<Watermarks?>(null);
-
-    public async ValueTask<(TopicTable Table, Watermarks Seen)> RecentAsync(Guid? topic, CancellationToken cancel) =>
-        (await CurrentAsync(cancel), feed.Seen);
 }

@@ -64,11 +64,6 @@ public sealed class TopicTable
         }
     }
 
-    // SHIM
-    public long Decisions => System.Diagnostics.Stopwatch.GetTimestamp();
-
-    public long VersionOf(Guid topic) => Decisions;
-
     public bool Contains(Guid topic)
     {
         lock (_gate)

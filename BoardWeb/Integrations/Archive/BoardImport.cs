@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Text.Json;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
@@ -21,7 +22,14 @@ public sealed record Imported(int Written, int Known, IReadOnlyList<RefusedObjec
 
 /// <summary>Imports objects as they were exported. Objects that exist already are not changed, so importing again does nothing. Imported
 /// posts do not pass the checks of <c>Posting</c>, because they were published before.</summary>
-public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, IEnumerable<Table> tables, Uuid7 ids, TimeProvider time)
+public sealed class BoardImport(
+    BoardDatabase database,
+    ChangeFeed feed,
+    WriteBatcher writes,
+    IEnumerable<Table> tables,
+    Uuid7 ids,
+    TimeProvider time
+)
 {
     /// <summary>The maximum number of objects in a request.</summary>
     public const int MaxItems = 250;
@@ -77,7 +85,7 @@ public sealed class BoardImport(BoardDatabase database, WriteBatcher writes, IEn
         if (missing.Count == 0)
             return new(0, known, refused, null);
         var topics = await database.ReadAsync(c => TopicsOf(c, missing), cancel);
-        var told = await database.ReadAsync(c => ImportedAuthors.ToTell(database, c, missing, by, time.GetUtcNow()), cancel);
+        var told = await database.ReadAsync(c => ImportedAuthors.ToTell(feed, c, missing, by, time.GetUtcNow()), cancel);
         // New ids must be higher than all imported ids. Otherwise an imported change would win.
         ids.Observe(missing.Max(r => r.Id));
         var result = await writes.WriteAsync(
