@@ -11,8 +11,11 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>Channels, topics, people and rights come from memory. Each page would need dozens of statements otherwise.</summary>
-public sealed class StatementCountTests(MariaDbStage ring)
+public sealed class StatementCountTests(StatementCountTests.QuietStage ring) : IClassFixture<StatementCountTests.QuietStage>
 {
+    /// <summary>Sign-ups and decisions of other tests would outdate what is in memory.</summary>
+    public sealed class QuietStage() : StageOn(Node.Settings.Engine.MariaDB);
+
     /// <summary>The reader has unread topics, as most readers have. One statement asks whether anything has arrived. Simultaneous requests
     /// share it.</summary>
     [Fact]
@@ -85,11 +88,11 @@ public sealed class StatementCountTests(MariaDbStage ring)
                     ]
                 )
         );
-        // Each of them would need two. Decisions of other tests cause a few more.
+        // Each of them would need two.
         Assert.InRange(trace.Statements.Count, 1, Requests / 4);
     }
 
-    /// <summary>Other tests and the clock can invalidate what is in memory, so the best of several requests counts.</summary>
+    /// <summary>The first request fills the caches, and a heartbeat causes a statement. So the best of several requests counts.</summary>
     /// <param name="prepare">Returns the request whose statements are counted.</param>
     private static async Task CountAsync(string what, int most, Func<Task<Func<Task>>> prepare)
     {

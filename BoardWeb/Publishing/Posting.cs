@@ -91,7 +91,7 @@ public sealed class Posting(
                 body,
                 ("title", PostRules.Title(title)),
                 ("audience", Audiences.Fault(audience, user)),
-                (content?.Property ?? "", content?.Fault()),
+                (content?.Name ?? "", content?.Fault()),
                 (KeyField, PostRules.Key(key))
             ) is
             { } refusal
@@ -104,7 +104,7 @@ public sealed class Posting(
         var readers = Audiences.Named(audience) is { } wanted && wanted > target.Audience ? wanted : Audience.Everybody;
         if (readers != Audience.Everybody && !writes.HidesPrivatePlaces)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, T["PrivateNotYet"]);
-        if (content is not null && writes.WhyNotWritable(content.Step) is { } why)
+        if (content is not null && writes.WhyNotWritable(content.SchemaStep) is { } why)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, why);
         var reviewed = await review.ReviewPostAsync(user, title, body!, cancel);
         var author = AuthorOf(user);
@@ -117,7 +117,7 @@ public sealed class Posting(
         }
         if (content is not null)
         {
-            decisions.Add((content.Property, content.Value));
+            decisions.Add((content.Name, content.Value));
             key = key is null ? null : $"{key} {content.Value}";
         }
         return reviewed.Refusal

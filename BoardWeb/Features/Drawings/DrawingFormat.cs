@@ -44,11 +44,11 @@ public sealed partial record DrawingFormat(
 
     internal string Badge => IsCanvas ? T["Drawing.BadgeCanvas"] : T["Drawing.BadgeWhiteboard"];
 
-    string ITopicContent.Property => Property;
+    string ITopicContent.Name => Property;
 
     string ITopicContent.Value => ToString();
 
-    int ITopicContent.Step => CoreTables.DrawingEdit.Step;
+    int ITopicContent.SchemaStep => CoreTables.DrawingEdit.Step;
 
     /// <summary>Null if the topic has no drawing, or if it was erased.</summary>
     public static DrawingFormat? Of(TopicView topic) => IsErased(topic) ? null : Parse(topic.State.Text(Property));

@@ -7,7 +7,7 @@ namespace Connect.BoardWeb.Features.Drawings;
 /// <summary>Lets people create topics with a drawing.</summary>
 internal sealed class DrawingTopics : ITopicKind
 {
-    public string Property => DrawingFormat.Property;
+    public string Name => DrawingFormat.Property;
 
     /// <summary>Adds the field <c>drawing</c> to the API's request for a new topic.</summary>
     public static void AddField(JsonTypeInfo type)

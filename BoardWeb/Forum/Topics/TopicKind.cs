@@ -4,7 +4,7 @@ namespace Connect.BoardWeb.Forum.Topics;
 public interface ITopicKind
 {
     /// <summary>Topics of this kind have a decision on this property.</summary>
-    string Property { get; }
+    string Name { get; }
 
     string? BadgeOf(TopicView topic);
 
@@ -15,12 +15,12 @@ public interface ITopicKind
 /// <summary>The decision that gives a new topic an <see cref="ITopicKind"/>.</summary>
 public interface ITopicContent
 {
-    string Property { get; }
+    string Name { get; }
 
     string Value { get; }
 
     /// <summary>The schema step that all members need.</summary>
-    int Step { get; }
+    int SchemaStep { get; }
 
     /// <summary>What is wrong, as a message for the user; null if it is valid.</summary>
     string? Fault();

@@ -260,7 +260,7 @@ public sealed class TopicReader(
             state
         )
         {
-            Kind = kinds.FirstOrDefault(kind => state[kind.Property] is not null),
+            Kind = kinds.FirstOrDefault(kind => state[kind.Name] is not null),
         };
     }
 
