@@ -16,7 +16,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Data.Tables;
 
 /// <summary>Takes a row of every table that the board has registered through everything that works from declarations.</summary>
-public sealed class EveryTableTests
+public sealed class EveryTableTests : IDisposable
 {
     private const string Secret = "secret";
 
@@ -177,4 +177,6 @@ public sealed class EveryTableTests
     {
         public void Add(string action, string evidence, string outcome) => Assert.Equal("erase", action);
     }
+
+    public void Dispose() => _database?.Dispose();
 }
