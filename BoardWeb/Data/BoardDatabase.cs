@@ -1,8 +1,6 @@
-using System.Collections.Concurrent;
 using System.Data.Common;
 using Connect.Node.Database;
 using Connect.Node.Settings;
-using Dapper;
 
 namespace Connect.BoardWeb.Data;
 

@@ -1,9 +1,6 @@
 using System.Collections.Immutable;
-using System.Data.Common;
 using System.Text;
-using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
-using Dapper;
 
 namespace Connect.BoardWeb.Data;
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
 

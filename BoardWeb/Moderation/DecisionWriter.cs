@@ -1,4 +1,3 @@
-using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
@@ -6,9 +5,7 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
-using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
-using Connect.Node.Database;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation;

@@ -1,4 +1,3 @@
-using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
@@ -6,7 +5,6 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Presence;
 using Connect.BoardWeb.Web;
-using Connect.Node.Presence;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Pages;

@@ -6,7 +6,6 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
-using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Publishing;
 

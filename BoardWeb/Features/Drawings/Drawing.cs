@@ -1,4 +1,3 @@
-using Connect.BoardWeb.Data;
 using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Features.Drawings;

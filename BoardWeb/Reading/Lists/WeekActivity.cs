@@ -1,13 +1,10 @@
-using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
-using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 using Connect.Node.Tables;
-using Dapper;
 
 namespace Connect.BoardWeb.Reading.Lists;
 

@@ -6,7 +6,6 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Metrics;
-using Connect.Node;
 using Connect.Node.Database;
 using Dapper;
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
@@ -17,8 +16,6 @@ using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Connect.Node.Presence;
 using Connect.Node.Tables;
-using Microsoft.AspNetCore.Components;
-using Microsoft.AspNetCore.Components.Web;
 
 namespace Connect.BoardWeb.Reading.Live;
 

@@ -1,10 +1,8 @@
-using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
 using Connect.Node.Database;
 using Connect.Node.Tables;

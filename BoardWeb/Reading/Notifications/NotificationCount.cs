@@ -1,10 +1,7 @@
 using System.Data.Common;
 using System.Security.Claims;
-using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
-using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 

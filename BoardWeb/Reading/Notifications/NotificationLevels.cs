@@ -1,10 +1,6 @@
-using System.Data.Common;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
-using Connect.Node.Database;
 using Connect.Node.Tables;
-using Dapper;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Threading.Channels;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Metrics;

@@ -1,11 +1,8 @@
-using System.Collections.Concurrent;
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
-using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 using Connect.Node.Tables;
-using Dapper;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 

@@ -7,7 +7,6 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
 
