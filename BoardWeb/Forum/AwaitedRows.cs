@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Web;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -11,12 +12,19 @@ namespace Connect.BoardWeb.Forum;
 /// A link to a new topic or post can reach a node before its row does. An id contains its time, and heartbeats tell up to which time the
 /// rows of the other nodes have arrived. A request for a later id waits a moment, and then gets 503 instead of 404.
 /// </summary>
-public sealed class AwaitedRows(RequestDelegate next, BoardDatabase database, ChangeFeed feed, TopicDirectory directory, NodeNames nodes)
+public sealed class AwaitedRows(
+    RequestDelegate next,
+    BoardDatabase database,
+    ChangeFeed feed,
+    TopicDirectory directory,
+    NodeNames nodes,
+    ClientShares shares
+)
 {
     /// <summary>The maximum number of waiting requests. Further requests get their answer at once.</summary>
     private const int MaxWaiting = 64;
 
-    /// <summary>On a healthy ring, the heartbeats pass an id in this time. So an id that does not exist still gets 404.</summary>
+    /// <summary>On a healthy ring, the heartbeats pass an id in this time. So an id of the past that does not exist gets 404.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(3);
 
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(100);
@@ -37,20 +45,21 @@ public sealed class AwaitedRows(RequestDelegate next, BoardDatabase database, Ch
         var path = context.Request.Path.Value!;
         foreach (var (start, table) in Routes)
             if (path.StartsWith(start, StringComparison.Ordinal) && Guid.TryParse(path[start.Length..].Split('/')[0], out var id))
-                if (await IsAwaitedAsync(table, id, context.RequestAborted))
-                    await WaitAsync(table, id, context.RequestAborted);
+                if (await IsAwaitedAsync(table, id, context))
+                    await WaitAsync(table, id, context);
         await next(context);
     }
 
-    private async ValueTask<bool> IsAwaitedAsync(Table table, Guid id, CancellationToken cancel) =>
-        !directory.Known.Contains(id)
-        && feed.MayArrive(id, nodes.OtherWriters)
-        && !await database.ReadAsync(
-            c => c.ExecuteScalar<bool>($"SELECT 1 FROM {table} WHERE id = @id", new { id = Ids.Bytes(id) }),
-            cancel
-        );
+    private async ValueTask<bool> IsAwaitedAsync(Table table, Guid id, HttpContext context)
+    {
+        if (directory.Known.Contains(id) || !feed.MayArrive(id, nodes.OtherWriters))
+            return false;
+        // The query counts like a page of this client, but the wait does not.
+        using var turn = await shares.EnterAsync(SharedResource.Pages, context);
+        return !await database.ReadAsync(c => c.ExecuteScalar<bool>($"SELECT 1 FROM {table} WHERE id = @id", new { id = Ids.Bytes(id) }));
+    }
 
-    private async Task WaitAsync(Table table, Guid id, CancellationToken cancel)
+    private async Task WaitAsync(Table table, Guid id, HttpContext context)
     {
         var (began, hasPlace) = (Stopwatch.GetTimestamp(), Interlocked.Increment(ref _waiting) <= MaxWaiting);
         try
@@ -59,9 +68,9 @@ public sealed class AwaitedRows(RequestDelegate next, BoardDatabase database, Ch
             {
                 if (!hasPlace || Stopwatch.GetElapsedTime(began) > LongestWait)
                     throw new NodeBusyException(T["NotArrivedYet"]);
-                await Task.Delay(Pace, cancel);
-                await feed.RecentAsync(Pace, cancel);
-            } while (await IsAwaitedAsync(table, id, cancel));
+                await Task.Delay(Pace, context.RequestAborted);
+                await feed.RecentAsync(Pace, context.RequestAborted);
+            } while (await IsAwaitedAsync(table, id, context));
         }
         finally
         {

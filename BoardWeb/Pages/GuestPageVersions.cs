@@ -13,7 +13,7 @@ namespace Connect.BoardWeb.Pages;
 /// Compares what pages for guests show, from memory. The page of a topic changes with its own posts and with any decision. All other pages
 /// show posts of many topics, so they change with each post.
 /// </summary>
-/// <remarks>A topic's page also lists other topics of its channel. Their posts count only once a second.</remarks>
+/// <remarks>The lists at the side of a page, of popular topics or others in the channel, follow new posts only once a second.</remarks>
 public sealed class GuestPageVersions(ChangeFeed feed, TopicDirectory directory, PresenceWatch readers, IWriteGate gate)
     : IGuestPageVersions
 {
@@ -35,7 +35,10 @@ public sealed class GuestPageVersions(ChangeFeed feed, TopicDirectory directory,
         return (
             feed.Versions.Of(General),
             isTopic ? directory.VersionOf(topic) : feed.Versions.Of(CoreTables.Post, CoreTables.Topic, CoreTables.PostRevision),
-            isTopic ? Math.Min(feed.Versions.Of(directory.Known.ChannelOf(topic), CoreTables.Post), feed.SteppedAt) : 0,
+            Math.Min(
+                feed.SteppedAt,
+                isTopic ? feed.Versions.Of(directory.Known.ChannelOf(topic), CoreTables.Post) : feed.Versions.Of(CoreTables.Post)
+            ),
             context.RequestServices.GetRequiredService<BoardSettings>(),
             readers.IsOn ? readers.Known(isTopic ? topic : PresenceWatch.Board) : null,
             gate.WhyOnlyRead

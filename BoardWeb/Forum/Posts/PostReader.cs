@@ -348,6 +348,8 @@ public sealed class PostReader(
         var state = states.GetValueOrDefault(id, PostState.AsWritten);
         var body = state.Deleted is null ? state.Edit?.Body ?? (string)row.body : "";
         var text = state.Edit?.Id ?? id;
+        if (state.Erasure is not null)
+            Array.ForEach([id, text], markdown.Forget);
         var author = (byte[])row.author_id;
         var reply = row.in_reply_to is byte[] bytes ? Ids.Of(bytes) : (Guid?)null;
         Approval? approval = ApprovalOf(row);

@@ -17,7 +17,9 @@ public sealed class LatestPosts(BoardDatabase database)
     /// <summary>The number of posts, about 120 bytes each.</summary>
     public const int MaxPosts = 20_000;
 
-    private const int ReadAtOnce = 2000;
+    /// <summary>The number of posts, and of topics, in one query. It must end within the deadline of a page.</summary>
+    private const int ReadAtOnce = 2000,
+        TopicsAtOnce = 50;
 
     private static readonly string Select =
         $"SELECT p.id, p.topic_id, p.author_id, {PostReader.IsApproved}, e.id IS NOT NULL FROM {PostReader.Table}";
@@ -32,28 +34,41 @@ public sealed class LatestPosts(BoardDatabase database)
             return [.. _posts.Where(p => p is { IsApproved: true, IsDuplicate: false }).Take(limit)];
     }
 
-    /// <summary>Reads these posts, their later duplicates, and the latest posts of these topics.</summary>
-    internal async Task<List<PostEntry>> ReadAsync(List<Guid> posts, List<Guid> topics, CancellationToken cancel)
+    /// <summary>Reads these posts, and their later duplicates.</summary>
+    internal async Task<List<PostEntry>> ReadAsync(List<Guid> posts, CancellationToken cancel)
     {
-        var parts = new List<string>();
-        if (posts.Count > 0)
-            parts.AddRange(
-                $"{Select} WHERE p.id IN @posts AND {ValidId.Is("p.id")}",
-                "SELECT l.id, l.topic_id, l.author_id, 0, 1 FROM post p STRAIGHT_JOIN post l "
-                    + $"ON l.request_key = p.request_key AND l.id > p.id WHERE p.id IN @posts AND {ValidId.Is("p.id")}"
-            );
-        if (topics.Count > 0)
-            parts.Add($"{Select} WHERE p.topic_id IN @topics AND p.id > @oldest AND {ValidId.Is("p.id")}");
-        if (parts.Count == 0)
-            return [];
-        var oldest = Ids.Bytes(_posts.Count < MaxPosts ? Guid.Empty : _posts.Max!.Id);
-        var parameters = new
+        var sql = $"""
+            {Select} WHERE p.id IN @posts AND {ValidId.Is("p.id")}
+            UNION ALL SELECT l.id, l.topic_id, l.author_id, 0, 1
+            FROM post p STRAIGHT_JOIN post l ON l.request_key = p.request_key AND l.id > p.id WHERE p.id IN @posts AND {ValidId.Is("p.id")}
+            """;
+        return posts.Count == 0 ? [] : Add(await QueryAsync(sql, new { posts = posts.Select(Ids.Bytes) }, cancel));
+    }
+
+    /// <summary>Reads the posts of these topics that belong to the latest ones.</summary>
+    internal async Task ReadTopicsAsync(IEnumerable<Guid> topics, CancellationToken cancel)
+    {
+        const string Sql =
+            "SELECT id FROM post FORCE INDEX (by_topic) WHERE topic_id IN @topics AND id > @oldest ORDER BY id DESC LIMIT @MaxPosts";
+        foreach (var some in topics.Chunk(TopicsAtOnce))
         {
-            posts = posts.Select(Ids.Bytes),
-            topics = topics.Select(Ids.Bytes),
-            oldest,
-        };
-        return Add(await QueryAsync(string.Join(" UNION ALL ", parts), parameters, cancel));
+            var oldest = Ids.Bytes(_posts.Count < MaxPosts ? Guid.Empty : _posts.Max!.Id);
+            var ids = await database.ReadAsync(
+                c =>
+                    c.Query<byte[]>(
+                        Sql,
+                        new
+                        {
+                            topics = some.Select(Ids.Bytes),
+                            oldest,
+                            MaxPosts,
+                        }
+                    ),
+                cancel
+            );
+            foreach (var posts in ids.Select(Ids.Of).Chunk(ReadAtOnce))
+                await ReadAsync([.. posts], cancel);
+        }
     }
 
     /// <summary>Replaces all posts, in parts.</summary>

@@ -76,8 +76,10 @@ public sealed class TopicDirectory(BoardDatabase database, ChangeFeed feed, ILog
             return await DecidedAsync(cancel);
         await feed.LatestAsync(cancel);
         // A repair adds rows with old ids, and the daemon may not have reported it yet.
-        if (topics.Where(t => !Known.Contains(t)).ToList() is { Count: > 0 } missing)
-            await feed.InTurnAsync(() => ReadAsync(missing), cancel);
+        var missing = topics.Where(t => !Known.Contains(t)).Select(Ids.Bytes).ToList();
+        const string Sql = "SELECT id FROM topic WHERE id IN @missing";
+        if (missing.Count > 0 && await database.ReadAsync(c => c.Query<byte[]>(Sql, new { missing }).AsList(), cancel) is [_, ..] found)
+            await feed.InTurnAsync(() => ReadAsync(found.Select(Ids.Of)), cancel);
         return Known;
     }
 
@@ -92,7 +94,8 @@ public sealed class TopicDirectory(BoardDatabase database, ChangeFeed feed, ILog
             .. rows[CoreTables.Decision].Select(c => c.IdIn("subject_id")),
         ];
         var tables = changes.ToLookup(ChangedPosts.PostOf, c => c.Table);
-        var posts = await Posts.ReadAsync([.. tables.Select(t => t.Key).OfType<Guid>()], imported, cancel);
+        var posts = await Posts.ReadAsync([.. tables.Select(t => t.Key).OfType<Guid>()], cancel);
+        await Posts.ReadTopicsAsync(imported.Distinct(), cancel);
         var (late, arrived) = (Uuid7.LowestAt(DateTimeOffset.UtcNow - LateAfter), Ids.Of(ValidId.LastArrived));
         changed.UnionWith(posts.Where(p => tables[p.Id].Contains(CoreTables.Decision) || !Known.Contains(p.Topic)).Select(p => p.Topic));
         // First, so that no list shows a post to those for whom its topic was closed before.

@@ -36,6 +36,7 @@ public sealed class TopicRenewal(BoardDatabase database, ChangeFeed feed, TopicD
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await feed.Started.WaitAsync(stoppingToken);
+        Interlocked.Exchange(ref _completed, Completed);
         await Task.WhenAll(
             RepeatAsync(ReadUrgentAsync, Timeout.InfiniteTimeSpan, stoppingToken),
             RepeatAsync(ReadAllAsync, Interval, stoppingToken)

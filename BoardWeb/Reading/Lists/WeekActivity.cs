@@ -13,7 +13,7 @@ namespace Connect.BoardWeb.Reading.Lists;
 public sealed record ActivePerson(Guid Id, int Posts);
 
 /// <summary>The busiest topics and people of the last seven days, among the <see cref="LatestPosts"/>.</summary>
-public sealed class WeekActivity(TopicReader topics, TopicDirectory directory, Versions versions, TimeProvider time)
+public sealed class WeekActivity(TopicReader topics, TopicDirectory directory, ChangeFeed feed, TimeProvider time)
 {
     /// <summary>The number of popular topics.</summary>
     public const int ShownTopics = 5;
@@ -26,9 +26,9 @@ public sealed class WeekActivity(TopicReader topics, TopicDirectory directory, V
 
     private static readonly TimeSpan Period = TimeSpan.FromDays(7);
 
-    /// <summary>By the start of the period, a whole hour.</summary>
-    private readonly Cache<Guid, Count> _counts = new(1, versions, (_, _) =>
-        versions.Of(CoreTables.Post, CoreTables.Topic, CoreTables.Decision)
+    /// <summary>By the start of the period, a whole hour. Counting takes milliseconds, so new posts count only once a second.</summary>
+    private readonly Cache<Guid, Count> _counts = new(1, feed.Versions, (_, _) =>
+        Math.Max(feed.Versions.Of(CoreTables.Decision), Math.Min(feed.Versions.Of(CoreTables.Post), feed.SteppedAt))
     );
 
     /// <summary>The topics in which most people posted, without hidden ones.</summary>
