@@ -121,6 +121,26 @@ public sealed class ChangeFeedTests
         Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync($"/t/{missing}")).StatusCode);
     }
 
+    [Fact]
+    public async Task A_dropped_index_stops_nothing_but_a_missing_column_reaches_readiness_and_the_daemon()
+    {
+        await using var stage = await SendingStage.StartAsync("MariaDB");
+        using var guest = stage.B.Client(retries: false);
+        await stage.SqlAsync(c => c.Execute("DROP INDEX by_origin ON hook"));
+        var (topic, _) = await stage.TopicAsync("After it");
+        await stage.B.StepAsync();
+        Assert.Contains($"{topic}", await guest.GetStringAsync("/"), StringComparison.Ordinal);
+
+        await stage.SqlAsync(c => c.Execute("ALTER TABLE here_choice RENAME COLUMN account_id TO other"));
+        await Wait.UntilAsync(
+            () => Task.FromResult(stage.B.Daemon.Heartbeats?.CannotWrite?.Reason.Contains("account_id", StringComparison.Ordinal) == true),
+            "the daemon knows why new rows cannot be read"
+        );
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, (await guest.GetAsync("/health/ready")).StatusCode);
+        await stage.SqlAsync(c => c.Execute("ALTER TABLE here_choice RENAME COLUMN other TO account_id"));
+        await stage.B.ReadyAsync();
+    }
+
     private static Guid IdAt(int seconds) => Guid.CreateVersion7(DateTimeOffset.UtcNow.AddSeconds(seconds));
 
     private static Task<int> BeatAsync(SendingStage stage, long node, int seconds) =>

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Heartbeats;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Publishing;
@@ -19,6 +20,7 @@ namespace Connect.BoardWeb.Api.Health;
 public sealed class Heartbeats(
     BoardDatabase database,
     DaemonProbe ring,
+    FeedPace feed,
     IRingDaemonClient daemon,
     BoardMetrics metrics,
     Uuid7 ids,
@@ -65,8 +67,10 @@ public sealed class Heartbeats(
         while (true)
         {
             _worked = await BeatAsync(stoppingToken);
+            // Without the feed, no permission can be checked, so posts fail too.
+            var stuck = _worked && feed.Fault is { } fault ? new HeartbeatFault($"New rows cannot be read: {fault}", 0) : null;
             if (_sending.IsCompleted)
-                _sending = SendAsync(Report, stoppingToken);
+                _sending = SendAsync(Report with { CannotWrite = Report.CannotWrite ?? stuck }, stoppingToken);
             await (_worked ? time.NextTickAsync(HeartbeatReport.Every, stoppingToken) : Task.Delay(EveryWhileFailing, time, stoppingToken));
         }
     }

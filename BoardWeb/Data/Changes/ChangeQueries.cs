@@ -13,6 +13,9 @@ public sealed class ChangeQueries(BoardDatabase database)
     /// <summary>The maximum number of <see cref="Table.Followed"/>.</summary>
     private const int MaxColumns = 3;
 
+    /// <summary>ER_KEY_DOES_NOT_EXITS.</summary>
+    private const int NoSuchIndex = 1176;
+
     /// <summary>The tables of the server, and whether each has its index by origin.</summary>
     private volatile Dictionary<string, bool> _tables = [];
 
@@ -65,10 +68,17 @@ public sealed class ChangeQueries(BoardDatabase database)
         if (Has(CoreTables.Heartbeat))
             parts.Add($"(SELECT -1, node, {IdAt("written_at", "''")}, {Columns([])} FROM heartbeat)");
         var sql = string.Join(" UNION ALL ", parts);
-        var rows = await database.ReadAsync(
-            c => c.QueryOnce<(int Table, long Node, byte[] Id, byte[]? A, byte[]? B, byte[]? C)>(sql),
-            cancel
-        );
+        List<(int Table, long Node, byte[] Id, byte[]? A, byte[]? B, byte[]? C)> rows;
+        try
+        {
+            rows = await database.ReadAsync(c => c.QueryOnce<(int, long, byte[], byte[]?, byte[]?, byte[]?)>(sql), cancel);
+        }
+        catch (DbException e) when (Database.ErrorNumber(e) == NoSuchIndex)
+        {
+            // An index that was dropped by hand only makes steps slower.
+            _tables = _tables.ToDictionary(t => t.Key, _ => false);
+            return await BeyondAsync(after, last, limit, cancel);
+        }
         var changes = rows.Where(r => r.Table >= 0)
             .Select(r => new RowChange(tables[r.Table], r.Node, Ids.Of(r.Id), [r.A ?? [], r.B ?? [], r.C ?? []]));
         return (
