@@ -167,7 +167,7 @@ public sealed class BookmarkTests(MariaDbStage ring, MySqlStage mysql)
         using var http = node.Client(ann.Api.DefaultRequestHeaders.Authorization!.Parameter, retries: false);
         var answer = await http.PutAsync($"/api/v1/posts/{post}/bookmark", null);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
-        Assert.Contains("upgrade", await answer.Content.ReadAsStringAsync());
+        Assert.Contains("Upgrade them first", await answer.Content.ReadAsStringAsync());
         Assert.Empty(await ann.PostsAsync());
     }
 

@@ -131,7 +131,7 @@ public sealed class PostMoving(
             foreach (var some in Batches(all))
             {
                 var attached = await database.ReadAsync(
-                    c => Attached.Of(c, some, tables.Where(feed.Has), writes.HidesPrivatePlaces),
+                    c => Attached.Of(c, some, tables.Where(t => feed.Has(t) && writes.AllHave(t.Step)), writes.HidesPrivatePlaces),
                     cancel
                 );
                 last = await writes.WriteAsync(new(next => work.Rows(next, some, attached)));

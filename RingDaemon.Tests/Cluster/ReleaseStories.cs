@@ -57,6 +57,7 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
 
         await ConnectAsync(old, ExitCodes.Done, "upgrade");
         await CheckAsync(NewVersion, NewVersion, NewVersion);
+        var bookmarked = await BookmarkAsync();
 
         await ConnectAsync(build, ExitCodes.Done, "upgrade", old);
         await CheckAsync(oldVersion, oldVersion, oldVersion);
@@ -64,6 +65,11 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
         await ConnectAsync(old, ExitCodes.Done, "upgrade", build);
         await posts.StopAsync();
         await _ring.EverywhereAsync();
+        Assert.Contains(
+            bookmarked,
+            await (await AsAdministratorAsync(HttpMethod.Get, "bookmarks")).ReadAsStringAsync(),
+            StringComparison.Ordinal
+        );
         await BanAsync("Bartholomew");
         await _ring.EqualAsync();
         Assert.Contains("restrictions", await ConnectAsync(build, ExitCodes.Failed, "upgrade", old), StringComparison.Ordinal);
@@ -149,6 +155,25 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
             ),
         ];
         _privateTopics.AddRange(topics.Select(topic => (string)topic["id"]!));
+    }
+
+    /// <summary>Adds a row to a table that the old release does not know.</summary>
+    private async Task<string> BookmarkAsync()
+    {
+        var topic = await _ring.AcknowledgedAsync(
+            _ring.BoardOf("n1"),
+            "/api/v1/channels/general/topics",
+            new { title = "Kept", body = "Kept" }
+        );
+        await AsAdministratorAsync(HttpMethod.Put, $"posts/{topic["postId"]}/bookmark");
+        return (string)topic["postId"]!;
+    }
+
+    private async Task<HttpContent> AsAdministratorAsync(HttpMethod method, string path)
+    {
+        using var request = new HttpRequestMessage(method, $"{_ring.BoardOf("n1")}/api/v1/{path}");
+        request.Headers.Authorization = new("Bearer", _ring.Token);
+        return (await _http.SendAsync(request)).EnsureSuccessStatusCode().Content;
     }
 
     private async Task BanAsync(string name)

@@ -26,7 +26,8 @@ public sealed class Distance(Func<IReplica[]> replicas, TimeProvider time)
         var union = heard.Select(i => positions[i]!).Aggregate((a, b) => a.Union(b));
         var missing = nodes.ToDictionary(n => n.Name, _ => 0L, StringComparer.Ordinal);
         var (conflicts, atLeast) = (0L, false);
-        foreach (var table in digests[heard[0]]!.Tables.Select(t => t.Table))
+        // During an upgrade, not all nodes know the newest tables.
+        foreach (var table in heard.Select(i => digests[i]!.Tables.Select(t => t.Table)).Aggregate((a, b) => a.Intersect(b)))
         {
             var sums = heard.Select(i => digests[i]!.Tables.First(t => t.Table == table)).ToArray();
             if (sums.Select(s => (s.Rows, s.Digest)).Distinct().Count() == 1)
