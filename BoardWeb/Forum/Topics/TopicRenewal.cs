@@ -20,7 +20,7 @@ public sealed class TopicRenewal(BoardDatabase database, ChangeFeed feed, TopicD
     /// <summary>The topics of so many of the latest posts are urgent. They fill the first pages of lists.</summary>
     private const int UrgentPosts = 500;
 
-    /// <summary>How often everything is read anyway. This is only for UPDATE and DELETE by hand, which add no row. Ten minutes.</summary>
+    /// <summary>How often everything is read anyway. This is only for rows with old ids that were inserted by hand. Ten minutes.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
