@@ -122,7 +122,8 @@ public sealed partial class LanguageTests(MariaDbStage ring)
         foreach (var file in Sources("*.cshtml").Concat(Sources("*.razor")))
         {
             // Quoted text is an attribute or code. Attributes that people read or hear are checked separately.
-            var text = Comment().Replace(File.ReadAllText(file).Split("@code {")[0], "");
+            var lines = File.ReadLines(file).Where(line => !line.StartsWith("@inject ", StringComparison.Ordinal));
+            var text = Comment().Replace(string.Join('\n', lines).Split("@code {")[0], "");
             var attributes = ReadAttribute().Matches(text).Select(m => m.Groups[1].Value);
             var titles = HardCodedTitle().Matches(text).Select(m => m.Groups[1].Value);
             var words = TextNode().Matches(Quoted().Replace(text, "")).Select(m => m.Groups[1].Value.Trim()).Where(w => !w.StartsWith('@'));

@@ -172,7 +172,7 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
     private async Task<HttpContent> AsAdministratorAsync(HttpMethod method, string path)
     {
         using var request = new HttpRequestMessage(method, $"{_ring.BoardOf("n1")}/api/v1/{path}");
-        request.Headers.Authorization = new("Bearer", _ring.Token);
+        request.Headers.Authorization = new("Bearer", SecretFile.Read(_ring.Local.Folder.TokenFile).Trim());
         return (await _http.SendAsync(request)).EnsureSuccessStatusCode().Content;
     }
 
