@@ -174,10 +174,10 @@ public sealed class ChangeFeed : IDisposable
         var (rows, before) = (_database.Rows, Versions.Now);
         var step = new Step(Interlocked.Increment(ref _begun), Stopwatch.GetTimestamp(), Own.Now, _last.Position);
         quick &= rows == Rows;
-        if (quick)
-            step = step with { Position = await _queries.PositionAsync(Followed, cancel) };
-        else
+        if (!quick)
             await _queries.ReadSchemaAsync(_tables, cancel);
+        else if (step.Own == _last.Own) // otherwise there are new rows anyway
+            step = step with { Position = await _queries.PositionAsync(Followed, cancel) };
         if (rows != Rows)
         {
             await _cursor.SeekAsync(onlyBack: Rows is not null, cancel);

@@ -36,7 +36,7 @@ public sealed class NotificationCount(NotificationReader notifications, Versions
     /// <summary>Null for guests, and if the number is not available.</summary>
     public async Task<int?> OfAsync(ClaimsPrincipal user, CancellationToken cancel) =>
         Viewer.Of(user) is { Account: not null } viewer
-            ? (await QuicklyAsync(_known.GetAsync(viewer, () => ReadAsync(user), cancel)))?.Count
+            ? (await QuicklyAsync(_known.GetAsync(viewer, () => notifications.CountWithTopicsAsync(user, default), cancel)))?.Count
             : null;
 
     /// <summary>Null if the number takes long or fails. No page is delayed because of it.</summary>
@@ -52,7 +52,4 @@ public sealed class NotificationCount(NotificationReader notifications, Versions
             return null;
         }
     }
-
-    private async Task<(int Count, List<Guid> Topics)> ReadAsync(ClaimsPrincipal user) =>
-        (await notifications.CountAsync(user, CancellationToken.None), await notifications.TopicsAsync(user));
 }

@@ -250,18 +250,24 @@ public sealed class NotificationReader(
         database.ReadAsync(c => c.ExecuteScalar<bool>($"SELECT EXISTS (SELECT 1 {NewOfAccount})", Parameters(user)), cancel);
 
     /// <summary>The number of new notifications, at most <see cref="MaxNew"/>.</summary>
-    public async Task<int> CountAsync(ClaimsPrincipal user, CancellationToken cancel)
-    {
-        var found = await database.ReadAsync(c => c.Query<byte[]?>(New, Parameters(user)).Select(Ids.OrNull).ToList(), cancel);
-        if (found.Count == 0)
-            return 0;
-        var maySee = await access.CheckAsync(user, cancel);
-        return Math.Min(found.Count(topic => topic is null || maySee(topic.Value)), MaxNew);
-    }
+    public async Task<int> CountAsync(ClaimsPrincipal user, CancellationToken cancel) => (await CountWithTopicsAsync(user, cancel)).Count;
 
-    /// <summary>The topics whose posts can change the result of <see cref="CountAsync"/>.</summary>
-    internal Task<List<Guid>> TopicsAsync(ClaimsPrincipal user) =>
-        database.ReadAsync(c => c.Query<byte[]>(Sources, Parameters(user)).Select(Ids.Of).ToList());
+    /// <summary>As <see cref="CountAsync"/>, and the topics whose posts can change the number.</summary>
+    internal async Task<(int Count, List<Guid> Topics)> CountWithTopicsAsync(ClaimsPrincipal user, CancellationToken cancel)
+    {
+        var (found, sources) = await database.ReadAsync(
+            c =>
+            {
+                using var rows = c.QueryMultiple($"{New}; {Sources}", Parameters(user));
+                return (rows.Read<byte[]?>().Select(Ids.OrNull).ToList(), rows.Read<byte[]>().Select(Ids.Of).ToList());
+            },
+            cancel
+        );
+        if (found.Count == 0)
+            return (0, sources);
+        var maySee = await access.CheckAsync(user, cancel);
+        return (Math.Min(found.Count(topic => topic is null || maySee(topic.Value)), MaxNew), sources);
+    }
 
     /// <summary>Reads a page of at most <paramref name="limit"/> notifications.</summary>
     /// <param name="user">Whose notifications.</param>
