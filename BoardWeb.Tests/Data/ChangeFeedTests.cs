@@ -96,13 +96,13 @@ public sealed class ChangeFeedTests
     public async Task A_node_says_that_a_topic_does_not_exist_only_if_it_cannot_be_on_its_way()
     {
         await using var stage = await SendingStage.StartAsync("MariaDB");
-        using var guest = stage.A.Client(retries: false);
+        using var http = stage.A.Client(stage.Token, retries: false);
         var (coming, missing) = (IdAt(-10), IdAt(-10));
         await BeatAsync(stage, 8, -60);
         await stage.A.StepAsync();
-        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync($"/t/{IdAt(-600)}")).StatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync($"/t/{IdAt(-600)}")).StatusCode);
         string[] addresses = [$"/t/{coming}", $"/api/v1/topics/{missing}/posts", $"/p/{missing}"];
-        foreach (var answer in await Task.WhenAll(addresses.Select(address => guest.GetAsync(address))))
+        foreach (var answer in await Task.WhenAll(addresses.Select(address => http.GetAsync(address))))
         {
             Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
             Assert.NotNull(answer.Headers.RetryAfter);
@@ -116,9 +116,9 @@ public sealed class ChangeFeedTests
                 new { id = Ids.Bytes(coming) }
             )
         );
-        Assert.Contains("It came", await guest.GetStringAsync($"/t/{coming}"), StringComparison.Ordinal);
+        Assert.Contains("It came", await http.GetStringAsync($"/t/{coming}"), StringComparison.Ordinal);
         await BeatAsync(stage, 8, 0);
-        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync($"/t/{missing}")).StatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync($"/t/{missing}")).StatusCode);
     }
 
     [Fact]

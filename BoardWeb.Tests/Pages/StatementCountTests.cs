@@ -11,11 +11,8 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Pages;
 
 /// <summary>Channels, topics, people and rights come from memory. Each page would need dozens of statements otherwise.</summary>
-public sealed class StatementCountTests(StatementCountTests.QuietStage ring) : IClassFixture<StatementCountTests.QuietStage>
+public sealed class StatementCountTests(MariaDbStage ring)
 {
-    /// <summary>Sign-ups and decisions of other tests would outdate what is in memory.</summary>
-    public sealed class QuietStage() : StageOn(Node.Settings.Engine.MariaDB);
-
     /// <summary>The reader has unread topics, as most readers have. One statement asks whether anything has arrived. Simultaneous requests
     /// share it.</summary>
     [Fact]

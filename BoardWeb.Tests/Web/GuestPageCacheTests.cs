@@ -76,7 +76,7 @@ public sealed class GuestPageCacheTests(MariaDbStage ring)
             .GetGuid();
         await AssertAsync(page => Assert.Contains("from elsewhere", page, StringComparison.Ordinal));
         await ChangeAsync(admin.PutAsync($"/api/v1/posts/{post}/reactions/like", null));
-        await AssertAsync(page => Assert.Matches("data-react=\"like\">[^<]*<span class=\"sr\">[^<]*</span>1</a>", page));
+        await AssertAsync(page => Assert.Matches("data-react=\"like\"[^>]*>[^<]*<span\\s+class=\"sr\">[^<]*</span>1</a>", page));
         await ChangeAsync(admin.PutAsJsonAsync($"/api/v1/posts/{post}", new { body = "corrected" }));
         await AssertAsync(page => Assert.DoesNotContain("from elsewhere", page, StringComparison.Ordinal));
         await ChangeAsync(admin.DeleteAsync($"/api/v1/posts/{post}"));
