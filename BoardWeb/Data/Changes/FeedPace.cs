@@ -7,7 +7,7 @@ using Connect.Node.Database;
 namespace Connect.BoardWeb.Data.Changes;
 
 /// <summary>Starts the <see cref="ChangeFeed"/> and steps it: once a second, and more often while live streams wait for rows.</summary>
-public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, WriteBatcher writes, ILogger<FeedPace> log) : BackgroundService
+public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, IServiceProvider services, ILogger<FeedPace> log) : BackgroundService
 {
     /// <summary>The time between two steps: without streams; with streams; with streams while rows are arriving.</summary>
     public static readonly TimeSpan Regular = TimeSpan.FromSeconds(1),
@@ -38,7 +38,8 @@ public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, WriteBatch
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        writes.Written += rows =>
+        // Not in the constructor, because the writer needs the heartbeats, and they report this type's fault.
+        services.GetRequiredService<WriteBatcher>().Written += rows =>
         {
             feed.AddOwn(rows);
             if (_streams > 0)
