@@ -16,6 +16,7 @@ public sealed class FaultRound(NemesisOptions options, FaultContext context, Nem
     {
         var topic = await BoardTopic.CreateAsync(load.Balancer, $"Fault {number}: {kind.Name}", cancel);
         await load.KnownEverywhereAsync(topic.Id, cancel);
+        await AnswerCheck.ReadAsync(context.Ring, topic.Id, cancel); // fills caches, which the fault could leave outdated
         var result = new FaultResult
         {
             Number = number,
@@ -126,7 +127,8 @@ public sealed class FaultRound(NemesisOptions options, FaultContext context, Nem
             var forgiven = verdict.Lost.Where(l => (fault.LosesDisk || result.ByOperator) && pending.Contains(l.Token)).ToArray();
             result.PendingLost = forgiven.Select(f => f.Token).Distinct().Count();
             (result.Lost, result.Doubled) = ([.. verdict.Lost.Except(forgiven)], verdict.Doubled);
-            result.Diverged = await EqualAsync(ring, cancel);
+            string[] names = [.. ring.Nodes.Select(n => n.Name)];
+            result.Diverged = await EqualAsync(async () => CopyCheck.Differences(await CopyCheck.ReadAsync(ring, cancel), names), cancel);
             var gone = await past.MissingAsync(ring, cancel);
             result.Violation = string.Join(
                 "; ",
@@ -143,6 +145,14 @@ public sealed class FaultRound(NemesisOptions options, FaultContext context, Nem
             );
             past.Add(topic.Id, await PastTopics.CountAsync(ring.Nodes[0], topic.Id, cancel));
             result.Checked = now();
+            if (result.Violation.Length > 0)
+                return;
+            var answers = await EqualAsync(
+                async () => AnswerCheck.Differences(await AnswerCheck.ReadAsync(ring, topic.Id, cancel)),
+                cancel
+            );
+            if (answers.Count > 0)
+                result.Violation = $"the rows are equal, but answers differ: {string.Join("; ", answers)}";
         }
         catch (DatabaseUnavailableException e)
         {
@@ -150,13 +160,12 @@ public sealed class FaultRound(NemesisOptions options, FaultContext context, Nem
         }
     }
 
-    private async Task<IReadOnlyList<string>> EqualAsync(RingUnderTest ring, CancellationToken cancel)
+    private async Task<IReadOnlyList<string>> EqualAsync(Func<Task<IReadOnlyList<string>>> compare, CancellationToken cancel)
     {
         var deadline = Clock.After(Clock.Now, options.ToConverge);
-        string[] names = [.. ring.Nodes.Select(n => n.Name)];
         while (true)
         {
-            var differences = CopyCheck.Differences(await CopyCheck.ReadAsync(ring, cancel), names);
+            var differences = await compare();
             if (differences.Count == 0 || Clock.Now > deadline)
                 return differences;
             await Task.Delay(PollInterval, cancel);
