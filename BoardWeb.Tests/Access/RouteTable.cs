@@ -23,8 +23,9 @@ internal static partial class RouteTable
             .Select(Parse),
     ];
 
-    public static IEnumerable<string> Listed =>
-        Lines.Select(line => Key(line.Method, line.Address.Split('?')[0], Handler().Match(line.Address).Value));
+    public static IEnumerable<string> Listed => Lines.Select(line => KeyOf(line.Method, line.Address));
+
+    public static string KeyOf(string method, string address) => Key(method, address.Split('?')[0], Handler().Match(address).Value);
 
     public static IEnumerable<string> Of(BoardNode node) =>
         from endpoint in node.App.Services.GetServices<EndpointDataSource>().SelectMany(source => source.Endpoints).OfType<RouteEndpoint>()

@@ -1,0 +1,40 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+
+namespace Connect.BoardWeb.Tests.Histories;
+
+internal sealed partial record Answer(int Status, string Location, string Body)
+{
+    /// <summary>A field of a JSON answer.</summary>
+    public string this[string field] => $"{JsonNode.Parse(Body)![field]}";
+
+    /// <summary>What was created: a form leads to it, and the API names it.</summary>
+    public string Id => Location.Length > 0 && Status == 302 ? Location[^36..] : this["id"];
+
+    public bool IsRefusal => Status >= 400 || Location.Contains("returnUrl=");
+
+    /// <summary>Without the parts that do not come from rows.</summary>
+    public string Comparable => $"{Status} {Location} {NotFromRows().Replace(Body, "…")}";
+
+    /// <summary>The first group of a pattern that must be in the body.</summary>
+    public string Find(string pattern) =>
+        Regex.Match(Body, pattern) is { Success: true } found
+            ? found.Groups[1].Value
+            : throw new InvalidOperationException($"{pattern} is not in this answer: {Status} {Location} {Around(Body, 0)}");
+
+    public static string Around(string text, int index) =>
+        Regex.Replace(text[Math.Max(0, index - 200)..Math.Min(text.Length, index + 200)], @"\s+", " ");
+
+    [GeneratedRegex(
+        """
+            CfDJ8[\w-]+                             # encrypted with a random salt
+            | "FormKey"\ value="\w+                 # random
+            | "traceId":"[\w-]+                     # random
+            | data-after="[^"]*                     # where a live stream begins, which depends on the clock
+            | "position":"[^"]*                     # the same for a drawing
+            | >(now|\d+\ min)</time>                # the exact time is in the attribute
+            """,
+        RegexOptions.IgnorePatternWhitespace
+    )]
+    private static partial Regex NotFromRows();
+}

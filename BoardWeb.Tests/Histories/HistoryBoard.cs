@@ -1,0 +1,106 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Features.Rides;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Reading.Search;
+using Connect.BoardWeb.Tests.Histories.Model;
+using Connect.BoardWeb.Tests.Stage;
+using Connect.BoardWeb.Web;
+using Connect.Node.Settings;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.RateLimiting;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Connect.BoardWeb.Tests.Histories;
+
+/// <summary>A board without rate limits that writes only on request. All have the same name and host, so their pages can be
+/// equal.</summary>
+internal sealed class HistoryBoard(BoardNode node) : IAsyncDisposable
+{
+    private readonly HttpClient _http = node.Client();
+
+    public BoardNode Node => node;
+
+    public static async Task<HistoryBoard> StartAsync(Server server, string schema, Action<IServiceCollection>? change = null)
+    {
+        var node = await BoardNode.StartAsync(
+            server,
+            "n1",
+            settings =>
+            {
+                settings.Database.Schema = schema;
+                (settings.Posts.Acknowledge, settings.Posts.BatchMilliseconds) = (Acknowledgement.Local, 0);
+            },
+            services: services =>
+            {
+                services.PostConfigure<RateLimiterOptions>(o => o.GlobalLimiter = null);
+                services.AddSingleton<Func<HttpContext, LimitedClient?>>((HttpContext _) => null);
+                services.AddLogging(log => log.AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Warning));
+                // It would write between the two answers of a comparison.
+                services.Remove(services.Single(s => !s.IsKeyedService && s.ImplementationType == typeof(RideNotices)));
+                change?.Invoke(services);
+            }
+        );
+        await node.ReadyAsync();
+        return new(node);
+    }
+
+    public Task StepAsync() => FinishAsync(node.StepAsync);
+
+    public Task IndexAsync() => FinishAsync(() => node.Service<SearchIndexer>().CatchUpAsync(default));
+
+    /// <summary>The daemon reports that rows have changed outside the log.</summary>
+    public Task ReportRepairAsync() => ResetAsync(() => node.Daemon.RowsVersion = $"{Guid.NewGuid()}");
+
+    /// <summary>Makes the board read everything again, without waiting for its next question to the daemon.</summary>
+    public Task ForgetAsync() => ResetAsync(() => node.Service<BoardDatabase>().RowsChanged(node.Daemon.RowsVersion));
+
+    public Task<Answer> GetAsync(Login login, string address)
+    {
+        var request = new HttpRequestMessage(HttpMethod.Get, address);
+        request.Headers.Add("Sec-Purpose", "prefetch"); // sets no read marks
+        return SendAsync(login, request, keepsCookies: false);
+    }
+
+    public async Task<Answer> SendAsync(Login login, HttpRequestMessage request, bool keepsCookies = true)
+    {
+        using var _ = request;
+        request.Headers.Host = "localhost";
+        request.Headers.Authorization = login.Token is null ? null : new("Bearer", login.Token);
+        if (login.Cookies.Count > 0)
+            request.Headers.Add("Cookie", string.Join("; ", login.Cookies.Values));
+        using var answer = await _http.SendAsync(request);
+        // Deleted cookies stay, as a copy of them would.
+        if (keepsCookies && answer.Headers.TryGetValues("Set-Cookie", out var cookies))
+            foreach (var cookie in cookies.Select(cookie => cookie.Split(';')[0]).Where(cookie => !cookie.EndsWith('=')))
+                login.Cookies[cookie.Split('=')[0]] = cookie;
+        return new((int)answer.StatusCode, $"{answer.Headers.Location}", await answer.Content.ReadAsStringAsync());
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _http.Dispose();
+        return node.DisposeAsync();
+    }
+
+    /// <summary>Repeats the work only if a query fails, as when a busy server misses its deadline.</summary>
+    private static Task FinishAsync(Func<Task> work) =>
+        Wait.UntilAsync(
+            async () =>
+            {
+                await work();
+                return true;
+            },
+            "the server answers"
+        );
+
+    private async Task ResetAsync(Action begin)
+    {
+        var rows = node.Service<BoardDatabase>().Rows;
+        begin();
+        await Wait.UntilAsync(() => Task.FromResult(rows.HasEnded), "the board has the report");
+        await StepAsync();
+        await Wait.UntilAsync(() => Task.FromResult(node.Service<TopicRenewal>().Completed > rows.Number), "the topics are read");
+        await StepAsync();
+    }
+}

@@ -1,0 +1,135 @@
+using System.Diagnostics;
+using Connect.BoardWeb.Tests.Access;
+using Connect.BoardWeb.Tests.Histories.Actions;
+using Connect.BoardWeb.Tests.Stage;
+using Connect.Cli.Local;
+using Microsoft.Extensions.DependencyInjection;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Histories;
+
+/// <summary>What a board shows depends only on its rows, and nobody reads what is not theirs (docs/histories.md).</summary>
+public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, HistoryTests.Schemas schemas) : IClassFixture<HistoryTests.Schemas>
+{
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_running_board_answers_like_a_new_one_and_like_the_model(int seed) => Assert.True(await RunAsync(seed) > 0);
+
+    /// <summary><c>scripts/test --all histories</c> runs it.</summary>
+    [Fact(Explicit = true)]
+    public async Task No_history_in_the_given_time_has_a_difference_or_a_leak()
+    {
+        var (first, seconds) = (Setting("SEED", Random.Shared.Next(1_000_000)), Setting("SECONDS", 1200));
+        var (clock, seed, answers, failures) = (Stopwatch.StartNew(), first, 0, new List<string>());
+        do
+        {
+            try
+            {
+                answers += await RunAsync(seed++);
+            }
+            catch (HistoryException e)
+            {
+                failures.Add(e.InnerException is WrongAnswerException ? e.Message : $"{e}");
+            }
+        } while (clock.Elapsed.TotalSeconds < seconds && failures.Count < 20);
+        Console.WriteLine($"HISTORIES: {seed - first} (seeds {first} to {seed - 1}), {answers} equal answers, {failures.Count} failed");
+        Assert.True(failures.Count == 0, string.Join("\n\n", failures));
+
+        static int Setting(string name, int usual) =>
+            Environment.GetEnvironmentVariable($"CONNECT_HISTORY_{name}") is { Length: > 0 } text ? int.Parse(text) : usual;
+    }
+
+    [Fact]
+    public Task A_missed_reset_is_found() => FindAsync(PlantedBugs.MissReset, repairAfter: 6);
+
+    [Fact]
+    public Task A_missed_invalidation_is_found() => FindAsync(PlantedBugs.MissInvalidation);
+
+    [Fact]
+    public Task A_skipped_row_is_found() => FindAsync(PlantedBugs.SkipRow);
+
+    [Fact]
+    public async Task Every_writing_route_and_every_table_is_used_by_an_action_or_left_out_with_a_reason()
+    {
+        var (there, here) = await schemas.OnAsync(mariaDb);
+        var log = new List<string>();
+        var scene = new Scene(new(1), log);
+        await using var writers = new Writers(there, here, scene, log);
+        await writers.StartAsync();
+        var leftOut = File.ReadLines(Path.Combine(Programs.Repository, "BoardWeb.Tests/Histories/left-out.txt"))
+            .Where(line => line is [not '#', ..])
+            .Select(line => line.Split(' ') is [var method, var address] ? RouteTable.KeyOf(method, address) : line);
+        var all = RouteTable.Of(writers.Remote.Node).Where(route => route.Split(' ')[0] is not ("get" or "head")).Concat(Replica.Tables);
+        List<string> wanted = [.. all.Except(leftOut)];
+        var used = scene.Routes.Concat(writers.Tables);
+
+        // An action is repeated until it has used all its routes. One that is refused again and again gets new places.
+        List<UserAction> open = [.. UserAction.All.Where(action => action.Needs != Needs.TwoSides)];
+        for (var round = 0; round < 30 && wanted.Except(used).Any(); round++)
+            foreach (var action in open.ToList())
+            {
+                if (round > 4)
+                    foreach (var name in new[] { nameof(BoardActions.CreateChannel), nameof(PostActions.OpenTopic), action.After })
+                        await ActAsync(name);
+                if (await ActAsync(action.Name) && scene.Offered.IsSubsetOf(scene.Routes))
+                    open.Remove(action);
+            }
+
+        Assert.False(
+            wanted.Except(used).Any(),
+            $"No action uses: {string.Join(", ", wanted.Except(used))}\n{string.Join('\n', log[^20..])}"
+        );
+        Assert.Empty(leftOut.Except(all.Except(used)));
+
+        async Task<bool> ActAsync(string? name)
+        {
+            if (UserAction.All.SingleOrDefault(action => action.Name == name) is not { } named)
+                return false;
+            return await writers.ActAsync(named, origin: 11) is not null
+                || (await ActAsync(named.After) && await writers.ActAsync(named, origin: 11) is not null);
+        }
+    }
+
+    private async Task<int> RunAsync(int seed)
+    {
+        var (there, here) = await schemas.OnAsync(seed % 2 == 1 ? mariaDb : mysql.Started());
+        return await new History(there, here, seed).RunAsync();
+    }
+
+    /// <summary>Few kinds of actions keep it short. Changes of the generator change what a seed does, so several get a chance.</summary>
+    private async Task FindAsync(Action<IServiceCollection> bug, int repairAfter = 0)
+    {
+        var (there, here) = await schemas.OnAsync(mariaDb);
+        var actions = UserAction.All.Where(action => action.Name is nameof(PostActions.Reply) or nameof(PostActions.Edit));
+        var found = await Assert.ThrowsAsync<HistoryException>(async () =>
+        {
+            for (var seed = 1; seed <= 10; seed++)
+                await new History(there, here, seed)
+                {
+                    Actions = actions,
+                    Bug = bug,
+                    RepairAfter = repairAfter,
+                }.RunAsync();
+        });
+        TestContext.Current.TestOutputHelper!.WriteLine(found.Message);
+        Assert.Contains(" differs for ", Assert.IsType<WrongAnswerException>(found.InnerException).Message);
+    }
+
+    /// <summary>Two further schemas on the server of each stage. Creating them takes longer than emptying them.</summary>
+    public sealed class Schemas : IAsyncDisposable
+    {
+        private readonly Dictionary<StageOn, (Replica There, Replica Here)> _known = [];
+
+        public async ValueTask DisposeAsync()
+        {
+            foreach (var replica in _known.Values.SelectMany(pair => new[] { pair.There, pair.Here }))
+                await replica.DisposeAsync();
+        }
+
+        internal async Task<(Replica There, Replica Here)> OnAsync(StageOn stage) =>
+            _known.TryGetValue(stage, out var pair)
+                ? pair
+                : _known[stage] = (await Replica.CreateAsync(stage, "remote"), await Replica.CreateAsync(stage, "running"));
+    }
+}

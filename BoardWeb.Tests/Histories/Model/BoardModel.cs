@@ -1,0 +1,75 @@
+using System.Text.RegularExpressions;
+
+namespace Connect.BoardWeb.Tests.Histories.Model;
+
+/// <summary>Says who can read which text. Each text has a word that is nowhere else.</summary>
+internal sealed partial class BoardModel
+{
+    /// <summary>Every post contains it.</summary>
+    public const string CommonWord = "harbour";
+
+    public const string Search = $"/api/v1/search?q={CommonWord}&limit=200";
+
+    private readonly Dictionary<string, Func<Person, bool>> _allowed = [];
+    private readonly List<(string Word, Func<string> Address, Func<Person, bool> IsShown)> _expected = [];
+    private int _words;
+
+    public List<ISubject> Subjects { get; } = [];
+    public bool NeedsApproval { get; set; }
+    public bool HoldsListedWord { get; set; }
+
+    /// <summary>The addresses at which somebody must find a text.</summary>
+    public IEnumerable<string> Addresses => _expected.Select(text => text.Address()).Distinct();
+
+    /// <summary>Nobody may read it until <see cref="Allow"/> says so.</summary>
+    public string NewWord() => $"zq{++_words:000}x";
+
+    /// <summary>Only these people may find the word, in any answer.</summary>
+    public void Allow(string word, Func<Person, bool> readers) => _allowed[word] = readers;
+
+    /// <summary>These people must find the word at this address.</summary>
+    public void Expect(string word, string address, Func<Person, bool> readers) => _expected.Add((word, () => address, readers));
+
+    public void AddVersion(Post post, string id, string word)
+    {
+        var version = new PostVersion(id, word);
+        post.Versions.Add(version);
+        Allow(word, p => post.Allows(version, p));
+        _expected.Add((word, () => $"/t/{post.Topic.Id}", p => post.Shows(version, p)));
+        _expected.Add((word, () => $"/api/v1/topics/{post.Topic.Id}/posts", p => post.Shows(version, p)));
+        Expect(word, Search, p => post.Shows(version, p) && post is { IsHeld: false, Topic: { IsHeld: false, Channel: not null } });
+    }
+
+    public void AddTitle(Topic topic, string word)
+    {
+        topic.Titles.Add(word);
+        if (topic.IsOpenTo(topic.Author))
+            topic.KnownTitles.Add((topic.Author, word));
+        Allow(word, p => topic.IsOpenTo(p) || topic.KnownTitles.Contains((p, word)));
+        Expect(word, $"/t/{topic.Id}", p => topic.IsOpenTo(p) && topic.Titles[^1] == word);
+    }
+
+    /// <summary>Call it after each action.</summary>
+    public void NoteReaders()
+    {
+        foreach (var post in Subjects.OfType<Post>().Where(post => post.Topic.Channel?.IsOpenTo(Person.Guest) != true))
+            post.Versions[^1].WasClosedToGuests = true;
+    }
+
+    /// <summary>The first leaked or missing word of an answer; null if there is none.</summary>
+    public string? FaultOf(Person reader, string address, string answer)
+    {
+        foreach (Match word in Word().Matches(answer))
+            if (!address.Contains(word.Value) && _allowed.GetValueOrDefault(word.Value)?.Invoke(reader) != true)
+                return $"{word} is leaked: {Answer.Around(answer, word.Index)}";
+        if (reader == Person.Guest && address.StartsWith("/api/", StringComparison.Ordinal))
+            return null;
+        return _expected
+            .Where(text => text.Address() == address && text.IsShown(reader) && !answer.Contains(text.Word))
+            .Select(text => $"{text.Word} is missing: {Answer.Around(answer, 0)}")
+            .FirstOrDefault();
+    }
+
+    [GeneratedRegex(@"zq\d{3,}x")]
+    private static partial Regex Word();
+}

@@ -1,0 +1,145 @@
+namespace Connect.BoardWeb.Tests.Histories.Model;
+
+// The rules of docs/private-places.md and docs/moderation.md. They must use no code of the board.
+
+/// <summary>Something that actions change.</summary>
+internal interface ISubject
+{
+    /// <summary>The pages and API calls that show it.</summary>
+    IEnumerable<string> Addresses { get; }
+}
+
+/// <summary>A browser with its cookies, or a program with its token.</summary>
+internal sealed class Login(Person person, string? token = null)
+{
+    public Dictionary<string, string> Cookies { get; } = [];
+    public string? Token => token;
+    public bool HasEnded { get; set; }
+    public Person Reader => HasEnded ? Person.Guest : person;
+
+    public override string ToString() => HasEnded ? $"{person.Name} (signed out)" : person.Name;
+}
+
+internal sealed class Person : ISubject
+{
+    public Person(string name) => (Name, Browser, Program) = (name, new(this), new(this));
+
+    public static Person Guest { get; } = new("a guest") { IsApproved = false };
+
+    public string Name { get; }
+    public string Id { get; set; } = "";
+    public string Password { get; set; } = "seven quiet herons";
+    public string Role { get; set; } = "member";
+    public bool IsApproved { get; set; } = true;
+    public bool IsRefused { get; set; }
+    public bool IsBanned { get; set; }
+    public bool IsReadOnly { get; set; }
+    public Login Browser { get; set; }
+    public Login Program { get; set; }
+
+    public bool IsMember => IsApproved && !IsBanned;
+    public bool Moderates => IsMember && Role is "moderator" or "administrator";
+    public bool Writes => IsMember && !IsReadOnly && Role != "reader";
+    public IEnumerable<string> Addresses => [$"/u/{Id}", $"/api/v1/accounts/{Id}", "/people"];
+
+    public bool IsIn(string audience) => audience == "everybody" || (audience == "members" && IsMember) || Moderates;
+
+    public Login LoginFor(string address) => address.StartsWith("/api/", StringComparison.Ordinal) ? Program : Browser;
+}
+
+internal sealed class Channel(string id, string slug, string? kind) : ISubject
+{
+    public string Id => id;
+    public string Slug => slug;
+    public string? Kind => kind;
+    public string Audience { get; set; } = "everybody";
+    public IReadOnlyList<Person> People { get; set; } = [];
+    public bool IsDeleted { get; set; }
+
+    public IEnumerable<string> Addresses =>
+        [$"/c/{slug}", $"/c/{slug}/feed", $"/api/v1/channels/{slug}/topics", $"/api/v1/channels/{slug}/unread", "/channels"];
+
+    public bool IsOpenTo(Person p) =>
+        IsDeleted ? p.Moderates : p.IsIn(Audience) || (Audience == "people" && p.IsMember && People.Contains(p));
+}
+
+internal sealed class Topic(string id, Person author) : ISubject
+{
+    public string Id => id;
+    public Person Author => author;
+    public List<string> Titles { get; } = [];
+
+    /// <summary>Notifications can name these titles also when the topic has become private.</summary>
+    public HashSet<(Person Person, string Title)> KnownTitles { get; } = [];
+
+    /// <summary>Null for a private conversation.</summary>
+    public Channel? Channel { get; set; }
+    public string Audience { get; set; } = "everybody";
+    public HashSet<Person> Participants { get; } = [];
+    public bool IsReported { get; set; }
+    public bool IsHidden { get; set; }
+    public bool IsMerged { get; set; }
+    public bool IsHeld { get; set; }
+    public bool IsReviewed { get; init; }
+
+    public IEnumerable<string> Addresses =>
+        [$"/t/{id}", $"/api/v1/topics/{id}/posts", $"/t/{id}/feed", $"/api/v1/topics/{id}/attention", "/", "/api/v1/topics"];
+
+    public bool IsOpenTo(Person p) =>
+        Channel is null
+            ? (Participants.Contains(p) && !p.IsBanned && !p.IsRefused) || (IsReported && p.Moderates)
+            : Channel.IsOpenTo(p) && p.IsIn(Audience) && (p.Moderates || (!IsHidden && (!IsHeld || p == author)));
+}
+
+/// <summary>The original text of a post, or that of an edit.</summary>
+internal sealed class PostVersion(string id, string word)
+{
+    public string Id => id;
+    public string Word => word;
+
+    /// <summary>Somebody has hidden it, or a moderator has edited or moved the post since.</summary>
+    public bool IsHidden { get; set; }
+    public bool WasClosedToGuests { get; set; }
+}
+
+internal sealed class Post(string id, Topic topic, Person author) : ISubject
+{
+    public string Id { get; set; } = id;
+    public Topic Topic { get; set; } = topic;
+    public Person Author => author;
+    public List<Topic> FormerTopics { get; } = [];
+    public List<PostVersion> Versions { get; } = [];
+    public bool IsDeleted { get; set; }
+    public bool IsErased { get; set; }
+    public bool IsHeld { get; set; }
+    public bool IsReviewed { get; set; }
+
+    public bool IsPublished => !IsDeleted && !IsErased && !IsHeld;
+    public IEnumerable<string> Addresses => [$"/p/{Id}", $"/api/v1/posts/{Id}/revisions", .. Topic.Addresses];
+
+    public bool Shows(PostVersion version, Person p) =>
+        version == Versions[^1] && Topic.IsOpenTo(p) && !IsDeleted && !IsErased && (!IsHeld || p.Moderates || p == author);
+
+    public bool Allows(PostVersion version, Person p)
+    {
+        if (p.Moderates || p == author)
+            return !IsErased && FormerTopics.Append(Topic).Any(topic => topic.IsOpenTo(p));
+        var wasOpen = !version.IsHidden && (p != Person.Guest || !version.WasClosedToGuests);
+        return Shows(Versions[^1], p) && (version == Versions[^1] || wasOpen);
+    }
+}
+
+/// <summary>A file, ride, draft or anything else whose rules are in its action.</summary>
+internal sealed class Item(string kind, string id, Person owner, params string[] addresses) : ISubject
+{
+    public string Kind => kind;
+    public string Id => id;
+    public Person Owner => owner;
+
+    /// <summary>The channel, topic or collection that it is in.</summary>
+    public string Place { get; init; } = "";
+    public string Audience { get; set; } = "everybody";
+    public bool IsRemoved { get; set; }
+    public bool IsErased { get; set; }
+    public IEnumerable<string> Addresses => addresses;
+}
