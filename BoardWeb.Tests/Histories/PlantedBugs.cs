@@ -23,7 +23,7 @@ internal static class PlantedBugs
     {
         public override void AddAll() { }
 
-        public override void Add(Table table, params IEnumerable<object?> subjects)
+        public override void Add(Table table, params ReadOnlySpan<object?> subjects)
         {
             if (table == CoreTables.ImportNote)
                 base.AddAll();
@@ -34,7 +34,7 @@ internal static class PlantedBugs
     /// <summary>Caches stay valid after replies and edits.</summary>
     private sealed class VersionsWithoutPosts : Versions
     {
-        public override void Add(Table table, params IEnumerable<object?> subjects)
+        public override void Add(Table table, params ReadOnlySpan<object?> subjects)
         {
             if (table != CoreTables.Post)
                 base.Add(table, subjects);

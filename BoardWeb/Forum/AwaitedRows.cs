@@ -40,19 +40,25 @@ public sealed class AwaitedRows(
 
     private int _waiting;
 
-    public async Task InvokeAsync(HttpContext context)
+    public Task InvokeAsync(HttpContext context)
     {
         var path = context.Request.Path.Value!;
         foreach (var (start, table) in Routes)
             if (path.StartsWith(start, StringComparison.Ordinal) && Guid.TryParse(path[start.Length..].Split('/')[0], out var id))
-                if (await IsAwaitedAsync(table, id, context))
-                    await WaitAsync(table, id, context);
+                return directory.Known.Contains(id) ? next(context) : AfterWaitAsync(table, id, context);
+        return next(context);
+    }
+
+    private async Task AfterWaitAsync(Table table, Guid id, HttpContext context)
+    {
+        if (await IsAwaitedAsync(table, id, context))
+            await WaitAsync(table, id, context);
         await next(context);
     }
 
     private async ValueTask<bool> IsAwaitedAsync(Table table, Guid id, HttpContext context)
     {
-        if (directory.Known.Contains(id) || !feed.MayArrive(id, nodes.OtherWriters))
+        if (!feed.MayArrive(id, nodes.OtherWriters))
             return false;
         // The query counts like a page of this client, but the wait does not.
         using var turn = await shares.EnterAsync(SharedResource.Pages, context);

@@ -53,9 +53,13 @@ public sealed class Cache<TKey, TValue>(long capacity, Versions? versions = null
     )
     {
         var (asked, found) = (Now, new Dictionary<TKey, TValue>());
-        for (var missing = keys.ToHashSet(); ; )
+        while (true)
         {
-            missing.RemoveWhere(key => TryGet(key, out var value) && found.TryAdd(key, value));
+            var missing = new HashSet<TKey>();
+            foreach (var key in keys)
+                if (!found.ContainsKey(key) && !(TryGet(key, out var value) && found.TryAdd(key, value)))
+                    missing.Add(key);
+            keys = missing;
             if (missing.Count == 0)
                 return found;
             cancel.ThrowIfCancellationRequested();

@@ -11,10 +11,10 @@ namespace Connect.BoardWeb.Data.Changes;
 /// <param name="start">A stored <see cref="Settled"/>.</param>
 public sealed class ChangeCursor(BoardDatabase database, ChangeQueries queries, IEnumerable<Table> tables, Watermarks start)
 {
-    /// <summary>The maximum number of rows in one query.</summary>
+    /// <summary>The maximum number of rows of a table in one query.</summary>
     public const int RowsAtOnce = 2000;
 
-    /// <summary>If more rows of a table are ahead of this node's clock, quick reads take that for the clock of their origin.</summary>
+    /// <summary>If more rows are ahead of this node's clock, they are no strays, but show the clock of their origin.</summary>
     private const int MaxStrays = 100;
 
     /// <summary>The time from the creation of an id to its commit, with reserve.</summary>
@@ -23,7 +23,7 @@ public sealed class ChangeCursor(BoardDatabase database, ChangeQueries queries, 
     private readonly Dictionary<Table, Watermarks> _settled = tables.ToDictionary(t => t, _ => start);
 
     /// <summary>The rows above the watermarks that were handed on, and whether their time had not come yet.</summary>
-    private readonly HashSet<(Table Table, long Origin, Guid Id, bool IsEarly)> _recent = [];
+    private readonly Dictionary<(Table Table, long Origin), Dictionary<Guid, bool>> _recent = [];
 
     private Dictionary<Table, Watermarks> _seen = [];
 
@@ -62,38 +62,56 @@ public sealed class ChangeCursor(BoardDatabase database, ChangeQueries queries, 
     public async Task ReadAsync(Func<IReadOnlyList<RowChange>, Task> apply, bool quick, CancellationToken cancel)
     {
         var after = new Dictionary<Table, Watermarks>(quick ? _seen : _settled);
-        for (var isFull = true; isFull; )
+        var unsettled = new Dictionary<long, int>();
+        for (var hasMore = true; hasMore; )
         {
             var (now, arrived) = (DateTimeOffset.UtcNow, Ids.Of(ValidId.LastArrived));
-            var (rows, clocks) = await queries.BeyondAsync(after, quick ? arrived : Ids.Of(ValidId.Last), RowsAtOnce, cancel);
+            (var rows, hasMore, var clocks) = await queries.BeyondAsync(after, quick ? arrived : Ids.Of(ValidId.Last), RowsAtOnce, cancel);
             if (NoteClocks(clocks))
             {
-                after = new(_settled);
+                (after, hasMore) = (new(_settled), true);
                 continue;
             }
-            isFull = rows.Count == RowsAtOnce;
-            // An early row comes again when its time has come, because lists count a post only from then on.
-            if (rows.FindAll(r => !_recent.Contains((r.Table, r.Origin, r.Id, r.Id > arrived))) is { Count: > 0 } fresh)
+            if (rows.FindAll(row => IsNew(row, arrived)) is { Count: > 0 } fresh)
                 await apply(fresh);
-            var unsettled = rows.Where(r => !IsSettled(r.Id, clocks.GetValueOrDefault(r.Origin, now), now, 0))
-                .CountBy(r => r.Origin)
-                .ToDictionary();
-            foreach (var (table, origin, id, _) in rows)
+            foreach (var origin in rows.GroupBy(row => row.Origin))
             {
-                _recent.Add((table, origin, id, id > arrived));
-                after[table] = after[table].With(origin, id);
-                if (!quick && IsSettled(id, clocks.GetValueOrDefault(origin, now), now, unsettled.GetValueOrDefault(origin)))
-                    _settled[table] = _settled[table].With(origin, id);
+                DateTimeOffset[] both = [clocks.GetValueOrDefault(origin.Key, now), now];
+                var limit = Uuid7.LowestAt(both.Min() - CommitTime);
+                // Reading so many rows again and again would cost too much. Strays are among the last ones.
+                if ((unsettled[origin.Key] = unsettled.GetValueOrDefault(origin.Key) + origin.Count(row => row.Id >= limit)) >= RowsAtOnce)
+                    limit = new[]
+                    {
+                        Uuid7.LowestAt(both.Max() + Uuid7.MaxDrift),
+                        origin.SkipLast(MaxStrays).LastOrDefault()?.Id ?? limit,
+                    }.Min();
+                foreach (var table in origin.GroupBy(row => row.Table))
+                {
+                    after[table.Key] = after[table.Key].With(origin.Key, table.Last().Id);
+                    Remember(table.Key, origin.Key, table, quick ? Guid.Empty : limit, arrived);
+                }
             }
             Publish();
         }
     }
 
-    /// <param name="unsettled">The number of such rows of the origin. If they fill a query, its heartbeats are missing or its ids run
-    /// ahead, and reading them again and again would cost too much.</param>
-    private static bool IsSettled(Guid id, DateTimeOffset clock, DateTimeOffset now, int unsettled) =>
-        Uuid7.TimeOf(id)
-        < (unsettled == RowsAtOnce ? new[] { clock, now }.Max() + Uuid7.MaxDrift : new[] { clock, now }.Min() - CommitTime);
+    /// <summary>An early row is new again when its time has come, because lists count a post only from then on.</summary>
+    private bool IsNew(RowChange row, Guid arrived) =>
+        !_recent.TryGetValue((row.Table, row.Origin), out var ids)
+        || !ids.TryGetValue(row.Id, out var wasEarly)
+        || (wasEarly && row.Id <= arrived);
+
+    /// <param name="limit">Rows below this id are settled.</param>
+    private void Remember(Table table, long origin, IEnumerable<RowChange> rows, Guid limit, Guid arrived)
+    {
+        var settled = rows.LastOrDefault(row => row.Id < limit)?.Id ?? Guid.Empty;
+        _settled[table] = _settled[table].With(origin, settled);
+        var ids = _recent[(table, origin)] = _recent.GetValueOrDefault((table, origin)) ?? [];
+        foreach (var id in ids.Keys.Where(id => id <= settled))
+            ids.Remove(id);
+        foreach (var row in rows.Where(row => row.Id > settled))
+            ids[row.Id] = row.Id > arrived;
+    }
 
     /// <summary>True if watermarks had to go back, because the clock of an origin was set back, or is behind the assumed one.</summary>
     private bool NoteClocks(Dictionary<long, DateTimeOffset> clocks)
@@ -111,13 +129,12 @@ public sealed class ChangeCursor(BoardDatabase database, ChangeQueries queries, 
 
     private void Publish()
     {
-        _recent.RemoveWhere(row => row.Id <= _settled[row.Table][row.Origin]);
         _seen = new(_settled);
-        var now = DateTimeOffset.UtcNow;
-        foreach (var ids in _recent.Where(row => !row.IsEarly).GroupBy(row => (row.Table, row.Origin), row => row.Id))
+        var now = Uuid7.LowestAt(DateTimeOffset.UtcNow.AddMilliseconds(1));
+        foreach (var ((table, origin), ids) in _recent.Where(recent => recent.Value.Count > 0))
         {
-            var latest = ids.Where(id => Uuid7.TimeOf(id) <= now).Append(ids.OrderDescending().ElementAtOrDefault(MaxStrays)).Max();
-            _seen[ids.Key.Table] = _seen[ids.Key.Table].With(ids.Key.Origin, latest);
+            var ahead = ids.Keys.Where(id => id >= now && !ids[id]).OrderDescending().ElementAtOrDefault(MaxStrays);
+            _seen[table] = _seen[table].With(origin, ids.Keys.Where(id => id < now).Append(ahead).Max());
         }
         (Settled, Seen) = (Highest(_settled), Highest(_seen));
     }

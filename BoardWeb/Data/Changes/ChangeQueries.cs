@@ -56,7 +56,8 @@ public sealed class ChangeQueries(BoardDatabase database)
 
     /// <summary>The first rows after the watermarks of each table, by origin and id, and the times of the last heartbeats.</summary>
     /// <param name="last">The highest id to read.</param>
-    public async Task<(List<RowChange> Rows, Dictionary<long, DateTimeOffset> Clocks)> BeyondAsync(
+    /// <param name="limit">The maximum number of rows of each table.</param>
+    public async Task<(List<RowChange> Rows, bool HasMore, Dictionary<long, DateTimeOffset> Clocks)> BeyondAsync(
         IReadOnlyDictionary<Table, Watermarks> after,
         Guid last,
         int limit,
@@ -80,12 +81,16 @@ public sealed class ChangeQueries(BoardDatabase database)
             return await BeyondAsync(after, last, limit, cancel);
         }
         var changes = rows.Where(r => r.Table >= 0)
-            .Select(r => new RowChange(tables[r.Table], r.Node, Ids.Of(r.Id), [r.A ?? [], r.B ?? [], r.C ?? []]));
-        return (
-            [.. changes.OrderBy(c => (c.Origin, c.Id)).Take(limit)],
-            rows.Where(r => r.Table < 0).ToDictionary(r => r.Node, r => Uuid7.TimeOf(Ids.Of(r.Id)))
-        );
+            .Select(r => new RowChange(tables[r.Table], r.Node, Ids.Of(r.Id), [r.A ?? [], r.B ?? [], r.C ?? []]))
+            .ToList();
+        changes.Sort(Compare);
+        // Rows beyond the end of a full table wait, so that none comes before an earlier one of its origin.
+        var ends = changes.GroupBy(c => c.Table).Where(table => table.Count() == limit).Select(table => table.Last()).ToList();
+        ends.ForEach(end => changes.RemoveAll(c => Compare(c, end) > 0));
+        return (changes, ends.Count > 0, rows.Where(r => r.Table < 0).ToDictionary(r => r.Node, r => Uuid7.TimeOf(Ids.Of(r.Id))));
     }
+
+    private static int Compare(RowChange a, RowChange b) => a.Origin == b.Origin ? a.Id.CompareTo(b.Id) : a.Origin.CompareTo(b.Origin);
 
     private string Beyond(Table table, Watermarks after, Guid last)
     {

@@ -21,22 +21,17 @@ public class Versions
     public long Now => Volatile.Read(ref _now);
 
     /// <summary>When any row of these tables last changed.</summary>
-    public long Of(params ReadOnlySpan<Table> tables) => Latest([], tables);
+    public long Of(params ReadOnlySpan<Table> tables) => Latest(0, tables);
 
     /// <summary>When a row of these tables with this subject last changed.</summary>
-    public long Of(Guid subject, params ReadOnlySpan<Table> tables)
-    {
-        Span<byte> bytes = stackalloc byte[16];
-        subject.TryWriteBytes(bytes, bigEndian: true, out _);
-        return Latest(bytes, tables);
-    }
+    public long Of(Guid subject, params ReadOnlySpan<Table> tables) => Latest(subject.GetHashCode(), tables);
 
     /// <inheritdoc cref="Of(Guid, ReadOnlySpan{Table})"/>
-    public long Of(string subject, params ReadOnlySpan<Table> tables) => Latest(Encoding.UTF8.GetBytes(subject), tables);
+    public long Of(string subject, params ReadOnlySpan<Table> tables) => Latest(HashOf(subject), tables);
 
     /// <summary>A row has changed, and can be read.</summary>
     /// <param name="subjects">Ids, texts or their bytes.</param>
-    public virtual void Add(Table table, params IEnumerable<object?> subjects)
+    public virtual void Add(Table table, params ReadOnlySpan<object?> subjects)
     {
         // The rows of an import have old ids, so it is not known which they are.
         if (table == CoreTables.ImportNote)
@@ -44,8 +39,9 @@ public class Versions
         lock (_adding)
         {
             var now = Interlocked.Increment(ref _now);
-            foreach (var subject in subjects.Append(""))
-                Volatile.Write(ref _slots[SlotOf(table, BytesOf(subject))], now);
+            Volatile.Write(ref _slots[SlotOf(table, 0)], now);
+            foreach (var subject in subjects)
+                Volatile.Write(ref _slots[SlotOf(table, HashOf(subject))], now);
         }
     }
 
@@ -56,7 +52,7 @@ public class Versions
             Volatile.Write(ref _all, Interlocked.Increment(ref _now));
     }
 
-    private long Latest(ReadOnlySpan<byte> subject, ReadOnlySpan<Table> tables)
+    private long Latest(int subject, ReadOnlySpan<Table> tables)
     {
         var latest = Volatile.Read(ref _all);
         foreach (var table in tables)
@@ -64,14 +60,15 @@ public class Versions
         return latest;
     }
 
-    private static byte[] BytesOf(object? subject) =>
-        subject is Guid id ? Ids.Bytes(id) : subject as byte[] ?? Encoding.UTF8.GetBytes($"{subject}");
+    /// <summary>An id or a text has the same hash as its bytes.</summary>
+    private static int HashOf(object? subject) =>
+        subject switch
+        {
+            Guid id => id.GetHashCode(),
+            byte[] { Length: 16 } id => Ids.Of(id).GetHashCode(),
+            byte[] text => Encoding.UTF8.GetString(text).GetHashCode(StringComparison.Ordinal),
+            _ => HashOf(Encoding.UTF8.GetBytes($"{subject}")),
+        };
 
-    private static int SlotOf(Table table, ReadOnlySpan<byte> subject)
-    {
-        var hash = new HashCode();
-        hash.Add(RuntimeHelpers.GetHashCode(table));
-        hash.AddBytes(subject);
-        return hash.ToHashCode() & (Slots - 1);
-    }
+    private static int SlotOf(Table table, int subject) => HashCode.Combine(RuntimeHelpers.GetHashCode(table), subject) & (Slots - 1);
 }

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
@@ -21,8 +22,7 @@ public sealed class LatestPosts(BoardDatabase database)
     private const int ReadAtOnce = 2000,
         TopicsAtOnce = 50;
 
-    private static readonly string Select =
-        $"SELECT p.id, p.topic_id, p.author_id, {PostReader.IsApproved}, e.id IS NOT NULL FROM {PostReader.Table}";
+    private static readonly string Columns = $"p.id, p.topic_id, p.author_id, {PostReader.IsApproved}, e.id IS NOT NULL";
 
     private readonly SortedSet<PostEntry> _posts = new(Comparer<PostEntry>.Create((a, b) => b.Id.CompareTo(a.Id)));
     private readonly Lock _gate = new();
@@ -37,12 +37,19 @@ public sealed class LatestPosts(BoardDatabase database)
     /// <summary>Reads these posts, and their later duplicates.</summary>
     internal async Task<List<PostEntry>> ReadAsync(List<Guid> posts, CancellationToken cancel)
     {
-        var sql = $"""
-            {Select} WHERE p.id IN @posts AND {ValidId.Is("p.id")}
-            UNION ALL SELECT l.id, l.topic_id, l.author_id, 0, 1
-            FROM post p STRAIGHT_JOIN post l ON l.request_key = p.request_key AND l.id > p.id WHERE p.id IN @posts AND {ValidId.Is("p.id")}
-            """;
-        return posts.Count == 0 ? [] : Add(await QueryAsync(sql, new { posts = posts.Select(Ids.Bytes) }, cancel));
+        var found = new List<PostEntry>();
+        foreach (var some in posts.Chunk(ReadAtOnce))
+        {
+            var wanted = $"p.id IN ({string.Join(',', some.Select(id => $"0x{id:N}"))}) AND {ValidId.Is("p.id")}";
+            var sql = $"""
+                SELECT {Columns}, l.id FROM {PostReader.Table} LEFT JOIN post l ON l.request_key = p.request_key AND l.id > p.id
+                WHERE {wanted}
+                """;
+            var rows = await database.ReadAsync(c => Query(c, sql), cancel);
+            found.AddRange(Add(rows.Posts));
+            found.AddRange(await ReadAsync([.. rows.Later.Except(some)], cancel));
+        }
+        return found;
     }
 
     /// <summary>Reads the posts of these topics that belong to the latest ones.</summary>
@@ -66,8 +73,7 @@ public sealed class LatestPosts(BoardDatabase database)
                     ),
                 cancel
             );
-            foreach (var posts in ids.Select(Ids.Of).Chunk(ReadAtOnce))
-                await ReadAsync([.. posts], cancel);
+            await ReadAsync([.. ids.Select(Ids.Of)], cancel);
         }
     }
 
@@ -81,8 +87,8 @@ public sealed class LatestPosts(BoardDatabase database)
 
         async Task ReadPartAsync()
         {
-            var sql = $"{Select} WHERE p.id < @before ORDER BY p.id DESC LIMIT {ReadAtOnce}";
-            var found = await QueryAsync(sql, new { before = Ids.Bytes(before) }, cancel);
+            var sql = $"SELECT {Columns}, NULL FROM {PostReader.Table} WHERE p.id < 0x{before:N} ORDER BY p.id DESC LIMIT {ReadAtOnce}";
+            var found = (await database.ReadAsync(c => Query(c, sql), cancel)).Posts;
             var last = found.Count < ReadAtOnce ? Guid.Empty : found[^1].Id;
             lock (_gate)
             {
@@ -93,13 +99,13 @@ public sealed class LatestPosts(BoardDatabase database)
         }
     }
 
-    private async Task<List<PostEntry>> QueryAsync(string sql, object parameters, CancellationToken cancel)
+    private static (List<PostEntry> Posts, List<Guid> Later) Query(DbConnection connection, string sql)
     {
-        var rows = await database.ReadAsync(
-            c => c.Query<(byte[] Id, byte[] Topic, byte[] By, long Ok, long Twice)>(sql, parameters),
-            cancel
+        var rows = connection.QueryOnce<(byte[] Id, byte[] Topic, byte[] By, long Ok, long Twice, byte[]? Later)>(sql);
+        return (
+            rows.ConvertAll(r => new PostEntry(Ids.Of(r.Id), Ids.Of(r.Topic), Ids.Of(r.By), r.Ok != 0, r.Twice != 0)),
+            [.. rows.Where(r => r.Later is not null).Select(r => Ids.Of(r.Later!))]
         );
-        return [.. rows.Select(r => new PostEntry(Ids.Of(r.Id), Ids.Of(r.Topic), Ids.Of(r.By), r.Ok != 0, r.Twice != 0))];
     }
 
     private List<PostEntry> Add(List<PostEntry> posts)
@@ -107,8 +113,8 @@ public sealed class LatestPosts(BoardDatabase database)
         lock (_gate)
             foreach (var post in posts)
             {
-                _posts.Remove(post);
-                _posts.Add(post);
+                if (!_posts.Add(post) && _posts.Remove(post))
+                    _posts.Add(post);
                 if (_posts.Count > MaxPosts)
                     _posts.Remove(_posts.Max!);
             }

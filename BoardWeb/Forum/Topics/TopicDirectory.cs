@@ -93,21 +93,24 @@ public sealed class TopicDirectory(BoardDatabase database, ChangeFeed feed, ILog
             .. rows[CoreTables.Participant].Select(c => c.IdIn("topic_id")),
             .. rows[CoreTables.Decision].Select(c => c.IdIn("subject_id")),
         ];
-        var tables = changes.ToLookup(ChangedPosts.PostOf, c => c.Table);
-        var posts = await Posts.ReadAsync([.. tables.Select(t => t.Key).OfType<Guid>()], cancel);
+        var posts = await Posts.ReadAsync([.. PostsOf(changes)], cancel);
         await Posts.ReadTopicsAsync(imported.Distinct(), cancel);
-        var (late, arrived) = (Uuid7.LowestAt(DateTimeOffset.UtcNow - LateAfter), Ids.Of(ValidId.LastArrived));
-        changed.UnionWith(posts.Where(p => tables[p.Id].Contains(CoreTables.Decision) || !Known.Contains(p.Topic)).Select(p => p.Topic));
+        var (inTime, arrived) = (Uuid7.LowestAt(DateTimeOffset.UtcNow - LateAfter), Ids.Of(ValidId.LastArrived));
+        var (reviewed, late) = (PostsOf(rows[CoreTables.Decision]), PostsOf(rows[CoreTables.Post].Where(c => c.Id < inTime)));
+        var topics = posts.ToLookup(post => post.Topic);
+        changed.UnionWith(topics.Where(t => !Known.Contains(t.Key) || t.Any(p => reviewed.Contains(p.Id))).Select(t => t.Key));
         // First, so that no list shows a post to those for whom its topic was closed before.
         await ReadAsync(changed);
-        foreach (var post in posts)
+        foreach (var topic in topics)
         {
-            if (post.IsApproved && post.Id <= arrived && !changed.Contains(post.Topic))
-                Known.AddPost(post.Topic, post.Id);
-            if (post.Id < late && tables[post.Id].Contains(CoreTables.Post))
-                feed.Versions.Add(CoreTables.Topic, post.Topic);
-            feed.Versions.Add(CoreTables.Post, post.Topic, Known.ChannelOf(post.Topic));
+            if (!changed.Contains(topic.Key) && topic.Where(p => p.IsApproved && p.Id <= arrived).MaxBy(p => p.Id) is { } latest)
+                Known.AddPost(topic.Key, latest.Id);
+            if (topic.Any(p => late.Contains(p.Id)))
+                feed.Versions.Add(CoreTables.Topic, topic.Key);
+            feed.Versions.Add(CoreTables.Post, topic.Key, Known.ChannelOf(topic.Key));
         }
+
+        static HashSet<Guid> PostsOf(IEnumerable<RowChange> rows) => [.. rows.Select(ChangedPosts.PostOf).OfType<Guid>()];
     }
 
     public async Task ResetAsync(CancellationToken cancel)

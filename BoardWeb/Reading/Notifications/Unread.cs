@@ -65,12 +65,11 @@ public sealed class Unread(
     private const int LatestPerTopic = 10;
 
     /// <summary>Up to <see cref="OfferedTopics"/> unread topics of each reader.</summary>
-    private readonly Cache<Viewer, List<(TopicPlace Topic, UnreadPosts Posts)>> _offered = new(10_000, versions, (viewer, _) =>
-        Math.Max(
-            versions.Of(CoreTables.Post, CoreTables.Topic, CoreTables.Decision),
-            versions.Of(viewer.Account!.Value, CoreTables.ReadMark, CoreTables.Attention)
-        )
+    private readonly Cache<Viewer, List<(TopicPlace Topic, UnreadPosts Posts)>> _offered = ForReaders<List<(TopicPlace, UnreadPosts)>>(
+        versions
     );
+
+    private readonly Cache<Viewer, UnreadSummary> _summaries = ForReaders<UnreadSummary>(versions);
 
     /// <summary>The unread posts after a reader's mark, if there are more than <see cref="TopicActivity.MaxRecent"/>. About 8 MB.</summary>
     private readonly Cache<AfterMark, UnreadPosts> _counted = new(25_000, versions, (key, _) => directory.VersionOf(key.Topic));
@@ -82,9 +81,15 @@ public sealed class Unread(
     /// <summary>The unread posts among the latest <see cref="MaxRecent"/> posts of the board.</summary>
     public async Task<UnreadSummary> SummaryAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
-        if (Identity.AccountOf(user) is not { } account)
+        if (Viewer.Of(user) is not { Account: { } account } viewer)
             return UnreadSummary.Empty;
-        var (table, viewer) = (await directory.CurrentAsync(cancel), Viewer.Of(user));
+        await directory.CurrentAsync(cancel);
+        return await _summaries.GetAsync(viewer, () => SummarizeAsync(user, account, CancellationToken.None), cancel);
+    }
+
+    private async Task<UnreadSummary> SummarizeAsync(ClaimsPrincipal user, Guid account, CancellationToken cancel)
+    {
+        var (table, viewer) = (directory.Known, Viewer.Of(user));
         var conversations = await ConversationsAsync(user, cancel);
         var posts = directory.Posts.Public(MaxRecent).Where(p => p.Author != account).ToLookup(p => p.Topic, p => p.Id);
         var topics = table
@@ -260,6 +265,15 @@ public sealed class Unread(
             .Query<(int Index, byte[] First, long Count)>(string.Join(" UNION ALL ", each), parameters)
             .ToDictionary(r => topics[r.Index], r => new UnreadPosts(Ids.Of(r.First), (int)r.Count));
     }
+
+    /// <summary>For 10,000 readers. A value depends on all posts, and on the marks and levels of its reader.</summary>
+    private static Cache<Viewer, T> ForReaders<T>(Versions versions) =>
+        new(10_000, versions, (viewer, _) =>
+            Math.Max(
+                versions.Of(CoreTables.Post, CoreTables.Topic, CoreTables.Decision),
+                versions.Of(viewer.Account!.Value, CoreTables.ReadMark, CoreTables.Attention)
+            )
+        );
 
     private readonly record struct Candidate(Guid Id, Guid Channel, Guid Latest);
 
