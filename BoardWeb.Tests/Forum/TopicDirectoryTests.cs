@@ -1,10 +1,13 @@
 using System.Data.Common;
 using System.Globalization;
+using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
 using AngleSharp.Html.Parser;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
@@ -37,7 +40,7 @@ public sealed class TopicDirectoryTests(MariaDbStage mariaDb, MySqlStage mysql)
         table.Set(new(topics[5], Channel, topics[5], Pinned: true, false, false));
         table.Set(new(topics[4], Channel, topics[4], false, Hidden: true, false));
         table.Set(new(topics[3], OtherChannel, topics[3], false, false, false));
-        table.MarkDuplicate(topics[1]);
+        table.Set(new(topics[1], Channel, topics[1], false, false, IsDuplicate: true));
         Assert.Equal([topics[2], topics[6], topics[0]], Recent(table, null, 9));
         Assert.Equal(
             [topics[2], topics[6], topics[4], topics[0]],
@@ -119,7 +122,7 @@ public sealed class TopicDirectoryTests(MariaDbStage mariaDb, MySqlStage mysql)
     [Theory]
     [InlineData("MariaDB")]
     [InlineData("MySQL")]
-    public async Task Two_topics_with_one_request_key_are_listed_once_in_any_order_of_arrival(string engine)
+    public async Task Two_topics_with_one_request_key_count_once_and_become_private_together_in_any_order_of_arrival(string engine)
     {
         var stage = StageOn.Of(engine, mariaDb, mysql);
         foreach (var earlierFirst in new[] { true, false })
@@ -147,6 +150,20 @@ public sealed class TopicDirectoryTests(MariaDbStage mariaDb, MySqlStage mysql)
                 Assert.Single(await TopicsAsync(stage, slug));
             }
             Assert.Equal(earlier, Assert.Single(await TopicsAsync(stage, slug)));
+
+            using var admin = stage.Admin(stage.B);
+            var first = Uuid7.FromBytes(
+                await stage.SqlAsync(c => c.QuerySingle<byte[]>($"SELECT id FROM post WHERE topic_id = 0x{later:N}"))
+            );
+            var reply = _ids.Next();
+            await stage.SqlAsync(c => c.Execute($"INSERT INTO post VALUES (0x{reply:N}, 4712, 0x{later:N}, 0x{later:N}, NULL, 'x', NULL)"));
+            Assert.Equal(HttpStatusCode.NotFound, (await admin.GetAsync($"/api/v1/posts/{first}")).StatusCode);
+            Assert.True(await GuestSeesReplyAsync());
+            (await admin.PatchAsJsonAsync($"/api/v1/topics/{earlier}", new { audience = "members" })).EnsureSuccessStatusCode();
+            Assert.False(await GuestSeesReplyAsync());
+
+            async Task<bool> GuestSeesReplyAsync() =>
+                await stage.B.Service<PostReader>().FindAsync(reply, Identity.Guest, default) is not null;
         }
     }
 

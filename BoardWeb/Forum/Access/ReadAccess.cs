@@ -40,7 +40,7 @@ public sealed class ReadAccess(TopicDirectory directory)
             cancel
         );
         var viewer = Viewer.Of(user);
-        return [.. posts.Where(p => table.IsOpenTo(viewer, p.Topic))];
+        return [.. posts.Where(p => table.IsOpenTo(viewer, p.Topic) && !table.IsRepetition(p.Topic, p.Id))];
     }
 
     /// <summary>The page if the user can see it, else an empty one.</summary>

@@ -11,9 +11,8 @@ using Dapper;
 namespace Connect.BoardWeb.Forum.Topics;
 
 /// <summary>The result of <see cref="TopicEntryReader"/>.</summary>
-/// <param name="Duplicates">Later topics with the request key of one of <paramref name="Topics"/>.</param>
 /// <param name="Audiences">They are read last and set first, so that a topic in a new private channel is never public.</param>
-internal sealed record TopicEntries(List<TopicEntry> Topics, List<Guid> Duplicates, Dictionary<Guid, ChannelAudience> Audiences)
+internal sealed record TopicEntries(List<TopicEntry> Topics, Dictionary<Guid, ChannelAudience> Audiences)
 {
     /// <summary>Replaces the topics that were asked for. Returns those that can have changed.</summary>
     public List<Guid> Replace(IEnumerable<Guid> asked, TopicTable table)
@@ -21,9 +20,8 @@ internal sealed record TopicEntries(List<TopicEntry> Topics, List<Guid> Duplicat
         List<Guid> gone = [.. asked.Except(Topics.Select(t => t.Id)).Where(table.Contains)];
         table.SetAudiences(Audiences);
         Topics.ForEach(table.Set);
-        Duplicates.ForEach(table.MarkDuplicate);
         gone.ForEach(table.Remove);
-        return [.. Topics.Select(t => t.Id), .. Duplicates, .. gone];
+        return [.. Topics.Select(t => t.Id), .. gone];
     }
 }
 
@@ -72,12 +70,13 @@ internal sealed class TopicEntryReader(ChangeFeed feed)
         parameters.AddDynamicParams(new { Properties, arrived = ValidId.LastArrived });
         // The newest post can be the duplicate of a repeated request. Finding out would read a post of each topic, not only an index.
         var rows = connection
-            .Query<(byte[] Id, byte[] Channel, byte[] Author, byte[]? Latest, long Duplicate)>(
+            .Query<(byte[] Id, byte[] Channel, byte[] Author, byte[]? Latest, byte[]? Earlier, byte[]? First)>(
                 $"""
                 SELECT t.id, t.channel_id, t.author_id, (SELECT p.id FROM {PostReader.ReviewTable} WHERE p.topic_id = t.id
                   AND COALESCE(p.id) <= @arrived AND {PostReader.IsApproved}
                   ORDER BY p.id DESC LIMIT 1),
-                  {Folding.HasEarlier("topic", "t", "request_key")}
+                  (SELECT MIN(e.id) FROM topic e WHERE e.request_key = t.request_key AND e.id < t.id AND {ValidId.Is("e.id")}),
+                  IF({Folding.HasEarlier("topic", "t", "request_key")}, (SELECT MIN(f.id) FROM post f WHERE f.topic_id = t.id), NULL)
                 FROM topic t WHERE t.id {isWanted} AND {ValidId.Is("t.id")}
                 """,
                 parameters
@@ -107,11 +106,14 @@ internal sealed class TopicEntryReader(ChangeFeed feed)
                     Ids.OrNull(row.Latest),
                     Is(id, DecisionProperty.Pinned),
                     Is(id, DecisionProperty.Hidden),
-                    row.Duplicate != 0,
+                    row.Earlier is not null,
                     string.IsNullOrEmpty(decided.GetValueOrDefault((id, DecisionProperty.Review))) ? null : Ids.Of(row.Author),
                     Audiences.Of(decided.GetValueOrDefault((id, DecisionProperty.TopicAudience))),
                     channel == Conversations.Channel ? people[id].ToHashSet() : null
                 )
+                {
+                    Repeats = row.Earlier is null ? null : (Ids.Of(row.Earlier), Ids.OrNull(row.First)),
+                }
             );
         }
         // A topic from the other side of a partition can be earlier than its duplicates here.
@@ -125,8 +127,11 @@ internal sealed class TopicEntryReader(ChangeFeed feed)
                 parameters
             )
             .Select(Ids.Of)
+            .Except(found.Select(t => t.Id))
             .ToList();
-        return new(found, duplicates, ReadAudiences(connection));
+        if (duplicates.Count > 0)
+            found.AddRange(Of(connection, duplicates).Topics);
+        return new(found, ReadAudiences(connection));
 
         bool Is(Guid topic, string property) => decided.GetValueOrDefault((topic, property)) == DecisionProperty.Yes;
     }

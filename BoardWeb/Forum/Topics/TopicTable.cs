@@ -21,7 +21,11 @@ public sealed record TopicEntry(
     Guid? HeldFor = null,
     Audience Audience = Audience.Everybody,
     IReadOnlySet<Guid>? People = null
-);
+)
+{
+    /// <summary>Of a duplicate: the earlier topic, and its own first post, which only repeats that topic's.</summary>
+    public (Guid Topic, Guid? Post)? Repeats { get; init; }
+}
 
 /// <summary>An entry in a list of topics.</summary>
 /// <param name="Latest">The newest post of the topic in this list, which is the cursor for the next page.</param>
@@ -104,12 +108,11 @@ public sealed class TopicTable
             return [.. _topics.Keys];
     }
 
-    /// <summary>Marks a topic as a duplicate of an earlier one.</summary>
-    public void MarkDuplicate(Guid topic)
+    /// <summary>True for the first post of a duplicate. It would outlive an edit or deletion of the post that it repeats.</summary>
+    public bool IsRepetition(Guid topic, Guid post)
     {
         lock (_gate)
-            if (_topics.TryGetValue(topic, out var known))
-                Replace(known, known with { IsDuplicate = true });
+            return _topics.GetValueOrDefault(topic)?.Repeats?.Post == post;
     }
 
     /// <summary>Sets who can see channels. Everybody can see those that are left out.</summary>
@@ -255,6 +258,10 @@ public sealed class TopicTable
 
     /// <summary>The rule for private places. It must be the only one.</summary>
     private bool IsOpenTo(Viewer viewer, TopicEntry topic) =>
+        // Moderators act on the earlier topic, so its duplicate must not have more readers.
+        IsInAudience(viewer, topic) && (topic.Repeats is not { } earlier || IsSeenBy(viewer, earlier.Topic));
+
+    private bool IsInAudience(Viewer viewer, TopicEntry topic) =>
         topic.People is { } people
             ? (viewer.Participant is { } account && people.Contains(account))
                 || (viewer.IsModerator && people.Contains(Conversations.Moderators))
