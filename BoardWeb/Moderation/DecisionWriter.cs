@@ -47,20 +47,17 @@ public sealed class DecisionWriter(WriteBatcher writes, DecisionNotices notices,
     )
     {
         // A deleted channel is one for moderators only. So everything that respects audiences hides it.
-        if (deleted is { } gone && gone != channel.IsDeleted)
-            audience = gone ? Audience.Moderators : Audiences.Named(channel.State.Text(DecisionProperty.Deleted)) ?? Audience.Moderators;
+        var (gone, kept) = (deleted ?? channel.IsDeleted, channel.State.Text(DecisionProperty.Deleted));
+        // An audience that is chosen meanwhile applies after its restoration.
+        var restored = audience ?? (channel.IsDeleted ? Audiences.Named(kept) ?? Audience.Moderators : channel.Audience);
+        audience = gone ? Audience.Moderators : restored;
         return
         [
             .. Text(channel.Id, DecisionProperty.Title, channel.Title, title),
             .. Text(channel.Id, DecisionProperty.Description, channel.Description, description),
             .. place is { } at && at != channel.Place ? [new Change(channel.Id, DecisionProperty.Place, $"{at}")] : Array.Empty<Change>(),
             .. Flag(channel.Id, channel.State, DecisionProperty.Archived, archived),
-            .. Text(
-                    channel.Id,
-                    DecisionProperty.ChannelAudience,
-                    Audiences.ValueOf(channel.Audience),
-                    audience is { } readers ? Audiences.ValueOf(readers) : null
-                )
+            .. Text(channel.Id, DecisionProperty.ChannelAudience, Audiences.ValueOf(channel.Audience), Audiences.ValueOf(audience.Value))
                 .Select(c => c with { Restricts = audience < channel.Audience ? NewRestriction.Versions : null }),
             .. NamedPeople
                 .Changes(channel.People, people ?? channel.People)
@@ -68,9 +65,7 @@ public sealed class DecisionWriter(WriteBatcher writes, DecisionNotices notices,
                 {
                     Restricts = c.Value[0] == NamedPeople.Added ? NewRestriction.Versions : null,
                 }),
-            .. deleted is { } shall && shall != channel.IsDeleted
-                ? [new Change(channel.Id, DecisionProperty.Deleted, shall ? Audiences.NameOf(channel.Audience) : "")]
-                : Array.Empty<Change>(),
+            .. Text(channel.Id, DecisionProperty.Deleted, kept ?? "", gone ? Audiences.NameOf(restored) : ""),
         ];
     }
 

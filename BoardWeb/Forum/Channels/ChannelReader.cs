@@ -46,7 +46,7 @@ public sealed record ChannelView(Guid Id, string Slug, string Title, long Origin
     public IReadOnlySet<Guid> People { get; } =
         NamedPeople.Of(State.All.Where(d => NamedPeople.IsProperty(d.Property)).Select(d => d.Value));
 
-    public bool IsOpenTo(Viewer viewer) => Audience.Includes(viewer, People);
+    public bool IsOpenTo(Viewer viewer) => IsDeleted ? viewer.IsModerator : Audience.Includes(viewer, People);
 
     public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);
 }

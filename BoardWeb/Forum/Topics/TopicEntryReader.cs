@@ -51,7 +51,8 @@ internal sealed class TopicEntryReader(ChangeFeed feed)
             .Query<(byte[] Channel, string Property, string Value)>(
                 $"""
                 SELECT d.subject_id, d.property, d.value FROM decision d
-                WHERE (d.property = '{DecisionProperty.ChannelAudience}' OR d.property LIKE '{NamedPeople.Prefix}%') AND d.value <> ''
+                WHERE (d.property IN ('{DecisionProperty.ChannelAudience}', '{DecisionProperty.Deleted}')
+                  OR d.property LIKE '{NamedPeople.Prefix}%') AND d.value <> ''
                   AND {Folding.IsLatest("decision", "d", "subject_id", "property")}
                 """
             )
@@ -59,7 +60,10 @@ internal sealed class TopicEntryReader(ChangeFeed feed)
             .ToDictionary(
                 g => g.Key,
                 g => new ChannelAudience(
-                    Audiences.Of(g.FirstOrDefault(d => !NamedPeople.IsProperty(d.Property)).Value),
+                    // The other side of a partition can have opened a deleted channel.
+                    g.Any(d => d.Property == DecisionProperty.Deleted)
+                        ? Audience.Moderators
+                        : Audiences.Of(g.FirstOrDefault(d => !NamedPeople.IsProperty(d.Property)).Value),
                     NamedPeople.Of(g.Where(d => NamedPeople.IsProperty(d.Property)).Select(d => d.Value))
                 )
             );

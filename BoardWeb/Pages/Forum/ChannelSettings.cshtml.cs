@@ -80,7 +80,15 @@ public sealed class ChannelSettingsModel(
         AsksAboutReaders = !AllowMoreReaders && readers < Channel.Audience;
         if (!ModelState.IsValid || AsksAboutReaders)
             return FormWithErrors();
-        var changes = DecisionWriter.ChangesOf(Channel, Title, Description ?? "", Place, Archived, readers, people: people);
+        var changes = DecisionWriter.ChangesOf(
+            Channel,
+            Title,
+            Description ?? "",
+            Place,
+            Archived,
+            readers == Channel.Audience ? null : readers,
+            people: people
+        );
         return changes.Count == 0
             ? LocalRedirect($"/c/{Channel.Slug}")
             : Written($"/c/{Channel.Slug}", await decisionWriter.DecideAsync(User, Reason, changes));
