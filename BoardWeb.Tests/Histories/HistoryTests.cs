@@ -31,6 +31,7 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
             catch (HistoryException e)
             {
                 failures.Add(e.InnerException is WrongAnswerException ? e.Message : $"{e}");
+                Console.WriteLine(failures[^1]); // at once, because the run is long
             }
         } while (clock.Elapsed.TotalSeconds < seconds && failures.Count < 20);
         Console.WriteLine($"HISTORIES: {seed - first} (seeds {first} to {seed - 1}), {answers} equal answers, {failures.Count} failed");
