@@ -123,7 +123,7 @@ public sealed class TopicEditingTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal([HttpStatusCode.OK, HttpStatusCode.OK], await StatusAsync());
 
         (await admin.PatchAsJsonAsync($"/api/v1/channels/{slug}", new { deleted = true, reason = "empty" })).EnsureSuccessStatusCode();
-        (await admin.PatchAsJsonAsync($"/api/v1/channels/{slug}", new { audience = "members" })).EnsureSuccessStatusCode();
+        (await admin.PatchAsJsonAsync($"/api/v1/channels/{slug}", new { audience = "everybody" })).EnsureSuccessStatusCode();
         Assert.Equal([HttpStatusCode.NotFound, HttpStatusCode.NotFound], await StatusAsync());
         Assert.DoesNotContain(slug, await member.GetStringAsync("/api/v1/channels"), StringComparison.Ordinal);
         Assert.Equal(
