@@ -14,7 +14,7 @@ namespace Connect.BoardWeb.Reading.Notifications;
 /// The number of entries on the page for moderators: reported posts, posts that are held for review, and people who wait for approval. All
 /// moderators share one query.
 /// </summary>
-public sealed class ModerationCount(BoardDatabase database, Versions versions)
+public sealed class ModerationCount(BoardDatabase database, ChangeFeed feed)
 {
     /// <summary>The maximum number of counted entries of each kind, and of listed posts.</summary>
     public const int MaxCounted = 100;
@@ -43,13 +43,13 @@ public sealed class ModerationCount(BoardDatabase database, Versions versions)
           + (SELECT COUNT(*) FROM (SELECT d.id FROM decision d WHERE {DecisionReader.IsReaderByChoice} LIMIT {MaxCounted}) c)
         """;
 
-    private readonly Cache<int, int> _known = new(1, versions, (_, _) =>
-        versions.Of(CoreTables.Report, CoreTables.Decision, CoreTables.Post, CoreTables.PostRevision)
+    private readonly Cache<int, int> _known = new(1, feed.Versions, (_, _) =>
+        feed.Versions.Of(CoreTables.Report, CoreTables.Decision, CoreTables.Post, CoreTables.PostRevision)
     );
 
-    /// <summary>Null for users who cannot moderate, and if the database does not answer quickly.</summary>
+    /// <summary>Null for users who cannot moderate, and if the database does not answer.</summary>
     public async Task<int?> OfAsync(ClaimsPrincipal user, CancellationToken cancel) =>
-        Identity.MayModerate(user)
-            ? await NotificationCount.QuicklyAsync(_known.GetAsync(0, () => database.ReadAsync(c => c.ExecuteScalar<int>(Count)), cancel))
+        feed.IsRecent && Identity.MayModerate(user)
+            ? await NotificationCount.OrNullAsync(_known.GetAsync(0, () => database.ReadAsync(c => c.ExecuteScalar<int>(Count)), cancel))
             : null;
 }

@@ -8,9 +8,9 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Reading.Notifications;
 
 /// <summary>
-/// The number of new notifications in the page header. It is cached for each user, and left out if the database does not answer quickly.
+/// The number of new notifications in the page header. It is cached for each user, and left out if the database does not answer.
 /// </summary>
-public sealed class NotificationCount(NotificationReader notifications, Versions versions)
+public sealed class NotificationCount(NotificationReader notifications, ChangeFeed feed)
 {
     /// <summary>The maximum number of accounts and their topics, 16 bytes each.</summary>
     private const int MaxIds = 500_000;
@@ -18,15 +18,12 @@ public sealed class NotificationCount(NotificationReader notifications, Versions
     /// <summary>The size of an entry without its topics, in ids.</summary>
     private const int EntryIds = 25;
 
-    /// <summary>How long a page waits for a number. 300 ms.</summary>
-    private static readonly TimeSpan QueryTimeout = TimeSpan.FromMilliseconds(300);
-
-    private readonly Cache<Viewer, (int Count, List<Guid> Topics)> _known = new(MaxIds, versions, (viewer, known) =>
+    private readonly Cache<Viewer, (int Count, List<Guid> Topics)> _known = new(MaxIds, feed.Versions, (viewer, known) =>
         known
-            .Topics.Select(topic => versions.Of(topic, CoreTables.Post, CoreTables.Topic))
-            .Append(versions.Of(CoreTables.Decision))
-            .Append(versions.Of(viewer.Account!.Value, CoreTables.Mention, CoreTables.Attention))
-            .Append(known.Count > 0 ? versions.Of(viewer.Account.Value, CoreTables.ReadMark) : 0)
+            .Topics.Select(topic => feed.Versions.Of(topic, CoreTables.Post, CoreTables.Topic))
+            .Append(feed.Versions.Of(CoreTables.Decision))
+            .Append(feed.Versions.Of(viewer.Account!.Value, CoreTables.Mention, CoreTables.Attention))
+            .Append(known.Count > 0 ? feed.Versions.Of(viewer.Account.Value, CoreTables.ReadMark) : 0)
             .Max()
     )
     {
@@ -35,17 +32,17 @@ public sealed class NotificationCount(NotificationReader notifications, Versions
 
     /// <summary>Null for guests, and if the number is not available.</summary>
     public async Task<int?> OfAsync(ClaimsPrincipal user, CancellationToken cancel) =>
-        Viewer.Of(user) is { Account: not null } viewer
-            ? (await QuicklyAsync(_known.GetAsync(viewer, () => notifications.CountWithTopicsAsync(user, default), cancel)))?.Count
+        feed.IsRecent && Viewer.Of(user) is { Account: not null } viewer
+            ? (await OrNullAsync(_known.GetAsync(viewer, () => notifications.CountWithTopicsAsync(user, default), cancel)))?.Count
             : null;
 
-    /// <summary>Null if the number takes long or fails. No page is delayed because of it.</summary>
-    internal static async ValueTask<T?> QuicklyAsync<T>(ValueTask<T> number)
+    /// <summary>No page fails because of such a number.</summary>
+    internal static async ValueTask<T?> OrNullAsync<T>(ValueTask<T> number)
         where T : struct
     {
         try
         {
-            return number.IsCompleted ? await number : await number.AsTask().WaitAsync(QueryTimeout);
+            return await number;
         }
         catch (Exception e) when (e is DatabaseUnavailableException or TimeoutException or DbException or OperationCanceledException)
         {
