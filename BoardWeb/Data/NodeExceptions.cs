@@ -5,6 +5,9 @@ namespace Connect.BoardWeb.Data;
 /// <summary>This node is overloaded; another one may not be. The message is shown to the user.</summary>
 public sealed class NodeBusyException(string message) : DatabaseUnavailableException(message);
 
+/// <summary>What was asked for may still be on its way from another node.</summary>
+public sealed class NotArrivedException() : DatabaseUnavailableException(T["NotArrivedYet"]);
+
 /// <summary>The server stopped answering during a commit, so it is unknown whether the data was saved.</summary>
 public sealed class OutcomeUnknownException(string message, Exception? inner = null) : DatabaseUnavailableException(message, inner);
 

@@ -73,7 +73,7 @@ public sealed class AwaitedRows(
             do
             {
                 if (!hasPlace || Stopwatch.GetElapsedTime(began) > LongestWait)
-                    throw new NodeBusyException(T["NotArrivedYet"]);
+                    throw new NotArrivedException();
                 await Task.Delay(Pace, context.RequestAborted);
                 await feed.RecentAsync(Pace, context.RequestAborted);
             } while (await IsAwaitedAsync(table, id, context));

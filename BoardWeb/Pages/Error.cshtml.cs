@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Diagnostics;
@@ -24,6 +25,8 @@ public sealed class ErrorModel(IWriteGate writes) : PageModel
     /// <summary>The text in the form that failed, so that the user can copy it.</summary>
     public string? Text { get; private set; }
 
+    private Exception? Cause => HttpContext.Features.Get<IExceptionHandlerFeature>()?.Error;
+
     public void OnGet(int? code)
     {
         Explain(code);
@@ -31,7 +34,8 @@ public sealed class ErrorModel(IWriteGate writes) : PageModel
             return;
         // Only for pages. The answer to a form stays, because it contains the text of the user.
         Response.Headers["Refresh"] = ReloadAfter;
-        Advice = T["Error503Reloads"];
+        if (Cause is not NotArrivedException)
+            Advice = T["Error503Reloads"];
     }
 
     public async Task OnPostAsync(int? code)
@@ -55,9 +59,7 @@ public sealed class ErrorModel(IWriteGate writes) : PageModel
             status = 404; // the page was opened directly
         Response.StatusCode = status;
         ErrorResponses.PrepareRetry(HttpContext, status);
-        Detail =
-            HttpContext.Items[ErrorResponses.ReasonKey] as string
-            ?? ErrorResponses.DetailOf(HttpContext.Features.Get<IExceptionHandlerFeature>()?.Error);
+        Detail = HttpContext.Items[ErrorResponses.ReasonKey] as string ?? ErrorResponses.DetailOf(Cause);
         (Heading, Advice) = status switch
         {
             400 => (T["Error400"], T["Error400Advice"]),
@@ -65,6 +67,7 @@ public sealed class ErrorModel(IWriteGate writes) : PageModel
             404 => (T["Error404"], T["Error404Advice"]),
             413 => (T["Error413"], T["Error413Advice"]),
             429 => (T["Error429"], T["Error429Advice", Response.Headers.RetryAfter.ToString()]),
+            503 when Cause is NotArrivedException => (T["ErrorNotArrived"], T["ErrorNotArrivedAdvice"]),
             503 when writes.WhyOnlyRead is not null => (T["ErrorReadOnly"], T["ErrorReadOnlyAdvice"]),
             503 => (T["Error503"], T["Error503Advice"]),
             _ => (T["Error500"], T["Error500Advice"]),

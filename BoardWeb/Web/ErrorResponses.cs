@@ -85,7 +85,7 @@ public static class ErrorResponses
         error switch
         {
             OutcomeUnknownException => T["OutcomeUnknown"],
-            NodeBusyException or TooManyRequestsException => error.Message,
+            NodeBusyException or NotArrivedException or TooManyRequestsException => error.Message,
             WriteRefusedException e => T["NodeCannotWrite", e.Message],
             DatabaseUnavailableException { Refusal: { } reason } => T["DatabaseError", reason],
             DatabaseUnavailableException => T["DatabaseSlow"],
