@@ -21,6 +21,7 @@ internal sealed class Inspector(Scene scene, HistoryBoard running, Random random
         "/notifications",
         "/messages",
         "/bookmarks",
+        "/api/v1/bookmarks",
         "/people",
         "/moderation",
         "/moderation/log",
