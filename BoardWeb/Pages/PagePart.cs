@@ -14,6 +14,12 @@ public enum PageSlot
 
     /// <summary>For members, on the page of a post that is neither deleted nor held. The model is a <c>PostView</c>.</summary>
     BelowThePost,
+
+    /// <summary>On the page of the own account. The model is an <c>AccountView</c>.</summary>
+    Account,
+
+    /// <summary>Below the name on a profile, for every reader. The model is the <c>AccountView</c> of the profile.</summary>
+    Person,
     NewTopic,
     Pools,
 }

@@ -1,0 +1,1 @@
+-- New values of decision.property: name, about (of an account). New values of the decision "erased": account.
