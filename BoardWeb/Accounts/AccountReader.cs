@@ -68,10 +68,11 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
     ];
 
     private static readonly string Columns = $"""
-        a.id, a.name, a.name_key,
-          {Folding.HasEarlier("account", "a", "name_key")} AS taken,
+        a.id, a.name_key, {NameQueries.Shown("a")} AS name,
           (SELECT k.password_hash FROM login_key k WHERE k.account_id = a.id AND {ValidId.Is("k.id")} ORDER BY k.id DESC LIMIT 1) AS hash
         """;
+
+    private static readonly string IsListed = $"{ValidId.Is("a.id")} AND {NameQueries.IsOpen("a.id")}";
 
     /// <summary><see cref="AccountView.EndedSessions"/> as JSON.</summary>
     private static readonly string EndedSessions = $"""
@@ -79,7 +80,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
           WHERE e.account_id = a.id AND e.began_at > (UNIX_TIMESTAMP() - {(long)Sessions.MaxAge.TotalSeconds}) * 1000)
         """;
 
-    /// <summary>The accounts with this name, the earliest first. <c>name~ab12</c> selects exactly one.</summary>
+    /// <summary>The accounts that have or had this name, the earliest first. <c>name~ab12</c> selects exactly one.</summary>
     public async Task<IReadOnlyList<AccountView>> NamedAsync(string name, CancellationToken cancel)
     {
         var tilde = name.LastIndexOf('~');
@@ -87,30 +88,15 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
         var key = AccountName.KeyOf(tilde >= 0 ? name[..tilde] : name);
         if (key.Length > 160)
             return [];
-        var found = await database.ReadAsync(
-            c =>
-                Views(
-                    c,
-                    c.Query($"{Select} WHERE a.name_key = @key AND {ValidId.Is("a.id")} ORDER BY a.id LIMIT {MaxSharing}", new { key })
-                ),
-            cancel
-        );
+        var found = await database.ReadAsync(c => Find(c, [.. NameQueries.Owners(c, [key]).Select(o => o.Account).Take(MaxSharing)]), cancel);
         return suffix is null ? found : [.. found.Where(a => Ids.SuffixOf(a.Id) == suffix)];
     }
 
     public Task<AccountView?> FindAsync(Guid id, CancellationToken cancel) => database.ReadAsync(c => Find(c, id), cancel);
 
     /// <summary>The accounts with these ids that exist on this node, in the same order.</summary>
-    public async Task<IReadOnlyList<AccountView>> FindAsync(IReadOnlyCollection<Guid> ids, CancellationToken cancel)
-    {
-        if (ids.Count == 0)
-            return [];
-        var found = await database.ReadAsync(
-            c => Views(c, c.Query($"{Select} WHERE a.id IN @ids", new { ids = ids.Select(Ids.Bytes) })).ToDictionary(a => a.Id),
-            cancel
-        );
-        return [.. ids.Select(found.GetValueOrDefault).OfType<AccountView>()];
-    }
+    public async Task<IReadOnlyList<AccountView>> FindAsync(IReadOnlyCollection<Guid> ids, CancellationToken cancel) =>
+        ids.Count == 0 ? [] : await database.ReadAsync(c => Find(c, ids), cancel);
 
     /// <summary>The accounts whose names begin like this, in alphabetical order.</summary>
     /// <param name="beginning">Any text. Upper case, dots and underscores do not matter, as in <see cref="AccountName.KeyOf"/>.</param>
@@ -120,18 +106,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
         return key.Length > 160
             ? Task.FromResult<IReadOnlyList<AccountView>>([])
             : database.ReadAsync<IReadOnlyList<AccountView>>(
-                c =>
-                    Views(
-                        c,
-                        // A range of the index. LIKE would need an escape character for wildcards.
-                        c.Query(
-                            $"""
-                            {Select} WHERE a.name_key >= @key AND a.name_key < CONCAT(@key, @last) AND {ValidId.Is("a.id")}
-                            ORDER BY a.name_key, a.id LIMIT {limit}
-                            """,
-                            new { key, last = char.ConvertFromUtf32(0x10FFFF) }
-                        )
-                    ),
+                c => Find(c, [.. NameQueries.Beginning(c, key).Select(o => o.Account).Distinct().Take(limit)]),
                 cancel
             );
     }
@@ -139,7 +114,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
     /// <summary>The accounts that were created last.</summary>
     public Task<IReadOnlyList<AccountView>> NewestAsync(int limit, CancellationToken cancel) =>
         database.ReadAsync<IReadOnlyList<AccountView>>(
-            c => [.. Views(c, c.Query($"{Select} WHERE {ValidId.Is("a.id")} ORDER BY a.id DESC LIMIT {limit}")).Where(a => !a.IsFromMails)],
+            c => [.. Views(c, c.Query($"{Select} WHERE {IsListed} ORDER BY a.id DESC LIMIT {limit}")).Where(a => !a.IsFromMails)],
             cancel
         );
 
@@ -206,6 +181,14 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
     private AccountView? Find(DbConnection connection, Guid id) =>
         Views(connection, connection.Query($"{Select} WHERE a.id = @id", new { id = Ids.Bytes(id) })).FirstOrDefault();
 
+    private List<AccountView> Find(DbConnection connection, IReadOnlyCollection<Guid> ids)
+    {
+        if (ids.Count == 0)
+            return [];
+        var found = Views(connection, connection.Query($"{Select} WHERE a.id IN @ids", new { ids = ids.Select(Ids.Bytes) }));
+        return [.. ids.Join(found, id => id, account => account.Id, (_, account) => account)];
+    }
+
     private string Select => $"SELECT {Columns}, {(feed.Has(CoreTables.EndedSession) ? EndedSessions : "NULL")} AS ended FROM account a";
 
     private List<AccountView> Views(DbConnection connection, IEnumerable<dynamic> found)
@@ -216,7 +199,6 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
                     Id: Ids.Of((byte[])r.id),
                     Name: (string)r.name,
                     NameKey: (string)r.name_key,
-                    Taken: (long)r.taken != 0,
                     Hash: (string?)r.hash is { Length: > 0 } hash ? hash : null,
                     Ended: (string?)r.ended
                 )
@@ -229,7 +211,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
         [
             .. rows.Select(r => new AccountView(
                 r.Id,
-                AccountName.DisplayName(r.Name, r.Id, r.Taken),
+                r.Name,
                 r.Hash,
                 states.GetValueOrDefault(r.Id, SubjectState.Empty)
             )

@@ -86,6 +86,8 @@ public sealed class Registration(
     /// <param name="more">Creates the further rows; it gets the source of ids and the id of the account.</param>
     public async Task<WriteResult> SignUpAsync(string name, string? invitation, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more)
     {
+        if (await accounts.NamedAsync(name, CancellationToken.None) is [{ } renamed, ..] && renamed.NameKey != AccountName.KeyOf(name))
+            return WriteResult.Unchanged with { Existing = renamed.Id }; // the writer checks only first names
         var waits = await rules.NeedsApprovalAsync(invitation, CancellationToken.None);
         return await writes.WriteAsync(
             New(name, (next, account) =>

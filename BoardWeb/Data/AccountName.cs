@@ -105,11 +105,9 @@ public static class AccountName
         return text.Length;
     }
 
-    /// <summary>The displayed name. It has a suffix if an earlier account has the same name.</summary>
-    public static string DisplayName(string? name, Guid id, bool takenEarlier) =>
-        name is null ? $"~{Ids.SuffixOf(id)}"
-        : takenEarlier ? $"{name}~{Ids.SuffixOf(id)}"
-        : name;
+    /// <summary>The displayed name, or a substitute if the account has not arrived.</summary>
+    /// <param name="name">The result of <see cref="NameQueries.Shown"/>.</param>
+    public static string DisplayName(string? name, Guid id, bool takenEarlier = false) => name ?? $"~{Ids.SuffixOf(id)}";
 
     /// <summary>
     /// The alphabet of a letter, or of a sign that names in Hindi and Thai need. Null for historic alphabets, accents without a letter,

@@ -24,8 +24,8 @@ public sealed class Reports(BoardDatabase database, WriteBatcher writes)
     public const int MaxShown = ModerationCount.MaxCounted;
 
     private static readonly string Columns = $"""
-        SELECT r.id, r.post_id, r.author_id, r.reason, a.name,
-          {Folding.HasEarlier("account", "a", "name_key")} AS shared
+        SELECT r.id, r.post_id, r.author_id, r.reason,
+          {NameQueries.Shown("a")} AS name
         FROM report r LEFT JOIN account a ON a.id = r.author_id
         """;
 
@@ -91,7 +91,7 @@ public sealed class Reports(BoardDatabase database, WriteBatcher writes)
         return new(
             Ids.Of((byte[])row.id),
             Ids.Of((byte[])row.post_id),
-            AccountName.DisplayName((string?)row.name, by, (long)row.shared != 0),
+            AccountName.DisplayName((string?)row.name, by),
             (string)row.reason
         );
     }

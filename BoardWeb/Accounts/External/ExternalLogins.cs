@@ -89,7 +89,7 @@ public sealed class ExternalLogins(BoardDatabase database, Registration registra
         var found = connection
             .Query(
                 $"""
-                SELECT l.id, l.account_id, l.provider, l.subject_hash, a.name, {Folding.HasEarlier("account", "a", "name_key")} AS shared
+                SELECT l.id, l.account_id, l.provider, l.subject_hash, {NameQueries.Shown("a")} AS name
                 FROM external_login l LEFT JOIN account a ON a.id = l.account_id WHERE l.subject_hash IN @subjects AND {IsLinked}
                   ORDER BY l.id LIMIT 200
                 """,
@@ -103,7 +103,7 @@ public sealed class ExternalLogins(BoardDatabase database, Registration registra
                     account,
                     (string)r.provider,
                     (byte[])r.subject_hash,
-                    AccountName.DisplayName((string?)r.name, account, (long)r.shared != 0)
+                    AccountName.DisplayName((string?)r.name, account)
                 );
             })
             .ToList();

@@ -35,6 +35,12 @@ public static class DecisionProperty
     /// <summary>Account: a password reset code was created. The value is empty.</summary>
     public const string Reset = "reset";
 
+    /// <summary>Account: its new name, as <see cref="NameQueries.ValueOf"/>.</summary>
+    public const string Name = "account-name";
+
+    /// <summary>Account: the short text of its profile; empty if it was removed.</summary>
+    public const string About = "about";
+
     /// <summary>Account: the address of its picture, as <c>/f/ID/NAME</c>; empty if it was removed.</summary>
     public const string Avatar = "avatar";
 

@@ -18,8 +18,8 @@ public sealed class DecisionReader(BoardDatabase database, ChangeFeed feed, Uuid
     public const int PageSize = 50;
 
     private static readonly string Columns = $"""
-        SELECT d.id, d.subject_id, d.property, d.value, d.author_id, d.reason, a.name,
-          {Folding.HasEarlier("account", "a", "name_key")} AS shared
+        SELECT d.id, d.subject_id, d.property, d.value, d.author_id, d.reason,
+          {NameQueries.Shown("a")} AS name
         FROM decision d LEFT JOIN account a ON a.id = d.author_id
         """;
 
@@ -112,9 +112,9 @@ public sealed class DecisionReader(BoardDatabase database, ChangeFeed feed, Uuid
             c =>
                 c.Query(
                         $"""
-                        SELECT d.id, d.subject_id, d.property, d.value, d.author_id, d.reason, a.name,
-                          {Folding.HasEarlier("account", "a", "name_key")} AS shared,
-                          t.title AS topic, s.name AS account, ch.slug, ch.title AS channel,
+                        SELECT d.id, d.subject_id, d.property, d.value, d.author_id, d.reason,
+                          {NameQueries.Shown("a")} AS name,
+                          t.title AS topic, {NameQueries.Shown("s")} AS account, ch.slug, ch.title AS channel,
                           (SELECT e.value FROM decision e WHERE e.subject_id = d.subject_id AND e.property = '{DecisionProperty.Title}'
                             AND {ValidId.Is("e.id")} ORDER BY e.id DESC LIMIT 1) AS title,
                           COALESCE(p.id, r.post_id) AS post, f.name AS file
@@ -174,7 +174,7 @@ public sealed class DecisionReader(BoardDatabase database, ChangeFeed feed, Uuid
             (string)row.property,
             (string)row.value,
             by,
-            AccountName.DisplayName((string?)row.name, by, (long)row.shared != 0),
+            AccountName.DisplayName((string?)row.name, by),
             (string)row.reason
         );
     }

@@ -39,7 +39,7 @@ public sealed class RideModel(ChannelReader channels, RideReader rides, RideWrit
     public static string SeatsOf(Ride ride) =>
         ride.IsCancelled ? T["Ride.Cancelled"] : T["Ride.FreeSeats", ride.FreeSeats, ride.Offer.Seats];
 
-    public string NameOf(Guid account) => _names.GetValueOrDefault(account) ?? AccountName.DisplayName(null, account, false);
+    public string NameOf(Guid account) => _names.GetValueOrDefault(account) ?? AccountName.DisplayName(null, account);
 
     public async Task<IActionResult> OnGetAsync(string slug, string ride, CancellationToken cancel) =>
         await LoadAsync(slug, ride, cancel) ? Page() : NotFound();

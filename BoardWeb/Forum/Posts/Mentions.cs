@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.Node.Database;
 using Dapper;
 using Markdig.Helpers;
 using Markdig.Parsers;
@@ -86,9 +85,6 @@ public static class Mentions
     /// <summary>The maximum number of people that a text can mention. Further mentions are plain text.</summary>
     public const int MaxPeople = 10;
 
-    /// <summary>The maximum number of accounts to check for one text. Several accounts can have the same name after a partition.</summary>
-    private const int MaxCandidates = 100;
-
     /// <summary>False if a text mentions nobody. This is faster than parsing it.</summary>
     public static bool MayBeIn(string text) => text.AsSpan().ContainsAny(AtSigns);
 
@@ -120,21 +116,15 @@ public static class Mentions
     {
         if (keys.Count == 0)
             return [];
-        var accounts = connection
-            .Query<(byte[] Id, string Key)>(
-                $"SELECT id, name_key FROM account WHERE name_key IN @names AND {ValidId.Is("id")} ORDER BY id LIMIT {MaxCandidates}",
-                new { names = keys.SelectMany(Candidates).Select(k => k.Split('~')[0]).Distinct() }
-            )
-            .Select(a => (Id: Ids.Of(a.Id), a.Key))
-            .ToList();
+        var accounts = NameQueries.Owners(connection, [.. keys.SelectMany(Candidates).Select(k => k.Split('~')[0]).Distinct()]);
         var found = new Dictionary<string, Guid>();
         foreach (var key in keys)
         foreach (var name in Candidates(key))
         {
-            var account = accounts.Find(a => a.Key == name || $"{a.Key}~{Ids.SuffixOf(a.Id)}" == name);
+            var account = accounts.Find(a => a.Key == name || $"{a.Key}~{Ids.SuffixOf(a.Account)}" == name);
             if (account.Key is null)
                 continue;
-            found[name] = account.Id;
+            found[name] = account.Account;
             break;
         }
         return found;
@@ -147,7 +137,10 @@ public static class Mentions
             return new Dictionary<Guid, IReadOnlyDictionary<string, Guid>>();
         return connection
             .Query<(byte[] Text, string Named, byte[] Account)>(
-                "SELECT text_id, named, account_id FROM mention WHERE text_id IN @texts AND kind = 'mention'",
+                $"""
+                SELECT m.text_id, m.named, m.account_id FROM mention m
+                WHERE m.text_id IN @texts AND m.kind = 'mention' AND {NameQueries.IsOpen("m.account_id")}
+                """,
                 new { texts = texts.Select(Ids.Bytes) }
             )
             .GroupBy(r => Ids.Of(r.Text))

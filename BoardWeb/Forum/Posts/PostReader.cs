@@ -117,10 +117,10 @@ public sealed class PostReader(
     public const int MaxHistory = 100;
 
     private static readonly string Columns = $"""
-        SELECT p.id, p.node, p.topic_id, p.author_id, p.in_reply_to, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body, a.name AS author,
-          {Folding.HasEarlier("account", "a", "name_key")} AS shared,
-          b.id AS replied_id, b.name AS replied,
-          {Folding.HasEarlier("account", "b", "name_key")} AS replied_shared,
+        SELECT p.id, p.node, p.topic_id, p.author_id, p.in_reply_to, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body,
+          {NameQueries.Shown("a")} AS author,
+          b.id AS replied_id,
+          {NameQueries.Shown("b")} AS replied,
           w.id AS own_id, w.value AS own, w.reason AS own_reason, v.id AS topics_id, v.value AS topics, v.reason AS topics_reason
         FROM post p LEFT JOIN account a ON a.id = p.author_id {Waits("w", "p.id")} {Waits("v", "p.topic_id")}
           LEFT JOIN post q ON q.id = p.in_reply_to AND {PublicContent.Post("q.id")} LEFT JOIN account b ON b.id = q.author_id
@@ -358,11 +358,11 @@ public sealed class PostReader(
             id,
             Ids.Of((byte[])row.topic_id),
             Ids.Of(author),
-            Name((string?)row.author, author, (long)row.shared),
+            Name((string?)row.author, author),
             body,
             Render,
             (long)row.node,
-            reply is { } r ? (r, row.replied_id is byte[] who ? Name((string?)row.replied, who, (long)row.replied_shared) : "…") : null,
+            reply is { } r ? (r, row.replied_id is byte[] who ? Name((string?)row.replied, who) : "…") : null,
             state,
             [.. details[id]],
             approval
@@ -390,5 +390,5 @@ public sealed class PostReader(
             : own ?? topics;
     }
 
-    private static string Name(string? name, byte[] id, long shared) => AccountName.DisplayName(name, Ids.Of(id), shared != 0);
+    private static string Name(string? name, byte[] id) => AccountName.DisplayName(name, Ids.Of(id));
 }

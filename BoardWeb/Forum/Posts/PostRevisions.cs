@@ -37,8 +37,8 @@ public sealed record PostState(Revision? Edit, Revision? Deletion, Revision? Res
 public static class PostRevisions
 {
     private static readonly string Columns = $"""
-        SELECT r.id, r.post_id, r.kind, r.author_id, LEFT(r.body, {PostRules.MaxBodyBytes}) AS body, r.reason, a.name,
-          {Folding.HasEarlier("account", "a", "name_key")} AS shared
+        SELECT r.id, r.post_id, r.kind, r.author_id, LEFT(r.body, {PostRules.MaxBodyBytes}) AS body, r.reason,
+          {NameQueries.Shown("a")} AS name
         FROM post_revision r LEFT JOIN account a ON a.id = r.author_id
         """;
 
@@ -105,7 +105,7 @@ public static class PostRevisions
             Ids.Of((byte[])row.post_id),
             kind,
             by,
-            AccountName.DisplayName((string?)row.name, by, (long)row.shared != 0),
+            AccountName.DisplayName((string?)row.name, by),
             kind == RevisionKind.Edit ? body : null,
             (string)row.reason,
             kind != RevisionKind.Edit && Guid.TryParse(body, out var other) ? other : null

@@ -97,7 +97,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
                     )
         );
 
-        RecentAuthor Named(Guid author) => new(author, names.GetValueOrDefault(author) ?? AccountName.DisplayName(null, author, false));
+        RecentAuthor Named(Guid author) => new(author, names.GetValueOrDefault(author) ?? AccountName.DisplayName(null, author));
 
         Excerpt ExcerptOf(Guid post) => texts.TryGetValue(post, out var text) ? Excerpt.Of(text) : Excerpt.Empty;
     }
@@ -144,11 +144,11 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
     /// <summary>The displayed names of the accounts that have arrived.</summary>
     private static Dictionary<Guid, string> Names(DbConnection connection, List<Guid> accounts) =>
         connection
-            .Query<(byte[] Id, string Name, long Shared)>(
-                $"SELECT a.id, a.name, {Folding.HasEarlier("account", "a", "name_key")} FROM account a WHERE a.id IN @accounts",
+            .Query<(byte[] Id, string Name)>(
+                $"SELECT a.id, {NameQueries.Shown("a")} FROM account a WHERE a.id IN @accounts",
                 new { accounts = accounts.Select(Ids.Bytes) }
             )
-            .ToDictionary(r => Ids.Of(r.Id), r => AccountName.DisplayName(r.Name, Ids.Of(r.Id), r.Shared != 0));
+            .ToDictionary(r => Ids.Of(r.Id), r => r.Name);
 
     /// <summary>The beginnings of these posts. Deleted posts are left out.</summary>
     private static Dictionary<Guid, string> Beginnings(DbConnection connection, List<Guid> posts)

@@ -77,8 +77,8 @@ public sealed class TopicReader(
     private const int MaxPinned = 200;
 
     private static readonly string Columns = $"""
-        t.id, t.channel_id, t.title, t.node, t.author_id, a.name AS author,
-          {Folding.HasEarlier("account", "a", "name_key")} AS shared
+        t.id, t.channel_id, t.title, t.node, t.author_id,
+          {NameQueries.Shown("a")} AS author
         """;
 
     private const string Tables = "FROM topic t LEFT JOIN account a ON a.id = t.author_id";
@@ -226,13 +226,13 @@ public sealed class TopicReader(
         var authors = connection
             .Query(
                 $"""
-                SELECT p.id, p.author_id, a.name,
-                  {Folding.HasEarlier("account", "a", "name_key")} AS shared
+                SELECT p.id, p.author_id,
+                  {NameQueries.Shown("a")} AS name
                 FROM post p LEFT JOIN account a ON a.id = p.author_id WHERE p.id IN @ids
                 """,
                 new { ids = rows.Select(r => Ids.Bytes(latest(r.Id))) }
             )
-            .ToDictionary(r => Ids.Of((byte[])r.id), r => Name((string?)r.name, (byte[])r.author_id, (long)r.shared));
+            .ToDictionary(r => Ids.Of((byte[])r.id), r => Name((string?)r.name, (byte[])r.author_id));
         var states = decisions.Of(connection, [.. rows.Select(r => r.Id)]);
         return [.. rows.Select(r => View(r.Row, r.Id, latest(r.Id), authors, states))];
     }
@@ -245,7 +245,7 @@ public sealed class TopicReader(
         IReadOnlyDictionary<Guid, SubjectState> states
     )
     {
-        var author = Name((string?)row.author, (byte[])row.author_id, (long)row.shared);
+        var author = Name((string?)row.author, (byte[])row.author_id);
         var state = states.GetValueOrDefault(id, SubjectState.Empty);
         var channel = DecisionProperty.ChannelOf(state.Text(DecisionProperty.Channel), Ids.Of((byte[])row.channel_id));
         return new(
@@ -264,5 +264,5 @@ public sealed class TopicReader(
         };
     }
 
-    private static string Name(string? name, byte[] id, long shared) => AccountName.DisplayName(name, Ids.Of(id), shared != 0);
+    private static string Name(string? name, byte[] id) => AccountName.DisplayName(name, Ids.Of(id));
 }

@@ -131,8 +131,8 @@ public sealed class ChannelMbox(BoardDatabase database, DecisionReader decisions
         var rows = connection
             .Query(
                 $"""
-                SELECT p.id, p.author_id, p.in_reply_to, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body, a.name,
-                  {Folding.HasEarlier("account", "a", "name_key")} AS shared
+                SELECT p.id, p.author_id, p.in_reply_to, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body,
+                  {NameQueries.Shown("a")} AS name
                 FROM post p LEFT JOIN account a ON a.id = p.author_id
                 WHERE p.topic_id = @topic AND p.id > @after AND {ValidId.Is("p.id")} AND NOT {Folding.HasEarlier(
                     "post",
@@ -151,7 +151,7 @@ public sealed class ChannelMbox(BoardDatabase database, DecisionReader decisions
                 return new MailedPost(
                     id,
                     author,
-                    AccountName.DisplayName((string?)r.name, author, (long)r.shared != 0),
+                    AccountName.DisplayName((string?)r.name, author),
                     Ids.OrNull((byte[]?)r.in_reply_to),
                     state.Deleted is null ? state.Edit?.Body ?? (string)r.body : null
                 );

@@ -18,8 +18,8 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
 
     private static readonly string Columns = $"""
         SELECT f.id, f.node, f.author_id, f.name, f.type, f.content_id, f.size, f.width, f.height,
-          f.shown_id, f.shown_size, f.shown_width, f.shown_height, a.name AS author,
-          {Folding.HasEarlier("account", "a", "name_key")} AS shared,
+          f.shown_id, f.shown_size, f.shown_width, f.shown_height,
+          {NameQueries.Shown("a")} AS author,
           (SELECT COUNT(*) FROM file_part p WHERE p.content_id = f.content_id) AS parts,
           (SELECT COUNT(*) FROM file_part p WHERE p.content_id = f.shown_id) AS shown_parts
         FROM file f LEFT JOIN account a ON a.id = f.author_id
@@ -144,7 +144,7 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
         return new(
             id,
             author,
-            AccountName.DisplayName((string?)row.author, author, (long)row.shared != 0),
+            AccountName.DisplayName((string?)row.author, author),
             (string)row.name,
             (string)row.type,
             whole,
