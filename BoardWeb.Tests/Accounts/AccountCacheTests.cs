@@ -119,8 +119,8 @@ public sealed class AccountCacheTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.False(owner.IsDelegated);
         Assert.Null((await cache.FindAsync(id, default))!.PasswordHash);
 
-        await ArriveAsync($"INSERT INTO login_key VALUES (0x{Guid.CreateVersion7():N}, 4753, 0x{id:N}, 'hash')");
-        Assert.Equal("hash", (await cache.FindAsync(id, default))!.PasswordHash);
+        await ArriveAsync($"INSERT INTO login_key VALUES (0x{Guid.CreateVersion7():N}, 4753, 0x{id:N}, 'arrived-hash')");
+        Assert.Equal("arrived-hash", (await cache.FindAsync(id, default))!.PasswordHash);
         Assert.True((await tokens.OwnerAsync(token, default))!.IsDelegated);
 
         var earlier = Guid.CreateVersion7(owner.Account.CreatedAt.AddMinutes(-1));

@@ -119,6 +119,8 @@ public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
             // These change with the time.
             foreach (var part in copy.QuerySelectorAll("time, #here"))
                 part.TextContent = "";
+            // This changes with any row that arrives between two requests.
+            copy.QuerySelector("[data-after]")?.SetAttribute("data-after", "");
             return copy.OuterHtml;
         }
     }

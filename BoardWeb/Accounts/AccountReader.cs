@@ -88,7 +88,10 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
         var key = AccountName.KeyOf(tilde >= 0 ? name[..tilde] : name);
         if (key.Length > 160)
             return [];
-        var found = await database.ReadAsync(c => Find(c, [.. NameQueries.Owners(c, [key]).Select(o => o.Account).Take(MaxSharing)]), cancel);
+        var found = await database.ReadAsync(
+            c => Find(c, [.. NameQueries.Owners(c, [key]).Select(o => o.Account).Take(MaxSharing)]),
+            cancel
+        );
         return suffix is null ? found : [.. found.Where(a => Ids.SuffixOf(a.Id) == suffix)];
     }
 
@@ -209,12 +212,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
         var roles = (readers.Count == 0 ? [] : decisions.History(connection, readers, DecisionProperty.Role)).ToLookup(d => d.Subject);
         return
         [
-            .. rows.Select(r => new AccountView(
-                r.Id,
-                r.Name,
-                r.Hash,
-                states.GetValueOrDefault(r.Id, SubjectState.Empty)
-            )
+            .. rows.Select(r => new AccountView(r.Id, r.Name, r.Hash, states.GetValueOrDefault(r.Id, SubjectState.Empty))
             {
                 EndedSessions = r.Ended is null ? [] : JsonSerializer.Deserialize<long[]>(r.Ended)!,
                 NameKey = r.NameKey,

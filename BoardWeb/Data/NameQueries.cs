@@ -70,7 +70,13 @@ public static class NameQueries
             new { key, last = char.ConvertFromUtf32(0x10FFFF) }
         );
 
-    private static List<(Guid Account, string Key)> Find(DbConnection connection, string first, string later, string order, object values) =>
+    private static List<(Guid Account, string Key)> Find(
+        DbConnection connection,
+        string first,
+        string later,
+        string order,
+        object values
+    ) =>
         [
             .. connection
                 .Query<(byte[] Account, string Key)>(

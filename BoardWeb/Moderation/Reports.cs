@@ -88,11 +88,6 @@ public sealed class Reports(BoardDatabase database, WriteBatcher writes)
     private static Report View(dynamic row)
     {
         var by = Ids.Of((byte[])row.author_id);
-        return new(
-            Ids.Of((byte[])row.id),
-            Ids.Of((byte[])row.post_id),
-            AccountName.DisplayName((string?)row.name, by),
-            (string)row.reason
-        );
+        return new(Ids.Of((byte[])row.id), Ids.Of((byte[])row.post_id), AccountName.DisplayName((string?)row.name, by), (string)row.reason);
     }
 }

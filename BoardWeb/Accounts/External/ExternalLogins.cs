@@ -98,13 +98,7 @@ public sealed class ExternalLogins(BoardDatabase database, Registration registra
             .Select(r =>
             {
                 var (id, account) = (Ids.Of((byte[])r.id), Ids.Of((byte[])r.account_id));
-                return (
-                    id,
-                    account,
-                    (string)r.provider,
-                    (byte[])r.subject_hash,
-                    AccountName.DisplayName((string?)r.name, account)
-                );
+                return (id, account, (string)r.provider, (byte[])r.subject_hash, AccountName.DisplayName((string?)r.name, account));
             })
             .ToList();
         // New ids must be higher than all ids that this node has read. Otherwise an older link would win.
