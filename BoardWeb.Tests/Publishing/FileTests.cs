@@ -157,6 +157,28 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
         }
     }
 
+    [Theory]
+    [InlineData("utf-8", true, "Müller;1,5 €", "utf-8")]
+    [InlineData("iso-8859-1", false, "Müller;Größe;1,5", "windows-1252")]
+    [InlineData("windows-1252", false, "„Müller“;1,5 €\u001A", "windows-1252")]
+    [InlineData("utf-16le", true, "山田\t1,5", "utf-16")]
+    [InlineData("utf-16be", true, "Müller\t1,5", "utf-16")]
+    [InlineData("utf-16le", false, "Müller\t1,5", "utf-16le")]
+    [InlineData("utf-16be", false, "Müller\t1,5", "utf-16be")]
+    [InlineData("windows-1251", false, "Иванов;1,5", null)]
+    public async Task A_text_file_downloads_unchanged_and_names_its_encoding(string name, bool hasMark, string line, string? charset)
+    {
+        var encoding = CodePagesEncodingProvider.Instance.GetEncoding(name) ?? Encoding.GetEncoding(name);
+        byte[] bytes = [.. hasMark ? encoding.GetPreamble() : [], .. encoding.GetBytes($"{line}\r\n")];
+        using var here = mariaDb.Admin(mariaDb.A);
+        using var there = mariaDb.Admin(mariaDb.B);
+        var (file, status) = await SendAsync(here, "list.csv", bytes);
+        Assert.Equal((HttpStatusCode.Created, "list.csv"), (status, Text(file, "name")));
+        using var answer = await there.GetAsync(Text(file, "address"));
+        Assert.Equal(bytes, await answer.Content.ReadAsByteArrayAsync());
+        Assert.Equal(("text/plain", charset), (answer.Content.Headers.ContentType!.MediaType, answer.Content.Headers.ContentType.CharSet));
+    }
+
     [Fact]
     public async Task Unknown_empty_and_damaged_files_are_rejected_with_an_explanation()
     {
@@ -166,7 +188,7 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
             ([], HttpStatusCode.UnprocessableEntity),
             ([.. "MZ\0\0"u8, .. new byte[100]], HttpStatusCode.UnsupportedMediaType),
             ("a\0b"u8.ToArray(), HttpStatusCode.UnsupportedMediaType),
-            ([0xC3, 0x28], HttpStatusCode.UnsupportedMediaType),
+            ([0xC3, 0x28, 0x01], HttpStatusCode.UnsupportedMediaType),
             ([.. Sample("png")[..60]], HttpStatusCode.UnprocessableEntity),
             ([0xFF, 0xD8, 0xFF, 0xE0, 1, 2, 3], HttpStatusCode.UnprocessableEntity),
             ([.. "GIF89a"u8, .. Encoding.ASCII.GetBytes(Script)], HttpStatusCode.UnprocessableEntity),
@@ -178,11 +200,8 @@ public sealed class FileTests(MariaDbStage mariaDb, MySqlStage mysql)
             Assert.Equal(expected, status);
             Assert.True(Text(problem, "detail").Length > 20);
         }
-        foreach (var encoding in new[] { Encoding.Latin1, Encoding.Unicode })
-        {
-            var (problem, _) = await SendAsync(admin, "list.csv", [.. encoding.Preamble, .. encoding.GetBytes("Müller;1,5\r\n")]);
-            Assert.Contains("UTF-8", Text(problem, "detail"), StringComparison.Ordinal);
-        }
+        var (advice, _) = await SendAsync(admin, "list.csv", [.. Encoding.UTF32.Preamble, .. Encoding.UTF32.GetBytes("Müller;1,5\r\n")]);
+        Assert.Contains("UTF-8", Text(advice, "detail"), StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.Created, (await SendAsync(admin, "build.log", "\e[31mfailed\e[0m\r\n"u8.ToArray())).Status);
         var random = new Random(17);
         foreach (var what in new[] { "png", "jpeg", "gif", "webp" })
