@@ -7,6 +7,7 @@ using Connect.Node.Files;
 using Markdig;
 using Markdig.Extensions.EmphasisExtras;
 using Markdig.Extensions.Tables;
+using Markdig.Parsers;
 using Markdig.Parsers.Inlines;
 using Markdig.Renderers.Html;
 using Markdig.Syntax;
@@ -110,6 +111,8 @@ public sealed partial class MarkdownText
             ShowUnusedDefinitions(document);
             foreach (var table in document.Descendants<Table>())
                 Sanitize(table);
+            foreach (var list in document.Descendants<ListBlock>())
+                MakeRoomForNumbers(list);
             foreach (var heading in document.Descendants<HeadingBlock>())
                 heading.Level = Math.Min(6, heading.Level + 2);
             var active = ActiveMentions(document);
@@ -215,6 +218,7 @@ public sealed partial class MarkdownText
     private static MarkdownPipeline Build()
     {
         var builder = new MarkdownPipelineBuilder { MaximumNestingDepth = MaxDepth };
+        builder.BlockParsers.InsertBefore<ParagraphBlockParser>(new TableEndParser());
         builder.InlineParsers.Add(new MentionParser());
         builder.InlineParsers.Add(new BareLinkParser());
         builder.DisableHtml().InlineParsers.Replace<AutolinkInlineParser>(new AngleBracketParser());
@@ -365,6 +369,13 @@ public sealed partial class MarkdownText
         }
         foreach (var column in table.ColumnDefinitions)
             (column.Alignment, column.Width) = (null, 0);
+    }
+
+    /// <summary>The usual margin of a list has room for two digits. The style sheet has two wider ones.</summary>
+    private static void MakeRoomForNumbers(ListBlock list)
+    {
+        if (list.IsOrdered && long.TryParse(list.OrderedStart, out var start) && $"{start + list.Count - 1}".Length is > 2 and var digits)
+            list.GetAttributes().AddProperty("data-digits", digits <= 4 ? "4" : "10");
     }
 
     private static void AddRel(Inline link) => link.GetAttributes().AddPropertyIfNotExist("rel", "nofollow noopener ugc");
