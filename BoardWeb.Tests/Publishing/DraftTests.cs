@@ -46,7 +46,7 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
         reader.SetCookie("connect", "");
         await reader.SendAsync("main form", ("In", "general"), ("Audience", "members"), ("Title", "Tea"), ("Body", "Which one?"));
         var form = await reader.SendAsync("main form", ("Name", name), ("Password", PlainBrowser.Password));
-        Assert.Equal("/new-topic", reader.Path);
+        Assert.StartsWith("/new-topic?draft=", reader.Path, StringComparison.Ordinal);
         Assert.Equal("general", ((IHtmlSelectElement)form.QuerySelector("#channel")!).Value);
         Assert.Equal("members", ((IHtmlSelectElement)form.QuerySelector("#audience")!).Value);
         Assert.Equal("Tea", form.QuerySelector("#title")!.GetAttribute("value"));
@@ -54,10 +54,26 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
 
         var list = await reader.GoAsync("/drafts");
         Assert.Equal("Tea", list.QuerySelector(".drafts .title")!.TextContent);
-        list = await reader.SendAsync(".drafts form", ("Place", "topic-"));
+        list = await reader.SendAsync(".drafts form", ("Place", list.QuerySelector(".drafts [name=Place]")!.GetAttribute("value")!));
         Assert.Equal("/drafts", reader.Path);
         Assert.Empty(list.QuerySelectorAll(".drafts li"));
         Assert.Equal("", (await reader.GoAsync("/new-topic")).QuerySelector("#body")!.TextContent.Trim());
+    }
+
+    [Theory]
+    [InlineData("topic-general", "/c/general/new")]
+    [InlineData("message-", "/new-message")]
+    public async Task A_draft_of_an_earlier_release_is_in_its_form_until_it_is_posted(string place, string address)
+    {
+        using var reader = new PlainBrowser(ring.A.Url);
+        var me = await AccountAsync(reader);
+        await ring.A.Service<DraftStore>().SaveAsync(me, new(FormPlace.Parse(place)!, "Tea", "", "Which one?"), null, default);
+        await reader.GoAsync("/drafts");
+        var form = await reader.FollowAsync(".drafts .title");
+        Assert.Equal((address, "Which one?"), (reader.Path, form.QuerySelector("#body")!.TextContent.Trim()));
+        await reader.SendAsync("main form", ("To", "administrator"), ("Body", "Which one?"));
+        Assert.StartsWith("/t/", reader.Path, StringComparison.Ordinal);
+        Assert.Empty((await reader.GoAsync("/drafts")).QuerySelectorAll(".drafts li"));
     }
 
     [Fact]
@@ -169,6 +185,8 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
     [Theory]
     [InlineData("topic-")]
     [InlineData("topic-tea")]
+    [InlineData("topic-tea.012345678")]
+    [InlineData("message-.abcdef012")]
     [InlineData("reply-0199f5a0-0000-7000-8000-000000000001")]
     [InlineData("edit-0199f5a0-0000-7000-8000-000000000001")]
     public void A_place_can_be_read_again(string place) => Assert.Equal(place, FormPlace.Parse(place)?.ToString());
@@ -178,10 +196,19 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
     [InlineData("topic")]
     [InlineData("topic-/../x")]
     [InlineData("reply-1")]
+    [InlineData("topic-tea.")]
+    [InlineData("topic-tea.012345678.012345678")]
+    [InlineData("reply-0199f5a0-0000-7000-8000-000000000001.012345678")]
     [InlineData("other-tea")]
     public void Other_places_are_refused(string place) => Assert.Null(FormPlace.Parse(place));
 
     private static FormText Text(string body) => new(Place, "", "", body);
+
+    private static async Task<Guid> AccountAsync(PlainBrowser reader)
+    {
+        await SignUpAsync(reader);
+        return Guid.Parse((await reader.GoAsync("/drafts")).QuerySelector(".me")!.GetAttribute("href")!["/u/".Length..]);
+    }
 
     private static async Task<string> SignUpAsync(PlainBrowser reader)
     {

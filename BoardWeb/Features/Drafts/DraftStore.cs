@@ -71,10 +71,7 @@ public sealed class DraftStore(
 
     public async Task<FormText?> FindForPageAsync(Guid account, FormPlace place, CancellationToken cancel)
     {
-        await feed.CurrentAsync(cancel);
-        if (!IsReadable)
-            return null;
-        var known = await _places.GetAsync(account, () => database.ReadAsync(c => DraftTable.Places(c, account, Since, MaxPlaces)), cancel);
+        var known = await PlacesAsync(account, cancel);
         if (!known.TryGetValue(place.ToString(), out var emptied) && known.Count < MaxPlaces)
             return null;
         return emptied >= Since.ToUnixTimeMilliseconds()
@@ -83,6 +80,20 @@ public sealed class DraftStore(
                 Version = emptied.Value,
             }
             : await FindAsync(account, place, cancel);
+    }
+
+    /// <summary>The other new topics or messages that the author has begun, the latest first. Without any, it needs no query.</summary>
+    /// <param name="place">A form without a channel or recipient gets the drafts for all of them.</param>
+    /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
+    public async Task<IReadOnlyList<FormText>> OthersAsync(Guid account, FormPlace place, CancellationToken cancel)
+    {
+        var known = await PlacesAsync(account, cancel);
+        return known.Count < MaxPlaces && !known.Any(p => p.Value is null && FormPlace.Parse(p.Key) is { } kept && IsOther(kept))
+            ? []
+            : [.. (await ListAsync(account, cancel)).Where(d => IsOther(d.Place))];
+
+        bool IsOther(FormPlace other) =>
+            other != place && other.Kind == place.Kind && (place.Subject.Length == 0 || other.Subject == place.Subject);
     }
 
     public string OwnHtml(HttpContext context) => owners.TokenOf(context);
@@ -134,6 +145,14 @@ public sealed class DraftStore(
         while (await timer.WaitForNextTickAsync(stoppingToken))
             if (gate.Closed is null && IsWritable)
                 await CleanAsync(stoppingToken);
+    }
+
+    private async ValueTask<Dictionary<string, long?>> PlacesAsync(Guid account, CancellationToken cancel)
+    {
+        await feed.CurrentAsync(cancel);
+        return IsReadable
+            ? await _places.GetAsync(account, () => database.ReadAsync(c => DraftTable.Places(c, account, Since, MaxPlaces)), cancel)
+            : [];
     }
 
     private async Task CleanAsync(CancellationToken cancel)

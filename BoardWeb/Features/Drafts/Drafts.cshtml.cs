@@ -2,6 +2,7 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
+using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 
@@ -12,7 +13,8 @@ namespace Connect.BoardWeb.Features.Drafts;
 public sealed record ListedDraft(FormText Draft, string Subject);
 
 /// <summary>The texts that the user has not posted yet.</summary>
-public sealed class DraftsModel(DraftStore drafts, TopicReader topics, PostReader posts, LastWrite lastWrite) : BoardPage(lastWrite)
+public sealed class DraftsModel(DraftStore drafts, TopicReader topics, PostReader posts, PostMoving moving, LastWrite lastWrite)
+    : BoardPage(lastWrite)
 {
     public IReadOnlyList<ListedDraft> Drafts { get; private set; } = [];
 
@@ -29,6 +31,9 @@ public sealed class DraftsModel(DraftStore drafts, TopicReader topics, PostReade
                 cancel
             )
         ).ToDictionary(t => t.Id, t => t.Title);
+        foreach (var topic in Subjects(found, FormPlace.Reply).Where(t => !titles.ContainsKey(t)))
+            if (await moving.FindMergedAsync(topic, cancel) is { } into && await topics.FindAsync(into, User, cancel) is { } merged)
+                titles[topic] = merged.Title;
         Drafts = [.. found.Select(d => new ListedDraft(d, SubjectOf(d)))];
         return Page();
 

@@ -1,21 +1,37 @@
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.WebUtilities;
+
 namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>The form that a draft belongs to. An account has at most one draft for each place.</summary>
 /// <param name="Kind">One of <see cref="NewTopic"/>, <see cref="Reply"/>, <see cref="Edit"/> and <see cref="Message"/>.</param>
 /// <param name="Subject">The slug of the channel, or the id of the topic, post or recipient. Empty if the author chooses the channel or
 /// recipients in the form.</param>
-public sealed record FormPlace(string Kind, string Subject)
+/// <param name="Key">Tells apart several new topics or messages of one form. Empty for other kinds, and for drafts of earlier
+/// releases.</param>
+public sealed record FormPlace(string Kind, string Subject, string Key = "")
 {
     public const string NewTopic = "topic",
         Reply = "reply",
         Edit = "edit",
         Message = "message";
 
+    /// <summary>The query parameter that names a draft: by its <see cref="Key"/>, or a reply by the topic that it was begun in.</summary>
+    public const string Query = "draft";
+
+    /// <summary>The hexadecimal digits of a key: as many as fit into the column after the longest slug.</summary>
+    private const int KeyLength = 9;
+
     /// <summary>The length of the column.</summary>
     private const int MaxLength = 80;
 
     /// <summary>The page with the form.</summary>
-    public string Address =>
+    public string Address => Key.Length == 0 ? FormAddress : QueryHelpers.AddQueryString(FormAddress, Query, Key);
+
+    /// <summary>An author can have several drafts for this form, each with its own <see cref="Key"/>.</summary>
+    public bool HasKeys => Kind is NewTopic or Message;
+
+    private string FormAddress =>
         Kind switch
         {
             Reply => $"/t/{Subject}?end=1#reply",
@@ -24,6 +40,9 @@ public sealed record FormPlace(string Kind, string Subject)
             _ when Subject.Length == 0 => "/new-topic",
             _ => $"/c/{Subject}/new",
         };
+
+    /// <summary>The place for a further draft of this form.</summary>
+    public FormPlace WithNewKey() => this with { Key = RandomNumberGenerator.GetHexString(KeyLength, lowercase: true) };
 
     public static FormPlace OfNewTopic(string? channel) => new(NewTopic, channel ?? "");
 
@@ -37,7 +56,16 @@ public sealed record FormPlace(string Kind, string Subject)
     /// <summary>Reads the result of <see cref="ToString"/>; null if the text is something else.</summary>
     public static FormPlace? Parse(string? text)
     {
-        if (text is null || text.Length > MaxLength || text.Split('-', 2) is not [var kind, var subject])
+        if (text is null || text.Length > MaxLength)
+            return null;
+        if (text.Split('.') is [var form, var key])
+            return key.Length == KeyLength && key.All(char.IsAsciiHexDigitLower) && Parse(form) is { HasKeys: true } place
+                ? place with
+                {
+                    Key = key,
+                }
+                : null;
+        if (text.Split('-', 2) is not [var kind, var subject])
             return null;
         return kind switch
         {
@@ -48,7 +76,7 @@ public sealed record FormPlace(string Kind, string Subject)
         };
     }
 
-    public override string ToString() => $"{Kind}-{Subject}";
+    public override string ToString() => Key.Length == 0 ? $"{Kind}-{Subject}" : $"{Kind}-{Subject}.{Key}";
 }
 
 /// <summary>A text that somebody is still writing.</summary>

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.WebUtilities;
 
 namespace Connect.BoardWeb.Pages.Forum;
 
@@ -11,6 +12,9 @@ public abstract class WritingPage(LastWrite lastWrite) : BoardPage(lastWrite)
     /// The cookie that names the last draft that was posted or discarded, for <c>wwwroot/js/board.js</c>.
     /// </summary>
     private const string PostedCookie = "connect-posted";
+
+    /// <summary>The place of a form that starts empty, beside the author's other drafts.</summary>
+    private FormPlace? _fresh;
 
     [BindProperty]
     public string? Body { get; set; }
@@ -26,18 +30,28 @@ public abstract class WritingPage(LastWrite lastWrite) : BoardPage(lastWrite)
     protected IFormKeeper? Keeper => HttpContext.RequestServices.GetService<IFormKeeper>();
 
     protected Composer ComposerFor(FormPlace place, string id, string label, int rows) =>
-        new(place, id, label, rows, Body, IsTyped || !HttpMethods.IsGet(Request.Method), Kept, Preview);
+        new(DraftOf(place), id, label, rows, Body, IsTyped || !HttpMethods.IsGet(Request.Method), Kept, Preview);
 
     /// <summary>Reads the draft of this user. Returns null if there is none, or an empty one.</summary>
     protected async Task<FormText?> FindKeptAsync(FormPlace place, CancellationToken cancel)
     {
-        Kept = Me is { } me && Keeper is { } keeper ? await keeper.FindForPageAsync(me, place, cancel) : null;
+        Kept = Me is { } me && Keeper is { } keeper ? await keeper.FindForPageAsync(me, DraftOf(place), cancel) : null;
+        if (Kept is not { IsEmpty: false } && place.HasKeys && !Request.Query.ContainsKey(FormPlace.Query))
+            (_fresh, Kept) = (place.WithNewKey(), null);
         return Kept is { IsEmpty: false } ? Kept : null;
     }
+
+    /// <summary>The address of the topic that another one was merged into. Its form shows the reply that the user had begun.</summary>
+    /// <param name="reply">The place of a reply to the merged topic.</param>
+    protected async Task<string> WithDraftAsync(string address, FormPlace reply, CancellationToken cancel) =>
+        await FindKeptAsync(reply, cancel) is { } draft
+            ? QueryHelpers.AddQueryString(address, FormPlace.Query, draft.Place.Subject)
+            : address;
 
     /// <summary>Redirects after the text was saved, and removes its draft.</summary>
     protected async Task<IActionResult> PostedAsync(FormPlace place, string path, WriteResult result, CancellationToken cancel)
     {
+        place = DraftOf(place);
         ForgetInBrowser(HttpContext, place);
         return Written(path, Keeper is { } keeper ? await keeper.ForgetAsync(Me!.Value, place, result, cancel) : result);
     }
@@ -55,4 +69,14 @@ public abstract class WritingPage(LastWrite lastWrite) : BoardPage(lastWrite)
                 IsEssential = true,
             }
         );
+
+    /// <summary>The place of the draft that this request names for a form; the form's own if it names none.</summary>
+    private FormPlace DraftOf(FormPlace form)
+    {
+        var name = Request.Query[FormPlace.Query];
+        string? named = form.HasKeys ? $"{form}.{name}" : $"{FormPlace.Reply}-{name}";
+        if (HttpMethods.IsPost(Request.Method) && Request.HasFormContentType)
+            named = Request.Form[nameof(Composer.Place)];
+        return _fresh ?? (FormPlace.Parse(named) is { } place && place.Kind == form.Kind ? place : form);
+    }
 }
