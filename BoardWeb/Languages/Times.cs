@@ -6,6 +6,9 @@ namespace Connect.BoardWeb.Languages;
 /// <summary>Formats times for readers, in UTC. The browser's script converts them to local time.</summary>
 public static class Times
 {
+    /// <summary>Up to a week, the age of something says more than its date.</summary>
+    private const int RecentDays = 8;
+
     public static string Format(DateTimeOffset time) => time.UtcDateTime.ToString(T["Format.Time"], CultureInfo.CurrentCulture);
 
     /// <summary>How long ago something happened, for narrow columns: "now", "3 min", "5 h", "2 d", then the date.</summary>
@@ -15,13 +18,32 @@ public static class Times
             { TotalMinutes: < 1 } => T["Ago.Now"],
             { TotalHours: < 1 } past => T["Ago.Minutes", past.Minutes],
             { TotalDays: < 1 } past => T["Ago.Hours", past.Hours],
-            { TotalDays: < 8 } past => T["Ago.Days", past.Days],
-            { TotalDays: < 300 } => time.UtcDateTime.ToString(T["Format.Day"], CultureInfo.CurrentCulture),
-            _ => time.UtcDateTime.ToString(T["Format.Month"], CultureInfo.CurrentCulture),
+            { TotalDays: < RecentDays } past => T["Ago.Days", past.Days],
+            _ => time.UtcDateTime.ToString(AgoFormat(time, now), CultureInfo.CurrentCulture),
+        };
+
+    /// <summary>
+    /// The format in which <see cref="Ago"/> shows a date; null if it shows none. As <c>data-format</c> of a <c>time</c> element, it lets
+    /// the browser's script show the reader's day.
+    /// </summary>
+    public static string? AgoFormat(DateTimeOffset time, DateTimeOffset now) =>
+        (now - time).TotalDays switch
+        {
+            < RecentDays => null,
+            < 300 => T["Format.Day"],
+            _ => T["Format.Month"],
         };
 
     /// <summary>As <see cref="Ago"/>, but older times are complete dates.</summary>
-    public static string Recent(DateTimeOffset time, DateTimeOffset now) => (now - time).TotalDays < 8 ? Ago(time, now) : Date(time);
+    public static string Recent(DateTimeOffset time, DateTimeOffset now) => RecentFormat(time, now) is null ? Ago(time, now) : Date(time);
+
+    /// <summary>As <see cref="AgoFormat"/>, for <see cref="Recent"/>.</summary>
+    public static string? RecentFormat(DateTimeOffset time, DateTimeOffset now) =>
+        (now - time).TotalDays < RecentDays ? null : T["Format.Date"];
+
+    /// <summary>A <c>time</c> element that shows only the day, for use in a sentence.</summary>
+    public static IHtmlContent DateElement(DateTimeOffset time) =>
+        new HtmlFormattableString("<time datetime=\"{0}\" data-format=\"{1}\">{2}</time>", Iso(time), T["Format.Date"], Date(time));
 
     public static string Date(DateTimeOffset time) => time.UtcDateTime.ToString(T["Format.Date"], CultureInfo.CurrentCulture);
 

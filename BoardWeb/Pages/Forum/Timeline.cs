@@ -7,7 +7,9 @@ namespace Connect.BoardWeb.Pages.Forum;
 /// <summary>A day, month or year in a long topic.</summary>
 /// <param name="Post">Its first post.</param>
 /// <param name="Number">The number of this post.</param>
-public sealed record TimelineMark(string Label, Guid Post, int Number);
+/// <param name="At">A time in it, from which the browser's script finds the reader's day, month or year.</param>
+/// <param name="Format">The format of the label.</param>
+public sealed record TimelineMark(string Label, Guid Post, int Number, DateTimeOffset At, string Format);
 
 /// <summary>Divides a long topic into days, months or years, so that readers can jump to a time.</summary>
 public static class Timeline
@@ -36,7 +38,9 @@ public static class Timeline
         for (var number = 1; number <= posts.Count; )
         {
             var time = Uuid7.TimeOf(posts[number]).UtcDateTime;
-            marks.Add(new(time.ToString(format, CultureInfo.CurrentCulture), posts[number], number));
+            // West of Greenwich, the first hours of a month belong to the one before.
+            var at = span > MaxForDays && time.Day == 1 ? time.Date.AddDays(1) : time;
+            marks.Add(new(time.ToString(format, CultureInfo.CurrentCulture), posts[number], number, new(at, TimeSpan.Zero), format));
             number = posts.NumberFrom(Uuid7.LowestAt(new DateTimeOffset(next(time), TimeSpan.Zero)));
         }
         var every = (marks.Count + MaxMarks - 1) / MaxMarks;

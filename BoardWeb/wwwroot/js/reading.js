@@ -45,11 +45,29 @@ range.addEventListener('change', () => {
 });
 timeline.addEventListener('click', event => {
   const link = event.target.closest('a[data-number]');
-  const post = link && document.getElementById(link.hash.slice(1));
-  if (!post || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
+  const time = link.querySelector('time');
+  const post = document.getElementById(link.hash.slice(1));
+  if (!time && !post) return;
   event.preventDefault();
-  go(post);
+  if (!time) return go(post);
+  // The reader's day, month or year, which can begin before or after that of the server.
+  const [at, { format }] = [new Date(time.dateTime), time.dataset];
+  goTo(new Date(at.getFullYear(), format.includes('M') ? at.getMonth() : 0, format.includes('d') ? at.getDate() : 1));
 });
+document.getElementById('date')?.form.addEventListener('submit', event => {
+  event.preventDefault();
+  goTo(new Date(`${event.target.elements.date.value}T00:00`));
+});
+
+// Goes to the first post from this time on. Ids begin with their time (Uuid7.LowestAt).
+function goTo(time) {
+  const id = `${Math.max(0, time).toString(16).padStart(12, 0).replace(/.{8}/, '$&-')}-0000-0000-000000000000`;
+  const all = [...posts.querySelectorAll('article.post')];
+  const post = all.find(each => each.dataset.id > id);
+  if (post && (post !== all[0] || numberOf(post) === 1)) go(post);
+  else location.assign(`?after=${id}`);
+}
 
 function go(post) {
   if (timeline.matches(':popover-open')) timeline.hidePopover();
