@@ -16,6 +16,9 @@ public static partial class StaticFiles
     /// <summary>For addresses with a version. Their content never changes.</summary>
     private const string Forever = "public, max-age=31536000, immutable";
 
+    /// <summary>These files are no pages, so they need nothing. It is also shorter than the policy of pages.</summary>
+    private const string Policy = "default-src 'none'; frame-ancestors 'none'";
+
     private const string Encoding = "br";
 
     /// <summary>The folders of compressed files, with their media types.</summary>
@@ -48,6 +51,7 @@ public static partial class StaticFiles
                 response.Headers.ContentEncoding = Encoding;
                 response.Headers.Vary = HeaderNames.AcceptEncoding;
                 response.Headers.CacheControl = Forever;
+                response.Headers.ContentSecurityPolicy = Policy;
                 return response.Body.WriteAsync(content).AsTask();
             }
         );
@@ -78,16 +82,14 @@ public static partial class StaticFiles
         return new(WebEncoders.Base64UrlEncode(SHA256.HashData(bytes)), compressed.ToArray());
     }
 
-    /// <summary>Comments are a quarter of a compressed script. The numbers of its lines stay the same.</summary>
+    /// <summary>Comments and indentation are a quarter of a compressed script.</summary>
     private static byte[] WithoutComments(byte[] script) =>
-        System.Text.Encoding.UTF8.GetBytes(
-            CommentLines().Replace(System.Text.Encoding.UTF8.GetString(script), comment => new string('\n', comment.ValueSpan.Count('\n')))
-        );
+        System.Text.Encoding.UTF8.GetBytes(CommentsAndIndents().Replace(System.Text.Encoding.UTF8.GetString(script), "\n"));
 
-    /// <summary>Comments at the start of a line, except in the first one, where libraries have their credit. So no line within a template
-    /// literal may begin like a comment.</summary>
-    [GeneratedRegex(@"\n *(//.*|/\*\*[\s\S]*?\*/)")]
-    private static partial Regex CommentLines();
+    /// <summary>Empty lines, and spaces and comments at the start of a line, except in the first one, where libraries have their credit. So
+    /// no line within a template literal may be empty, or begin with a space or like a comment.</summary>
+    [GeneratedRegex(@"(\n *(//.*|/\*\*[\s\S]*?\*/)?)+")]
+    private static partial Regex CommentsAndIndents();
 
     /// <param name="Version">The hash of the file, as in the addresses of <c>asp-append-version</c>.</param>
     /// <param name="Content">The compressed file.</param>

@@ -20,7 +20,7 @@ public sealed record Composer(
     string? Preview
 )
 {
-    /// <summary>The buttons above the field (<c>wwwroot/js/compose.js</c>), with the lines of their icons.</summary>
+    /// <summary>The buttons above the field (<c>wwwroot/js/editor.js</c>), with the lines of their icons.</summary>
     public static readonly IReadOnlyList<(string Name, string Icon)> Tools =
     [
         ("Bold", "M7 5h6a3.5 3.5 0 0 1 0 7H7zM7 12h7a3.5 3.5 0 0 1 0 7H7z"),

@@ -15,8 +15,18 @@ export function localTimes(root) {
     if (time.className === 'ago') {
       time.title = shown.format(at);
       showAge(time, at);
-    } else time.textContent = shown.format(at);
+    } else if (!time.dataset.format) time.textContent = shown.format(at);
+    if (time.dataset.format) time.textContent = dayOf(at, time.dataset.format);
   }
+}
+
+// The reader's day in a format of the server (Times.cs), so that the text changes only if the day does.
+function dayOf(at, format) {
+  const name = (language, month) => at.toLocaleString(language, { month });
+  return format.replace(/y+|M+|d+/g, sign => {
+    if (sign.length > 2 && sign[0] === 'M') return sign.length > 3 ? name(document.documentElement.lang, 'long') : name('en-US', 'short');
+    return `${{ y: at.getFullYear(), M: at.getMonth() + 1, d: at.getDate() }[sign[0]]}`.padStart(sign.length, 0);
+  });
 }
 
 // The same rules as Times.Ago on the server. Older times are dates, which stay as they are.
@@ -167,34 +177,11 @@ const showReadersOnly = () => openStream(() => here.dataset.live, { here: showRe
 
 // --- People --------------------------------------------------------------------------------------------------------------
 
-// Shows a few lines about somebody when the mouse rests on a name. The same is on the page that the name leads to.
-function showCards() {
-  let card, timer;
-  const close = () => {
-    clearTimeout(timer);
-    card?.remove();
-    card = undefined;
-  };
-  const open = async link => {
-    const answer = await fetch(`${link.getAttribute('href')}?handler=card`, { signal: AbortSignal.timeout(3000) }).catch(() => null);
-    if (!answer?.ok || !link.matches(':hover')) return;
-    close();
-    card = new DOMParser().parseFromString(await answer.text(), 'text/html').querySelector('.person-card');
-    if (!card) return;
-    localTimes(card);
-    document.body.append(card);
-    const at = link.getBoundingClientRect();
-    card.style.left = `${Math.max(8, Math.min(at.left, document.documentElement.clientWidth - card.offsetWidth - 8)) + scrollX}px`;
-    card.style.top = `${(at.bottom + card.offsetHeight + 8 < innerHeight ? at.bottom + 4 : at.top - card.offsetHeight - 4) + scrollY}px`;
-  };
-  document.addEventListener('pointerover', event => {
-    if (event.pointerType !== 'mouse') return;
-    const link = event.target.closest('a[href^="/u/"]');
-    clearTimeout(timer);
-    if (link && !link.closest('.menu, .person-card')) timer = setTimeout(() => open(link), 350);
-    else if (card && !event.target.closest('.person-card')) timer = setTimeout(close, 200);
-  });
-  document.addEventListener('keydown', event => { if (event.key === 'Escape') close(); });
+// Loads the cards of people when the mouse first comes to a name.
+function loadCards(event) {
+  if (event.pointerType !== 'mouse' || !event.target.closest('a[href^="/u/"]')) return;
+  document.removeEventListener('pointerover', loadCards);
+  import('/js/cards.js').then(({ showCards }) => showCards(localTimes, event), () => { /* the name still leads to the profile */ });
 }
 
 // --- Actions on posts ----------------------------------------------------------------------------------------------------
@@ -249,7 +236,7 @@ function preventDoubleSubmit(form) {
 
 forgetDrafts();
 localTimes(document);
-showCards();
+document.addEventListener('pointerover', loadCards);
 document.addEventListener('click', send);
 if (posts?.dataset.live && 'EventSource' in window) startLiveUpdates(posts);
 else if (here && 'EventSource' in window) {

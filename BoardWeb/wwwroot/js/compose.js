@@ -1,15 +1,16 @@
-// Helps people write: drafts, formatting, files, suggestions, preview, quotes, and editing in place. All forms also work without it.
+// Helps people write: drafts, quotes, and editing in place. All forms also work without it. Every topic page of a member loads this script,
+// so the tools that only writers need are in editor.js.
 
 const me = document.querySelector('.me')?.pathname.slice(3);
 const [draftSaved, onlyHere, elsewhere, useOther, cancel, edit, quote, suggestions, tooLarge, uploadFailed] =
   document.querySelector('.compose').dataset.words.split('|');
 
-function make(tag, className, textContent = '') {
+export function make(tag, className, textContent = '') {
   return Object.assign(document.createElement(tag), { className, textContent });
 }
 
 // Sends a request with the key of the form. It fails if the session has ended.
-const send = (form, what, fields, options) => fetch(`/write/${what}`, {
+export const send = (form, what, fields, options) => fetch(`/write/${what}`, {
   method: 'POST',
   redirect: 'error',
   headers: { RequestVerificationToken: form.elements.__RequestVerificationToken.value },
@@ -18,25 +19,37 @@ const send = (form, what, fields, options) => fetch(`/write/${what}`, {
 });
 
 // Replaces a part of the text. Unlike an assignment, this can be undone with the keyboard.
-function insert(text, value, from = text.selectionStart, to = text.selectionEnd) {
+export function insert(text, value, from = text.selectionStart, to = text.selectionEnd) {
   text.focus();
   text.setSelectionRange(from, to);
-  if (document.execCommand(value ? 'insertText' : 'delete', false, value)) return;
+  if (document.activeElement === text && document.execCommand(value ? 'insertText' : 'delete', false, value)) return;
   text.setRangeText(value, from, to, 'end');
   text.dispatchEvent(new Event('input', { bubbles: true }));
 }
 
-function compose(form) {
+// A browser does not ask again for an address whose import has failed. A page from a node with the earlier version names none.
+let attempts = 0;
+const loadEditor = () => import(`${document.querySelector('.compose').dataset.editor ?? '/js/editor.js'}#${attempts}`).catch(error => {
+  attempts++;
+  throw error;
+});
+
+export function compose(form) {
   const text = form.elements.Body;
   const state = make('span', 'hint');
   const tell = message => { state.textContent = message; };
   [...form.querySelectorAll('.actions')].at(-1).append(state);
   keepDraft(form, text, tell);
-  format(form, text);
-  takeFiles(form, text, tell);
-  suggest(text, form.querySelector('.compose .names'), /(?:^|[\s("'>])([@#])([\p{L}\p{N}._-]{0,30})$/u);
-  preview(form, text);
+  let tools;
+  const load = () => loadEditor().then(editor => tools ??= editor.equip(form, text, suggestions));
+  const use = name => load().then(all => all[name]?.(), () => {});
+  form.addEventListener('focusin', () => use());
+  if (form.contains(document.activeElement)) use();
+  offerTools(form, text, use);
+  takePasted(form, text, tell, load);
 }
+
+export const mention = name => (/^[\p{L}\p{N}._~-]+$/u.test(name) ? `@${name}` : `@"${name}"`);
 
 // --- Drafts --------------------------------------------------------------------------------------------------------------
 
@@ -47,6 +60,7 @@ function keepDraft(form, text, tell) {
   // The same fields as in DraftForm. Only the form for a new topic can have two of them.
   const about = ['In', 'InReplyTo', 'Version', 'To', 'Audience'].map(name => form.elements[name]).filter(Boolean);
   const key = `draft:${me}:${place}`;
+  const [, name] = place.split('.'); // see FormPlace.Key
   const read = () => ({ title: title?.value ?? '', about: about.map(field => field.value).join(' '), body: text.value });
   const same = (a, b) => a.title === b.title && a.about === b.about && a.body === b.body;
   let saved = read(), seen = Number(box.dataset.version), timer, request, sent, other;
@@ -76,6 +90,12 @@ function keepDraft(form, text, tell) {
   const changed = () => {
     store();
     tell('');
+    // With this address, the page shows the same draft when it is loaded again.
+    const address = new URL(location);
+    if (name && address.searchParams.get('draft') !== name) {
+      address.searchParams.set('draft', name);
+      history.replaceState(null, '', address);
+    }
     if (!other) timer ??= setTimeout(save, 3000);
   };
 
@@ -148,99 +168,78 @@ function keepDraft(form, text, tell) {
   document.addEventListener('visibilitychange', () => { if (document.hidden && timer) save(true); });
 }
 
-// --- Formatting -----------------------------------------------------------------------------------------------------------
+// --- Tools ---------------------------------------------------------------------------------------------------------------
 
-function format(form, text) {
-  const around = (before, after = before) => {
-    const [from, to] = [text.selectionStart, text.selectionEnd];
-    insert(text, before + text.value.slice(from, to) + after);
-    text.setSelectionRange(from + before.length, to + before.length);
-  };
-  const lines = mark => {
-    const from = text.value.lastIndexOf('\n', text.selectionStart - 1) + 1;
-    insert(text, text.value.slice(from, text.selectionEnd).replace(/^/gm, mark), from);
-  };
-  const tools = {
-    Bold: () => around('**'),
-    Italic: () => around('*'),
-    Code: () => (text.value.slice(text.selectionStart, text.selectionEnd).includes('\n') ? around('```\n', '\n```') : around('`')),
-    Quote: () => lines('> '),
-    List: () => lines('- '),
-    Link: () => around('[', '](https://)'),
-    File: () => form.elements.Files.click(),
-  };
-  const keys = { b: tools.Bold, i: tools.Italic, k: tools.Link, Enter: () => form.requestSubmit() };
-  form.addEventListener('click', event => tools[event.target.closest('[data-tool]')?.dataset.tool]?.());
-  // One stop for the Tab key; the arrow keys lead to the other tools.
-  form.querySelector('.bar').addEventListener('keydown', event => {
-    const by = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
-    if (!by || event.altKey || event.ctrlKey || event.metaKey) return;
+// The events are handled here, so that none is lost while editor.js loads.
+function offerTools(form, text, use) {
+  const panel = form.querySelector('.preview');
+  const button = form.querySelector('[name=preview]');
+  button.ariaPressed = !panel.hidden;
+  button.addEventListener('click', event => {
     event.preventDefault();
-    const all = [...event.currentTarget.children];
-    const next = all.at((all.indexOf(event.target) + by) % all.length);
-    for (const tool of all) tool.tabIndex = tool === next ? 0 : -1;
-    next.focus();
+    panel.hidden = !panel.hidden;
+    button.ariaPressed = !panel.hidden;
+    use('preview');
+  });
+  form.querySelector('.bar').addEventListener('click', event => {
+    const tool = event.target.closest('[data-tool]')?.dataset.tool;
+    if (tool === 'File') form.elements.Files.click();
+    else use(tool);
   });
   text.addEventListener('keydown', event => {
-    if (!(event.ctrlKey || event.metaKey) || event.altKey || event.shiftKey || !Object.hasOwn(keys, event.key)) return;
+    const tool = { b: 'Bold', i: 'Italic', k: 'Link', Enter: 'Post' }[event.key];
+    if (!(event.ctrlKey || event.metaKey) || event.altKey || event.shiftKey || !tool) return;
     event.preventDefault();
-    keys[event.key]();
+    if (tool === 'Post') form.requestSubmit();
+    else use(tool);
   });
 }
 
-// --- Files ----------------------------------------------------------------------------------------------------------------
-
-// Files that are pasted, dropped or chosen are uploaded one after the other. Their links replace a mark in the text.
-function takeFiles(form, text, tell) {
+// A file leaves a mark in the text at once, and rich text its plain version. editor.js replaces them, and the form waits for that.
+function takePasted(form, text, tell, load) {
   const fault = make('span', 'fault');
   fault.role = 'alert';
   form.querySelector('.compose').after(fault);
-  let waiting = Promise.resolve(), number = 0;
-
-  const upload = (file, mark) => new Promise(done => {
-    const request = new XMLHttpRequest();
-    request.open('POST', `/write/file?name=${encodeURIComponent(file.name)}`);
-    request.setRequestHeader('RequestVerificationToken', form.elements.__RequestVerificationToken.value);
-    request.upload.addEventListener('progress', event => tell(`${file.name}: ${Math.round(100 * event.loaded / event.total)} %`));
-    request.addEventListener('loadend', () => {
-      const ok = request.status === 200;
-      const at = text.value.indexOf(mark);
-      if (at >= 0) insert(text, ok ? request.response : '', at, at + mark.length);
-      else if (ok) insert(text, request.response);
-      tell('');
-      if (!ok) {
-        let why;
-        try { why = JSON.parse(request.response).detail; } catch { /* the connection was lost */ }
-        fault.textContent = `${file.name}: ${why ?? uploadFailed}`;
-      }
-      number--;
-      done();
-    });
-    request.send(file);
-  });
+  const jobs = new Set();
+  let uploaded;
+  const track = job => {
+    jobs.add(job);
+    job.then(() => jobs.delete(job));
+  };
 
   const take = files => {
     fault.textContent = '';
     for (const file of files) {
+      const fail = why => { fault.textContent = `${file.name}: ${why}`; };
       if (file.size > form.querySelector('.compose').dataset.max) {
-        fault.textContent = `${file.name}: ${tooLarge}`;
+        fail(tooLarge);
         continue;
       }
-      const mark = `![${file.name} …]()`;
+      const address = `upload-${Math.random().toString(36).slice(2, 7)}`;
+      const mark = `![${file.name.replace(/[[\]]/g, '')} …](${address})`;
       // In an indented line, which is code, the link would be shown as text.
       const line = text.value.slice(0, text.selectionStart).split('\n').at(-1);
       insert(text, /^( {4}|\t)/.test(line) ? `\n\n${mark}` : mark);
-      number++;
-      waiting = waiting.then(() => upload(file, mark));
+      // One after the other.
+      uploaded = Promise.resolve(uploaded).then(load).then(tools => tools.upload(file, address, tell))
+        .catch(error => fail(error.cause ?? uploadFailed));
+      track(uploaded);
     }
   };
 
   const given = event => {
-    const files = (event.clipboardData ?? event.dataTransfer).files;
+    const pasted = event.clipboardData;
+    const { files } = pasted ?? event.dataTransfer;
     // Office programs add a picture of a copied text.
-    if (!files.length || event.clipboardData?.types.includes('text/plain')) return;
-    event.preventDefault();
-    take(files);
+    if (files.length && !pasted?.types.includes('text/plain')) {
+      event.preventDefault();
+      take(files);
+    } else if (pasted?.types.includes('text/html') && !pasted.types.includes('vscode-editor-data')) {
+      event.preventDefault();
+      const [html, plain, at] = [pasted.getData('text/html'), pasted.getData('text/plain').replace(/\r\n?/g, '\n'), text.selectionStart];
+      if (plain) insert(text, plain);
+      track(load().then(tools => tools.convert(html, plain, at)).catch(() => { /* the plain text stays */ }));
+    }
   };
   text.addEventListener('paste', given);
   text.addEventListener('drop', given);
@@ -249,126 +248,13 @@ function takeFiles(form, text, tell) {
     event.target.value = '';
   });
   form.addEventListener('submit', event => {
-    if (!number) return;
+    if (!jobs.size) return;
     event.preventDefault();
-    waiting.then(() => {
+    Promise.all(jobs).then(() => {
       delete form.dataset.sent; // board.js prevents double clicks
       form.requestSubmit(event.submitter);
     });
   });
-}
-
-// --- Suggestions ------------------------------------------------------------------------------------------------------------
-
-let channels;
-
-// @ suggests people, first those on the page; # suggests channels. Fields for recipients need no sign.
-function suggest(text, list, pattern) {
-  const count = make('span', 'sr');
-  count.role = 'status';
-  list.after(count);
-  let from, chosen, asked = 0;
-
-  const close = () => {
-    asked++;
-    list.hidden = true;
-    text.removeAttribute('aria-activedescendant');
-  };
-  const choose = item => {
-    chosen?.removeAttribute('aria-selected');
-    chosen = item;
-    chosen.ariaSelected = 'true';
-    chosen.scrollIntoView({ block: 'nearest' });
-    text.setAttribute('aria-activedescendant', chosen.id);
-  };
-  const accept = item => {
-    insert(text, `${item.dataset.value} `, from, text.selectionEnd);
-    close();
-  };
-
-  const find = async (sign, begin) => {
-    const low = begin.toLowerCase();
-    if (sign === '#') {
-      channels ??= fetch('/write/channels').then(answer => answer.json());
-      return (await channels).filter(each => `${each.name} ${each.title}`.toLowerCase().includes(low))
-        .map(each => [`[#${each.title.replace(/[\\[\]]/g, '\\$&')}](/c/${each.name})`, each.title]);
-    }
-    // For a list of recipients, the authors on the page are already there, or have left.
-    const here = sign ? [...document.querySelectorAll('.post .author')].map(link => link.textContent) : [];
-    const all = begin ? await (await fetch(`/write/people?q=${encodeURIComponent(begin)}`)).json() : [];
-    return [...new Set([...here.reverse().filter(name => name.toLowerCase().startsWith(low)), ...all])]
-      .map(name => [sign ? mention(name) : `${name},`, name]);
-  };
-
-  text.addEventListener('input', async () => {
-    const [, sign, begin] = pattern.exec(text.value.slice(0, text.selectionStart)) ?? [];
-    close();
-    if (begin === undefined || (sign === '#' && !begin)) return;
-    const question = asked;
-    const names = await find(sign, begin).catch(() => []);
-    if (question !== asked || !names.length) return;
-    from = text.selectionStart - begin.length - sign.length;
-    list.replaceChildren(...names.slice(0, 8).map(([value, name], i) => {
-      const item = make('li', '', name);
-      item.id = `${list.id}-${i}`;
-      item.role = 'option';
-      item.dataset.value = value;
-      return item;
-    }));
-    list.hidden = false;
-    count.textContent = `${suggestions}: ${list.children.length}`;
-    choose(list.firstElementChild);
-  });
-  text.addEventListener('keydown', event => {
-    if (list.hidden || event.ctrlKey || event.isComposing) return;
-    const actions = {
-      ArrowDown: () => choose(chosen.nextElementSibling ?? list.firstElementChild),
-      ArrowUp: () => choose(chosen.previousElementSibling ?? list.lastElementChild),
-      Enter: () => accept(chosen),
-      Tab: () => accept(chosen),
-      Escape: close,
-    };
-    if (!Object.hasOwn(actions, event.key)) return;
-    event.preventDefault();
-    actions[event.key]();
-  });
-  text.addEventListener('blur', close);
-  // The field keeps the focus.
-  list.addEventListener('pointerdown', event => {
-    event.preventDefault();
-    const item = event.target.closest('li');
-    if (item) accept(item);
-  });
-  text.setAttribute('aria-autocomplete', 'list');
-  text.setAttribute('aria-controls', list.id);
-}
-
-const mention = name => (/^[\p{L}\p{N}._~-]+$/u.test(name) ? `@${name}` : `@"${name}"`);
-
-// --- Preview ---------------------------------------------------------------------------------------------------------------
-
-function preview(form, text) {
-  const panel = form.querySelector('.preview');
-  const button = form.querySelector('[name=preview]');
-  let timer, shown;
-  const update = async () => {
-    timer = undefined;
-    if (panel.hidden || shown === text.value) return;
-    shown = text.value;
-    const answer = await send(form, 'preview', { Body: shown }).catch(() => null);
-    if (answer?.ok)
-      panel.firstElementChild.replaceChildren(...new DOMParser().parseFromString(await answer.text(), 'text/html').body.childNodes);
-    if (shown !== text.value) later();
-  };
-  const later = () => { timer ??= setTimeout(update, 700); };
-  button.ariaPressed = !panel.hidden;
-  button.addEventListener('click', event => {
-    event.preventDefault();
-    panel.hidden = !panel.hidden;
-    button.ariaPressed = !panel.hidden;
-    update();
-  });
-  text.addEventListener('input', later);
 }
 
 // --- Replies and quotes ---------------------------------------------------------------------------------------------------
@@ -467,7 +353,7 @@ function offerEditing(posts) {
       link.addEventListener('click', event => {
         if (event.ctrlKey || event.metaKey || event.shiftKey) return;
         event.preventDefault();
-        editHere(post, link);
+        loadEditor().then(editor => editor.editHere(post, link, cancel)).catch(() => location.assign(link.href));
       });
       post.querySelector('.parts')?.after(link);
     }
@@ -476,30 +362,7 @@ function offerEditing(posts) {
   new MutationObserver(decorate).observe(posts, { childList: true });
 }
 
-async function editHere(post, link) {
-  if (post.querySelector('form')) return;
-  const page = await fetch(link.pathname).then(answer => answer.text()).catch(() => '');
-  const form = new DOMParser().parseFromString(page, 'text/html').getElementById('edit');
-  if (!form) return location.assign(link.href);
-  const prose = post.querySelector('.prose');
-  const back = make('button', 'quiet', cancel);
-  back.type = 'button';
-  back.addEventListener('click', () => {
-    form.remove();
-    prose.hidden = false;
-    link.focus();
-  });
-  prose.after(form);
-  prose.hidden = true;
-  form.querySelector('.actions').append(back);
-  compose(form);
-  form.elements.Body.focus();
-}
-
 document.querySelectorAll('form:has(.compose)').forEach(compose);
-// The names of recipients are separated by commas.
-const recipients = /(?:^|,)\s*()([^\s,][^,]{0,30})$/;
-document.querySelectorAll('.suggests').forEach(box => suggest(box.querySelector('input'), box.querySelector('.names'), recipients));
 const reply = document.getElementById('reply');
 if (reply) {
   handleReplies(reply);

@@ -1,0 +1,225 @@
+using System.Text.RegularExpressions;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Tests.Stage;
+using Microsoft.Playwright;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Pages;
+
+public sealed partial class BrowserTests
+{
+    /// <summary>Pastes a clipboard. The browser's own action for plain text is not part of an event that a script sends.</summary>
+    private const string Paste = """
+        (text, [html, plain, file]) => {
+          const clipboardData = new DataTransfer();
+          if (html) clipboardData.setData('text/html', html);
+          if (plain) clipboardData.setData('text/plain', plain);
+          if (file) clipboardData.items.add(new File(['notes'], file));
+          text.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
+        }
+        """;
+
+    private const string Selected = "text => text.value.slice(text.selectionStart, text.selectionEnd) + ' ' + text.selectionDirection";
+
+    [Theory]
+    [InlineData("/c/general/new", "Create topic")]
+    [InlineData("/new-message?moderators=true", "Send message", Traits = ["Run", "all"])]
+    public async Task Each_new_topic_has_its_own_draft(string address, string button)
+    {
+        var first = await WriterAsync(address);
+        await first.GetByLabel("Title").FillAsync("First");
+        await first.GetByLabel("Text").FillAsync("Begun first");
+        await Assertions.Expect(first.GetByText("Draft saved")).ToBeVisibleAsync();
+        var second = await first.Context.NewPageAsync();
+        await VisitAsync(second, address);
+        await Assertions.Expect(second.GetByLabel("Text")).ToHaveValueAsync("");
+        await second.GetByLabel("Title").FillAsync("Second");
+        await second.GetByLabel("Text").FillAsync("Posted first");
+        await second.GetByRole(AriaRole.Button, new() { Name = button }).ClickAsync();
+        await ArriveAsync(second, "/t/");
+        await first.ReloadAsync();
+        await Assertions.Expect(first.GetByLabel("Text")).ToHaveValueAsync("Begun first");
+
+        // This one never reaches the servers.
+        await first.RouteAsync("**/write/draft", route => route.FulfillAsync(new() { Status = 503 }));
+        await VisitAsync(first, address);
+        await first.GetByLabel("Title").FillAsync("Third");
+        await VisitAsync(second, address);
+        await Assertions.Expect(second.Locator(".other-drafts a")).ToHaveTextAsync(["First", "Third"]);
+        await second.SetViewportSizeAsync(320, 800);
+        Assert.Empty(await BarriersAsync(second, Wcag));
+        await second.GetByRole(AriaRole.Link, new() { Name = "Third" }).ClickAsync();
+        await Assertions.Expect(second.GetByLabel("Title")).ToHaveValueAsync("Third");
+        Assert.Empty(_faults);
+    }
+
+    [Fact]
+    public async Task Caret_focus_and_undo_stay_when_an_upload_ends()
+    {
+        var page = await WriterAsync("/c/general/new");
+        using var line = new SemaphoreSlim(0);
+        await page.RouteAsync("**/write/file*", async route =>
+        {
+            await line.WaitAsync();
+            await route.FulfillAsync(new() { Body = $"[{route.Request.Url.Split('=')[1]}](/f)" });
+        });
+        var (title, text) = (page.GetByLabel("Title"), page.GetByLabel("Text"));
+        await text.PressSequentiallyAsync("See ");
+        foreach (var name in new[] { "a.txt", "deleted.txt", "b.txt" })
+        {
+            await text.EvaluateAsync(Paste, new[] { "", "", name });
+            if (name == "deleted.txt")
+                await text.PressAsync("Control+z");
+        }
+        await text.PressSequentiallyAsync(" and more");
+        for (var i = 0; i < 4; i++)
+            await text.PressAsync("Shift+ArrowLeft");
+        line.Release();
+        await Assertions.Expect(text).ToHaveValueAsync(new Regex(@"^See \[a\.txt\]\(/f\)!\[b.* and more$"));
+        Assert.Equal("more backward", await text.EvaluateAsync<string>(Selected));
+        await page.Keyboard.TypeAsync("less");
+
+        await title.PressSequentiallyAsync("Tie");
+        await title.PressAsync("ArrowLeft");
+        line.Release(2);
+        await Assertions.Expect(text).ToHaveValueAsync("See [a.txt](/f)[b.txt](/f) and less");
+        await page.Keyboard.TypeAsync("tl");
+        await Assertions.Expect(title).ToHaveValueAsync("Title");
+
+        // All steps can be undone, back to the first word.
+        await text.FocusAsync();
+        for (var i = 0; i < 40 && await text.InputValueAsync() != ""; i++)
+            await page.Keyboard.PressAsync("Control+z");
+        Assert.Equal("", await text.InputValueAsync());
+        Assert.Empty(_faults);
+    }
+
+    [Fact]
+    public async Task Pasted_rich_text_becomes_Markdown_and_formatting_leaves_no_stars()
+    {
+        var page = await WriterAsync($"/t/{await ring.TopicAsync()}");
+        var text = page.GetByLabel("Your reply");
+        // The first paste can come before the tools have loaded.
+        string[] clipboard = ["<h1>A <b>bold</b> word</h1>", "A bold word", "picture of it.png"];
+        await text.EvaluateAsync(Paste, clipboard);
+        await Assertions.Expect(text).ToHaveValueAsync("# A bold word\n\n");
+        await text.PressAsync("Control+z");
+        await Assertions.Expect(text).ToHaveValueAsync("A bold word");
+        foreach (var (name, html, plain, markdown) in Clipboards.All)
+            Assert.Equal((name, markdown ?? plain), (name, await ConvertAsync(html, plain, "")));
+        Assert.Equal("item", await ConvertAsync("<ul><li>item</li></ul>", "item", "In a line: "));
+        Assert.Equal("\n\n- a\n- b\n\n", await ConvertAsync("<ul><li>a<li>b</ul>", "a\nb", "In a line: "));
+        Assert.Equal("a", await ConvertAsync("<b>a</b>", "a", "```\n"));
+        Assert.False(await page.EvaluateAsync<bool>("'hasRun' in self"));
+
+        // The selection is between ‹ and ›.
+        (string Tool, string Before, string After)[] formats =
+        [
+            ("Bold", "a ‹word ›b", "a **word** b"),
+            ("Italic", "a‹ word ›b", "a *word* b"),
+            ("Bold", "a **‹word›** b", "a word b"),
+            ("Italic", "a **‹word›** b", "a ***word*** b"),
+            ("Bold", "‹Note:›text", "**Note**:text"),
+            ("Bold", "‹- one \n\n> two\n›three", "- **one** \n\n> **two**\nthree"),
+            ("Code", "a ‹b ›c", "a `b` c"),
+            ("Code", "‹a`b›", "`` a`b ``"),
+            ("Code", "Run ‹a\n  b› now", "Run \n```\na\n  b\n```\n now"),
+            ("Link", "‹word ›b", "[word](https://) b"),
+            ("List", "‹a\nb\n›c", "- a\n- b\nc"),
+        ];
+        foreach (var (tool, before, after) in formats)
+        {
+            await text.EvaluateAsync(
+                "(text, v) => { text.value = v.replace(/[‹›]/g, ''); text.setSelectionRange(v.indexOf('‹'), v.indexOf('›') - 1) }",
+                before
+            );
+            await page.Locator($"[data-tool={tool}]").DispatchEventAsync("click");
+            Assert.Equal(after, await text.InputValueAsync());
+        }
+        Assert.Empty(_faults);
+
+        Task<string> ConvertAsync(string html, string plain, string before) =>
+            page.EvaluateAsync<string>("async all => (await import('/js/paste.js')).markdownOf(...all)", new[] { html, plain, before, "" });
+    }
+
+    [Theory]
+    [InlineData("Pacific/Auckland", "en-NZ", "2020-12-31T20:00Z", "1 Jan 2021")]
+    [InlineData("America/Los_Angeles", "de-DE", "2020-10-01T03:00Z", "30.9.2020")]
+    public async Task Old_posts_show_the_day_of_the_reader_and_long_numbers_stay_inside(string zone, string locale, string at, string day)
+    {
+        var topic = await ring.TopicAsync(body: "1986. A good year\n\nand\n\n123456789. A large number");
+        var time = DateTimeOffset.Parse(at, System.Globalization.CultureInfo.InvariantCulture);
+        await ring.SqlAsync(c =>
+            Dapper.SqlMapper.Execute(
+                c,
+                """
+                INSERT INTO post (id, node, topic_id, author_id, body)
+                SELECT @id, @node, topic_id, author_id, 'Old' FROM post WHERE topic_id = @topic
+                """,
+                new
+                {
+                    id = Ids.Bytes(Guid.CreateVersion7(time)),
+                    node = 4740 + time.Month,
+                    topic = Ids.Bytes(topic),
+                }
+            )
+        );
+        await ring.StepAsync();
+        var page = await OpenAsync(ring.A, new() { TimezoneId = zone, Locale = locale });
+        await VisitAsync(page, $"/t/{topic}");
+        await Assertions.Expect(page.Locator("article.post time").First).ToHaveTextAsync(day);
+        // A number ends where its item begins.
+        var room = await page.Locator(".prose li")
+            .EvaluateAllAsync<double[]>(
+                """
+                items => items.map(item => {
+                  const pen = document.createElement('canvas').getContext('2d');
+                  pen.font = getComputedStyle(item).font;
+                  const margin = item.getBoundingClientRect().left - item.closest('.prose').getBoundingClientRect().left;
+                  return margin - pen.measureText(`${item.parentElement.start}. `).width;
+                })
+                """
+            );
+        Assert.Equal([true, true], room.Select(pixels => pixels >= 0));
+        Assert.Empty(_faults);
+    }
+
+    [Fact]
+    public async Task The_scripts_for_writing_and_for_cards_are_loaded_when_they_are_needed()
+    {
+        const string loaded = "name => performance.getEntriesByType('resource').some(file => file.name.includes(name))";
+        var page = await WriterAsync($"/t/{await ring.TopicAsync()}");
+        foreach (var name in new[] { "editor.js", "paste.js", "cards.js" })
+            Assert.False(await page.EvaluateAsync<bool>(loaded, name), name);
+        await page.Locator("article.post .author").HoverAsync();
+        await Assertions.Expect(page.Locator(".person-card")).ToContainTextAsync("administrator");
+
+        // The text stays usable if the tools cannot be loaded, and the next use asks again.
+        await page.RouteAsync("**/js/editor.js*", route => route.FulfillAsync(new() { Status = 503 }), new() { Times = 1 });
+        var text = page.GetByLabel("Your reply");
+        await page.RunAndWaitForConsoleMessageAsync(() => text.FillAsync("word"), new() { Predicate = message => message.Type == "error" });
+        await text.PressAsync("Control+a");
+        await text.PressAsync("Control+b");
+        await Assertions.Expect(text).ToHaveValueAsync("**word**");
+        Assert.Empty(_faults);
+    }
+
+    /// <summary>Opens a page as a new member.</summary>
+    private async Task<IPage> WriterAsync(string address)
+    {
+        using var member = new PlainBrowser(ring.A.Url);
+        await member.SignUpAsync($"Ann {PageTests.Unique()}");
+        // Tests cannot answer the requests that a service worker passes on.
+        var page = await OpenAsync(ring.A, new() { ServiceWorkers = ServiceWorkerPolicy.Block });
+        await page.Context.AddCookiesAsync([
+            new()
+            {
+                Name = "connect",
+                Value = member.Cookie("connect")!,
+                Url = ring.A.Url,
+            },
+        ]);
+        await VisitAsync(page, address);
+        return page;
+    }
+}
