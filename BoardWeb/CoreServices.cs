@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
@@ -27,7 +28,7 @@ internal static class CoreServices
         services.AddSingleton<FeedPace>().AddHostedService(p => p.GetRequiredService<FeedPace>());
         BoardSettingsReader.Add(services);
         services.AddSingleton<ChannelReader>().AddSingleton<TopicReader>().AddSingleton<ReadAccess>();
-        services.AddProjection<TopicDirectory>();
+        services.AddProjection<NameChanges>().AddProjection<TopicDirectory>();
         services.AddSingleton<TopicRenewal>().AddHostedService(p => p.GetRequiredService<TopicRenewal>());
         services
             .AddSingleton<TopicActivityReader>()

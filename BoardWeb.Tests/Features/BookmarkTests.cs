@@ -6,6 +6,7 @@ using Connect.BoardWeb.Features.Bookmarks;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 using Xunit;
 
@@ -162,7 +163,7 @@ public sealed class BookmarkTests(MariaDbStage ring, MySqlStage mysql)
     {
         using var ann = await Person.NewAsync(ring);
         var (_, post) = await PostAsync(ring);
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: BookmarkTable.Declaration.Step - 1);
+        await using var node = await BoardNode.StartAsync(ring.Server, "n3", schemaStep: CoreTables.Bookmark.Step - 1);
         await node.ReadyAsync();
         using var http = node.Client(ann.Api.DefaultRequestHeaders.Authorization!.Parameter, retries: false);
         var answer = await http.PutAsync($"/api/v1/posts/{post}/bookmark", null);

@@ -21,13 +21,15 @@ public sealed record AccountView(Guid Id, string Name, string? PasswordHash, Sub
     /// <summary>The author of imported emails. Nobody can sign in to it, and its id has no time.</summary>
     public bool IsFromMails => CreatedAt < DateTimeOffset.UnixEpoch.AddDays(1);
 
+    public bool IsClosed => State[DecisionProperty.Erased] is not null;
+
     public string Role => State.Text(DecisionProperty.Role) ?? Roles.Member;
 
     /// <summary>The latest ban, which may have ended; null if there is none.</summary>
-    public Decision? Ban => State.Text(DecisionProperty.Banned) is null ? null : State[DecisionProperty.Banned];
+    public Decision? Ban => IsClosed || State.Text(DecisionProperty.Banned) is null ? null : State[DecisionProperty.Banned];
 
     /// <summary>The end of the ban; null if there is none.</summary>
-    public DateTimeOffset? BannedUntil => EndOf(DecisionProperty.Banned);
+    public DateTimeOffset? BannedUntil => IsClosed ? null : EndOf(DecisionProperty.Banned);
 
     /// <summary>Until when a moderator took away the right to write; null if none did.</summary>
     public DateTimeOffset? ReadOnlyUntil => EndOf(DecisionProperty.ReadOnly);
@@ -42,8 +44,15 @@ public sealed record AccountView(Guid Id, string Name, string? PasswordHash, Sub
     /// out.</summary>
     public IReadOnlyList<long> EndedSessions { get; init; } = [];
 
-    /// <summary>See <see cref="AccountName.KeyOf"/>. An earlier account with the same key changes the displayed name.</summary>
+    /// <summary>The name with which the account was created.</summary>
+    internal string FirstName { get; init; } = "";
+
+    /// <summary>The key of the first name (<see cref="AccountName.KeyOf"/>). An earlier account with the same key changes the
+    /// displayed name.</summary>
     internal string NameKey { get; init; } = "";
+
+    /// <summary>The short text of the profile. Only members have one, so a ban also hides it.</summary>
+    public string AboutAt(DateTimeOffset now) => Standings.Of(this, now).IsMember() ? State.Text(DecisionProperty.About) ?? "" : "";
 
     private DateTimeOffset? EndOf(string property) =>
         DateTimeOffset.TryParse(State.Text(property), CultureInfo.InvariantCulture, out var until) ? until : null;
@@ -68,7 +77,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
     ];
 
     private static readonly string Columns = $"""
-        a.id, a.name_key, {NameQueries.Shown("a")} AS name,
+        a.id, a.name AS first_name, a.name_key, {NameQueries.Shown("a")} AS name,
           (SELECT k.password_hash FROM login_key k WHERE k.account_id = a.id AND {ValidId.Is("k.id")} ORDER BY k.id DESC LIMIT 1) AS hash
         """;
 
@@ -141,7 +150,9 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
     internal long VersionOf(AccountView account) =>
         Math.Max(
             feed.Versions.Of(account.Id, CoreTables.Decision, CoreTables.LoginKey, CoreTables.EndedSession),
-            feed.Versions.Of(account.NameKey, CoreTables.Account)
+            account.State[DecisionProperty.Name] is null
+                ? feed.Versions.Of(account.NameKey, CoreTables.Account)
+                : feed.Versions.Of(CoreTables.Account)
         );
 
     /// <summary>When the rows last changed that decide what a token can do.</summary>
@@ -161,7 +172,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
         );
         if (token.Account is null || token.Scopes is "" || (ApiTokens.IsScoped(secret) && token.Scopes is null))
             return null;
-        if (Find(connection, Ids.Of(token.Account)) is not { } account)
+        if (Find(connection, Ids.Of(token.Account)) is not { IsClosed: false } account)
             return null;
         var owner = new TokenOwner(account, token.Unlimited, TokenScopes.Read(token.Scopes)) { Subjects = [Ids.Of(token.Id), account.Id] };
         if (!ApiTokens.IsGiven(secret))
@@ -201,6 +212,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
                 (
                     Id: Ids.Of((byte[])r.id),
                     Name: (string)r.name,
+                    First: (string)r.first_name,
                     NameKey: (string)r.name_key,
                     Hash: (string?)r.hash is { Length: > 0 } hash ? hash : null,
                     Ended: (string?)r.ended
@@ -215,6 +227,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
             .. rows.Select(r => new AccountView(r.Id, r.Name, r.Hash, states.GetValueOrDefault(r.Id, SubjectState.Empty))
             {
                 EndedSessions = r.Ended is null ? [] : JsonSerializer.Deserialize<long[]>(r.Ended)!,
+                FirstName = r.First,
                 NameKey = r.NameKey,
                 RoleHistory = [.. roles[r.Id]],
             }),

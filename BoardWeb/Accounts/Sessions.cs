@@ -156,6 +156,7 @@ public sealed class Sessions(AccountCache accounts, KnownBrowsers browsers, Writ
 
     private static bool HasEnded(ClaimsPrincipal user, AccountView account) =>
         Identity.BeganAt(user) is not { } began
+        || account.IsClosed
         || began <= account.SignedOutAt
         || account.EndedSessions.Contains(began.ToUnixTimeMilliseconds());
 }

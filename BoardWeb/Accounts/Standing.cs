@@ -22,6 +22,9 @@ public enum Standing
 
     /// <summary>Reads as little as <see cref="Refused"/>. What they handed out does not work during the ban.</summary>
     Banned,
+
+    /// <summary>Has left for good. Nobody can sign in, and what they handed out does not work.</summary>
+    Closed,
 }
 
 /// <summary>Decides the standing of a person, and what follows from it. It must be the only type that does.</summary>
@@ -31,6 +34,8 @@ public static class Standings
     /// because newcomers have those of members.</param>
     public static Standing Of(AccountView account, DateTimeOffset now, bool isNew = false)
     {
+        if (account.IsClosed)
+            return Standing.Closed;
         if (account.BannedUntil > now)
             return Standing.Banned;
         if (RefusalOf(account) is not null)
@@ -46,7 +51,7 @@ public static class Standings
     public static bool IsMember(this Standing standing) => standing is Standing.Newcomer or Standing.Member or Standing.ReadOnly;
 
     /// <summary>The person reads no more than guests do, except their own data.</summary>
-    public static bool IsExcluded(this Standing standing) => standing is Standing.Refused or Standing.Banned;
+    public static bool IsExcluded(this Standing standing) => standing is Standing.Refused or Standing.Banned or Standing.Closed;
 
     /// <summary>The role whose permissions the account has now.</summary>
     public static string RoleOf(AccountView account, DateTimeOffset now) => Of(account, now).IsMember() ? account.Role : Roles.Reader;
@@ -64,6 +69,7 @@ public static class Standings
                 reason
             ],
             Standing.Banned => T["Banned", Times.Format(account.BannedUntil!.Value)],
+            Standing.Closed => T["Closing.IsClosed"],
             Standing.Refused => WithReason(T["NotApproved"], RefusalOf(account)),
             Standing.Applicant => T["WaitsForApproval"],
             Standing.ReadOnly when account.Role == Roles.Reader => T["ReadsOnly"],

@@ -310,17 +310,23 @@ public sealed record AccountItem(
     string? BanReason
 )
 {
-    /// <summary><c>applicant</c>, <c>refused</c>, <c>newcomer</c>, <c>member</c>, <c>read-only</c> or <c>banned</c>. Null except for the
-    /// account itself and moderators.</summary>
+    /// <summary><c>applicant</c>, <c>refused</c>, <c>newcomer</c>, <c>member</c>, <c>read-only</c>, <c>banned</c> or <c>closed</c>. Null
+    /// except for the account itself and moderators.</summary>
     public string? Standing { get; init; }
 
     /// <summary>Why the account cannot write; null if it can, or if the standing is null.</summary>
     public string? StandingReason { get; init; }
 
+    /// <summary>The short text of the profile; empty if there is none.</summary>
+    public string About { get; init; } = "";
+
     public static AccountItem Of(AccountView a, DateTimeOffset now)
     {
         var banned = a.BannedUntil > now;
-        return new(a.Id, a.Name, a.Role, a.CreatedAt, banned ? a.BannedUntil : null, banned ? a.Ban!.Reason : null);
+        return new(a.Id, a.Name, a.Role, a.CreatedAt, banned ? a.BannedUntil : null, banned ? a.Ban!.Reason : null)
+        {
+            About = a.AboutAt(now),
+        };
     }
 }
 

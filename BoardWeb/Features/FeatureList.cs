@@ -12,6 +12,8 @@ internal static class FeatureList
         new Documents.DocumentsFeature(),
         new Galleries.GalleriesFeature(),
         new Rides.RidesFeature(),
+        new Profiles.ProfilesFeature(),
+        new Closing.ClosingFeature(),
         new Removals.RemovalsFeature(),
         new Blocks.BlocksFeature(),
         new Push.PushFeature(),

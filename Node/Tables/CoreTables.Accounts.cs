@@ -13,7 +13,8 @@ public static partial class CoreTables
         Owner = "id",
         Place = Place.Board,
         Export = new("account"),
-        Erasure = [],
+        // Nobody can have such a name or key, so the former ones are free.
+        Erasure = [new(Erasure.Account, "id", ("name", "'~'"), ("name_key", "CONCAT('id:', LOWER(HEX(x.id)))"))],
         Move = Move.Stays,
         Followed = ["name_key"],
     };

@@ -5,6 +5,41 @@ namespace Connect.Node.Tables;
 // Tables of features that daemons must know, because they erase their content.
 public static partial class CoreTables
 {
+    public static readonly Table Bookmark = new()
+    {
+        Name = "bookmark",
+        Step = 14,
+        Columns = [Id("account_id"), Id("post_id"), Flag("saved")],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = new("bookmark"),
+        Erasure = [], // a row contains no text
+        Move = Move.WithPost("post_id", "account_id"),
+        Followed = ["account_id"],
+    };
+
+    public static readonly Table Draft = new()
+    {
+        Name = "draft",
+        Step = 4,
+        Columns =
+        [
+            Id("account_id"),
+            Text("place", 80),
+            Number("saved_at", long.MaxValue),
+            Text("title", 200),
+            Text("about", 1000),
+            Text("body", MaxBody),
+        ],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = ["account_id"],
+        ChangedAt = "saved_at",
+    };
+
     public static readonly Table DrawingEdit = new()
     {
         Name = "drawing_edit",

@@ -21,7 +21,20 @@ public static partial class CoreTables
         Owner = "author_id",
         Place = Place.Subject("subject_id"),
         Export = new("decision"),
-        Erasure = [],
+        Erasure =
+        [
+            new(Erasure.Account, "id", ("value", "IF(x.property IN ('account-name', 'about'), '', x.value)"), ("reason", "''"))
+            {
+                Through = "SELECT d.id FROM account a JOIN decision d ON d.subject_id = a.id WHERE a.id IN @subjects",
+            },
+            new(Erasure.Title, "id", ("value", $"'{Erasure.NoTitle}'"))
+            {
+                Through = """
+                    SELECT d.id FROM decision e JOIN decision d USING (subject_id, property)
+                    WHERE e.id IN @subjects AND e.property = 'title' AND d.id < e.id
+                    """,
+            },
+        ],
         Move = Move.Stays,
         Followed = ["subject_id", "property"],
     };
@@ -58,7 +71,13 @@ public static partial class CoreTables
             // A topic that was split off has the author of its first post. But a moderator wrote its title, which can be private.
             WhereOwn = "NOT EXISTS (SELECT 1 FROM decision g WHERE g.subject_id = x.id AND g.property = 'split-from')",
         },
-        Erasure = [],
+        Erasure =
+        [
+            new(Erasure.Title, "id", ("title", $"'{Erasure.NoTitle}'"))
+            {
+                Through = "SELECT e.subject_id FROM decision e WHERE e.id IN @subjects AND e.property = 'title'",
+            },
+        ],
         Move = Move.Stays,
         Followed = [],
     };
@@ -124,7 +143,7 @@ public static partial class CoreTables
         Owner = "author_id",
         Place = Place.Subject("topic_id"),
         Export = new("mention") { OmitsErased = true },
-        Erasure = [new(Erasure.Post, "post_id", ("named", "''"))],
+        Erasure = [new(Erasure.Post, "post_id", ("named", "''")), new(Erasure.Account, "account_id", ("named", "''"))],
         Move = Move.WithText,
         Followed = ["account_id"],
     };

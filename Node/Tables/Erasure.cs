@@ -15,13 +15,38 @@ public sealed record Erasure(string Of, string Column, params (string Column, st
         Drawing = "drawing",
         Document = "document";
 
-    /// <summary>Releases without this schema step erase only posts and files.</summary>
-    private const int FurtherKindsStep = 13;
+    /// <summary>The subject is an account that is closed; a decision on a title, whose topic loses all earlier ones.</summary>
+    public const string Account = "account",
+        Title = "title";
+
+    /// <summary>What remains of an erased title.</summary>
+    public const string NoTitle = "…";
 
     /// <summary>If rows do not name their subject: a query for the values of <see cref="Column"/> that belong to
     /// <c>@subjects</c>.</summary>
     public string? Through { get; init; }
 
     /// <summary>The schema step that all members need before such a subject is erased. Otherwise their rows would differ.</summary>
-    public static int StepOf(string kind) => kind is Post or File ? 1 : FurtherKindsStep;
+    public static int StepOf(string kind) =>
+        kind switch
+        {
+            Post or File => 1,
+            Account or Title => 15,
+            _ => 13,
+        };
+
+    /// <summary>What a table loses: what it declares, and its private rows when their account is closed. These rows stay, because a repair
+    /// would bring them back. They become their own owners, and have no content.</summary>
+    public static IEnumerable<Erasure> In(Table table) =>
+        table is { Owner: "account_id" and var owner, Place.Kind: PlaceKind.Owner or PlaceKind.Internal }
+            ? [.. table.Erasure, new(Account, owner, [.. table.Columns.Select(column => (column.Name, Emptied(column)))])]
+            : table.Erasure;
+
+    private static string Emptied(Column column) =>
+        column.Type switch
+        {
+            ColumnType.Id => "x.id",
+            ColumnType.Flag or ColumnType.Number => "0",
+            _ => "''",
+        };
 }

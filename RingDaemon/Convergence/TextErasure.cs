@@ -7,7 +7,7 @@ using Dapper;
 
 namespace Connect.RingDaemon.Convergence;
 
-/// <summary>Removes the text from rows that an administrator has erased. This is the only place that changes rows of the board. The
+/// <summary>Removes the text from rows that somebody has erased. This is the only place that changes rows of the board. The
 /// decision to erase is a replicated row. Every node then updates its own server without the binary log, where an update would record the
 /// text again. The result depends only on the decision, so all nodes end with equal rows. A later run erases rows again that came back from
 /// a backup, a repair or an old transaction. Each table declares what it loses (<see cref="Erasure"/>).</summary>
@@ -38,7 +38,7 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
         if (changed.Count > 0)
             audit.Add(
                 "erase",
-                "requested by an administrator (docs/moderation.md)",
+                "requested by an administrator, or by closing an account (docs/moderation.md)",
                 string.Join(", ", changed.Select(c => $"the text of {c.Value} rows of {c.Key}"))
             );
         return changed;
@@ -50,13 +50,16 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
             {
                 var changed = new SortedDictionary<string, int>(StringComparer.Ordinal);
                 var erased = connection
-                    .Query<byte[]>($"SELECT DISTINCT subject_id FROM {Table("decision")} WHERE property = '{Erasure.Property}'")
-                    .AsList();
-                foreach (var subjects in erased.Chunk(MaxIdsPerStatement))
+                    .Query<(string Kind, byte[] Subject)>(
+                        $"SELECT DISTINCT value, subject_id FROM {Table("decision")} WHERE property = '{Erasure.Property}'"
+                    )
+                    .ToLookup(decision => decision.Kind, decision => decision.Subject);
+                foreach (var kind in CoreTables.All.SelectMany(Erasure.In, (t, e) => (Table: t.Name, Rule: e)).GroupBy(e => e.Rule.Of))
+                foreach (var some in erased[kind.Key].Chunk(MaxIdsPerStatement))
                 {
-                    byte[][] posts = [.. subjects, .. Repeated(connection, subjects)];
-                    foreach (var (table, erasure) in CoreTables.All.SelectMany(t => t.Erasure, (t, e) => (t.Name, e)))
-                        if (Find(connection, table, erasure, erasure.Of == Erasure.Post ? posts : subjects) is { Count: > 0 } rows)
+                    byte[][] subjects = kind.Key == Erasure.Post ? [.. some, .. Repeated(connection, some)] : some;
+                    foreach (var (table, erasure) in kind)
+                        if (Find(connection, table, erasure, subjects) is { Count: > 0 } rows)
                             changed[table] = changed.GetValueOrDefault(table) + Erase(connection, table, erasure, rows);
                 }
                 return changed;
@@ -108,5 +111,6 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
         return rows.Chunk(MaxIdsPerStatement).Sum(page => connection.Execute(sql, new { page }));
     }
 
-    private string Table(string name) => TableRows.Quoted(settings, name);
+    /// <param name="name">A constant. Also drafts are erased, which <see cref="TableRows"/> does not know.</param>
+    private string Table(string name) => $"`{settings.Database.Schema}`.`{name}`";
 }

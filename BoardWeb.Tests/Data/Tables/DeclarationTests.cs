@@ -76,7 +76,7 @@ public sealed class DeclarationTests(MariaDbStage mariaDb, MySqlStage mysql)
             Assert.False(table.Followed?.Count > 3, "The feed hands on three columns at most.");
             Assert.False(table.Place == Place.Owner && table.Owner is null, "Private rows need an owner.");
             Assert.False(table.Place == Place.Internal && table.Export is not null, "Internal rows must not be exported.");
-            Assert.False(table.Erasure.Count > 0 && !CoreTables.All.Contains(table), "Daemons erase only the tables in CoreTables.");
+            Assert.False(Erasure.In(table).Any() && !CoreTables.All.Contains(table), "Daemons erase only the tables in CoreTables.");
             if (table.Export is not null)
                 Assert.Distinct(table.Columns.Select(c => c.Field).OfType<string>().Concat(["type", "id"]));
         });

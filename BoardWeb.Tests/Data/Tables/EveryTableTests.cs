@@ -56,6 +56,7 @@ public sealed class EveryTableTests : IDisposable
 
         await ImportRestoresAsync(bob, confidential.FindAll(IsExported));
         await ErasureLastsAsync(ann, content, confidential.FindAll(r => r.Table.Erasure.Count > 0));
+        await ClosingLastsAsync(ann, open, confidential);
         await RowsMoveWithTheirPostAsync(admin);
 
         // A post can arrive before its conversation.
@@ -96,6 +97,7 @@ public sealed class EveryTableTests : IDisposable
         var daemon = new TextErasure(_database, _node.Settings, new Audit());
         var (original, untouched) = (await ReadAsync(rows), await ReadAsync(others));
         var erasures = rows.SelectMany(r => r.Table.Erasure, (row, rule) => (Row: row, Rule: rule)).ToList();
+        erasures.RemoveAll(e => e.Rule.Of is Erasure.Account or Erasure.Title); // ClosingTests has real names and titles
         var subjects = erasures.Select(e => (e.Rule.Of, Id: e.Rule.Of == Erasure.File ? sample.File : e.Row.IdIn(e.Rule.Column)));
         await WriteAsync(subjects.Distinct().Select(s => new NewDecision(Next(), s.Id, Erasure.Property, s.Of, Next(), "")));
         Assert.Equal(1, await SqlAsync($"SELECT COUNT(*) FROM restriction WHERE kind = '{NewRestriction.Erasures}'"));
@@ -111,6 +113,32 @@ public sealed class EveryTableTests : IDisposable
             foreach (var (table, column) in erasures.SelectMany(e => e.Rule.Leaves, (e, left) => (e.Row.Table, left.Column)))
                 Assert.Equal(0, await SqlAsync($"SELECT COUNT(*) FROM {table} WHERE {column} LIKE '%{Secret}%'"));
             Assert.Equal(beforeDaemon, await ExportAsync(sample.Owner));
+            Assert.Equal(untouched.Select(r => r.Values), (await ReadAsync(others)).Select(r => r.Values));
+        }
+    }
+
+    private async Task ClosingLastsAsync(SampleRows sample, List<NewRow> rows, List<NewRow> others)
+    {
+        var daemon = new TextErasure(_database, _node.Settings, new Audit());
+        var own = rows.FindAll(r => r.Table.Place == Place.Owner || (r.Table.Place == Place.Internal && r.Table.Owner == "account_id"));
+        var content = rows.FindAll(r => !BoardSchema.Changing.Contains(r.Table.Name));
+        others = others.FindAll(r => !BoardSchema.Changing.Contains(r.Table.Name));
+        var (original, untouched) = (await ReadAsync(content), await ReadAsync(others));
+        await WriteAsync([new NewDecision(Next(), sample.Owner, Erasure.Property, Erasure.Account, sample.Owner, "")]);
+        await AssertErasedAsync();
+        await RepairAsync(content, original);
+        await AssertErasedAsync();
+
+        async Task AssertErasedAsync()
+        {
+            Assert.NotEmpty(await daemon.RunAsync(Cancel));
+            Assert.Empty(await daemon.RunAsync(Cancel));
+            foreach (var table in own.Select(r => r.Table).Append(CoreTables.Account))
+            {
+                var all = $"CONCAT_WS(' ', {string.Join(", ", table.Columns.Select(c => $"CAST({c.Name} AS BINARY)"))})";
+                var left = $"INSTR({all}, '{Secret}') OR INSTR({all}, 0x{sample.Owner:N})";
+                Assert.True(await SqlAsync($"SELECT COUNT(*) FROM {table} WHERE {left}") == 0, $"{table} keeps personal data.");
+            }
             Assert.Equal(untouched.Select(r => r.Values), (await ReadAsync(others)).Select(r => r.Values));
         }
     }

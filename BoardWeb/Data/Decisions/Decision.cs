@@ -41,6 +41,9 @@ public static class DecisionProperty
     /// <summary>Account: the short text of its profile; empty if it was removed.</summary>
     public const string About = "about";
 
+    /// <summary>Account, <see cref="Yes"/>: its posts and files are erased. It is written together with the closing.</summary>
+    public const string PostsErased = "posts-erased";
+
     /// <summary>Account: the address of its picture, as <c>/f/ID/NAME</c>; empty if it was removed.</summary>
     public const string Avatar = "avatar";
 
@@ -93,9 +96,8 @@ public static class DecisionProperty
     /// <summary>Post of another user: the kind of revision. Only for the log; the revision itself has the effect.</summary>
     public const string Post = "post";
 
-    /// <summary>
-    /// Post or file: it was erased permanently. The value is <c>post</c> or <c>file</c>. Daemons then delete the content.
-    /// </summary>
+    /// <summary>The subject was erased permanently, or the account was closed. The value is the kind of <c>Erasure</c>. Daemons then delete
+    /// the content.</summary>
     public const string Erased = "erased";
 
     /// <summary>Post or topic: whether it is held for review, as described in <c>Approval</c>.</summary>
@@ -120,6 +122,9 @@ public static class DecisionProperty
     public const string InvitationsRevoked = "board-invitations";
 
     public const string Yes = "1";
+
+    /// <summary>The reason of the decisions that erase what a closed account wrote. The log shows only the closing.</summary>
+    public const string AccountClosed = "account closed";
 
     public static string IdText(Guid id) => id.ToString("N");
 

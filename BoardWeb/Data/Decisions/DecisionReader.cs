@@ -124,6 +124,7 @@ public sealed class DecisionReader(BoardDatabase database, ChangeFeed feed, Uuid
                             before is null ? "" : "AND id < @before"
                         )}
                             AND NOT (property = '{DecisionProperty.Version}' AND {Conversations.Contain("decision.subject_id")})
+                            AND (reason <> '{DecisionProperty.AccountClosed}' OR {NameQueries.IsOpen("decision.author_id")})
                             {(feed.Has(CoreTables.FileUse) ? $"AND NOT {IsAboutOwnPrivateFile}" : "")}
                           ORDER BY id DESC LIMIT {limit}
                         ) d

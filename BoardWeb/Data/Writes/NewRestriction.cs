@@ -10,7 +10,8 @@ public sealed record NewRestriction(Guid Id, string Kind) : NewRow(Id, CoreTable
     public const string Bans = "bans",
         ReadOnly = "read-only accounts",
         Versions = "hidden versions of posts",
-        Erasures = "erased drawings and documents",
+        Erasures = "erased drawings, documents and accounts",
+        Names = "changed names",
         Tokens = "tokens for other people";
 
     /// <summary>The row for the transaction that restricts. None while a member still has an earlier release.</summary>

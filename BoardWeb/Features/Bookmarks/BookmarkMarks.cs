@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Bookmarks;
 
@@ -15,7 +16,7 @@ public sealed class BookmarkMarks(BoardDatabase database, ChangeFeed feed) : IPo
 
     /// <summary>The bookmarked posts of an account, until a row with that account arrives.</summary>
     private readonly Cache<Guid, HashSet<Guid>> _posts = new(MaxBytes, feed.Versions, (account, _) =>
-        feed.Versions.Of(account, BookmarkTable.Declaration)
+        feed.Versions.Of(account, CoreTables.Bookmark)
     )
     {
         SizeOf = posts => 300 + (32 * posts.Count),
@@ -35,7 +36,7 @@ public sealed class BookmarkMarks(BoardDatabase database, ChangeFeed feed) : IPo
 
     /// <summary>The bookmarked posts, as of the last step of the feed. Writes of this node count at once.</summary>
     public async ValueTask<IReadOnlySet<Guid>> PostsAsync(Guid account, CancellationToken cancel) =>
-        feed.Has(BookmarkTable.Declaration)
+        feed.Has(CoreTables.Bookmark)
             ? await _posts.GetAsync(account, () => database.ReadAsync(c => BookmarkTable.Posts(c, account)), cancel)
             : [];
 }

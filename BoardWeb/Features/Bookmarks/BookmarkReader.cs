@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Bookmarks;
 
@@ -17,7 +18,7 @@ public sealed class BookmarkReader(BoardDatabase database, ChangeFeed feed, Post
     /// <summary>A page of the user's bookmarks, the latest first, and the cursor of the next page.</summary>
     public async Task<(List<Bookmark> Items, Guid? Next)> PageAsync(ClaimsPrincipal user, Guid? cursor, int limit, CancellationToken cancel)
     {
-        if (!feed.Has(BookmarkTable.Declaration))
+        if (!feed.Has(CoreTables.Bookmark))
             return ([], null);
         var rows = await database.ReadAsync(c => BookmarkTable.List(c, Identity.AccountOf(user)!.Value, cursor, limit + 1), cancel);
 

@@ -1,7 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Posts;
-using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Features.Bookmarks;
@@ -9,19 +8,6 @@ namespace Connect.BoardWeb.Features.Bookmarks;
 /// <summary>Adding and removing both insert a row. The latest row of a person and post counts, also after a partition.</summary>
 public static class BookmarkTable
 {
-    public static readonly Table Declaration = new()
-    {
-        Name = "bookmark",
-        Step = 14,
-        Columns = [Column.Id("account_id"), Column.Id("post_id"), Column.Flag("saved")],
-        Owner = "account_id",
-        Place = Place.Owner,
-        Export = new("bookmark"),
-        Erasure = [], // a row contains no text
-        Move = Move.WithPost("post_id", "account_id"),
-        Followed = ["account_id"],
-    };
-
     private static readonly string Latest =
         $"FROM bookmark b WHERE b.account_id = @account AND {Folding.IsLatest("bookmark", "b", "post_id", "account_id")}";
 

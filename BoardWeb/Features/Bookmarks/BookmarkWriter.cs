@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Bookmarks;
 
@@ -23,7 +24,7 @@ public sealed class BookmarkWriter(BoardDatabase database, WriteBatcher writes, 
         CancellationToken cancel
     )
     {
-        if (writes.WhyNotWritable(BookmarkTable.Declaration.Step) is { } why)
+        if (writes.WhyNotWritable(CoreTables.Bookmark.Step) is { } why)
             throw new NodeBusyException(why);
         if (saved && WhyNot(await posts.FindToWriteAsync(post, user, cancel)) is { } refusal)
             return (null, refusal);
@@ -36,7 +37,7 @@ public sealed class BookmarkWriter(BoardDatabase database, WriteBatcher writes, 
             return (null, new(StatusCodes.Status409Conflict, T["Bookmarks.TooMany", MaxBookmarks]));
 
         ids.Observe(latest.Id); // the new row must win, even if the clock of another node is ahead
-        return (await writes.WriteAsync(new(next => [new NewRow(next(), BookmarkTable.Declaration, [me, post, saved])])), null);
+        return (await writes.WriteAsync(new(next => [new NewRow(next(), CoreTables.Bookmark, [me, post, saved])])), null);
     }
 
     private static Refusal? WhyNot(PostView? post) =>

@@ -8,7 +8,6 @@ internal sealed class BookmarksFeature : Feature
 {
     public override void AddServices(IServiceCollection services)
     {
-        services.AddSingleton(BookmarkTable.Declaration);
         services.AddSingleton<BookmarkReader>().AddSingleton<BookmarkWriter>();
         services.AddSingleton<BookmarkMarks>().AddSingleton<IPostPart>(p => p.GetRequiredService<BookmarkMarks>());
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Bookmarks/_Bookmark.cshtml"));

@@ -16,27 +16,7 @@ namespace Connect.BoardWeb.Features.Drafts;
 /// </summary>
 public static class DraftTable
 {
-    public static readonly Table Declaration = new()
-    {
-        Name = "draft",
-        Step = 4,
-        Columns =
-        [
-            Column.Id("account_id"),
-            Column.Text("place", 80),
-            Column.Number("saved_at", long.MaxValue),
-            Column.Text("title", 200),
-            Column.Text("about", 1000),
-            Column.Text("body", PostRules.MaxBodyBytes),
-        ],
-        Owner = "account_id",
-        Place = Place.Owner,
-        Export = null,
-        Erasure = [],
-        Move = Move.Stays,
-        Followed = ["account_id"],
-        ChangedAt = "saved_at",
-    };
+    public static readonly Table Declaration = CoreTables.Draft;
 
     /// <summary>
     /// How long a draft is kept after its last change. 90 days. An emptied one is kept as long, so that no older row comes back.

@@ -10,7 +10,6 @@ internal sealed class DraftsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)
     {
-        services.AddSingleton(DraftTable.Declaration);
         services.AddSingleton<DraftOwners>().AddSingleton<DraftStore>();
         services
             .AddSingleton<IFormKeeper>(p => p.GetRequiredService<DraftStore>())

@@ -94,13 +94,19 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
             return RideResult.Of(new(StatusCodes.Status403Forbidden, T["EraseOnlyAdministrators"]));
         if (PostErasure.ReasonFault(reason) is { } fault)
             return RideResult.Of(new(StatusCodes.Status422UnprocessableEntity, [("reason", fault)]));
-        var (me, all) = (Identity.AccountOf(user)!.Value, Ride.CollectionOf(channel.Id));
-        if (await rides.FindAsync(channel.Id, id, cancel) is not { } ride || await store.FindAsync(all, id, cancel) is not { } offer)
+        return await EraseAsync(Identity.AccountOf(user)!.Value, channel.Id, id, reason!, cancel);
+    }
+
+    /// <summary>Erases a ride without a check of permissions.</summary>
+    internal async Task<RideResult> EraseAsync(Guid me, Guid channel, string id, string reason, CancellationToken cancel)
+    {
+        var all = Ride.CollectionOf(channel);
+        if (await rides.FindAsync(channel, id, cancel) is not { } ride || await store.FindAsync(all, id, cancel) is not { } offer)
             return NotFound;
-        var due = ride.Departure < Ride.Earliest(time) ? [] : RideNotices.Of(channel.Id, ride with { IsCancelled = true });
+        var due = ride.Departure < Ride.Earliest(time) ? [] : RideNotices.Of(channel, ride with { IsCancelled = true });
         var change = new DocumentChange(all, $"{id}:{Guid.NewGuid():N}", me, new RideEvent(RideEvent.Erase))
         {
-            With = (next, _) => [.. PostErasure.Of(next, Erasure.Document, offer.Revision, me, reason!), .. due.Select(d => d.Row(next()))],
+            With = (next, _) => [.. PostErasure.Of(next, Erasure.Document, offer.Revision, me, reason), .. due.Select(d => d.Row(next()))],
         };
         return new(null, (await store.WriteAsync(change, cancel)).Result, null);
     }

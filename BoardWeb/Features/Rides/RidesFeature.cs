@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Pages.Moderation;
 using Connect.Node.Tables;
@@ -12,6 +13,7 @@ internal sealed class RidesFeature : Feature
     public override void AddServices(IServiceCollection services)
     {
         services.AddSingleton<RideReader>().AddSingleton<RideWriter>().AddHostedService<RideNotices>();
+        services.AddSingleton<IClosingStep, RideClosing>();
         services.AddSingleton(new ChannelKind(Kind, "rides", CoreTables.Document.Step));
         services.AddSingleton(RideNotices.SeatLost).AddSingleton(RideNotices.Cancelled);
         services.AddSingleton(new LogText(Erasure.Property, Erasure.Document, _ => T.Html("Log.RideErased")));

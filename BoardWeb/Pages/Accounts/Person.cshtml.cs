@@ -45,9 +45,9 @@ public sealed class PersonModel(
 
     public bool IsMe => Me == Person.Id;
 
-    public bool MayBan => DecisionWriter.MayBan(User, Person);
+    public bool MayBan => !Person.IsClosed && DecisionWriter.MayBan(User, Person);
 
-    public bool MayGiveRole => DecisionWriter.MayGiveRole(User, Person);
+    public bool MayGiveRole => !Person.IsClosed && DecisionWriter.MayGiveRole(User, Person);
 
     /// <summary>The end of the current ban; null if there is none.</summary>
     public DateTimeOffset? BannedUntil => Person.BannedUntil > time.GetUtcNow() ? Person.BannedUntil : null;
@@ -79,7 +79,7 @@ public sealed class PersonModel(
         if (!await LoadAsync(id, cancel))
             return NotFound();
         IsLaterPage = before is not null;
-        Posts = await search.WrittenByAsync(Person.Id, before, BoardSearch.PageSize, User, cancel);
+        await ReadPostsAsync(before, BoardSearch.PageSize, cancel);
         return Page();
     }
 
@@ -88,7 +88,7 @@ public sealed class PersonModel(
     {
         if (!await LoadAsync(id, cancel))
             return NotFound();
-        Posts = await search.WrittenByAsync(Person.Id, null, 2, User, cancel);
+        await ReadPostsAsync(null, 2, cancel);
         return Partial("_PersonCard", this);
     }
 
@@ -184,6 +184,13 @@ public sealed class PersonModel(
         (Code, _) = await resets.MakeAsync(Person, me);
         await mails.TellAsync(Person.Id, DecisionProperty.Reset, me);
         return Page();
+    }
+
+    /// <summary>The posts of a closed account are anonymous, so only moderators get a list of them.</summary>
+    private async Task ReadPostsAsync(Guid? before, int limit, CancellationToken cancel)
+    {
+        if (!Person.IsClosed || Identity.MayModerate(User))
+            Posts = await search.WrittenByAsync(Person.Id, before, limit, User, cancel);
     }
 
     private async Task<IActionResult> DecideAsync(Func<IReadOnlyList<Change>> changes)

@@ -1,0 +1,85 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Features.Closing;
+
+/// <summary>A request to close an account.</summary>
+/// <param name="Name">The name of the account, as a confirmation.</param>
+/// <param name="Posts"><c>anonymous</c> or <c>erased</c>.</param>
+public sealed record ClosingRequest(string? Name, string? Posts)
+{
+    public const string Anonymous = "anonymous",
+        Erased = "erased";
+}
+
+/// <summary>Closes accounts. One decision ends all access and hides the name, and the daemons then erase the personal rows.</summary>
+public sealed class AccountClosing(
+    AccountReader accounts,
+    DecisionWriter decisions,
+    WriteBatcher writes,
+    RemainsWatch remains,
+    ChangeFeed feed
+)
+{
+    /// <summary>How long a request waits until the posts are erased. The work goes on afterwards.</summary>
+    private static readonly TimeSpan ErasureWait = TimeSpan.FromSeconds(10);
+
+    /// <summary>Why this user cannot close the account; null if they can. Administrators stay, so that there is always one.</summary>
+    public static string? WhyNot(ClaimsPrincipal user, AccountView account) =>
+        account switch
+        {
+            _ when Identity.AccountOf(user) != account.Id && !Identity.MayAdminister(user) => T["Closing.NotYours"],
+            { IsClosed: true } => T["Closing.IsClosed"],
+            { Role: Roles.Administrator } => T["Closing.Administrator"],
+            _ => null,
+        };
+
+    /// <returns>Either the result or a refusal.</returns>
+    /// <exception cref="NodeBusyException">The node accepts no writes, or a member's release cannot erase accounts.</exception>
+    public async Task<(WriteResult? Result, Refusal? Refusal)> CloseAsync(
+        ClaimsPrincipal user,
+        AccountView account,
+        ClosingRequest request,
+        CancellationToken cancel
+    )
+    {
+        var by = Identity.AccountOf(user)!.Value;
+        if (WhyNot(user, account) is { } why)
+            return (null, new(StatusCodes.Status403Forbidden, why));
+        var isNamed = AccountName.KeyOf(request.Name?.Trim() ?? "") == AccountName.KeyOf(account.Name);
+        var refusal = Refusal.OfFields(
+            StatusCodes.Status422UnprocessableEntity,
+            ("name", isNamed ? null : T["Closing.WrongName", account.Name]),
+            ("posts", request.Posts is ClosingRequest.Anonymous or ClosingRequest.Erased ? null : T["Closing.ChoosePosts"])
+        );
+        if (refusal is not null)
+            return (null, refusal);
+        if (by != account.Id && await decisions.LocksOutAsync(user, account.Id, cancel))
+            return (null, new(StatusCodes.Status409Conflict, [("name", T["Closing.LocksOut"])]));
+        if (writes.WhyNotWritable(Erasure.StepOf(Erasure.Account)) is { } closed)
+            throw new NodeBusyException(closed);
+
+        var signedIn = await accounts.SignedInThroughAsync(account.Id, cancel);
+        var result = await writes.WriteAsync(new(next => [.. Rows(next)]) { Everywhere = true });
+        await remains.EraseAsync(account.Id).WaitAsync(ErasureWait, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await feed.LatestAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return (result, null);
+
+        IEnumerable<NewRow> Rows(Func<Guid> next)
+        {
+            if (request.Posts == ClosingRequest.Erased)
+                yield return new NewDecision(next(), account.Id, DecisionProperty.PostsErased, DecisionProperty.Yes, by, "");
+            yield return new NewDecision(next(), account.Id, DecisionProperty.Erased, Erasure.Account, by, "");
+            // These sessions began with tokens that the person knows.
+            foreach (var other in signedIn)
+                yield return new NewDecision(next(), other, DecisionProperty.SignedOut, "", by, "");
+        }
+    }
+}

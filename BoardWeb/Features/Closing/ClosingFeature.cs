@@ -1,0 +1,22 @@
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Moderation;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Features.Closing;
+
+/// <summary>Closing an account (docs/accounts.md).</summary>
+internal sealed class ClosingFeature : Feature
+{
+    public override void AddServices(IServiceCollection services)
+    {
+        services.AddSingleton<AccountClosing>().AddSingleton<Remains>().AddProjection<RemainsWatch>();
+        services.AddSingleton(new PagePart(PageSlot.Account, "/Features/Closing/_CloseLink.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Closing/_CloseOther.cshtml"));
+        services.AddSingleton(new LogText(Erasure.Property, Erasure.Account, about => T.Html("Log.AccountClosed", about)));
+        services.AddSingleton(new LogText(DecisionProperty.PostsErased, null, about => T.Html("Log.PostsErased", about)));
+    }
+
+    public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => ClosingEndpoints.Map(api);
+}

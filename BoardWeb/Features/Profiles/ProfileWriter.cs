@@ -1,0 +1,123 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Languages;
+using Connect.BoardWeb.Moderation;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Features.Profiles;
+
+/// <summary>A change of a profile. Null keeps a field.</summary>
+/// <param name="About">One paragraph of plain text; empty removes it.</param>
+/// <param name="Reason">For the moderation log.</param>
+public sealed record ProfileChange(string? Name = null, string? About = null, string? Reason = null);
+
+/// <summary>Changes names and the texts of profiles. Pages and the API share these rules.</summary>
+public sealed class ProfileWriter(
+    AccountReader accounts,
+    DecisionReader decisions,
+    WordList words,
+    WriteBatcher writes,
+    ChangeFeed feed,
+    TimeProvider time
+)
+{
+    /// <summary>In characters. The value of a decision has 400.</summary>
+    public const int MaxAbout = 400;
+
+    /// <summary>How often people can change their own name in <see cref="RenameDays"/>. Each name stays theirs.</summary>
+    public const int MaxRenames = 3,
+        RenameDays = 30;
+
+    /// <summary>People change their own profile, and moderators those of the people whom they can ban.</summary>
+    public static bool MayChange(ClaimsPrincipal user, AccountView account) =>
+        !account.IsClosed && (Identity.AccountOf(user) == account.Id || DecisionWriter.MayBan(user, account));
+
+    /// <summary>Repeating a call changes nothing.</summary>
+    /// <returns>Either the result or a refusal.</returns>
+    /// <exception cref="NodeBusyException">The node accepts no writes, or a member's release cannot show new names.</exception>
+    public async Task<(WriteResult? Result, Refusal? Refusal)> ChangeAsync(
+        ClaimsPrincipal user,
+        AccountView account,
+        ProfileChange change,
+        CancellationToken cancel
+    )
+    {
+        if (!MayChange(user, account))
+            return (null, new(StatusCodes.Status403Forbidden, T["Profile.NotYours"]));
+        var name = Unless(change.Name?.Trim(), account.Name);
+        var about = Unless(
+            change.About?.ReplaceLineEndings(" ").Replace('\t', ' ').Trim(),
+            account.State.Text(DecisionProperty.About) ?? ""
+        );
+        if (name is not null && writes.WhyNotWritable(Erasure.StepOf(Erasure.Account)) is { } why)
+            throw new NodeBusyException(why);
+        var refusal = Refusal.OfFields(
+            StatusCodes.Status422UnprocessableEntity,
+            ("name", name is null ? null : AccountName.Fault(name) ?? await WordFaultAsync(user, name, cancel)),
+            ("about", about is null ? null : AboutFault(about) ?? await WordFaultAsync(user, about, cancel)),
+            ("reason", PostRules.Reason(change.Reason))
+        );
+        if ((refusal ?? (name is null ? null : await WhyNotRenameAsync(user, account, name, cancel))) is { } refused)
+            return (null, refused);
+        if (name is null && about is null)
+            return (WriteResult.Unchanged, null);
+
+        // Everywhere, so that nobody can sign up with the name on another node afterwards.
+        var result = await writes.WriteAsync(new(next => [.. Rows(next)]) { Everywhere = name is not null });
+        await feed.LatestAsync(cancel);
+        return (result, null);
+
+        IEnumerable<NewRow> Rows(Func<Guid> next)
+        {
+            var (by, reason) = (Identity.AccountOf(user)!.Value, change.Reason ?? "");
+            if (about is not null)
+                yield return new NewDecision(next(), account.Id, DecisionProperty.About, about, by, reason);
+            if (name is null)
+                yield break;
+            yield return new NewDecision(next(), account.Id, DecisionProperty.Name, NameQueries.ValueOf(name), by, reason);
+            yield return new NewRestriction(next(), NewRestriction.Names);
+        }
+    }
+
+    /// <summary>Oldest first. A closed account has none.</summary>
+    public async Task<List<string>> EarlierNamesAsync(AccountView account, CancellationToken cancel)
+    {
+        if (account.IsClosed || account.State[DecisionProperty.Name] is null)
+            return [];
+        var later = await decisions.HistoryAsync(account.Id, DecisionProperty.Name, cancel);
+        return [.. later.Select(decision => NameQueries.NameIn(decision.Value)).Prepend(account.FirstName).Except([account.Name])];
+    }
+
+    private static string? Unless(string? wanted, string current) => wanted == current ? null : wanted;
+
+    private static string? AboutFault(string about) =>
+        about switch
+        {
+            { Length: > MaxAbout } => T["Profile.AboutTooLong", MaxAbout, about.Length],
+            _ when about.Any(char.IsControl) || about != UserText.ForXml(about) => T["Profile.AboutControl"],
+            _ => null,
+        };
+
+    /// <summary>A profile cannot be held for review, so every listed word is refused.</summary>
+    private async Task<string?> WordFaultAsync(ClaimsPrincipal user, string text, CancellationToken cancel) =>
+        !Identity.MayModerate(user) && await words.InAsync(cancel, text) is [var word, ..] ? T["Profile.WordRefused", word.Text] : null;
+
+    private async Task<Refusal?> WhyNotRenameAsync(ClaimsPrincipal user, AccountView account, string name, CancellationToken cancel)
+    {
+        if (await accounts.NamedAsync(name, cancel) is [var owner, ..] && owner.Id != account.Id)
+            return new(StatusCodes.Status409Conflict, [("name", T["NameTaken"])]);
+        if (Identity.MayModerate(user))
+            return null;
+        var earlier = await decisions.HistoryAsync(account.Id, DecisionProperty.Name, cancel);
+        var own = earlier.FindAll(decision => decision.ById == account.Id);
+        if (own.Count < MaxRenames || own[^MaxRenames].At.AddDays(RenameDays) is var free && free <= time.GetUtcNow())
+            return null;
+        var message = T["Profile.TooManyNames", MaxRenames, RenameDays, Times.Format(free)];
+        return new(StatusCodes.Status429TooManyRequests, [("name", message)], free - time.GetUtcNow());
+    }
+}
