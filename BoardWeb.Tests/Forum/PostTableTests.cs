@@ -22,6 +22,7 @@ public sealed class PostTableTests
     [InlineData($"{Table}\nBetween\n{Table}", "table:ab12 p:Between table:ab12")]
     [InlineData("> | a | b |\n> |-|-|\n> | 1 | 2 |\n> Text", "table:ab12 p:Text")]
     [InlineData("- | a | b |\n  |-|-|\n  | 1 | 2 |\n  Text", "ul:ab12Text")]
+    [InlineData("| a | b |\n|-|-|\n| `1|2` | 3\\|4 |\n|  |  |\nText", "table:ab1|23|4 p:Text")]
     [InlineData("a | b\nc | d\nText", "p:a|bc|dText")]
     [InlineData($"```\n{Table}\nText\n```", "pre:|a|b||---|--:||1|2|Text")]
     public void Text_directly_beside_a_table_is_a_paragraph_of_its_own(string text, string expected)

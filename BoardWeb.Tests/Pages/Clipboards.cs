@@ -92,6 +92,8 @@ internal static class Clipboards
             "Hello …",
             "Hello **Ann**\nSee https://tea.example/a_b_\n\nMore"
         ),
+        ("chat", "<span style='white-space: pre-wrap'>A\n\nB\n<b>C</b></span>", "A\n\nB\nC", "A\n\nB\n**C**"),
+        ("typewriter font", "<ul style='font-family:Courier'><li>One<li>Two</ul>", "One\nTwo", "- One\n- Two\n\n"),
         ("one cell", "<table><tr><td>2 * 3</td></tr></table>", "2 * 3", null),
         ("text without formatting", "<p><span style='color:red'>**Typed** Markdown</span></p>", "**Typed** Markdown", null),
         ("address bar", "<a href='https://tea.example/'>Tea</a>", "https://tea.example/", null),

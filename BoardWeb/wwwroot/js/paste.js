@@ -25,9 +25,11 @@ export function markdownOf(html, plain, before, after) {
     if (each.matches(invisible) || styleOf(each, 'display') === 'none') each.remove();
   rebuildWordLists(body);
   unwrapLayoutTables(body);
-  if (!body.querySelector('code, table, a[href]') && textsIn(body).every(text => !text.data.trim() || lookOf(text).code)) return plain;
+  const isMonospaced = textsIn(body).every(text => !text.data.trim() || lookOf(text).code);
+  if (isMonospaced && !body.querySelector('code, table, li, a[href]')) return plain;
+  keepLineBreaks(body);
   reduceLinks(body);
-  reduceInlines(body);
+  reduceInlines(body, isMonospaced);
   reduceBlocks(body);
   const isInLine = /[^\n]$/.test(before);
   // A few words of a heading or a list are no heading or list.
@@ -164,6 +166,20 @@ function unwrapLayoutTables(body) {
 }
 
 /**
+ * Chats and social networks show the line breaks of their texts by a style.
+ * @param {HTMLElement} body
+ */
+function keepLineBreaks(body) {
+  for (const each of body.querySelectorAll('[data-style]')) {
+    if (each.closest('pre') || !/^(pre|break)/.test(styleOf(each, 'white-space(?:-collapse)?') ?? '')) continue;
+    for (const text of textsIn(each)) {
+      const lines = text.data.split('\n');
+      text.replaceWith(...lines.flatMap((line, i) => (i ? [each.ownerDocument.createElement('br'), line] : [line])));
+    }
+  }
+}
+
+/**
  * Leaves only links and pictures that readers can open.
  * @param {HTMLElement} body
  */
@@ -184,8 +200,9 @@ function reduceLinks(body) {
 /**
  * Replaces all inline elements except links by `del`, `strong`, `em` and `code`, in this order and without repetitions.
  * @param {HTMLElement} body
+ * @param {boolean} isMonospaced All of the text has such a font, so the font does not mean code.
  */
-function reduceInlines(body) {
+function reduceInlines(body, isMonospaced) {
   for (const code of body.querySelectorAll('pre')) {
     const language = /\blang(?:uage)?-([\w+#-]+)/.exec(`${code.className} ${code.querySelector('code')?.className}`)?.[1];
     for (const end of code.querySelectorAll('br')) end.replaceWith('\n');
@@ -203,7 +220,7 @@ function reduceInlines(body) {
   body.querySelectorAll(`:not(a, img, br, ${blocks})`).forEach(unwrap);
   for (const { text, look, isFont } of looks) {
     for (const tag of /** @type {const} */ (['del', 'strong', 'em'])) if (look[tag]) wrap(text, tag);
-    if (look.code) wrap(text, 'code').toggleAttribute('data-font', isFont);
+    if (look.code && !(isFont && isMonospaced)) wrap(text, 'code').toggleAttribute('data-font', isFont);
   }
   for (const tag of ['del', 'strong', 'em', 'code'])
     for (const each of body.querySelectorAll(tag)) {
@@ -257,10 +274,10 @@ function reduceBlocks(body) {
 
 // --- Writing ---------------------------------------------------------------------------------------------------------------
 
-// A line break needs no spaces before it on this board. The library has no types.
+// The library has no types.
 /** @type {{ turndown(root: Element): string, escape(text: string): string, addRule(name: string, rule: object): void }} */
 // @ts-expect-error
-const turndown = new TurndownService({ headingStyle: 'atx', hr: '---', emDelimiter: '*', br: '' });
+const turndown = new TurndownService({ headingStyle: 'atx', hr: '---', emDelimiter: '*' });
 
 /** @type {<T extends keyof HTMLElementTagNameMap>(tag: T, to: (content: string, node: HTMLElementTagNameMap[T]) => string) => void} */
 const rule = (filter, replacement) => turndown.addRule(filter, { filter, replacement });
@@ -273,6 +290,8 @@ turndown.escape = text => text.split(/((?:https?:\/\/|www\.)\S+)/).map((piece, i
 /** @type {(text: string) => string} */
 const oneLine = text => text.trim().replace(/\s*\n\s*/g, ' ');
 
+// A line break needs no spaces before it on this board. One without text before it is an empty line.
+rule('br', (_, end) => (!end.previousSibling || end.previousSibling.nodeName === 'BR' ? '\n\n' : '\n'));
 rule('div', content => `\n${content}\n`);
 rule('del', content => (content.trim() ? `~~${content}~~` : ''));
 rule('a', (content, link) => {
