@@ -1,6 +1,7 @@
+using System.Net.Http.Json;
 using System.Text.RegularExpressions;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Tests.Stage;
+using Dapper;
 using Microsoft.Playwright;
 using Xunit;
 
@@ -142,32 +143,58 @@ public sealed partial class BrowserTests
             page.EvaluateAsync<string>("async all => (await import('/js/paste.js')).markdownOf(...all)", new[] { html, plain, before, "" });
     }
 
+    /// <summary>The topic has a post every two hours. The second day of UTC begins with the ninth.</summary>
     [Theory]
-    [InlineData("Pacific/Auckland", "en-NZ", "2020-12-31T20:00Z", "1 Jan 2021")]
-    [InlineData("America/Los_Angeles", "de-DE", "2020-10-01T03:00Z", "30.9.2020")]
-    public async Task Old_posts_show_the_day_of_the_reader_and_long_numbers_stay_inside(string zone, string locale, string at, string day)
+    [InlineData("Pacific/Auckland", "en-NZ", "2020-11-30T09:00Z", "30 Nov 2020", "2 Dec 2020", "Dec 2020", "1 Dec", 2)]
+    [InlineData("America/Los_Angeles", "de-DE", "2020-09-29T09:00Z", "29.9.2020", "30.9.2020", "9/2020", "29.9.", 1)]
+    public async Task Posts_lists_and_the_timeline_show_the_days_of_the_reader(
+        string zone,
+        string locale,
+        string begin,
+        string firstDay,
+        string lastDay,
+        string month,
+        string mark,
+        int firstOfMark
+    )
     {
-        var topic = await ring.TopicAsync(body: "1986. A good year\n\nand\n\n123456789. A large number");
-        var time = DateTimeOffset.Parse(at, System.Globalization.CultureInfo.InvariantCulture);
+        var slug = $"old-{PageTests.Unique()}";
+        using var admin = ring.Admin(ring.A);
+        (await admin.PostAsJsonAsync("/api/v1/channels", new { slug, title = slug })).EnsureSuccessStatusCode();
+        var time = DateTimeOffset.Parse(begin, System.Globalization.CultureInfo.InvariantCulture);
+        var (topic, node) = (Guid.CreateVersion7(time.AddSeconds(-1)), 4740 + time.Month);
+        Guid[] posts = [.. Enumerable.Range(0, 21).Select(i => Guid.CreateVersion7(time.AddHours(2 * i)))];
         await ring.SqlAsync(c =>
-            Dapper.SqlMapper.Execute(
-                c,
-                """
+            c.Execute(
+                $"""
+                START TRANSACTION;
+                INSERT INTO topic (id, node, channel_id, author_id, title)
+                SELECT 0x{topic:N}, {node}, id, 0x{topic:N}, 'Old' FROM channel WHERE slug = @slug;
                 INSERT INTO post (id, node, topic_id, author_id, body)
-                SELECT @id, @node, topic_id, author_id, 'Old' FROM post WHERE topic_id = @topic
+                VALUES {string.Join(", ", posts.Select(id => $"(0x{id:N}, {node}, 0x{topic:N}, 0x{topic:N}, 'Old')"))};
+                COMMIT
                 """,
-                new
-                {
-                    id = Ids.Bytes(Guid.CreateVersion7(time)),
-                    node = 4740 + time.Month,
-                    topic = Ids.Bytes(topic),
-                }
+                new { slug }
             )
         );
         await ring.StepAsync();
         var page = await OpenAsync(ring.A, new() { TimezoneId = zone, Locale = locale });
+        await VisitAsync(page, $"/c/{slug}");
+        await Assertions.Expect(page.Locator($"#t-{topic} time")).ToHaveTextAsync(month);
         await VisitAsync(page, $"/t/{topic}");
-        await Assertions.Expect(page.Locator("article.post time").First).ToHaveTextAsync(day);
+        await Assertions.Expect(page.Locator("article.post time").First).ToHaveTextAsync(firstDay);
+        await Assertions.Expect(page.Locator("article.post time").Last).ToHaveTextAsync(lastDay);
+        await page.EvaluateAsync("() => { Element.prototype.scrollIntoView = function () { self.reached = this.dataset.id } }");
+        await page.Locator("#timeline").GetByRole(AriaRole.Link, new() { Name = mark, Exact = true }).ClickAsync();
+        Assert.Equal($"{posts[firstOfMark - 1]}", await page.EvaluateAsync<string>("self.reached"));
+        Assert.Empty(_faults);
+    }
+
+    [Fact]
+    public async Task Long_numbers_of_a_list_stay_inside_the_post()
+    {
+        var page = await OpenAsync(ring.A);
+        await VisitAsync(page, $"/t/{await ring.TopicAsync(body: "1986. A good year\n\nand\n\n123456789. A large number")}");
         // A number ends where its item begins.
         var room = await page.Locator(".prose li")
             .EvaluateAllAsync<double[]>(
