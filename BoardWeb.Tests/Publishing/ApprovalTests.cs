@@ -345,7 +345,7 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
                     new { topic = Guid.NewGuid().ToByteArray() }
                 )
             );
-        Assert.Equal(3, PlanKey().Count(plan));
+        Assert.Equal(7, PlanKey().Count(plan)); // two reviews, hiding, and the removal and the ban of two authors
     }
 
     [GeneratedRegex("\"(key|index_name)\": *\"by_subject\"", RegexOptions.CultureInvariant)]

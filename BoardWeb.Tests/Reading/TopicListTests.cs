@@ -147,8 +147,10 @@ public sealed class TopicListTests(MariaDbStage mariaDb, MySqlStage mysql)
                     var holds = held.Add(post) || !held.Remove(post);
                     await ApprovalTests.HoldAsync(stage, ids.Next(), post, holds ? Approval.OfNewMember : Approval.Approved);
                     break;
-                case 1 when all.Exists(p => !held.Contains(p.Id)): // its place stays
-                    await admin.DeleteAsync($"/api/v1/posts/{all.First(p => !held.Contains(p.Id)).Id}");
+                case 1 when all.Exists(p => !held.Contains(p.Id)):
+                    var deleted = all.First(p => !held.Contains(p.Id));
+                    (await admin.DeleteAsync($"/api/v1/posts/{deleted.Id}")).EnsureSuccessStatusCode();
+                    all.Remove(deleted);
                     break;
                 default:
                     var by = random.Next(people.Count);

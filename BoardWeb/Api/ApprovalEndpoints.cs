@@ -10,12 +10,18 @@ using static Connect.BoardWeb.Api.ApiResponses;
 
 namespace Connect.BoardWeb.Api;
 
-/// <param name="State"><c>waiting</c> or <c>rejected</c>.</param>
+/// <param name="State"><c>waiting</c>, <c>rejected</c>, or <c>removed</c> with all posts of its author.</param>
 /// <param name="Reason">The moderator's reason for a rejection; may be empty.</param>
 public sealed record HeldItem(string State, string Reason)
 {
     public static HeldItem? Of(Approval? approval) =>
-        approval is { IsHeld: true } ? new(approval.IsRejected ? "rejected" : "waiting", approval.IsRejected ? approval.Reason : "") : null;
+        approval switch
+        {
+            { IsRejected: true } => new("rejected", approval.Reason),
+            { IsRemoved: true } => new("removed", approval.Reason),
+            { IsHeld: true } => new("waiting", ""),
+            _ => null,
+        };
 }
 
 /// <param name="Id">The id to approve or reject: the post, or the topic if it is the first post.</param>

@@ -6,13 +6,23 @@ namespace Connect.BoardWeb.Data;
 /// <summary>SQL conditions for content that everybody can see. Columns must be constants, never input.</summary>
 public static class PublicContent
 {
-    /// <summary>The topic is not hidden and not held for review.</summary>
+    /// <summary>The topic is not hidden, not held for review and not removed.</summary>
     /// <param name="topic">A column with its id.</param>
-    public static string Topic(string topic) => $"{Without(topic, DecisionProperty.Hidden)} AND {Without(topic, DecisionProperty.Review)}";
+    public static string Topic(string topic) =>
+        $"{Without(topic, DecisionProperty.Hidden)} AND {Approved(topic)} AND {NotRemoved(topic, "topic")}";
 
-    /// <summary>The post is not held for review. Its topic is not checked.</summary>
+    /// <summary>The post is not held for review and not removed. Its topic is not checked.</summary>
     /// <param name="post">The column with its id.</param>
-    public static string Post(string post) => Without(post, DecisionProperty.Review);
+    public static string Post(string post) => $"{Approved(post)} AND {NotRemoved(post)}";
+
+    /// <summary>The post or topic is not held for review.</summary>
+    /// <param name="subject">A column with its id.</param>
+    public static string Approved(string subject) => Without(subject, DecisionProperty.Review);
+
+    /// <summary>No <see cref="Removal"/> covers the row with this id.</summary>
+    /// <param name="id">A column with its id.</param>
+    public static string NotRemoved(string id, string table = "post") =>
+        $"COALESCE((SELECT {Removal.Spares("written")} FROM {table} written WHERE written.id = {id}), 1) = 1";
 
     /// <summary>The post is not deleted, as in <c>PostState.Deleted</c>.</summary>
     /// <param name="post">A column with its id.</param>
@@ -26,11 +36,12 @@ public static class PublicContent
     private static string Revisions(string post, string kind) =>
         $"FROM post_revision d WHERE d.post_id = {post} AND d.kind = '{kind}' AND {ValidId.Is("d.id")}";
 
+    /// <summary>The latest value of the property is empty, or there is none.</summary>
     /// <remarks>
     /// The index hint is needed: otherwise both engines may scan all decisions by id for each post, which takes seconds with 40,000
     /// decisions.
     /// </remarks>
-    private static string Without(string subject, string property) =>
+    internal static string Without(string subject, string property) =>
         $"""
             COALESCE((
               SELECT d.value FROM decision d FORCE INDEX (by_subject)

@@ -20,6 +20,9 @@ public sealed record Approval(Guid Id, string Value, string Reason)
     /// <summary>Rejected: only the author and moderators can see it.</summary>
     public const string Rejected = "rejected";
 
+    /// <summary>Stands for a <see cref="Data.Removal"/> of its author, and is never stored. Only moderators can see it.</summary>
+    public const string Removed = "removed";
+
     /// <summary>The prefix of values that mean "held for review". The reason follows.</summary>
     public const string Waiting = "wait:";
 
@@ -37,10 +40,12 @@ public sealed record Approval(Guid Id, string Value, string Reason)
 
     public static bool Waits(string value) => value.StartsWith(Waiting, StringComparison.Ordinal);
 
-    /// <summary>Only the author and moderators can see it, because it is held or was rejected.</summary>
+    /// <summary>It is not public, because it is held, or was rejected or removed.</summary>
     public bool IsHeld => Value != Approved;
 
     public bool IsRejected => Value == Rejected;
+
+    public bool IsRemoved => Value == Removed;
 
     /// <summary>The author and moderators can see posts that are not approved.</summary>
     public static bool IsSeenBy(Guid author, ClaimsPrincipal user) => Identity.AccountOf(user) == author || Identity.MayModerate(user);

@@ -36,7 +36,9 @@ public sealed class DocumentStore(BoardDatabase database, ChangeFeed feed, Write
     /// <summary>The least number of bodies in one query, so that deleted documents do not cause many queries.</summary>
     private const int MinChunk = 50;
 
-    private const string Columns = "SELECT d.doc_key, d.id, d.author_id, LEFT(d.body, @longest) FROM document d";
+    /// <summary>A revision that a <see cref="Removal"/> covers reads as a deletion.</summary>
+    private static readonly string Columns =
+        $"SELECT d.doc_key, d.id, d.author_id, IF({Removal.Spares("d")}, LEFT(d.body, @longest), NULL) FROM document d";
     private const string OfCollection = "collection = @collection AND id <= @last";
 
     /// <summary>The empty string is lower than all binary ids.</summary>
@@ -107,11 +109,11 @@ public sealed class DocumentStore(BoardDatabase database, ChangeFeed feed, Write
 
     private async Task<Document?> LatestAsync(string collection, string key, CancellationToken cancel)
     {
-        const string Sql = $"""
+        var sql = $"""
             ({Columns} WHERE {OfCollection} AND doc_key = @key ORDER BY id DESC LIMIT 1)
             UNION ALL ({Columns} WHERE {OfCollection} AND doc_key = '' ORDER BY id DESC LIMIT 1)
             """;
-        return (await ReadAsync(c => Query(c, Sql, collection, new { key }), [], cancel)).MaxBy(d => d.Revision);
+        return (await ReadAsync(c => Query(c, sql, collection, new { key }), [], cancel)).MaxBy(d => d.Revision);
     }
 
     /// <param name="latest">The revision that the new one must follow, even if its id is far ahead of the clock.</param>

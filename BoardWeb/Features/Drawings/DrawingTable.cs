@@ -10,7 +10,7 @@ namespace Connect.BoardWeb.Features.Drawings;
 /// <summary>A row of <see cref="CoreTables.DrawingEdit"/>.</summary>
 public sealed record EditRow(Guid Id, long Origin, Guid Topic, Guid Author, string Body);
 
-/// <summary>The queries for edits. They leave out ids that are not valid, and erased drawings.</summary>
+/// <summary>The queries for edits. They leave out ids that are not valid, removed edits, and erased drawings.</summary>
 internal static class DrawingTable
 {
     /// <summary>The maximum number of rows that one query returns. They usually have less than 1 MB, and at most 32.</summary>
@@ -19,7 +19,7 @@ internal static class DrawingTable
     private static readonly string Select = $"SELECT id, node, topic_id, author_id, LEFT(body, {DrawingEdit.MaxLength}) FROM drawing_edit";
 
     private static readonly string Counts = $"""
-        {ValidId.Is("id")} AND NOT EXISTS (
+        {ValidId.Is("id")} AND {Removal.Spares("drawing_edit")} AND NOT EXISTS (
           SELECT 1 FROM decision d WHERE d.subject_id = topic_id AND d.property = '{Erasure.Property}' AND {ValidId.Is("d.id")})
         """;
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 
@@ -11,6 +12,7 @@ namespace Connect.BoardWeb.Features.Drawings;
 public sealed class OpenDrawings(
     BoardDatabase database,
     ChangeFeed feed,
+    TopicDirectory directory,
     DrawingPictures pictures,
     Uuid7 ids,
     SkippedRows skipped,
@@ -36,6 +38,9 @@ public sealed class OpenDrawings(
 
     /// <summary>Drawings are read one page at a time, so that they use only one of the connections for pages.</summary>
     private readonly SemaphoreSlim _reading = new(1, 1);
+
+    /// <summary>The <see cref="RemovedAccounts.Version"/> that the open drawings follow.</summary>
+    private int _removals;
 
     /// <summary>The drawings with open pages.</summary>
     public IEnumerable<OpenDrawing> Watched => _open.Values.Where(drawing => drawing.Pages > 0);
@@ -70,7 +75,7 @@ public sealed class OpenDrawings(
 
     public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
-        if (changes.Any(change => change.Table == CoreTables.ImportNote))
+        if (changes.Any(change => change.Table == CoreTables.ImportNote) || _removals != directory.Removals.Version)
             await ResetAsync(cancel);
         foreach (var decision in changes.Where(c => c.Table == CoreTables.Decision && c.TextIn("property") == Erasure.Property))
             if (_open.TryGetValue(decision.IdIn("subject_id"), out var erased))
@@ -88,6 +93,7 @@ public sealed class OpenDrawings(
 
     public Task ResetAsync(CancellationToken cancel)
     {
+        _removals = directory.Removals.Version;
         foreach (var drawing in _open.Values)
             drawing.Outdate();
         return Task.CompletedTask;

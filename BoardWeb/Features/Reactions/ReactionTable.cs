@@ -45,6 +45,9 @@ public sealed class ReactionTable(Uuid7 ids) : IPostPart
 
     internal static readonly string IsLatest = Folding.IsLatest("reaction", "r", "post_id", "author_id", "kind");
 
+    /// <summary>An SQL condition: the reaction <c>r</c> is given and not removed.</summary>
+    internal static readonly string IsGiven = $"r.given AND {Removal.Spares("r")}";
+
     public Type Component => typeof(ReactionLinks);
 
     /// <summary>The counts in the order of <see cref="ReactionKind.All"/>. Unknown kinds of later versions are left out.</summary>
@@ -52,7 +55,7 @@ public sealed class ReactionTable(Uuid7 ids) : IPostPart
     {
         var rows = connection.Query<(byte[] Post, string Kind, int People, byte[] Latest)>(
             $"""
-            SELECT r.post_id, r.kind, CAST(SUM(r.given) AS SIGNED), MAX(r.id) FROM reaction r
+            SELECT r.post_id, r.kind, CAST(SUM({IsGiven}) AS SIGNED), MAX(r.id) FROM reaction r
             WHERE r.post_id IN @posts AND {IsLatest} GROUP BY r.post_id, r.kind
             """,
             new { posts = posts.Select(Ids.Bytes) }

@@ -14,7 +14,7 @@ public sealed class ReactionWriter(BoardDatabase database, WriteBatcher writes)
     internal static readonly GroupedNotice Notice = new(
         "reaction",
         ReactionTable.Declaration,
-        $"r.given AND {ReactionTable.IsLatest}",
+        $"{ReactionTable.IsGiven} AND {ReactionTable.IsLatest}",
         (by, people) =>
             people switch
             {

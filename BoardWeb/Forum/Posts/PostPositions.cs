@@ -60,12 +60,17 @@ public sealed class PostPositionReader(BoardDatabase database, TopicDirectory di
         return new(posts?.Count > MaxPosts ? null : posts, end, state);
     }
 
+    /// <summary>Without removals, the indexes are enough.</summary>
+    private string Shown =>
+        directory.Removals.Any
+            ? $"{PostReader.ReviewTable} {Removal.Join("removal", "p")} WHERE {PostReader.IsApproved} AND removal.id IS NULL"
+            : $"{PostReader.ReviewTable} WHERE {PostReader.IsApproved}";
+
     private Task<Guid[]> ReadAsync(Guid topic, Guid after) =>
         database.ReadAsync(c =>
             c.Query<byte[]>(
                     $"""
-                    SELECT p.id FROM {PostReader.ReviewTable} WHERE p.topic_id = @topic AND p.id > @after AND {PostReader.IsApproved}
-                    ORDER BY p.id LIMIT {MaxPosts + 1}
+                    SELECT p.id FROM {Shown} AND p.topic_id = @topic AND p.id > @after ORDER BY p.id LIMIT {MaxPosts + 1}
                     """,
                     new { topic = Ids.Bytes(topic), after = Ids.Bytes(after) }
                 )

@@ -55,10 +55,13 @@ public sealed record PostView(
 
     public bool IsErased => State.Erasure is not null;
 
-    /// <summary>The post is held for review or was rejected. Only its author and moderators can see it.</summary>
+    /// <summary>The post is held for review, or was rejected or removed.</summary>
     public bool IsHeld => Approval is { IsHeld: true };
 
-    public bool IsSeenBy(ClaimsPrincipal user) => !IsHeld || Approval.IsSeenBy(AuthorId, user);
+    /// <summary>It was removed with all posts of its author.</summary>
+    public bool IsRemoved => Approval is { IsRemoved: true };
+
+    public bool IsSeenBy(ClaimsPrincipal user) => IsRemoved ? Identity.MayModerate(user) : !IsHeld || Approval.IsSeenBy(AuthorId, user);
 
     /// <summary>True if both are the same post in the same state.</summary>
     public bool LooksLike(PostView other) =>
@@ -121,8 +124,9 @@ public sealed class PostReader(
           {NameQueries.Shown("a")} AS author,
           b.id AS replied_id,
           {NameQueries.Shown("b")} AS replied,
-          w.id AS own_id, w.value AS own, w.reason AS own_reason, v.id AS topics_id, v.value AS topics, v.reason AS topics_reason
-        FROM post p LEFT JOIN account a ON a.id = p.author_id {Waits("w", "p.id")} {Waits("v", "p.topic_id")}
+          w.id AS own_id, w.value AS own, w.reason AS own_reason, v.id AS topics_id, v.value AS topics, v.reason AS topics_reason,
+          removal.id AS removal_id, removal.reason AS removal_reason
+        FROM post p LEFT JOIN account a ON a.id = p.author_id {Waits("w", "p.id")} {Waits("v", "p.topic_id")} {Removal.Join("removal", "p")}
           LEFT JOIN post q ON q.id = p.in_reply_to AND {PublicContent.Post("q.id")} LEFT JOIN account b ON b.id = q.author_id
         """;
 
@@ -133,7 +137,13 @@ public sealed class PostReader(
             """;
 
     /// <summary>The reader can see the post: it is public, their own, or they see everything.</summary>
-    private const string IsVisible = "(@all = 1 OR p.author_id = @me OR (COALESCE(w.value, '') = '' AND COALESCE(v.value, '') = ''))";
+    private const string IsVisible =
+        "(@all = 1 OR removal.id IS NULL AND (p.author_id = @me OR COALESCE(w.value, '') = '' AND COALESCE(v.value, '') = ''))";
+
+    /// <summary>The post has a place in its topic. Removed posts have one only in removed topics, so all readers of other topics share
+    /// their pages.</summary>
+    private static readonly string IsInTopic =
+        $"p.topic_id = @topic AND (removal.id IS NULL OR NOT ({PublicContent.NotRemoved("p.topic_id", "topic")}))";
 
     private static readonly string IsValid = $"{ValidId.Is("p.id")} AND NOT {Folding.HasEarlier("post", "p", "request_key")}";
 
@@ -145,13 +155,27 @@ public sealed class PostReader(
     /// included. So this needs only the indexes, not the posts.</summary>
     public static readonly string IsApproved = $"{ValidId.Is("p.id")} AND COALESCE(w.value, '') = ''";
 
+    /// <summary>The table of posts <c>p</c> for queries with <see cref="IsLive"/>. A deleted post can have several rows.</summary>
+    public static readonly string LiveTable = $"""
+        {ReviewTable} {Removal.Join("removal", "p")}
+          LEFT JOIN post_revision gone FORCE INDEX (by_post) ON gone.post_id = p.id AND {ValidId.Is("gone.id")}
+            AND (gone.kind = '{RevisionKind.Erase}' OR gone.kind = '{RevisionKind.Delete}' AND NOT EXISTS (
+              SELECT 1 FROM post_revision back WHERE back.post_id = gone.post_id AND back.kind = '{RevisionKind.Restore}'
+                AND back.id > gone.id AND {ValidId.Is("back.id")}))
+        """;
+
+    /// <summary>An SQL condition for <see cref="LiveTable"/>: the post is not held for review and not deleted.</summary>
+    public static readonly string IsKept = $"{IsApproved} AND gone.id IS NULL";
+
+    /// <summary>As <see cref="IsKept"/>, and the post is not removed.</summary>
+    public static readonly string IsLive = $"{IsKept} AND removal.id IS NULL";
+
     /// <summary>The table of posts <c>p</c> for queries with <see cref="IsPublic"/>.</summary>
     public static readonly string Table =
-        $"{ReviewTable} LEFT JOIN post e ON e.request_key = p.request_key AND e.id < p.id AND {ValidId.Is("e.id")}";
+        $"{LiveTable} LEFT JOIN post e ON e.request_key = p.request_key AND e.id < p.id AND {ValidId.Is("e.id")}";
 
-    /// <summary>An SQL condition for <see cref="Table"/>: everybody who can see the topic can see the post. Deleted posts are
-    /// included.</summary>
-    public static readonly string IsPublic = $"{IsApproved} AND e.id IS NULL";
+    /// <summary>An SQL condition for <see cref="Table"/>: everybody who can see the topic can read the post.</summary>
+    public static readonly string IsPublic = $"{IsLive} AND e.id IS NULL";
 
     /// <summary>Reads one page of a topic.</summary>
     public async Task<PostPage> PageAsync(Guid topic, PageFrom from, Guid? id, ClaimsPrincipal user, CancellationToken cancel) =>
@@ -181,7 +205,7 @@ public sealed class PostReader(
             _ => "",
         };
         var parameters = new { topic = Ids.Bytes(topic), id = Ids.Bytes(id) };
-        var read = Query(connection, $"p.topic_id = @topic {bound}", backwards, PageSize + 1, parameters, user);
+        var read = Query(connection, $"{IsInTopic} {bound}", backwards, PageSize + 1, parameters, user);
         var count = CountFitting(backwards ? Enumerable.Reverse(read) : read, PageSize);
         var (posts, more) = (backwards ? read[^count..] : read[..count], count < read.Count);
         // Fewer posts than a page: show the full first or last page instead.
@@ -202,7 +226,7 @@ public sealed class PostReader(
             c =>
                 Query(
                     c,
-                    $"p.topic_id = @topic {(after is null ? "" : "AND p.id > @after")}",
+                    $"{IsInTopic} {(after is null ? "" : "AND p.id > @after")}",
                     false,
                     limit,
                     new { topic = Ids.Bytes(topic), after = Ids.Bytes(after ?? Guid.Empty) },
@@ -290,8 +314,8 @@ public sealed class PostReader(
         connection.ExecuteScalar<bool?>(
             $"""
             SELECT COALESCE(w.value, '') <> ''
-            FROM post p {Waits("w", "p.id")} {Waits("v", "p.topic_id")}
-            WHERE p.topic_id = @topic AND p.id {(isLater ? ">" : "<")} @id AND {IsValid} AND {IsVisible} LIMIT 1
+            FROM post p {Waits("w", "p.id")} {Waits("v", "p.topic_id")} {Removal.Join("removal", "p")}
+            WHERE {IsInTopic} AND p.id {(isLater ? ">" : "<")} @id AND {IsValid} AND {IsVisible} LIMIT 1
             """,
             WithReader(user, new { topic = Ids.Bytes(topic), id = Ids.Bytes(id) })
         );
@@ -383,6 +407,8 @@ public sealed class PostReader(
     /// <summary>The status of the post, or of its topic if only that is held.</summary>
     private static Approval? ApprovalOf(dynamic row)
     {
+        if (row.removal_id is byte[] removal)
+            return new(Ids.Of(removal), Approval.Removed, (string)row.removal_reason);
         Approval? own = row.own_id is byte[] id ? new(Ids.Of(id), (string)row.own, (string)row.own_reason) : null;
         Approval? topics = row.topics_id is byte[] its ? new(Ids.Of(its), (string)row.topics, (string)row.topics_reason) : null;
         return own is { IsHeld: true } ? own

@@ -7,13 +7,13 @@ using Dapper;
 namespace Connect.BoardWeb.Forum.Topics;
 
 /// <summary>A post without its text.</summary>
-/// <param name="IsApproved">It is not held for review.</param>
+/// <param name="IsLive">It is not held for review, deleted or removed.</param>
 /// <param name="IsDuplicate">An earlier post has the same request key.</param>
-public sealed record PostEntry(Guid Id, Guid Topic, Guid Author, bool IsApproved, bool IsDuplicate);
+public sealed record PostEntry(Guid Id, Guid Topic, Guid Author, bool IsLive, bool IsDuplicate);
 
 /// <summary>The latest posts of the board in memory, for the numbers of unread posts and for the activity of the week. It is part of the
 /// <see cref="TopicDirectory"/>, and changes only in the feed's turn.</summary>
-public sealed class LatestPosts(BoardDatabase database)
+public sealed class LatestPosts(BoardDatabase database, TopicTable table)
 {
     /// <summary>The number of posts, about 120 bytes each.</summary>
     public const int MaxPosts = 20_000;
@@ -22,16 +22,22 @@ public sealed class LatestPosts(BoardDatabase database)
     private const int ReadAtOnce = 2000,
         TopicsAtOnce = 50;
 
-    private static readonly string Columns = $"p.id, p.topic_id, p.author_id, {PostReader.IsApproved}, e.id IS NOT NULL";
+    private static readonly string Columns = $"p.id, p.topic_id, p.author_id, {PostReader.IsLive}, e.id IS NOT NULL";
 
     private readonly SortedSet<PostEntry> _posts = new(Comparer<PostEntry>.Create((a, b) => b.Id.CompareTo(a.Id)));
     private readonly Lock _gate = new();
 
-    /// <summary>Those that all readers of their topics can see, latest first. Deleted posts are included.</summary>
+    /// <summary>Those that all readers of their topics can read, latest first.</summary>
     public List<PostEntry> Public(int limit)
     {
         lock (_gate)
-            return [.. _posts.Where(p => p is { IsApproved: true, IsDuplicate: false }).Take(limit)];
+            return [.. _posts.Where(p => p is { IsLive: true, IsDuplicate: false } && table.IsListed(p.Topic)).Take(limit)];
+    }
+
+    internal List<Guid> By(IReadOnlySet<Guid> authors)
+    {
+        lock (_gate)
+            return [.. _posts.Where(p => authors.Contains(p.Author)).Select(p => p.Id)];
     }
 
     /// <summary>Reads these posts, and their later duplicates.</summary>

@@ -12,8 +12,8 @@ namespace Connect.BoardWeb.Forum.Topics;
 public sealed record RecentAuthor(Guid Id, string Name);
 
 /// <summary>What happened in a topic, for lists.</summary>
-/// <param name="Posts">The number of posts. Deleted posts count, because the topic still shows their place. Posts that are held for review
-/// do not. At most <see cref="MaxCounted"/>.</param>
+/// <param name="Posts">The number of posts, without replies that are held for review, deleted or removed. At most about
+/// <see cref="MaxCounted"/>.</param>
 /// <param name="Participants">Who wrote the latest posts, latest first; at most <see cref="TopicActivityReader.MaxParticipants"/>.</param>
 /// <param name="First">The beginning of the first post.</param>
 /// <param name="Latest">The beginning of the latest post.</param>
@@ -81,7 +81,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
             .ToDictionary(t => t.Key, t => (Posts: t.Value.Count, First: t.Value[^1].Id));
         foreach (var (topic, count) in Counts(connection, [.. latest.Keys.Where(t => !counts.ContainsKey(t))]))
             counts[topic] = count;
-        var texts = Beginnings(connection, [.. counts.Values.Select(c => c.First).Concat(latest.Values.Select(p => p[0].Id)).Distinct()]);
+        var texts = Beginnings(connection, [.. counts.Values.Select(c => c.First)], [.. latest.Values.Select(p => p[0].Id)]);
         var authors = latest.ToDictionary(t => t.Key, t => t.Value.Select(p => p.Author).Distinct().Take(MaxParticipants).ToList());
         var names = Names(connection, [.. authors.Values.SelectMany(a => a).Distinct()]);
         return counts.ToDictionary(
@@ -89,9 +89,9 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
             Func<TopicActivity> (c) =>
                 () =>
                     new(
-                        c.Value.Posts,
+                        c.Value.Posts + (IsReply(c.Value.First) ? 1 : 0),
                         authors[c.Key].ConvertAll(Named),
-                        ExcerptOf(c.Value.First),
+                        IsReply(c.Value.First) ? Excerpt.Empty : ExcerptOf(c.Value.First),
                         ExcerptOf(latest[c.Key][0].Id),
                         latest[c.Key]
                     )
@@ -99,7 +99,9 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
 
         RecentAuthor Named(Guid author) => new(author, names.GetValueOrDefault(author) ?? AccountName.DisplayName(null, author));
 
-        Excerpt ExcerptOf(Guid post) => texts.TryGetValue(post, out var text) ? Excerpt.Of(text) : Excerpt.Empty;
+        Excerpt ExcerptOf(Guid post) => texts.TryGetValue(post, out var text) ? Excerpt.Of(text.Body) : Excerpt.Empty;
+
+        bool IsReply(Guid earliest) => texts.GetValueOrDefault(earliest).IsReply;
     }
 
     private static Dictionary<Guid, (int Posts, Guid First)> Counts(DbConnection connection, List<Guid> topics)
@@ -150,19 +152,23 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
             )
             .ToDictionary(r => Ids.Of(r.Id), r => r.Name);
 
-    /// <summary>The beginnings of these posts. Deleted posts are left out.</summary>
-    private static Dictionary<Guid, string> Beginnings(DbConnection connection, List<Guid> posts)
+    /// <summary>The beginnings of these posts, and which of the earliest ones follow a first post that is gone.</summary>
+    private static Dictionary<Guid, (string Body, bool IsReply)> Beginnings(DbConnection connection, List<Guid> earliest, List<Guid> latest)
     {
+        var posts = earliest.Union(latest).ToList();
         if (posts.Count == 0)
             return [];
         var changed = PostRevisions.Of(connection, posts);
         return connection
-            .Query<(byte[] Id, string Body)>(
-                $"SELECT id, LEFT(body, {Excerpt.SourceLength}) FROM post WHERE id IN @posts",
-                new { posts = posts.Select(Ids.Bytes) }
+            .Query<(byte[] Id, string Body, bool IsReply)>(
+                $"""
+                SELECT p.id, LEFT(p.body, {Excerpt.SourceLength}), IF(p.id IN @earliest, NOT ({FirstPost.Is("p")}), 0)
+                FROM post p WHERE p.id IN @posts
+                """,
+                new { posts = posts.Select(Ids.Bytes), earliest = earliest.Select(Ids.Bytes) }
             )
-            .Select(r => (Id: Ids.Of(r.Id), r.Body, State: changed.GetValueOrDefault(Ids.Of(r.Id), PostState.AsWritten)))
+            .Select(r => (Id: Ids.Of(r.Id), r.Body, r.IsReply, State: changed.GetValueOrDefault(Ids.Of(r.Id), PostState.AsWritten)))
             .Where(p => p.State.Deleted is null)
-            .ToDictionary(p => p.Id, p => p.State.Edit?.Body ?? p.Body);
+            .ToDictionary(p => p.Id, p => (p.State.Edit?.Body ?? p.Body, p.IsReply));
     }
 }

@@ -20,7 +20,9 @@ public static class TopicBadges
             yield return T["BadgeLocked"];
         if (topic.IsHidden)
             yield return T["BadgeHidden"];
-        if (topic.IsHeld)
+        if (topic.Removal is not null)
+            yield return T["BadgeRemoved"];
+        else if (topic.IsHeld)
             yield return topic.Approval!.IsRejected ? T["BadgeRejected"] : T["BadgeHeld"];
     }
 }

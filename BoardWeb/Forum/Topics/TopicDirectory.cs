@@ -32,7 +32,9 @@ public sealed class TopicDirectory(BoardDatabase database, ChangeFeed feed, ILog
     /// <summary>The topics as of the feed's last step, without waiting. It is incomplete before the feed has started.</summary>
     public TopicTable Known { get; } = new();
 
-    public LatestPosts Posts { get; } = new(database);
+    public LatestPosts Posts => LazyInitializer.EnsureInitialized(ref field, () => new(database, Known));
+
+    public RemovedAccounts Removals { get; } = new(database);
 
     /// <summary>Completes with the first reset after the start. Then <see cref="TopicRenewal"/> reads the topics again.</summary>
     internal Task FirstReset { get; private set; } = Task.CompletedTask;
@@ -85,6 +87,8 @@ public sealed class TopicDirectory(BoardDatabase database, ChangeFeed feed, ILog
 
     public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
+        if (changes.Any(RemovedAccounts.DependOn))
+            await ReadRemovalsAsync(cancel);
         var rows = changes.ToLookup(c => c.Table);
         List<Guid> imported = [.. rows[CoreTables.ImportNote].Select(c => c.IdIn("topic_id"))];
         HashSet<Guid> changed =
@@ -98,13 +102,13 @@ public sealed class TopicDirectory(BoardDatabase database, ChangeFeed feed, ILog
         var (inTime, arrived) = (Uuid7.LowestAt(DateTimeOffset.UtcNow - LateAfter), Ids.Of(ValidId.LastArrived));
         var (reviewed, late) = (PostsOf(rows[CoreTables.Decision]), PostsOf(rows[CoreTables.Post].Where(c => c.Id < inTime)));
         var topics = posts.ToLookup(post => post.Topic);
-        changed.UnionWith(topics.Where(t => !Known.Contains(t.Key) || t.Any(p => reviewed.Contains(p.Id))).Select(t => t.Key));
+        changed.UnionWith(topics.Where(t => !Known.IsListed(t.Key) || t.Any(p => !p.IsLive || reviewed.Contains(p.Id))).Select(t => t.Key));
         // First, so that no list shows a post to those for whom its topic was closed before.
         await ReadAsync(changed);
         foreach (var topic in topics)
         {
-            if (!changed.Contains(topic.Key) && topic.Where(p => p.IsApproved && p.Id <= arrived).MaxBy(p => p.Id) is { } latest)
-                Known.AddPost(topic.Key, latest.Id);
+            if (!changed.Contains(topic.Key) && topic.Where(p => p.IsLive && p.Id <= arrived).MaxBy(p => p.Id) is { } latest)
+                Known.AddPost(topic.Key, latest.Id, latest.Author);
             if (topic.Any(p => late.Contains(p.Id)))
                 feed.Versions.Add(CoreTables.Topic, topic.Key);
             feed.Versions.Add(CoreTables.Post, topic.Key, Known.ChannelOf(topic.Key));
@@ -116,6 +120,7 @@ public sealed class TopicDirectory(BoardDatabase database, ChangeFeed feed, ILog
     public async Task ResetAsync(CancellationToken cancel)
     {
         Interlocked.Exchange(ref _reset, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        await ReadRemovalsAsync(cancel);
         if (feed.Rows is null)
         {
             FirstReset = NextReset;
@@ -124,6 +129,23 @@ public sealed class TopicDirectory(BoardDatabase database, ChangeFeed feed, ILog
             await Posts.ReadAllAsync((read, _) => read(), cancel);
         }
         Known.SetAudiences(await database.ReadAsync(TopicEntryReader.ReadAudiences, cancel));
+    }
+
+    /// <summary>No index finds the posts of an account, so the entries in memory say what to read again.</summary>
+    private async Task ReadRemovalsAsync(CancellationToken cancel)
+    {
+        var before = Removals.Version;
+        await Removals.ReadAsync(ReadOfAsync, cancel);
+        if (Removals.Version == before)
+            return;
+        feed.Versions.AddAll();
+        Removals.Announce();
+
+        async Task ReadOfAsync(HashSet<Guid> accounts)
+        {
+            await ReadAsync(Known.DependingOn(accounts));
+            await Posts.ReadAsync(Posts.By(accounts), cancel);
+        }
     }
 
     /// <summary>Replaces what is known about these topics, and removes those that are gone. It needs the feed's turn.</summary>

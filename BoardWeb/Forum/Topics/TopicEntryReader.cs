@@ -72,16 +72,15 @@ internal sealed class TopicEntryReader(ChangeFeed feed)
     private TopicEntries Read(DbConnection connection, string isWanted, DynamicParameters parameters)
     {
         parameters.AddDynamicParams(new { Properties, arrived = ValidId.LastArrived });
-        // The newest post can be the duplicate of a repeated request. Finding out would read a post of each topic, not only an index.
+        // The newest post can be the duplicate of a repeated request. Finding out would need another index for each topic.
         var rows = connection
-            .Query<(byte[] Id, byte[] Channel, byte[] Author, byte[]? Latest, byte[]? Earlier, byte[]? First)>(
+            .Query<(byte[] Id, byte[] Channel, byte[] Author, byte[]? Latest, byte[]? Earlier, byte[]? First, bool IsRemoved)>(
                 $"""
-                SELECT t.id, t.channel_id, t.author_id, (SELECT p.id FROM {PostReader.ReviewTable} WHERE p.topic_id = t.id
-                  AND COALESCE(p.id) <= @arrived AND {PostReader.IsApproved}
-                  ORDER BY p.id DESC LIMIT 1),
+                SELECT t.id, t.channel_id, t.author_id, {LatestPost.Sql},
                   (SELECT MIN(e.id) FROM topic e WHERE e.request_key = t.request_key AND e.id < t.id AND {ValidId.Is("e.id")}),
-                  IF({Folding.HasEarlier("topic", "t", "request_key")}, (SELECT MIN(f.id) FROM post f WHERE f.topic_id = t.id), NULL)
-                FROM topic t WHERE t.id {isWanted} AND {ValidId.Is("t.id")}
+                  IF({Folding.HasEarlier("topic", "t", "request_key")}, (SELECT MIN(f.id) FROM post f WHERE f.topic_id = t.id), NULL),
+                  removed.id IS NOT NULL
+                FROM topic t {Removal.Join("removed", "t")} WHERE t.id {isWanted} AND {ValidId.Is("t.id")}
                 """,
                 parameters
             )
@@ -98,16 +97,18 @@ internal sealed class TopicEntryReader(ChangeFeed feed)
             )
             .ToDictionary(d => (Ids.Of(d.Topic), d.Property), d => d.Value);
         var people = Participants(connection, [.. rows.Where(r => Ids.Of(r.Channel) == Conversations.Channel).Select(r => r.Id)]);
+        var latest = LatestPost.Of(connection, rows.Where(r => r.Latest is not null).Select(r => (Ids.Of(r.Id), r.Latest!)));
         var found = new List<TopicEntry>(rows.Count);
         foreach (var row in rows)
         {
             var id = Ids.Of(row.Id);
             var channel = DecisionProperty.ChannelOf(decided.GetValueOrDefault((id, DecisionProperty.Channel)), Ids.Of(row.Channel));
+            var post = latest.GetValueOrDefault(id);
             found.Add(
                 new(
                     id,
                     channel,
-                    Ids.OrNull(row.Latest),
+                    post?.Id,
                     Is(id, DecisionProperty.Pinned),
                     Is(id, DecisionProperty.Hidden),
                     row.Earlier is not null,
@@ -117,6 +118,11 @@ internal sealed class TopicEntryReader(ChangeFeed feed)
                 )
                 {
                     Repeats = row.Earlier is null ? null : (Ids.Of(row.Earlier), Ids.OrNull(row.First)),
+                    IsRemoved = row.IsRemoved,
+                    IsEmpty = post?.Id == id,
+                    Author = Ids.Of(row.Author),
+                    LatestAuthor = post?.Author ?? Guid.Empty,
+                    Skipped = post?.Skipped ?? [],
                 }
             );
         }

@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
 using Dapper;
 
@@ -34,7 +35,14 @@ public sealed record TopicView(
     public bool IsHidden => State.Is(DecisionProperty.Hidden);
 
     /// <summary>The review status of the topic; null if it was never held.</summary>
-    public Approval? Approval => State[DecisionProperty.Review] is { } decided ? new(decided.Id, decided.Value, decided.Reason) : null;
+    public Approval? Approval =>
+        Removal ?? (State[DecisionProperty.Review] is { } decided ? new(decided.Id, decided.Value, decided.Reason) : null);
+
+    /// <summary>Null unless it was removed with all posts of its author.</summary>
+    public Approval? Removal { get; init; }
+
+    /// <summary>All its posts are deleted or removed, so it is in no list.</summary>
+    public bool IsEmpty => LastPost == Id;
 
     public bool IsHeld => Approval is { IsHeld: true };
 
@@ -77,11 +85,11 @@ public sealed class TopicReader(
     private const int MaxPinned = 200;
 
     private static readonly string Columns = $"""
-        t.id, t.channel_id, t.title, t.node, t.author_id,
+        t.id, t.channel_id, t.title, t.node, t.author_id, removed.id AS removal_id, removed.reason AS removal_reason,
           {NameQueries.Shown("a")} AS author
         """;
 
-    private const string Tables = "FROM topic t LEFT JOIN account a ON a.id = t.author_id";
+    private static readonly string Tables = $"FROM topic t LEFT JOIN account a ON a.id = t.author_id {Removal.Join("removed", "t")}";
 
     private readonly Cache<TopicPlace, TopicView> _listed = new(MaxKnown, feed.Versions, (place, _) =>
         directory.StateVersionOf(place.Topic)
@@ -175,8 +183,8 @@ public sealed class TopicReader(
                 // A topic can arrive shortly before its first post.
                 var found = c.Query(
                         $"""
-                        SELECT {Columns}, (SELECT p.id FROM post p WHERE p.topic_id = t.id AND {ValidId.Is("p.id")}
-                          AND {PublicContent.Post("p.id")} ORDER BY p.id DESC LIMIT 1) AS latest {Tables}
+                        SELECT {Columns}, (SELECT p.id FROM {PostReader.LiveTable} WHERE p.topic_id = t.id
+                          AND {PostReader.IsLive} ORDER BY p.id DESC LIMIT 1) AS latest {Tables}
                         WHERE t.id = COALESCE((SELECT MIN(e.id) FROM topic w JOIN topic e ON e.request_key = w.request_key
                           AND e.id >= {ValidId.FirstSql} WHERE w.id = @id), @id) AND {ValidId.Is("t.id")}
                         """,
@@ -261,6 +269,7 @@ public sealed class TopicReader(
         )
         {
             Kind = kinds.FirstOrDefault(kind => state[kind.Name] is not null),
+            Removal = row.removal_id is byte[] removal ? new(Ids.Of(removal), Approval.Removed, (string)row.removal_reason) : null,
         };
     }
 

@@ -27,7 +27,8 @@ public sealed class TopicRenewal(BoardDatabase database, ChangeFeed feed, TopicD
 
     private long _completed;
 
-    /// <summary>Raised when pages may show something else because a version has ended. Handlers must return immediately.</summary>
+    /// <summary>Raised when pages may show something else because a version has ended, or because of a removal. Handlers must
+    /// return immediately.</summary>
     public event Action? Renewed;
 
     /// <summary>The latest <see cref="RowsVersion.Number"/> for which all topics have been read.</summary>
@@ -37,6 +38,7 @@ public sealed class TopicRenewal(BoardDatabase database, ChangeFeed feed, TopicD
     {
         await feed.Started.WaitAsync(stoppingToken);
         Interlocked.Exchange(ref _completed, Completed);
+        directory.Removals.Changed += () => Renewed?.Invoke();
         await Task.WhenAll(
             RepeatAsync(ReadUrgentAsync, Timeout.InfiniteTimeSpan, stoppingToken),
             RepeatAsync(ReadAllAsync, Interval, stoppingToken)

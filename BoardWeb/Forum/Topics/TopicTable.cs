@@ -6,7 +6,8 @@ namespace Connect.BoardWeb.Forum.Topics;
 
 /// <summary>The properties of a topic that determine its position in a channel.</summary>
 /// <param name="Channel">The current channel.</param>
-/// <param name="Latest">The newest public post; null if none has arrived on this node.</param>
+/// <param name="Latest">The newest public post; the topic itself if all are deleted or removed; null if none has arrived on this
+/// node.</param>
 /// <param name="IsDuplicate">True if an earlier topic has the same request key. Then this one is not shown.</param>
 /// <param name="HeldFor">The author, if the topic is held for review or was rejected; else null.</param>
 /// <param name="Audience">Who can see the topic, if they can also see its channel.</param>
@@ -25,6 +26,22 @@ public sealed record TopicEntry(
 {
     /// <summary>Of a duplicate: the earlier topic, and its own first post, which only repeats that topic's.</summary>
     public (Guid Topic, Guid? Post)? Repeats { get; init; }
+
+    /// <summary>A <see cref="Data.Removal"/> of its author covers it. Only moderators can open it.</summary>
+    public bool IsRemoved { get; init; }
+
+    /// <summary>All its posts are deleted or removed.</summary>
+    public bool IsEmpty { get; init; }
+
+    public Guid Author { get; init; }
+
+    public Guid LatestAuthor { get; init; }
+
+    /// <summary>The authors of the removed posts after <see cref="Latest"/>.</summary>
+    public IReadOnlyList<Guid> Skipped { get; init; } = [];
+
+    /// <summary>It has something to read. Other topics are found only by their ids.</summary>
+    public bool IsListed => Latest is not null && !IsEmpty && !IsRemoved;
 }
 
 /// <summary>An entry in a list of topics.</summary>
@@ -32,7 +49,7 @@ public sealed record TopicEntry(
 public readonly record struct TopicPlace(Guid Topic, Guid Latest);
 
 /// <summary>
-/// The topics of the board and of each channel in memory, sorted by their newest posts, and who can see them. About 400 bytes per topic.
+/// The topics of the board and of each channel in memory, sorted by their newest posts, and who can see them. About 450 bytes per topic.
 /// Thread-safe, without I/O.
 /// </summary>
 public sealed class TopicTable
@@ -82,11 +99,11 @@ public sealed class TopicTable
     }
 
     /// <summary>Updates the newest post of a known topic.</summary>
-    public void AddPost(Guid topic, Guid post)
+    public void AddPost(Guid topic, Guid post, Guid author = default)
     {
         lock (_gate)
             if (_topics.TryGetValue(topic, out var known) && post > known.Latest.GetValueOrDefault())
-                Replace(known, known with { Latest = post });
+                Replace(known, known with { Latest = post, LatestAuthor = author });
     }
 
     /// <summary>Removes a topic whose row is gone.</summary>
@@ -106,6 +123,25 @@ public sealed class TopicTable
     {
         lock (_gate)
             return [.. _topics.Keys];
+    }
+
+    /// <summary>The topics whose entries can change with a <see cref="Data.Removal"/> of these accounts.</summary>
+    public List<Guid> DependingOn(IReadOnlySet<Guid> accounts)
+    {
+        lock (_gate)
+            return
+            [
+                .. _topics
+                    .Values.Where(t => accounts.Contains(t.Author) || accounts.Contains(t.LatestAuthor) || t.Skipped.Any(accounts.Contains))
+                    .Select(t => t.Id),
+            ];
+    }
+
+    /// <inheritdoc cref="TopicEntry.IsListed"/>
+    public bool IsListed(Guid topic)
+    {
+        lock (_gate)
+            return _topics.GetValueOrDefault(topic)?.IsListed == true;
     }
 
     /// <summary>True for the first post of a duplicate. It would outlive an edit or deletion of the post that it repeats.</summary>
@@ -259,7 +295,9 @@ public sealed class TopicTable
     /// <summary>The rule for private places. It must be the only one.</summary>
     private bool IsOpenTo(Viewer viewer, TopicEntry topic) =>
         // Moderators act on the earlier topic, so its duplicate must not have more readers.
-        IsInAudience(viewer, topic) && (topic.Repeats is not { } earlier || IsSeenBy(viewer, earlier.Topic));
+        IsInAudience(viewer, topic)
+        && (topic.Repeats is not { } earlier || IsSeenBy(viewer, earlier.Topic))
+        && (!topic.IsRemoved || viewer.IsModerator);
 
     private bool IsInAudience(Viewer viewer, TopicEntry topic) =>
         topic.People is { } people
@@ -289,6 +327,8 @@ public sealed class TopicTable
 
     private IEnumerable<SortedSet<TopicPlace>> ListsOf(TopicEntry topic)
     {
+        if (!topic.IsListed)
+            yield break;
         if (topic.People is { } people)
         {
             foreach (var person in people)

@@ -23,7 +23,7 @@ public static class FilePermissions
 
     /// <summary>Moderators can restore all files; owners only those that they deleted themselves.</summary>
     public static bool MayRestore(StoredFile file, ClaimsPrincipal user) =>
-        file is { IsHidden: true, IsErased: false }
+        file is { IsHidden: true, IsErased: false, IsRemoved: false }
         && (
             Identity.MayModerate(user)
             || (Identity.AccountOf(user) == file.AuthorId && file.State[DecisionProperty.Hidden]!.ById == file.AuthorId)

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Globalization;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
@@ -18,7 +19,7 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
 
     private static readonly string Columns = $"""
         SELECT f.id, f.node, f.author_id, f.name, f.type, f.content_id, f.size, f.width, f.height,
-          f.shown_id, f.shown_size, f.shown_width, f.shown_height,
+          f.shown_id, f.shown_size, f.shown_width, f.shown_height, {Removal.Spares("f")} AS spared,
           {NameQueries.Shown("a")} AS author,
           (SELECT COUNT(*) FROM file_part p WHERE p.content_id = f.content_id) AS parts,
           (SELECT COUNT(*) FROM file_part p WHERE p.content_id = f.shown_id) AS shown_parts
@@ -151,6 +152,9 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
             shown,
             (long)row.node,
             states.GetValueOrDefault(id, SubjectState.Empty)
-        );
+        )
+        {
+            IsRemoved = Convert.ToInt64(row.spared, CultureInfo.InvariantCulture) == 0,
+        };
     }
 }

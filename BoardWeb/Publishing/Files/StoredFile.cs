@@ -37,8 +37,11 @@ public sealed record StoredFile(
 
     public bool IsPicture => Whole.Width > 0;
 
-    /// <summary>The file is deleted. Only moderators can download it.</summary>
-    public bool IsHidden => State.Is(DecisionProperty.Hidden) || IsErased;
+    /// <summary>It was removed with all posts of its owner.</summary>
+    public bool IsRemoved { get; init; }
+
+    /// <summary>The file is deleted or removed. Only moderators can download it.</summary>
+    public bool IsHidden => State.Is(DecisionProperty.Hidden) || IsErased || IsRemoved;
 
     /// <summary>The content was deleted permanently.</summary>
     public bool IsErased => State[DecisionProperty.Erased] is not null;

@@ -190,7 +190,7 @@ public sealed class BoardSearch(
         return found
             .Select(read.GetValueOrDefault)
             .OfType<PostView>()
-            .Where(p => !p.IsDeleted && !p.IsHeld && topics.ContainsKey(p.Topic))
+            .Where(p => !p.IsDeleted && (!p.IsHeld || (scope.WithRemoved && p.IsRemoved)) && topics.ContainsKey(p.Topic))
             .Select(p => (p, topics[p.Topic]));
 
         bool IsVisible(SubjectState topic, Guid opened) =>

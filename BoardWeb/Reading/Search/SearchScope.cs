@@ -18,6 +18,9 @@ public sealed record SearchScope(
 {
     public static readonly SearchScope Everything = new(null, [], []);
 
+    /// <summary>Moderators also find posts that were removed with all posts of their author.</summary>
+    public bool WithRemoved { get; init; }
+
     /// <summary>Only posts of one account.</summary>
     public static SearchScope WrittenBy(Guid author) => new(null, [], [author]);
 }

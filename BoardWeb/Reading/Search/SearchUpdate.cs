@@ -105,13 +105,14 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
     private static List<IndexedPost> Read(DbConnection connection, Guid[] posts)
     {
         var states = PostRevisions.Of(connection, posts);
-        // Duplicates from repeated requests and posts that are held for review are not indexed.
+        // Duplicates from repeated requests and posts that are held for review are not indexed. Removed ones are, and searches
+        // leave them out, so that a removal changes no entry.
         var rows = connection
             .Query(
                 $"""
                 SELECT p.id, p.node, p.topic_id, p.author_id, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body, t.title, t.channel_id,
                   {Decided(DecisionProperty.Channel)} AS moved, {Decided(DecisionProperty.Title)} AS renamed,
-                  {PublicContent.Post("p.id")} AND {PublicContent.Post("p.topic_id")} AS approved,
+                  {PublicContent.Approved("p.id")} AND {PublicContent.Approved("p.topic_id")} AS approved,
                   {Folding.HasEarlier("post", "p", "request_key")} AS repeats
                 FROM post p LEFT JOIN topic t ON t.id = p.topic_id WHERE p.id IN @ids AND {ValidId.Is("p.id")}
                 """,

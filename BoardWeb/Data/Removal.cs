@@ -1,0 +1,49 @@
+using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Data;
+
+/// <summary>
+/// The decision that removes everything that an account has written (docs/moderation.md). It is saved after a ban, and covers the rows
+/// from before the end of that ban, or before its next change. So nobody writes posts that only they can see. Columns and aliases must be
+/// constants, never input.
+/// </summary>
+public static class Removal
+{
+    /// <summary>The property of the account. Its value is the lowest id at the end of the ban; empty if it was undone.</summary>
+    public const string Property = "all-removed";
+
+    /// <summary>The schema step of the first release that knows it. Earlier ones would show the rows.</summary>
+    public const int Step = 15;
+
+    /// <summary>Its kind of <see cref="Writes.NewRestriction"/>.</summary>
+    public const string Restriction = "removals of all posts";
+
+    public static string ValueOf(DateTimeOffset endOfBan) => DecisionProperty.IdText(Uuid7.LowestAt(endOfBan));
+
+    /// <summary>An SQL condition: the row is not removed.</summary>
+    /// <param name="row">A table or alias with the column <c>id</c>.</param>
+    /// <param name="author">Its column with the account.</param>
+    public static string Spares(string row, string author = "author_id") =>
+        $"""
+            COALESCE((
+              SELECT {Covers("rm", row)} FROM decision rm FORCE INDEX (by_subject)
+              WHERE rm.subject_id = {row}.{author} AND rm.property = '{Property}' AND {ValidId.Is("rm.id")} ORDER BY rm.id DESC LIMIT 1
+            ), 0) = 0
+            """;
+
+    /// <summary>Joins the decision that removes a row with an <c>author_id</c>. For many rows it is faster than <see
+    /// cref="Spares"/>.</summary>
+    public static string Join(string decision, string row) =>
+        $"""
+            LEFT JOIN decision {decision} FORCE INDEX (by_subject)
+              ON {decision}.subject_id = {row}.author_id AND {decision}.property = '{Property}'
+              AND {Folding.IsLatest("decision", decision, "subject_id", "property")} AND {Covers(decision, row)}
+            """;
+
+    private static string Covers(string decision, string row) =>
+        $"""
+            (UNHEX({decision}.value) > {row}.id AND NOT EXISTS (SELECT 1 FROM decision ban WHERE ban.subject_id = {decision}.subject_id
+              AND ban.property = '{DecisionProperty.Banned}' AND ban.id > {decision}.id AND ban.id < {row}.id))
+            """;
+}

@@ -1,0 +1,64 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Forum.Topics;
+
+/// <summary>The newest public post of a topic, for its <see cref="TopicEntry"/>.</summary>
+/// <param name="Id">The id of the topic if all its posts are deleted or removed.</param>
+/// <param name="Skipped">The authors of later posts that are removed.</param>
+internal sealed record LatestPost(Guid Id, Guid Author, IReadOnlyList<Guid> Skipped)
+{
+    private const int IdBytes = 16;
+
+    /// <summary>The number of topics in one query for removed posts.</summary>
+    private const int TopicsAtOnce = 200;
+
+    /// <summary>An SQL expression for the topic <c>t</c>, with the parameter <c>@arrived</c>: the id and the author of its newest post that
+    /// is not deleted, and one more byte if that post is removed. Empty if all are deleted, and NULL if none has arrived.</summary>
+    public static readonly string Sql = $"""
+        COALESCE(
+          (SELECT CONCAT(p.id, p.author_id, IF(removal.id IS NULL, '', '-')) FROM {PostReader.LiveTable}
+            WHERE p.topic_id = t.id AND COALESCE(p.id) <= @arrived AND {PostReader.IsKept} ORDER BY p.id DESC LIMIT 1),
+          (SELECT LEFT(p.id, 0) FROM {PostReader.ReviewTable}
+            WHERE p.topic_id = t.id AND COALESCE(p.id) <= @arrived AND {PostReader.IsApproved} LIMIT 1))
+        """;
+
+    /// <summary>Only topics that end with a removed post need further queries.</summary>
+    /// <param name="topics">With their values of <see cref="Sql"/>.</param>
+    public static Dictionary<Guid, LatestPost> Of(DbConnection connection, IEnumerable<(Guid Topic, byte[] Found)> topics)
+    {
+        var (latest, endRemoved) = (new Dictionary<Guid, LatestPost>(), new List<Guid>());
+        foreach (var (topic, found) in topics)
+        {
+            latest[topic] =
+                found.Length == 2 * IdBytes ? new(Ids.Of(found[..IdBytes]), Ids.Of(found[IdBytes..]), []) : new(topic, default, []);
+            if (found.Length > 2 * IdBytes)
+                endRemoved.Add(topic);
+        }
+        foreach (var some in endRemoved.Chunk(TopicsAtOnce))
+            SkipRemoved(connection, some, latest);
+        return latest;
+    }
+
+    private static void SkipRemoved(DbConnection connection, Guid[] topics, Dictionary<Guid, LatestPost> latest)
+    {
+        var live = connection.QueryOnce<(byte[] Topic, byte[]? Found)>(
+            $"""
+            SELECT t.id, (SELECT CONCAT(p.id, p.author_id) FROM {PostReader.LiveTable} WHERE p.topic_id = t.id
+              AND COALESCE(p.id) <= 0x{Ids.Of(ValidId.LastArrived):N} AND {PostReader.IsLive} ORDER BY p.id DESC LIMIT 1)
+            FROM topic t WHERE t.id IN ({string.Join(',', topics.Select(topic => $"0x{topic:N}"))})
+            """
+        );
+        foreach (var (topic, found) in live)
+            if (found is not null)
+                latest[Ids.Of(topic)] = new(Ids.Of(found[..IdBytes]), Ids.Of(found[IdBytes..]), []);
+        var later = topics.Select(t => $"topic_id = 0x{t:N} AND id > 0x{(latest[t].Id == t ? Guid.Empty : latest[t].Id):N}");
+        var authors = connection.QueryOnce<(byte[] Topic, byte[] Author)>(
+            $"SELECT DISTINCT topic_id, author_id FROM post FORCE INDEX (by_topic) WHERE {string.Join(" OR ", later)}"
+        );
+        foreach (var ofTopic in authors.GroupBy(row => Ids.Of(row.Topic), row => Ids.Of(row.Author)))
+            latest[ofTopic.Key] = latest[ofTopic.Key] with { Skipped = [.. ofTopic] };
+    }
+}
