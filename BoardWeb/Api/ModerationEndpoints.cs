@@ -87,6 +87,7 @@ internal static class ModerationEndpoints
             .ProducesProblem(404)
             .ProducesValidationProblem(422)
             .WithSummary("Close a report (moderators)");
+        api.MapSelections();
         api.MapGet("/decisions", ListDecisions)
             .NeedsScope(TokenScopes.Moderate)
             .Produces<Listing<DecisionItem>>()

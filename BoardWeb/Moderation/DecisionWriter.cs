@@ -83,6 +83,21 @@ public sealed class DecisionWriter(WriteBatcher writes, DecisionNotices notices,
             Restricts = until is null ? null : NewRestriction.Bans,
         };
 
+    /// <summary>The changes that ban an account and remove everything that it has written. Their order matters. There are none
+    /// while the ban of an earlier removal lasts.</summary>
+    public static Change[] RemoveAll(AccountView account, DateTimeOffset until, DateTimeOffset now) =>
+        account.BannedUntil > now && account.State[Removal.Property] is { Value.Length: > 0 } earlier && earlier.Id > account.Ban!.Id
+            ? []
+            : [Ban(account, until), new(account.Id, Removal.Property, Removal.ValueOf(until)) { Restricts = Removal.Restriction }];
+
+    /// <summary>Why the user cannot ban the account; null if they can.</summary>
+    public async Task<string?> WhyNotBanAsync(ClaimsPrincipal user, AccountView account, CancellationToken cancel)
+    {
+        if (!MayBan(user, account))
+            return T["MayNotBan", account.Name];
+        return await LocksOutAsync(user, account.Id, cancel) ? T["BanLocksOut"] : null;
+    }
+
     /// <summary>The change that takes away only the right to write until this time, or gives it back if the time is null.</summary>
     public static Change ReadOnly(AccountView account, DateTimeOffset? until) =>
         Ban(account, until) with
@@ -102,9 +117,15 @@ public sealed class DecisionWriter(WriteBatcher writes, DecisionNotices notices,
             : (await people.SignedInThroughAsync(banned, cancel)).Contains(Identity.AccountOf(user)!.Value);
 
     /// <summary>Saves all changes in one transaction. They take effect on this node before this method returns.</summary>
-    /// <param name="changes">At least one.</param>
+    /// <param name="changes">At least one, unless there are other rows.</param>
+    /// <param name="with">Further rows of the transaction. It gets the source of ids.</param>
     /// <exception cref="NodeBusyException">Something should become private, but not all nodes can hide it yet.</exception>
-    public async Task<WriteResult> DecideAsync(ClaimsPrincipal by, string? reason, IReadOnlyList<Change> changes)
+    public async Task<WriteResult> DecideAsync(
+        ClaimsPrincipal by,
+        string? reason,
+        IReadOnlyList<Change> changes,
+        Func<Func<Guid>, IEnumerable<NewRow>>? with = null
+    )
     {
         var author = Identity.AccountOf(by)!.Value;
         if (!writes.HidesPrivatePlaces && changes.Any(c => c is { Property: var p, Value.Length: > 0 } && IsAudience(p)))
@@ -114,12 +135,15 @@ public sealed class DecisionWriter(WriteBatcher writes, DecisionNotices notices,
             && writes.WhyNotWritable(CoreTables.Restriction.Step) is { } why
         )
             throw new NodeBusyException(why);
+        if (changes.Any(c => c.Property == Removal.Property) && writes.WhyNotWritable(Removal.Step) is { } notYet)
+            throw new NodeBusyException(notYet);
         changes = [.. changes, .. await SignOutsAsync(changes)];
         var told = await notices.OfAsync(changes, CancellationToken.None);
         return await writes.WriteAsync(
             new(next =>
                 [
                     .. changes.SelectMany(c => Rows(next, c, author, reason ?? "", told[c])),
+                    .. with?.Invoke(next) ?? [],
                     .. changes.Select(c => c.Restricts).Distinct().SelectMany(kind => NewRestriction.Of(writes, next, kind)),
                 ]
             )

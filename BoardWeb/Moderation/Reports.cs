@@ -29,7 +29,7 @@ public sealed class Reports(BoardDatabase database, WriteBatcher writes)
         FROM report r LEFT JOIN account a ON a.id = r.author_id
         """;
 
-    private static readonly string IsOpen = ModerationCount.IsOpenReport;
+    private static readonly string IsOpen = OpenReports.Condition;
 
     /// <summary>The open reports, oldest first.</summary>
     public Task<List<Report>> OpenAsync(CancellationToken cancel) =>
@@ -43,6 +43,13 @@ public sealed class Reports(BoardDatabase database, WriteBatcher writes)
                     .ToList(),
             cancel
         );
+
+    /// <summary>The ids of the open reports that have one of these ids, or are about a post with one.</summary>
+    public Task<List<Guid>> OpenAmongAsync(IEnumerable<Guid> ids, CancellationToken cancel) =>
+        IdsAsync($"(r.id IN @ids OR r.post_id IN @ids) AND {IsOpen}", ids, cancel);
+
+    /// <summary>Those of these ids that belong to reports.</summary>
+    public Task<List<Guid>> ExistingAsync(IEnumerable<Guid> ids, CancellationToken cancel) => IdsAsync("r.id IN @ids", ids, cancel);
 
     public Task<Report?> FindAsync(Guid id, CancellationToken cancel) =>
         database.ReadAsync(c => c.Query($"{Columns} WHERE r.id = @id", new { id = Ids.Bytes(id) }).Select(View).FirstOrDefault(), cancel);
@@ -83,6 +90,15 @@ public sealed class Reports(BoardDatabase database, WriteBatcher writes)
                         : [report];
                 })
             );
+    }
+
+    private async Task<List<Guid>> IdsAsync(string where, IEnumerable<Guid> ids, CancellationToken cancel)
+    {
+        var parameters = new { ids = ids.Select(Ids.Bytes).ToList() };
+        var sql = $"SELECT r.id FROM report r WHERE {where} ORDER BY r.id";
+        return parameters.ids.Count == 0
+            ? []
+            : [.. (await database.ReadAsync(c => c.Query<byte[]>(sql, parameters), cancel)).Select(Ids.Of)];
     }
 
     private static Report View(dynamic row)

@@ -75,6 +75,19 @@ public sealed class PostReview(
         CancellationToken cancel
     )
     {
+        var (found, rows) = await PlanAsync(id, approve, by, reason, cancel);
+        return (found, rows is null ? null : await writes.WriteAsync(new(rows)));
+    }
+
+    /// <summary>As <see cref="DecideAsync"/>, but the caller saves the rows.</summary>
+    internal async Task<(bool Found, Func<Func<Guid>, IReadOnlyList<NewRow>>? Rows)> PlanAsync(
+        Guid id,
+        bool approve,
+        ClaimsPrincipal by,
+        string? reason,
+        CancellationToken cancel
+    )
+    {
         var (subject, opening, before) = await database.ReadAsync(c => Find(c, id), cancel);
         if (before is null || await posts.FindAsync(opening, by, cancel) is not { } post)
             return (false, null);
@@ -83,21 +96,18 @@ public sealed class PostReview(
             return (true, null);
         var to = approve ? await recipientFinder.OfPostAsync(post.Topic, post.AuthorId, post.Body, post.RepliesTo?.Post, cancel) : null;
         var author = Identity.AccountOf(by)!.Value;
-        var result = await writes.WriteAsync(
-            new(next =>
-            {
-                var decision = New(subject);
-                List<NewRow> rows = [decision, .. NewMention.Of(next, decision, post.AuthorId, post.Id, post.Topic)];
-                if (approve && subject != post.Id)
-                    rows.Add(New(post.Id));
-                if (to is not null)
-                    rows.AddRange(to.Rows(next, post.State.Edit?.Id ?? post.Id, post.Id, post.Topic));
-                return rows;
+        return (true, next =>
+        {
+            var decision = New(subject);
+            List<NewRow> rows = [decision, .. NewMention.Of(next, decision, post.AuthorId, post.Id, post.Topic)];
+            if (approve && subject != post.Id)
+                rows.Add(New(post.Id));
+            if (to is not null)
+                rows.AddRange(to.Rows(next, post.State.Edit?.Id ?? post.Id, post.Id, post.Topic));
+            return rows;
 
-                NewDecision New(Guid of) => new(next(), of, DecisionProperty.Review, value, author, reason ?? "");
-            })
-        );
-        return (true, result);
+            NewDecision New(Guid of) => new(next(), of, DecisionProperty.Review, value, author, reason ?? "");
+        });
     }
 
     /// <summary>The id to decide on, its post and the latest decision.</summary>

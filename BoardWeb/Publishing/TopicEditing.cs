@@ -58,15 +58,19 @@ public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, 
             { } invalid
         )
             return Refused(invalid);
-        var changes = ChangesOf(topic, wanted);
+        var changes = await PlanAsync(topic, wanted, cancel);
         if (changes.Count == 0)
             return new([], WriteResult.Unchanged);
         if (wanted.Title is { } title && await review.ReviewEditAsync(user, topic.Title, title, cancel) is { } refusal)
             return Refused(new(refusal.Status, [("title", refusal.Reason)], refusal.RetryAfter));
-        if ((topic.IsHidden && wanted.Hidden == false) || await AddsReadersAsync(topic, wanted, cancel))
-            changes = [.. changes.Select(c => c with { Restricts = NewRestriction.Versions })];
         return new(changes, await decisions.DecideAsync(user, reason, changes));
     }
+
+    /// <summary>The changes to save. The caller checks the permissions and the title.</summary>
+    internal async Task<IReadOnlyList<Change>> PlanAsync(TopicView topic, TopicChanges wanted, CancellationToken cancel) =>
+        (topic.IsHidden && wanted.Hidden == false) || await AddsReadersAsync(topic, wanted, cancel)
+            ? [.. ChangesOf(topic, wanted).Select(c => c with { Restricts = NewRestriction.Versions })]
+            : ChangesOf(topic, wanted);
 
     /// <summary>True if the new channel and audience include somebody who cannot read the topic now.</summary>
     public async Task<bool> AddsReadersAsync(TopicView topic, TopicChanges wanted, CancellationToken cancel)

@@ -33,6 +33,7 @@ internal sealed class Person : ISubject
     public bool IsApproved { get; set; } = true;
     public bool IsRefused { get; set; }
     public bool IsBanned { get; set; }
+    public bool IsRemoved { get; set; }
     public bool IsReadOnly { get; set; }
     public Login Browser { get; set; }
     public Login Program { get; set; }
@@ -79,13 +80,21 @@ internal sealed class Topic(string id, Person author) : ISubject
     public bool IsReported { get; set; }
     public bool IsHidden { get; set; }
     public bool IsMerged { get; set; }
-    public bool IsHeld { get; set; }
+
+    public bool IsHeld
+    {
+        get => field || author.IsRemoved;
+        set;
+    }
+
     public bool IsReviewed { get; init; }
 
     public IEnumerable<string> Addresses =>
         [$"/t/{id}", $"/api/v1/topics/{id}/posts", $"/t/{id}/feed", $"/api/v1/topics/{id}/attention", "/", "/api/v1/topics"];
 
-    public bool IsOpenTo(Person p) =>
+    public bool IsOpenTo(Person p) => IsInAudience(p) && (!author.IsRemoved || p.Moderates);
+
+    private bool IsInAudience(Person p) =>
         Channel is null
             ? (Participants.Contains(p) && !p.IsBanned && !p.IsRefused) || (IsReported && p.Moderates)
             : Channel.IsOpenTo(p) && p.IsIn(Audience) && (p.Moderates || (!IsHidden && (!IsHeld || p == author)));
@@ -111,14 +120,25 @@ internal sealed class Post(string id, Topic topic, Person author) : ISubject
     public List<PostVersion> Versions { get; } = [];
     public bool IsDeleted { get; set; }
     public bool IsErased { get; set; }
-    public bool IsHeld { get; set; }
+
+    public bool IsHeld
+    {
+        get => field || author.IsRemoved;
+        set;
+    }
+
     public bool IsReviewed { get; set; }
 
     public bool IsPublished => !IsDeleted && !IsErased && !IsHeld;
     public IEnumerable<string> Addresses => [$"/p/{Id}", $"/api/v1/posts/{Id}/revisions", .. Topic.Addresses];
 
     public bool Shows(PostVersion version, Person p) =>
-        version == Versions[^1] && Topic.IsOpenTo(p) && !IsDeleted && !IsErased && (!IsHeld || p.Moderates || p == author);
+        version == Versions[^1]
+        && Topic.IsOpenTo(p)
+        && !IsDeleted
+        && !IsErased
+        && (!IsHeld || p.Moderates || p == author)
+        && (!author.IsRemoved || Topic.Author.IsRemoved);
 
     public bool Allows(PostVersion version, Person p)
     {

@@ -1,7 +1,23 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Moderation;
+using Connect.BoardWeb.Publishing;
+
 namespace Connect.BoardWeb.Features.Removals;
 
-/// <summary>Banning somebody and removing all that they wrote (docs/moderation.md).</summary>
+/// <summary>Banning somebody and removing all that they wrote (docs/moderation.md). The readers of the core apply the <see
+/// cref="Removal"/>.</summary>
 internal sealed class RemovalsFeature : Feature
 {
-    public override void AddServices(IServiceCollection services) { }
+    public override void AddServices(IServiceCollection services)
+    {
+        services.AddSingleton<Selections>().AddSingleton<DecisionUndoing>();
+        services.AddSingleton<RemovalRules>().AddSingleton<RemovedPosts>();
+        services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Removals/_OfPerson.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Removals/_OfPost.cshtml"));
+        services.AddSingleton(new LogText(Removal.Property, "", about => T.Html("Log.AllRestored", about)));
+        services.AddSingleton(new LogText(Removal.Property, null, about => T.Html("Log.AllRemoved", about)));
+    }
+
+    public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => RemovalEndpoints.Map(api);
 }

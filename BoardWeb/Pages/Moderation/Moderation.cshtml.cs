@@ -22,7 +22,7 @@ public sealed class ModerationModel(
     DecisionReader decisions,
     BoardDatabase database,
     LastWrite lastWrite
-) : BoardPage(lastWrite)
+) : SelectionPage(lastWrite)
 {
     /// <summary>The maximum number of listed people that wait for approval.</summary>
     private const int MaxNewPeople = 200;
@@ -40,10 +40,11 @@ public sealed class ModerationModel(
     [BindProperty]
     public Guid Post { get; set; }
 
-    [BindProperty]
-    public string? Reason { get; set; }
+    public Task OnGetAsync(CancellationToken cancel) => LoadAsync(cancel);
 
-    public async Task OnGetAsync(CancellationToken cancel)
+    public Task<IActionResult> OnPostSelectionAsync(CancellationToken cancel) => ActAsync(cancel);
+
+    protected override async Task<bool> LoadAsync(CancellationToken cancel)
     {
         NewPeople = await database.ReadAsync(c => decisions.ReadersByChoice(c, MaxNewPeople), cancel);
         Waiting = await approvals.ListAsync(User, cancel);
@@ -52,6 +53,14 @@ public sealed class ModerationModel(
         // A report can arrive before its post.
         Topics = (await topics.FindAsync([.. found.Values.Select(p => p.Topic).Distinct()], User, cancel)).ToDictionary(t => t.Id);
         Queue = [.. open.Where(g => found.ContainsKey(g.Key)).Select(g => (found[g.Key], (IReadOnlyList<Report>)[.. g]))];
+        Actions =
+        [
+            .. Waiting.Count > 0 ? new[] { SelectionAction.Approve, SelectionAction.Reject } : [],
+            .. Queue.Count > 0 ? new[] { SelectionAction.Close } : [],
+            SelectionAction.Delete,
+            SelectionAction.RemoveAuthors,
+        ];
+        return true;
     }
 
     /// <summary>Approves or rejects a post, with its topic if it is the first post.</summary>

@@ -8,6 +8,7 @@ using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Html;
+using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Moderation;
 
@@ -18,17 +19,23 @@ public sealed record LogText(string Property, string? Value, Func<object, IHtmlC
 
 /// <summary>The moderation log, for moderators.</summary>
 [Authorize(Roles = $"{Roles.Moderator},{Roles.Administrator}")]
-public sealed class ModerationLogModel(DecisionReader decisions, IEnumerable<LogText> texts, LastWrite lastWrite) : BoardPage(lastWrite)
+public sealed class ModerationLogModel(DecisionReader decisions, IEnumerable<LogText> texts, LastWrite lastWrite) : SelectionPage(lastWrite)
 {
     public IReadOnlyList<LoggedDecision> Log { get; private set; } = [];
 
     public Guid? Next { get; private set; }
 
-    public async Task OnGetAsync(Guid? before, CancellationToken cancel)
+    [FromQuery]
+    public Guid? Before { get; set; }
+
+    public Task OnGetAsync(CancellationToken cancel) => LoadAsync(cancel);
+
+    protected override async Task<bool> LoadAsync(CancellationToken cancel)
     {
-        var found = await decisions.LogAsync(before, DecisionReader.PageSize + 1, cancel);
+        var found = await decisions.LogAsync(Before, DecisionReader.PageSize + 1, cancel);
         Log = [.. found.Take(DecisionReader.PageSize)];
         Next = found.Count > DecisionReader.PageSize ? Log[^1].Decision.Id : null;
+        return true;
     }
 
     /// <summary>Describes a decision, with a link to its subject.</summary>
@@ -52,13 +59,13 @@ public sealed class ModerationLogModel(DecisionReader decisions, IEnumerable<Log
             (DecisionProperty.Banned, var until) => T.Html(
                 "Log.Banned",
                 about,
-                DateTimeOffset.TryParse(until, out var at) ? Times.Format(at) : until
+                DateTimeOffset.TryParse(until, out var at) ? Times.Element(at) : until
             ),
             (DecisionProperty.ReadOnly, "") => T.Html("Log.WritesAgain", about),
             (DecisionProperty.ReadOnly, var until) when DateTimeOffset.TryParse(until, out var end) => T.Html(
                 "Log.ReadOnly",
                 about,
-                Times.Format(end)
+                Times.Element(end)
             ),
             (DecisionProperty.Refused, _) => T.Html("Log.Refused", about),
             (DecisionProperty.Token or DecisionProperty.ProgramToken, _) => T.Html("Log.Token", about),
@@ -105,6 +112,7 @@ public sealed class ModerationLogModel(DecisionReader decisions, IEnumerable<Log
             (DecisionProperty.InvitationsRevoked, _) => T.Html("Log.InvitationsRevoked"),
             (DecisionProperty.Kind, var kind) => T.Html("Log.Kind", about, T["ChannelTab." + kind]),
             (DecisionProperty.Removed, var key) => T.Html("Log.Removed", about, key),
+            (DecisionProperty.Handled, "") => T.Html("Log.Reopened", about),
             (DecisionProperty.Handled, _) => T.Html("Log.Handled", about),
             (DecisionProperty.Word, var value) => WordList.Read(value) switch
             {

@@ -1,0 +1,65 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Publishing;
+using Connect.Node.Settings;
+using static Connect.BoardWeb.Api.ApiResponses;
+
+namespace Connect.BoardWeb.Api;
+
+/// <param name="Action">For topics: <c>hide</c>, <c>show</c>, <c>lock</c>, <c>unlock</c>, <c>pin</c>, <c>unpin</c>, <c>move</c>. For posts:
+/// <c>delete</c>, <c>restore</c>, <c>approve</c>, <c>reject</c>. For reports or their posts: <c>close</c>. For topics and posts:
+/// <c>remove-authors</c>.</param>
+/// <param name="Channel">The slug of the channel to move to.</param>
+/// <param name="AllowMoreReaders">The move may show topics to people who cannot see them now.</param>
+public sealed record SelectionBody(string? Action, IReadOnlyList<Guid>? Ids, string? Reason, string? Channel, bool? AllowMoreReaders);
+
+/// <param name="Decisions">The ids of entries of the log.</param>
+public sealed record UndoBody(IReadOnlyList<Guid>? Decisions, string? Reason);
+
+/// <param name="Decisions">The ids of the new entries of the log; empty if nothing has changed.</param>
+public sealed record SelectionDone(IReadOnlyList<Guid> Decisions, string Node, int Copies);
+
+/// <summary>API endpoints with which moderators act on several things at once.</summary>
+internal static class SelectionEndpoints
+{
+    public static void MapSelections(this RouteGroupBuilder api)
+    {
+        api.MapPost("/decisions", ActAsync)
+            .NeedsScope(TokenScopes.Moderate)
+            .Changes<SelectionDone>(403, 422)
+            .WithSummary("Act on several topics, posts or reports at once (moderators)");
+        api.MapPost("/decisions/undo", UndoAsync)
+            .NeedsScope(TokenScopes.Moderate)
+            .Changes<SelectionDone>(403, 422)
+            .WithSummary("Undo entries of the log that no later one has replaced (moderators)");
+    }
+
+    private static async Task<IResult> ActAsync(
+        SelectionBody body,
+        ClaimsPrincipal user,
+        HttpContext context,
+        ChannelReader channels,
+        Selections selections,
+        CancellationToken cancel
+    )
+    {
+        var channel = body.Channel is null ? null : await channels.FindAsync(body.Channel, user, cancel);
+        var selection = new Selection(body.Action, body.Ids ?? [], body.Reason, channel?.Id, body.AllowMoreReaders == true);
+        return await AnswerAsync(context, await selections.ActAsync(user, selection, cancel));
+    }
+
+    private static async Task<IResult> UndoAsync(UndoBody body, HttpContext context, DecisionUndoing undoing) =>
+        await AnswerAsync(context, await undoing.UndoAsync(context.User, body.Decisions ?? [], body.Reason, context.RequestAborted));
+
+    private static async Task<IResult> AnswerAsync(HttpContext context, (WriteResult? Result, Refusal? Refusal) outcome)
+    {
+        if (outcome.Result is not { } result)
+            return Refused(outcome.Refusal!, context);
+        var services = context.RequestServices;
+        var entries = await services.GetRequiredService<DecisionUndoing>().WrittenAsync(context.User, result, context.RequestAborted);
+        return Done(null, new SelectionDone(entries, services.GetRequiredService<NodeSettings>().Name, result.Copies), result);
+    }
+}

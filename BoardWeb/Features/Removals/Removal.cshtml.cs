@@ -1,0 +1,87 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Reading.Search;
+using Connect.BoardWeb.Web;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Mvc;
+
+namespace Connect.BoardWeb.Features.Removals;
+
+/// <summary>What somebody has written, with a form to ban them and remove all of it, or to restore it.</summary>
+[Authorize(Roles = $"{Roles.Moderator},{Roles.Administrator}")]
+public sealed class RemovalModel(
+    AccountReader accounts,
+    RemovedPosts posts,
+    RemovalRules removals,
+    DecisionWriter decisions,
+    TimeProvider time,
+    LastWrite lastWrite
+) : BoardPage(lastWrite)
+{
+    /// <summary>As for other bans.</summary>
+    public const int MaxDays = 3652;
+
+    /// <summary>The length of the ban; null for the longest one.</summary>
+    [BindProperty]
+    public int? Days { get; set; }
+
+    [BindProperty]
+    public bool KeepBan { get; set; }
+
+    [BindProperty]
+    public string? Reason { get; set; }
+
+    [FromQuery]
+    public Guid? Before { get; set; }
+
+    public AccountView Person { get; private set; } = null!;
+
+    public SearchResult Posts { get; private set; } = null!;
+
+    /// <summary>The topics of <see cref="Posts"/> that take replies of others with them.</summary>
+    public IReadOnlyList<TopicView> WithReplies { get; private set; } = [];
+
+    public bool IsBanned => Person.BannedUntil > time.GetUtcNow();
+
+    public async Task<IActionResult> OnGetAsync(Guid id, CancellationToken cancel) => await LoadAsync(id, cancel) ? Page() : NotFound();
+
+    public async Task<IActionResult> OnPostRemoveAsync(Guid id, CancellationToken cancel)
+    {
+        if (!await LoadAsync(id, cancel))
+            return NotFound();
+        if (Days is < 1 or > MaxDays || !ModelState.IsValid)
+        {
+            ModelState.AddModelError(nameof(Days), T["Removal.Length", MaxDays]);
+            return FormWithErrors();
+        }
+        return await SaveAsync(
+            await removals.RemoveAsync(User, Person, Days is { } days ? time.GetUtcNow().AddDays(days) : null, Reason, cancel)
+        );
+    }
+
+    public async Task<IActionResult> OnPostRestoreAsync(Guid id, CancellationToken cancel) =>
+        await LoadAsync(id, cancel) ? await SaveAsync(removals.Restore(User, Person, KeepBan, Reason)) : NotFound();
+
+    private async Task<IActionResult> SaveAsync((Change[] Changes, Refusal? Refusal) plan)
+    {
+        if (plan.Refusal is { } refusal)
+            return Refused(refusal);
+        var address = $"/u/{Person.Id}/removal";
+        return plan.Changes.Length == 0
+            ? LocalRedirect(address)
+            : Written(address, await decisions.DecideAsync(User, Reason, plan.Changes));
+    }
+
+    private async Task<bool> LoadAsync(Guid id, CancellationToken cancel)
+    {
+        if (await accounts.FindAsync(id, cancel) is not { } person)
+            return false;
+        (Person, Posts) = (person, await posts.OfAsync(id, Before, BoardSearch.PageSize, User, cancel));
+        WithReplies = await posts.WithRepliesAsync(id, Posts, User, cancel);
+        return true;
+    }
+}

@@ -1,0 +1,101 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Web;
+using Connect.Node.Settings;
+using static Connect.BoardWeb.Api.ApiResponses;
+
+namespace Connect.BoardWeb.Features.Removals;
+
+/// <param name="Until">The end of the ban; without it, ten years.</param>
+public sealed record RemovalBody(DateTimeOffset? Until, string? Reason);
+
+/// <param name="By">The name of the moderator; null unless <paramref name="Removed"/>, like the time and the reason.</param>
+/// <param name="Items">The account's posts in channels, newest first, also the removed ones.</param>
+public sealed record RemovalItem(bool Removed, string? By, DateTimeOffset? At, string? Reason, IReadOnlyList<PostItem> Items, string? Next);
+
+internal static class RemovalEndpoints
+{
+    public static void Map(RouteGroupBuilder api)
+    {
+        var removal = api.MapGroup("/accounts/{id:guid}/removal").WithMetadata(new NeededScope(TokenScopes.Moderate));
+        removal
+            .MapGet("", GetAsync)
+            .WithMetadata(new UsesAttribute(SharedResource.Searches))
+            .Returns<RemovalItem>(403, 404, 422)
+            .WithSummary("See whether everything that an account wrote is removed, and its posts (moderators)");
+        removal
+            .MapPut("", RemoveAsync)
+            .Changes<DecisionsMade>(403, 404, 422)
+            .WithSummary("Ban an account and remove everything that it wrote (moderators)");
+        removal
+            .MapDelete("", RestoreAsync)
+            .Changes<DecisionsMade>(403, 404, 422)
+            .WithSummary("Restore everything that was removed, and lift the ban unless keepBan is true (moderators)");
+    }
+
+    private static async Task<IResult> GetAsync(
+        Guid id,
+        string? after,
+        int? limit,
+        ClaimsPrincipal user,
+        AccountReader accounts,
+        RemovedPosts posts,
+        NodeNames names,
+        CancellationToken cancel
+    )
+    {
+        if (!Identity.MayModerate(user))
+            return OnlyModerators();
+        if (Page(after, limit, out var cursor, out var count) is { } invalid)
+            return invalid;
+        if (await accounts.FindAsync(id, cancel) is not { } account)
+            return ModerationEndpoints.NoAccount();
+        var (removal, found) = (RemovalRules.Of(account), await posts.OfAsync(id, cursor, count, user, cancel));
+        List<PostItem> items = [.. found.Hits.Select(hit => PostItem.Of(hit.Post, names))];
+        return found.Fault is { } fault
+            ? Problem(503, fault)
+            : Results.Ok(new RemovalItem(removal is not null, removal?.By, removal?.At, removal?.Reason, items, found.Next?.ToString()));
+    }
+
+    private static async Task<IResult> RemoveAsync(
+        Guid id,
+        RemovalBody body,
+        HttpContext context,
+        AccountReader accounts,
+        RemovalRules rules
+    ) =>
+        await accounts.FindAsync(id, context.RequestAborted) is { } account
+            ? await SaveAsync(
+                context,
+                body.Reason,
+                await rules.RemoveAsync(context.User, account, body.Until, body.Reason, context.RequestAborted)
+            )
+            : ModerationEndpoints.NoAccount();
+
+    private static async Task<IResult> RestoreAsync(
+        Guid id,
+        bool? keepBan,
+        string? reason,
+        HttpContext context,
+        AccountReader accounts,
+        RemovalRules rules
+    ) =>
+        await accounts.FindAsync(id, context.RequestAborted) is { } account
+            ? await SaveAsync(context, reason, rules.Restore(context.User, account, keepBan == true, reason))
+            : ModerationEndpoints.NoAccount();
+
+    private static async Task<IResult> SaveAsync(HttpContext context, string? reason, (Change[] Changes, Refusal? Refusal) plan)
+    {
+        if (plan.Refusal is { } refusal)
+            return Refused(refusal, context);
+        var (writer, settings) = (
+            context.RequestServices.GetRequiredService<DecisionWriter>(),
+            context.RequestServices.GetRequiredService<NodeSettings>()
+        );
+        return await ModerationEndpoints.DecideAsync(writer, context.User, reason, plan.Changes, settings);
+    }
+}

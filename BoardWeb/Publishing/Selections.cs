@@ -1,0 +1,176 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
+
+namespace Connect.BoardWeb.Publishing;
+
+/// <summary>Several things, and what a moderator does with all of them.</summary>
+/// <param name="Action">One of <see cref="SelectionAction.All"/>.</param>
+/// <param name="Channel">Where topics are moved to.</param>
+/// <param name="AllowMoreReaders">The move may show topics to people who cannot see them now.</param>
+public sealed record Selection(string? Action, IReadOnlyList<Guid> Ids, string? Reason, Guid? Channel, bool AllowMoreReaders);
+
+public static class SelectionAction
+{
+    public const string Hide = "hide",
+        Show = "show",
+        Lock = "lock",
+        Unlock = "unlock",
+        Pin = "pin",
+        Unpin = "unpin",
+        Move = "move",
+        Delete = "delete",
+        Restore = "restore",
+        Approve = "approve",
+        Reject = "reject";
+
+    /// <summary>For reports, or for posts with all their open reports.</summary>
+    public const string Close = "close";
+
+    /// <summary>For topics and posts: their authors get a ban and a <see cref="Removal"/>.</summary>
+    public const string RemoveAuthors = "remove-authors";
+
+    public static readonly IReadOnlyList<string> OfTopics = [Hide, Show, Lock, Unlock, Pin, Unpin, Move];
+
+    public static readonly IReadOnlyList<string> All = [.. OfTopics, Delete, Restore, Approve, Reject, Close, RemoveAuthors];
+}
+
+/// <summary>Acts on several topics, posts or reports in one transaction. Each change gets its own entry in the log, which <see
+/// cref="DecisionUndoing"/> can undo. What is as requested already is left out.</summary>
+public sealed class Selections(
+    TopicReader topics,
+    PostReader posts,
+    Reports reports,
+    TopicEditing editing,
+    PostReview review,
+    AccountReader accounts,
+    DecisionWriter writer,
+    TimeProvider time
+)
+{
+    /// <summary>The maximum size of a selection: the longest page of the API, so that one transaction stays small.</summary>
+    public const int MaxIds = 200;
+
+    /// <returns>One of the two. After a refusal, nothing has changed.</returns>
+    public async Task<(WriteResult? Result, Refusal? Refusal)> ActAsync(ClaimsPrincipal user, Selection selection, CancellationToken cancel)
+    {
+        if (!Identity.MayModerate(user))
+            return (null, new(StatusCodes.Status403Forbidden, T["Selection.OnlyModerators"]));
+        var (plan, ids) = (new ModerationPlan(), selection.Ids.Distinct().ToList());
+        var refusal = Refusal.OfFields(
+            StatusCodes.Status422UnprocessableEntity,
+            ("ids", ids.Count is 0 or > MaxIds ? T["Selection.Size", MaxIds] : null),
+            ("action", SelectionAction.All.Contains(selection.Action) ? null : T["Selection.NoAction", Listed(SelectionAction.All)]),
+            ("channel", selection is { Action: SelectionAction.Move, Channel: null } ? T["Selection.NoChannel"] : null),
+            ("reason", PostRules.Reason(selection.Reason))
+        )
+            ?? await (
+                selection.Action switch
+                {
+                    SelectionAction.RemoveAuthors => PlanRemovalsAsync(plan, user, ids, cancel),
+                    SelectionAction.Close => PlanClosingAsync(plan, user, ids, cancel),
+                    SelectionAction.Approve or SelectionAction.Reject => PlanReviewsAsync(plan, user, ids, selection, cancel),
+                    SelectionAction.Delete or SelectionAction.Restore => PlanPostsAsync(plan, user, ids, selection, cancel),
+                    _ => PlanTopicsAsync(plan, user, ids, selection, cancel),
+                }
+            );
+        return refusal is null ? (await plan.SaveAsync(writer, user, selection.Reason), null) : (null, refusal);
+    }
+
+    private async Task<Refusal?> PlanTopicsAsync(
+        ModerationPlan plan,
+        ClaimsPrincipal user,
+        List<Guid> ids,
+        Selection selection,
+        CancellationToken cancel
+    )
+    {
+        var found = (await topics.FindAsync(ids, user, cancel)).FindAll(topic => TopicEditing.MayChange(topic, user));
+        var wanted = selection.Action switch
+        {
+            SelectionAction.Hide or SelectionAction.Show => new(null, Hidden: selection.Action == SelectionAction.Hide),
+            SelectionAction.Lock or SelectionAction.Unlock => new(null, Locked: selection.Action == SelectionAction.Lock),
+            SelectionAction.Pin or SelectionAction.Unpin => new(null, Pinned: selection.Action == SelectionAction.Pin),
+            _ => new TopicChanges(null, Channel: selection.Channel),
+        };
+        foreach (var topic in found)
+        {
+            if (!selection.AllowMoreReaders && await editing.AddsReadersAsync(topic, wanted, cancel))
+                return Invalid("allowMoreReaders", T["Selection.MoreReaders", topic.Title]);
+            plan.Changes.AddRange(await editing.PlanAsync(topic, wanted, cancel));
+        }
+        return Missing(ids, found.Select(topic => topic.Id));
+    }
+
+    /// <summary>A deletion also closes the reports of its post.</summary>
+    private async Task<Refusal?> PlanPostsAsync(
+        ModerationPlan plan,
+        ClaimsPrincipal user,
+        List<Guid> ids,
+        Selection selection,
+        CancellationToken cancel
+    )
+    {
+        var (found, deletes) = (await posts.FindAsync(ids, user, cancel), selection.Action == SelectionAction.Delete);
+        foreach (var post in found.Values)
+            plan.SetDeleted(post, deletes, user, selection.Reason);
+        if (deletes)
+            plan.Close(await reports.OpenAmongAsync(found.Keys, cancel));
+        return Missing(ids, found.Keys);
+    }
+
+    private async Task<Refusal?> PlanReviewsAsync(
+        ModerationPlan plan,
+        ClaimsPrincipal user,
+        List<Guid> ids,
+        Selection selection,
+        CancellationToken cancel
+    )
+    {
+        foreach (var id in ids)
+        {
+            var (found, rows) = await review.PlanAsync(id, selection.Action == SelectionAction.Approve, user, selection.Reason, cancel);
+            if (!found)
+                return Invalid("ids", T["Selection.NotHeld", id]);
+            if (rows is not null)
+                plan.Rows.Add(rows);
+        }
+        return null;
+    }
+
+    private async Task<Refusal?> PlanClosingAsync(ModerationPlan plan, ClaimsPrincipal user, List<Guid> ids, CancellationToken cancel)
+    {
+        List<Guid> found = [.. (await posts.FindAsync(ids, user, cancel)).Keys, .. await reports.ExistingAsync(ids, cancel)];
+        plan.Close(await reports.OpenAmongAsync(found, cancel));
+        return Missing(ids, found);
+    }
+
+    private async Task<Refusal?> PlanRemovalsAsync(ModerationPlan plan, ClaimsPrincipal user, List<Guid> ids, CancellationToken cancel)
+    {
+        List<(Guid Id, Guid Author)> found =
+        [
+            .. (await topics.FindAsync(ids, user, cancel)).Select(topic => (topic.Id, topic.AuthorId)),
+            .. (await posts.FindAsync(ids, user, cancel)).Values.Select(post => (post.Id, post.AuthorId)),
+        ];
+        var authors = await accounts.FindAsync([.. found.Select(f => f.Author).Distinct()], cancel);
+        var now = time.GetUtcNow();
+        foreach (var author in authors)
+        {
+            if (await writer.WhyNotBanAsync(user, author, cancel) is { } why)
+                return Invalid("ids", why);
+            plan.Changes.AddRange(DecisionWriter.RemoveAll(author, now + DecisionWriter.LongestBan, now));
+        }
+        return Missing(ids, found.Join(authors, f => f.Author, a => a.Id, (f, _) => f.Id));
+    }
+
+    private static Refusal? Missing(List<Guid> ids, IEnumerable<Guid> found) =>
+        ids.Except(found).ToList() is [var first, ..] ? Invalid("ids", T["Selection.NotFound", first]) : null;
+
+    private static Refusal Invalid(string field, string message) => new(StatusCodes.Status422UnprocessableEntity, [(field, message)]);
+
+    private static string Listed(IEnumerable<string> names) => string.Join(", ", names);
+}
