@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Connect.Node.Security;
@@ -91,6 +92,8 @@ public sealed class BoardNode : IAsyncDisposable
         {
             s.Configure<PasswordHasherOptions>(o => o.IterationCount = 1)
                 .AddSingleton(new WorkBudget(TimeProvider.System) { OthersCountFor = TimeSpan.Zero });
+            // No notification leaves a board unless its test asks for that.
+            s.AddSingleton(new CallbackDelays(CallbackRules.MaxAge, CallbackRules.MaxAge));
             services?.Invoke(s);
         });
         app.Services.GetRequiredService<WriteBatcher>().Origin = name switch

@@ -1,6 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json;
 using Connect.Node.Settings;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Stage;
@@ -21,7 +22,11 @@ public sealed class SendingStage : IAsyncDisposable
     /// <summary>The administrator's token.</summary>
     public string Token { get; }
 
-    public static async Task<SendingStage> StartAsync(string engine, Action<NodeSettings>? change = null)
+    public static async Task<SendingStage> StartAsync(
+        string engine,
+        Action<NodeSettings>? change = null,
+        Action<IServiceCollection>? services = null
+    )
     {
         var wanted = Enum.Parse<Engine>(engine);
         Assert.SkipWhen(
@@ -30,7 +35,10 @@ public sealed class SendingStage : IAsyncDisposable
         );
         var server = await Server.StartAsync(wanted);
         var token = await BoardNode.CreateRingAsync(server);
-        var (a, b) = (await BoardNode.StartAsync(server, "n1", Change), await BoardNode.StartAsync(server, "n2", Change));
+        var (a, b) = (
+            await BoardNode.StartAsync(server, "n1", Change, services: services),
+            await BoardNode.StartAsync(server, "n2", Change, services: services)
+        );
         await a.ReadyAsync();
         await b.ReadyAsync();
         return new(server, a, b, token);

@@ -29,6 +29,9 @@ public sealed class SmtpSink : IMessageStore, IMailboxFilter, IUserAuthenticator
     /// <summary>Recipients that it rejects.</summary>
     public ConcurrentBag<string> Unknown { get; } = [];
 
+    /// <summary>Recipients for which it answers 450, and how often it has done so.</summary>
+    public ConcurrentDictionary<string, int> Deferred { get; } = new();
+
     /// <summary>If set, it rejects every mail with this response.</summary>
     public SmtpResponse? Refuses { get; set; }
 
@@ -100,6 +103,11 @@ public sealed class SmtpSink : IMessageStore, IMailboxFilter, IUserAuthenticator
 
     Task<bool> IMailboxFilter.CanDeliverToAsync(ISessionContext context, IMailbox to, IMailbox from, CancellationToken cancellationToken)
     {
+        if (Deferred.TryGetValue($"{to.User}@{to.Host}", out var times))
+        {
+            Deferred.TryUpdate($"{to.User}@{to.Host}", times + 1, times);
+            throw new SmtpResponseException(new((SmtpReplyCode)450, "try again later"));
+        }
         if (!Unknown.Contains($"{to.User}@{to.Host}"))
             return Task.FromResult(true);
         Interlocked.Increment(ref _attempts);

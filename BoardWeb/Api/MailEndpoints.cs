@@ -1,6 +1,8 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.Node.Settings;
 using static Connect.BoardWeb.Api.ApiResponses;
@@ -15,11 +17,15 @@ public sealed record MailConfirmBody(string? Token);
 /// <param name="Frequency"><c>never</c>, <c>daily</c> or <c>weekly</c>.</param>
 public sealed record DigestBody(string? Frequency);
 
+/// <param name="Enabled">True for an email about each message, mention and reply that you have not seen.</param>
+public sealed record NotificationMailsBody(bool? Enabled);
+
 /// <param name="Address">The email address; null if there is none.</param>
 /// <param name="Confirmed">False until the user has confirmed the address. Until then only confirmation emails are sent there.</param>
 /// <param name="Digest"><c>never</c>, <c>daily</c> or <c>weekly</c>.</param>
 /// <param name="Sends">True if the board can send emails.</param>
-public sealed record MailItem(string? Address, bool Confirmed, string Digest, bool Sends);
+/// <param name="Notifications">True if each unseen message, mention and reply is sent by email.</param>
+public sealed record MailItem(string? Address, bool Confirmed, string Digest, bool Sends, bool Notifications);
 
 /// <summary>The result of a change.</summary>
 public sealed record MailChanged(Guid Account, string Node, int Copies);
@@ -39,6 +45,9 @@ internal static class MailEndpoints
             .AddSingleton<RequestedMails>();
         services.AddSingleton<Outbox>().AddHostedService(p => p.GetRequiredService<Outbox>());
         services.AddSingleton<DigestSender>().AddHostedService<DigestScheduler>();
+        services.AddSingleton<MailChoices>().AddSingleton<ICallbackRoute, NotificationMails>();
+        services.AddSingleton(CallbackDelays.Default).AddSingleton<CallbackLog>().AddSingleton<CallbackReader>();
+        services.AddProjection<CallbackTriggers>().AddSingleton<CallbackSender>().AddHostedService<CallbackScheduler>();
     }
 
     /// <summary>
@@ -75,18 +84,23 @@ internal static class MailEndpoints
             .Produces<MailChanged>(202)
             .ProducesValidationProblem(422)
             .WithSummary("Choose how often you get a digest: never, daily or weekly");
+        api.MapPut("/mail/notifications", ChooseNotifications)
+            .Changes<MailChanged>(422)
+            .WithSummary("Choose whether you get an email for each message, mention and reply that you have not seen");
     }
 
     private static async Task<IResult> Get(
         ClaimsPrincipal user,
         MailAddresses addresses,
+        MailChoices choices,
         RequestedMails requestedMails,
         CancellationToken cancel
     )
     {
         var choice = await addresses.OfAsync(Identity.AccountOf(user)!.Value, cancel);
+        var each = (await choices.OfAsync(Identity.AccountOf(user)!.Value, cancel)).Enabled;
         return Results.Ok(
-            new MailItem(choice.Address.Length > 0 ? choice.Address : null, choice.Confirmed, choice.Digest, requestedMails.IsSetUp)
+            new MailItem(choice.Address.Length > 0 ? choice.Address : null, choice.Confirmed, choice.Digest, requestedMails.IsSetUp, each)
         );
     }
 
@@ -158,6 +172,20 @@ internal static class MailEndpoints
             await addresses.ChooseAsync(Identity.AccountOf(user)!.Value, body.Frequency!, cancel),
             settings
         );
+    }
+
+    private static async Task<IResult> ChooseNotifications(
+        NotificationMailsBody body,
+        ClaimsPrincipal user,
+        MailChoices choices,
+        NodeSettings settings,
+        CancellationToken cancel
+    )
+    {
+        var me = Identity.AccountOf(user)!.Value;
+        return body.Enabled is { } enabled
+            ? Changed(me, await choices.ChooseAsync(me, enabled, cancel), settings)
+            : Invalid(("enabled", "Set enabled to true or false."))!;
     }
 
     private static IResult Changed(Guid account, WriteResult result, NodeSettings settings) =>

@@ -1,5 +1,5 @@
-// The service worker of the installed app. It only explains when there is no connection. Topics and personal pages always come from the
-// server and are never stored.
+// The service worker of the installed app. It shows push notifications, and explains when there is no connection. Topics and personal
+// pages always come from the server and are never stored.
 
 const store = 'offline-1';
 const address = '/offline';
@@ -29,4 +29,12 @@ addEventListener('fetch', event => {
   if (request.mode === 'navigate') event.respondWith(open(event));
   // The style and the icon of the offline page have a version in their address, so a stored copy is never old.
   else if (new URL(request.url).searchParams.has('v')) event.respondWith(caches.match(request).then(file => file ?? fetch(request)));
+});
+addEventListener('push', event => {
+  const { title, body, url, tag } = event.data.json();
+  event.waitUntil(self.registration.showNotification(title, { body, tag, data: url, icon: '/icon-192.png' }));
+});
+addEventListener('notificationclick', event => {
+  event.notification.close();
+  event.waitUntil(clients.openWindow(event.notification.data));
 });

@@ -1,7 +1,17 @@
+using Connect.BoardWeb.Integrations.Callbacks;
+using Connect.BoardWeb.Pages;
+
 namespace Connect.BoardWeb.Features.Push;
 
 /// <summary>Web push for the installed app (docs/push.md).</summary>
 internal sealed class PushFeature : Feature
 {
-    public override void AddServices(IServiceCollection services) { }
+    public override void AddServices(IServiceCollection services)
+    {
+        services.AddSingleton<VapidKeys>().AddSingleton<PushDevices>().AddSingleton<PushDeviceWriter>();
+        services.AddSingleton<PushClient>().AddSingleton<ICallbackRoute, PushRoute>();
+        services.AddSingleton(new PagePart(PageSlot.Account, "/Features/Push/_PushLink.cshtml"));
+    }
+
+    public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => PushEndpoints.Map(api);
 }

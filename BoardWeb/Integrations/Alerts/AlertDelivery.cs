@@ -60,7 +60,7 @@ public sealed class AlertDelivery(
         if (!receivers.Administrators.Any(a => a.Address == to.Address))
             return false;
         using var message = composer.Plain(to.Name, to.Address, subject, text);
-        return await mails.SendAsync(message, cancel) == MailOutcome.NotSent;
+        return await mails.SendAsync(message, cancel) is MailOutcome.NotSent or MailOutcome.Deferred;
     }
 
     private async Task<bool> PostAsync(Guid webhook, Guid id, byte[] body, CancellationToken cancel)

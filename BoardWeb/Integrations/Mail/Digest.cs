@@ -1,3 +1,5 @@
+using Connect.BoardWeb.Data.Settings;
+
 namespace Connect.BoardWeb.Integrations.Mail;
 
 /// <summary>An entry of a digest.</summary>
@@ -11,4 +13,7 @@ public sealed record DigestItem(string What, string Title, string Url, DateTimeO
 /// <param name="HasMore">True if there are further entries.</param>
 /// <param name="Board">The URL of the board.</param>
 /// <param name="Unsubscribe">The URL to unsubscribe.</param>
-public sealed record Digest(string Name, string Frequency, IReadOnlyList<DigestItem> Items, bool HasMore, string Board, string Unsubscribe);
+public sealed record Digest(string Name, string Frequency, IReadOnlyList<DigestItem> Items, bool HasMore, string Board, string Unsubscribe)
+{
+    public string BoardName { get; init; } = BoardSettings.Default.Title;
+}

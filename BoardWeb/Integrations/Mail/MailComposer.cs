@@ -3,10 +3,13 @@ using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Settings;
 using MimeKit;
+using MimeKit.Utils;
 using Razor.Templating.Core;
 
 namespace Connect.BoardWeb.Integrations.Mail;
@@ -14,6 +17,8 @@ namespace Connect.BoardWeb.Integrations.Mail;
 /// <summary>Creates the emails of the board. Text by users is always escaped, and has no line breaks in headers.</summary>
 public sealed class MailComposer(
     NotificationReader notifications,
+    CallbackLog callbacks,
+    BoardSettingsReader board,
     MailTokens tokens,
     NodeSettings settings,
     TimeProvider time,
@@ -32,7 +37,9 @@ public sealed class MailComposer(
     /// <summary>The language of the current user; the board's default for programs and automatic emails.</summary>
     public CultureInfo CurrentLanguage => Language.Named(CultureInfo.CurrentUICulture.Name) ?? DefaultLanguage;
 
-    private CultureInfo DefaultLanguage => Language.Named(settings.Web.Language)!;
+    public CultureInfo DefaultLanguage => Language.Named(board.Current.DefaultLanguage) ?? Language.Named(settings.Web.Language)!;
+
+    public string BoardName => UserText.OneLine(board.Current.Title);
 
     private string Board => settings.Web.LinksBegin;
 
@@ -47,6 +54,12 @@ public sealed class MailComposer(
         var page = await notifications.PageAsync(reader, null, NotificationReader.PageSize, cancel, withGrouped: false);
         var news = page.Items.Where(i => i.IsNew);
         var items = news.Where(i => sent is null || i.At > sent - Overlap).ToList();
+        if (items.Count > 0)
+        {
+            var mailed = await callbacks.OfAsync(account.Id, items.Min(i => i.At) - Overlap, cancel);
+            mailed.RemoveAll(m => m.Target != NotificationMails.Target || m.Outcome != LoggedCallback.Sent);
+            items.RemoveAll(i => CallbackReader.PostOf(i) is { } post && mailed.Exists(m => m.HasTimeOf(post)));
+        }
         return items.Count == 0
             ? null
             : new(
@@ -56,7 +69,10 @@ public sealed class MailComposer(
                 items.Count > MaxItems || page.Next is not null,
                 Board,
                 $"{Board}/mail/unsubscribe?token={tokens.ForUnsubscribing(account.Id)}"
-            );
+            )
+            {
+                BoardName = BoardName,
+            };
     }
 
     /// <summary>Creates the email in HTML and plain text, with one-click unsubscription (RFC 8058).</summary>
@@ -66,12 +82,10 @@ public sealed class MailComposer(
         (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = (DefaultLanguage, DefaultLanguage);
         var first = digest.Items[0];
         var message = New(digest.Name, address, $"{first.What}: {UserText.Cut(first.Title, MaxInSubject)}{Others(digest)}");
-        message.Headers.Add(HeaderId.ListUnsubscribe, $"<{digest.Unsubscribe}>");
-        message.Headers.Add(HeaderId.ListUnsubscribePost, "List-Unsubscribe=One-Click");
+        OfferUnsubscribing(message, digest.Unsubscribe);
         // Both sides of a partition use the same Message-ID, so some mail servers drop the duplicate.
         var name = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{account:N} {period} {address}")).AsSpan(0, 16));
-        message.MessageId =
-            $"digest-{period}-{name}@{settings.Mail.From[(settings.Mail.From.IndexOf('@', StringComparison.Ordinal) + 1)..]}";
+        message.MessageId = $"digest-{period}-{name}@{MailDomain.Of(settings)}";
         message.Body = new Multipart("alternative")
         {
             new TextPart("plain") { Text = PlainText(digest) },
@@ -107,6 +121,13 @@ public sealed class MailComposer(
         return message;
     }
 
+    /// <summary>Adds the headers for unsubscribing with one click (RFC 8058).</summary>
+    public static void OfferUnsubscribing(MimeMessage message, string url)
+    {
+        message.Headers.Add(HeaderId.ListUnsubscribe, $"<{url}>");
+        message.Headers.Add(HeaderId.ListUnsubscribePost, "List-Unsubscribe=One-Click");
+    }
+
     private static string Others(Digest digest) =>
         digest.Items.Count == 1
             ? ""
@@ -115,7 +136,7 @@ public sealed class MailComposer(
     /// <summary>The plain text of a digest.</summary>
     public static string PlainText(Digest digest)
     {
-        var text = new StringBuilder($"{T["DigestHello", digest.Name]}\n");
+        var text = new StringBuilder($"{T["DigestHello", digest.Name, digest.BoardName]}\n");
         foreach (var item in digest.Items)
             text.Append($"\n* {item.Title}\n  {item.What}, {Times.Format(item.At)} UTC\n  {item.Url}\n");
         if (digest.HasMore)
@@ -130,7 +151,8 @@ public sealed class MailComposer(
     private MimeMessage New(string name, string address, string subject)
     {
         var message = new MimeMessage { Subject = UserText.OneLine(subject), Date = time.GetUtcNow() };
-        message.From.Add(new MailboxAddress("Connect", settings.Mail.From));
+        message.MessageId = MimeUtils.GenerateMessageId(MailDomain.Of(settings));
+        message.From.Add(new MailboxAddress(BoardName, settings.Mail.From));
         message.To.Add(new MailboxAddress(UserText.OneLine(name), address));
         message.Headers.Add("Auto-Submitted", "auto-generated"); // prevents automatic replies
         return message;

@@ -14,8 +14,11 @@ public enum MailOutcome
     /// <summary>The mail server accepted it.</summary>
     Sent,
 
-    /// <summary>The mail server did not accept it, but a retry can succeed.</summary>
+    /// <summary>The mail server accepts nothing at the moment, but a retry can succeed.</summary>
     NotSent,
+
+    /// <summary>The mail server wants this message or its recipient later. Other messages need not wait.</summary>
+    Deferred,
 
     /// <summary>The mail server refused it permanently.</summary>
     Refused,
@@ -32,13 +35,14 @@ public sealed class MailSender
 
     private readonly MailSettings _settings;
     private readonly string _password;
+    private readonly string _domain;
     private readonly BoardMetrics _metrics;
     private readonly ILogger<MailSender> _log;
 
     /// <exception cref="SettingsException">The password file cannot be read.</exception>
     public MailSender(NodeSettings settings, BoardMetrics metrics, ILogger<MailSender> log)
     {
-        (_settings, _metrics, _log) = (settings.Mail, metrics, log);
+        (_settings, _domain, _metrics, _log) = (settings.Mail, MailDomain.Of(settings), metrics, log);
         _password =
             _settings.Account.Length == 0 ? ""
             : _settings.Password.Length > 0 ? _settings.Password
@@ -58,7 +62,12 @@ public sealed class MailSender
         var (outcome, why) = (MailOutcome.NotSent, "");
         try
         {
-            using var client = new SmtpClient { CheckCertificateRevocation = false, Timeout = (int)Deadline.TotalMilliseconds };
+            using var client = new SmtpClient
+            {
+                LocalDomain = _domain,
+                CheckCertificateRevocation = false,
+                Timeout = (int)Deadline.TotalMilliseconds,
+            };
             await client.ConnectAsync(
                 _settings.Host,
                 _settings.Port,
@@ -72,6 +81,8 @@ public sealed class MailSender
             );
             if (_settings.Account.Length > 0)
                 await client.AuthenticateAsync(_settings.Account, _password, limit.Token);
+            // Otherwise MailKit turns an xn-- domain into Unicode, which Postfix takes for another domain.
+            client.Capabilities &= ~SmtpCapabilities.UTF8;
             outcome = MailOutcome.InDoubt;
             await client.SendAsync(message, limit.Token);
             outcome = MailOutcome.Sent; // later connection errors do not matter
@@ -79,12 +90,7 @@ public sealed class MailSender
         }
         catch (SmtpCommandException e) when (outcome != MailOutcome.Sent)
         {
-            // The server refused the email. This is permanent only if the recipient or the message was refused. The sender address or the
-            // connection can be fixed.
-            outcome =
-                (int)e.StatusCode >= 500 && (e.ErrorCode is SmtpErrorCode.RecipientNotAccepted or SmtpErrorCode.MessageNotAccepted)
-                    ? MailOutcome.Refused
-                    : MailOutcome.NotSent;
+            outcome = OutcomeOf(e);
             why = $"the server answered {(int)e.StatusCode} ({e.ErrorCode})";
         }
         catch (Exception e) when (IsExpected(e) && !cancel.IsCancellationRequested)
@@ -109,6 +115,16 @@ public sealed class MailSender
         }
         return outcome;
     }
+
+    /// <summary>Only an answer to the recipient or the message is about this email. Others, and 421, concern all emails.</summary>
+    private static MailOutcome OutcomeOf(SmtpCommandException e) =>
+        (e.ErrorCode, e.StatusCode) switch
+        {
+            (not (SmtpErrorCode.RecipientNotAccepted or SmtpErrorCode.MessageNotAccepted), _) => MailOutcome.NotSent,
+            (_, SmtpStatusCode.ServiceNotAvailable) => MailOutcome.NotSent,
+            (_, < SmtpStatusCode.CommandUnrecognized) => MailOutcome.Deferred,
+            _ => MailOutcome.Refused,
+        };
 
     private static bool IsExpected(Exception e) =>
         e

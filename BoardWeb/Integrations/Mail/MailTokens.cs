@@ -26,12 +26,18 @@ public sealed class MailTokens(IDataProtectionProvider protection)
             ? (account, content[(content.IndexOf(' ', StringComparison.Ordinal) + 1)..])
             : null;
 
-    /// <summary>Does not expire, because users keep emails for years.</summary>
+    /// <summary>Ends digests. It does not expire, because users keep emails for years.</summary>
     public string ForUnsubscribing(Guid account) => protection.CreateProtector("mail-unsubscribe").Protect($"{account:N}");
 
-    public Guid? OfUnsubscribing(string? token) =>
-        Decrypt(token, protection.CreateProtector("mail-unsubscribe").Unprotect) is { } content
-        && Guid.TryParseExact(content, "N", out var account)
+    public Guid? OfUnsubscribing(string? token) => AccountIn(token, "mail-unsubscribe");
+
+    /// <summary>As <see cref="ForUnsubscribing"/>, for <see cref="NotificationMails"/>.</summary>
+    public string ForEndingNotifications(Guid account) => protection.CreateProtector("mail-notifications").Protect($"{account:N}");
+
+    public Guid? OfEndingNotifications(string? token) => AccountIn(token, "mail-notifications");
+
+    private Guid? AccountIn(string? token, string purpose) =>
+        Decrypt(token, protection.CreateProtector(purpose).Unprotect) is { } content && Guid.TryParseExact(content, "N", out var account)
             ? account
             : null;
 

@@ -8,7 +8,7 @@ namespace Connect.BoardWeb.Integrations.Mail;
 
 /// <summary>
 /// Sends the emails that users requested, one after the other: confirmations and password reset codes. The queue is only in memory; after a
-/// restart users can request them again. A failed email is retried a few times, and the others wait.
+/// restart users can request them again. A failed email is retried a few times, and no other one waits for it.
 /// </summary>
 public sealed class Outbox(MailSender sender, NodeSettings settings, TimeProvider time, ILogger<Outbox> log) : BackgroundService
 {
@@ -17,6 +17,11 @@ public sealed class Outbox(MailSender sender, NodeSettings settings, TimeProvide
 
     /// <summary>The maximum number of attempts for an email, with default pauses of 1 and 4 minutes.</summary>
     public const int MaxAttempts = 3;
+
+    /// <summary>The maximum number of emails that wait for another attempt. Further ones are given up.</summary>
+    private const int MaxRetrying = 1000;
+
+    private readonly List<Task> _retrying = [];
 
     private readonly Channel<Func<CancellationToken, Task<MimeMessage?>>> _waiting = Channel.CreateBounded<
         Func<CancellationToken, Task<MimeMessage?>>
@@ -40,17 +45,20 @@ public sealed class Outbox(MailSender sender, NodeSettings settings, TimeProvide
         {
             // Waiting emails are lost. Users can request them again.
         }
+        await Task.WhenAll(_retrying).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task SendAsync(Func<CancellationToken, Task<MimeMessage?>> make, CancellationToken cancel)
     {
         try
         {
-            using var message = await make(cancel);
-            if (message is null)
+            if (await make(cancel) is not { } message)
                 return;
-            for (var attempt = 1; await sender.SendAsync(message, cancel) == MailOutcome.NotSent && attempt < MaxAttempts; attempt++)
-                await Task.Delay(TimeSpan.FromSeconds(settings.Mail.RetrySeconds) * Math.Pow(4, attempt - 1), time, cancel);
+            _retrying.RemoveAll(retry => retry.IsCompleted);
+            if (await MustRepeatAsync(message, cancel) && _retrying.Count < MaxRetrying)
+                _retrying.Add(RetryAsync(message, cancel));
+            else
+                message.Dispose();
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException or TimeoutException)
         {
@@ -61,4 +69,18 @@ public sealed class Outbox(MailSender sender, NodeSettings settings, TimeProvide
             log.LogError(e, "An email could not be created."); // continue with the next email
         }
     }
+
+    private async Task RetryAsync(MimeMessage message, CancellationToken cancel)
+    {
+        using (message)
+            for (var attempt = 2; attempt <= MaxAttempts; attempt++)
+            {
+                await Task.Delay(TimeSpan.FromSeconds(settings.Mail.RetrySeconds) * Math.Pow(4, attempt - 2), time, cancel);
+                if (!await MustRepeatAsync(message, cancel))
+                    return;
+            }
+    }
+
+    private async Task<bool> MustRepeatAsync(MimeMessage message, CancellationToken cancel) =>
+        await sender.SendAsync(message, cancel) is MailOutcome.NotSent or MailOutcome.Deferred;
 }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using Connect.Node.Settings;
@@ -14,18 +13,12 @@ public sealed record WebhookResponse(int Status, string Note)
     public bool IsAccepted => Note.Length == 0;
 }
 
-/// <summary>
-/// Sends requests to receivers. Only IP addresses that <see cref="ReachableAddresses"/> allows are used. They are checked when the
-/// connection is made, so a changed DNS response cannot bypass the check. Redirects are not followed, and response bodies are ignored.
-/// </summary>
+/// <summary>Sends requests to receivers, over <see cref="GuardedConnections"/>. Response bodies are ignored.</summary>
 public sealed class WebhookClient : IDisposable
 {
     public const string IdHeader = "webhook-id",
         TimestampHeader = "webhook-timestamp",
         SignatureHeader = "webhook-signature";
-
-    /// <summary>The maximum number of addresses of a host that are tried.</summary>
-    private const int MaxAddresses = 8;
 
     private readonly HookSettings _settings;
     private readonly WebhookSecrets _secrets;
@@ -35,24 +28,7 @@ public sealed class WebhookClient : IDisposable
     public WebhookClient(NodeSettings settings, WebhookSecrets secrets, TimeProvider time)
     {
         (_settings, _secrets, _time) = (settings.Hooks, secrets, time);
-        _http = new(
-            new SocketsHttpHandler
-            {
-                UseProxy = false,
-                UseCookies = false,
-                AllowAutoRedirect = false,
-                ActivityHeadersPropagator = null,
-                ConnectCallback = ConnectAsync,
-                MaxConnectionsPerServer = 2,
-                PooledConnectionLifetime = TimeSpan.FromMinutes(1),
-                MaxResponseHeadersLength = 16,
-                MaxResponseDrainSize = 4096,
-                ResponseDrainTimeout = TimeSpan.FromSeconds(1),
-            }
-        )
-        {
-            Timeout = Timeout.InfiniteTimeSpan,
-        };
+        _http = new(GuardedConnections.CreateHandler(_settings, connectionsPerServer: 2)) { Timeout = Timeout.InfiniteTimeSpan };
     }
 
     /// <summary>Tries once, with the timeout in the settings.</summary>
@@ -91,7 +67,7 @@ public sealed class WebhookClient : IDisposable
                     : $"The receiver answered with HTTP status {status}."
             );
         }
-        catch (Exception e) when ((e as NotAllowedException ?? e.InnerException as NotAllowedException) is { } refused)
+        catch (Exception e) when (GuardedConnections.RefusalIn(e) is { } refused)
         {
             return new(0, refused.Message);
         }
@@ -107,27 +83,4 @@ public sealed class WebhookClient : IDisposable
     }
 
     public void Dispose() => _http.Dispose();
-
-    private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancel)
-    {
-        var addresses = await Dns.GetHostAddressesAsync(context.DnsEndPoint.Host, cancel);
-        // Refuse the host if any of its addresses is not allowed.
-        if (addresses.Length == 0 || !Array.TrueForAll(addresses, a => ReachableAddresses.Allows(a, _settings)))
-            throw new NotAllowedException("The URL leads to this machine or to a private network, which is not allowed.");
-        if (context.InitialRequestMessage.RequestUri?.Scheme != Uri.UriSchemeHttps && !Array.TrueForAll(addresses, IPAddress.IsLoopback))
-            throw new NotAllowedException("http:// is allowed for this machine only. Use https://.");
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync([.. addresses.Take(MaxAddresses)], context.DnsEndPoint.Port, cancel);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
-
-    private sealed class NotAllowedException(string message) : IOException(message);
 }

@@ -6,12 +6,13 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Accounts;
 
-/// <summary>The user's email address and digest settings.</summary>
+/// <summary>The user's email address, and which emails they get.</summary>
 [Authorize]
 public sealed class AccountMailModel(
     AccountReader accounts,
     Passwords passwords,
     MailAddresses addresses,
+    MailChoices choices,
     RequestedMails requestedMails,
     LastWrite lastWrite
 ) : BoardPage(lastWrite)
@@ -19,6 +20,9 @@ public sealed class AccountMailModel(
     private AccountView _account = null!;
 
     public MailPreferences Choice { get; private set; } = null!;
+
+    /// <summary>The user gets an email for each message, mention and reply.</summary>
+    public bool GetsNotifications { get; private set; }
 
     /// <summary>Why the address was refused.</summary>
     public string? Fault { get; private set; }
@@ -72,11 +76,15 @@ public sealed class AccountMailModel(
         return ModelState.IsValid ? Written("/account/mail", await addresses.ChooseAsync(Me!.Value, Digest!, cancel)) : FormWithErrors();
     }
 
+    public async Task<IActionResult> OnPostNotificationsAsync(bool enabled, CancellationToken cancel) =>
+        Written("/account/mail", await choices.ChooseAsync(Me!.Value, enabled, cancel));
+
     private async Task<bool> LoadAsync(CancellationToken cancel)
     {
         if (await accounts.FindAsync(Me!.Value, cancel) is not { } account)
             return false;
         (_account, Choice) = (account, await addresses.OfAsync(account.Id, cancel));
+        GetsNotifications = (await choices.OfAsync(account.Id, cancel)).Enabled;
         return true;
     }
 }

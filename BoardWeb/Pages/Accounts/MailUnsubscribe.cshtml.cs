@@ -5,16 +5,20 @@ using Microsoft.AspNetCore.Mvc;
 namespace Connect.BoardWeb.Pages.Accounts;
 
 /// <summary>
-/// Unsubscribes from digests, with a form or with one click in an email program (RFC 8058). Email programs send neither cookies nor
+/// Unsubscribes from one kind of email, with a form or with one click in an email program (RFC 8058). These send neither cookies nor
 /// antiforgery tokens. The token in the URL protects the request instead, because other sites cannot create it.
 /// </summary>
 [IgnoreAntiforgeryToken]
-public sealed class MailUnsubscribeModel(MailAddresses addresses, MailTokens tokens, LastWrite lastWrite) : BoardPage(lastWrite)
+public sealed class MailUnsubscribeModel(MailAddresses addresses, MailChoices choices, MailTokens tokens, LastWrite lastWrite)
+    : BoardPage(lastWrite)
 {
     [BindProperty(SupportsGet = true)]
     public string? Token { get; set; }
 
-    public bool IsValid => tokens.OfUnsubscribing(Token) is not null;
+    public bool IsValid => IsOfNotifications || tokens.OfUnsubscribing(Token) is not null;
+
+    /// <summary>The link is from an email about one notification, not from a digest.</summary>
+    public bool IsOfNotifications => tokens.OfEndingNotifications(Token) is not null;
 
     public bool Done { get; private set; }
 
@@ -24,9 +28,12 @@ public sealed class MailUnsubscribeModel(MailAddresses addresses, MailTokens tok
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
-        if (tokens.OfUnsubscribing(Token) is not { } account)
+        if (tokens.OfEndingNotifications(Token) is { } notified)
+            await choices.ChooseAsync(notified, false, cancel);
+        else if (tokens.OfUnsubscribing(Token) is { } account)
+            await addresses.ChooseAsync(account, DigestFrequency.Never, cancel);
+        else
             return FormWithErrors(StatusCodes.Status400BadRequest);
-        await addresses.ChooseAsync(account, DigestFrequency.Never, cancel);
         Done = true;
         return Page();
     }

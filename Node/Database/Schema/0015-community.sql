@@ -1,1 +1,34 @@
 -- New values of decision.property: name, about (of an account). New values of the decision "erased": account.
+
+CREATE TABLE IF NOT EXISTS mail_choice (        -- whether somebody gets an email for each notification; of each account the latest counts
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  account_id BINARY(16) NOT NULL,
+  enabled BOOLEAN NOT NULL,
+  language VARCHAR(10) NOT NULL,                -- empty: that of the board
+  KEY by_account (account_id, id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
+CREATE TABLE IF NOT EXISTS push_device (        -- subscriptions for web push; of each device the latest counts, whichever account it has
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  account_id BINARY(16) NOT NULL,
+  device_id BINARY(16) NOT NULL,                -- the beginning of the SHA-256 of the endpoint
+  began_at BIGINT NOT NULL,                     -- the session with which it ends, as in begun_session
+  language VARCHAR(10) NOT NULL,
+  subscription TEXT NOT NULL,                   -- endpoint and keys, encrypted; empty: ended
+  KEY by_account (account_id, id),
+  KEY by_device (device_id, id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
+CREATE TABLE IF NOT EXISTS callback (           -- a notification that went out by email or web push; written afterwards
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  account_id BINARY(16) NOT NULL,
+  target_id BINARY(16) NOT NULL,                -- a device_id, or zero for email
+  topic_id BINARY(16) NOT NULL,
+  post_id BINARY(16) NOT NULL,
+  author_id BINARY(16) NOT NULL,                -- of the post
+  outcome VARCHAR(10) NOT NULL,                 -- sent, refused, unknown
+  KEY by_account (account_id, id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;

@@ -1,0 +1,79 @@
+using System.Globalization;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Languages;
+using Connect.Node.Database;
+using Connect.Node.Settings;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Features.Push;
+
+/// <summary>Turns pushes to a device on and off. The page and the API share these rules.</summary>
+/// <remarks>Both throw <see cref="NodeBusyException"/> if the node accepts no writes, or not all members have the table yet.</remarks>
+public sealed class PushDeviceWriter(
+    PushDevices devices,
+    VapidKeys keys,
+    WriteBatcher writes,
+    Uuid7 ids,
+    NodeSettings settings,
+    TimeProvider time
+)
+{
+    /// <param name="session">The start of the user's session; null for programs, whose subscription counts as a new session.</param>
+    /// <param name="publicKey">The key for which the browser has subscribed; null for the current one.</param>
+    /// <returns>Either the result or a refusal.</returns>
+    public async Task<(WriteResult? Result, Refusal? Refusal)> AddAsync(
+        AccountView account,
+        DateTimeOffset? session,
+        PushAddress address,
+        string? publicKey,
+        CancellationToken cancel
+    )
+    {
+        ThrowIfNotWritable();
+        var key = keys.Find(publicKey ?? keys.Current);
+        if (
+            Refusal.OfFields(
+                StatusCodes.Status422UnprocessableEntity,
+                ("endpoint", address.EndpointFault(PushAddress.Reach(settings))),
+                ("keys", address.KeysFault()),
+                ("applicationServerKey", key is null ? T["Push.KeyChanged"] : null)
+            ) is
+            { } invalid
+        )
+            return (null, invalid);
+        if ((await devices.OfAsync(account, cancel)).Count(d => d.Id != address.Device) >= PushDevices.MaxDevices)
+            return (null, new(StatusCodes.Status409Conflict, T["Push.TooMany", PushDevices.MaxDevices]));
+
+        var began = session ?? new[] { time.GetUtcNow(), account.SignedOutAt?.AddMilliseconds(1) }.Max()!.Value;
+        var language = Language.Named(CultureInfo.CurrentUICulture.Name)?.Name ?? "";
+        ids.Observe(await devices.LatestRowAsync(address.Device, cancel)); // the new row must win, even if another clock is ahead
+        object[] values =
+        [
+            account.Id,
+            address.Device,
+            began.ToUnixTimeMilliseconds(),
+            language,
+            devices.Encrypt(address.Normalized(), key!),
+        ];
+        return (await writes.WriteAsync(new(next => [new NewRow(next(), CoreTables.PushDevice, values)])), null);
+    }
+
+    /// <summary>Changes nothing if the account has no such device.</summary>
+    public async Task<WriteResult> RemoveAsync(AccountView account, Guid device, CancellationToken cancel)
+    {
+        ThrowIfNotWritable();
+        if ((await devices.OfAsync(account, cancel)).Find(d => d.Id == device) is not { } found)
+            return WriteResult.Unchanged;
+        ids.Observe(found.Row);
+        return await writes.WriteAsync(new(next => [new NewRow(next(), CoreTables.PushDevice, [account.Id, device, 0L, "", ""])]));
+    }
+
+    private void ThrowIfNotWritable()
+    {
+        if (writes.WhyNotWritable(CoreTables.PushDevice.Step) is { } why)
+            throw new NodeBusyException(why);
+    }
+}

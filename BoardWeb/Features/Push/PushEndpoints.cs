@@ -1,0 +1,90 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Api;
+using Connect.Node.Settings;
+using static Connect.BoardWeb.Api.ApiResponses;
+
+namespace Connect.BoardWeb.Features.Push;
+
+/// <summary>A subscription, as a browser's <c>PushSubscription.toJSON()</c> returns it.</summary>
+/// <param name="ExpirationTime">Ignored. The push service reports when a subscription has ended.</param>
+/// <param name="ApplicationServerKey">The key for which it was made; the current one by default.</param>
+public sealed record PushDeviceBody(
+    string? Endpoint,
+    PushKeysBody? Keys,
+    double? ExpirationTime = null,
+    string? ApplicationServerKey = null
+);
+
+public sealed record PushKeysBody(string? P256dh, string? Auth);
+
+/// <param name="Service">The host of its push service.</param>
+public sealed record PushDeviceItem(Guid Id, string Service, DateTimeOffset CreatedAt);
+
+/// <param name="ApplicationServerKey">The board's public key for new subscriptions, in base64url.</param>
+public sealed record PushItem(string ApplicationServerKey, IReadOnlyList<PushDeviceItem> Devices);
+
+public sealed record PushDeviceChanged(Guid Id, string Node, int Copies);
+
+/// <summary>A device gets private messages also after the token was revoked, so adding one needs the scope <c>administer</c>.</summary>
+internal static class PushEndpoints
+{
+    private const string NoAccount = "Your account has not reached this server yet. Try again in a few seconds.";
+
+    public static void Map(RouteGroupBuilder api)
+    {
+        api.MapGet("/push", ListAsync).NotDelegated().Returns<PushItem>(404).WithSummary("Get the key for web push, and your devices");
+        api.MapPost("/push/devices", AddAsync)
+            .NotDelegated()
+            .NeedsScope(TokenScopes.Administer)
+            .Creates<PushDeviceChanged>(404, 409, 422)
+            .WithSummary("Turn on web push for a device");
+        api.MapDelete("/push/devices/{id:guid}", RemoveAsync)
+            .NotDelegated()
+            .Changes<PushDeviceChanged>(404)
+            .WithSummary("Turn off web push for a device");
+    }
+
+    private static async Task<IResult> ListAsync(HttpContext context, AccountCache accounts, PushDevices devices, VapidKeys keys)
+    {
+        if (await MeAsync(context, accounts) is not { } me)
+            return Problem(404, NoAccount);
+        var found = await devices.OfAsync(me, context.RequestAborted);
+        return Results.Ok(
+            new PushItem(keys.Current, found.ConvertAll(d => new PushDeviceItem(d.Id, new Uri(d.Address.Endpoint).Host, d.CreatedAt)))
+        );
+    }
+
+    private static async Task<IResult> AddAsync(
+        PushDeviceBody body,
+        HttpContext context,
+        AccountCache accounts,
+        PushDeviceWriter writer,
+        NodeSettings settings
+    )
+    {
+        if (await MeAsync(context, accounts) is not { } me)
+            return Problem(404, NoAccount);
+        var address = new PushAddress(body.Endpoint ?? "", body.Keys?.P256dh ?? "", body.Keys?.Auth ?? "");
+        var (result, refusal) = await writer.AddAsync(me, null, address, body.ApplicationServerKey, context.RequestAborted);
+        return result is null
+            ? Refused(refusal!, context)
+            : Created("/api/v1/push", new PushDeviceChanged(address.Device, settings.Name, result.Copies), result);
+    }
+
+    private static async Task<IResult> RemoveAsync(
+        Guid id,
+        HttpContext context,
+        AccountCache accounts,
+        PushDeviceWriter writer,
+        NodeSettings settings
+    )
+    {
+        if (await MeAsync(context, accounts) is not { } me)
+            return Problem(404, NoAccount);
+        var result = await writer.RemoveAsync(me, id, context.RequestAborted);
+        return Done(null, new PushDeviceChanged(id, settings.Name, result.Copies), result);
+    }
+
+    private static Task<AccountView?> MeAsync(HttpContext context, AccountCache accounts) =>
+        accounts.FindAsync(Identity.AccountOf(context.User)!.Value, context.RequestAborted);
+}

@@ -1,0 +1,65 @@
+using System.Text.Json;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Integrations.Callbacks;
+using Connect.BoardWeb.Integrations.Mail;
+using Connect.Node.Settings;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Features.Push;
+
+/// <summary>A push to each of a person's devices for each message, mention and reply. <c>wwwroot/worker.js</c> shows it.</summary>
+public sealed class PushRoute(
+    PushDevices devices,
+    PushDeviceWriter writer,
+    PushClient client,
+    MailComposer composer,
+    CallbackDelays delays,
+    NodeSettings settings,
+    ILogger<PushRoute> log
+) : ICallbackRoute
+{
+    /// <summary>In characters. Each can take six bytes in JSON, and push services accept 4,096 bytes.</summary>
+    private const int MaxTitle = 120,
+        MaxBody = 300;
+
+    public Table Subscribers => CoreTables.PushDevice;
+
+    public async Task<IReadOnlyList<CallbackTarget>> TargetsAsync(AccountView account, CancellationToken cancel) =>
+        (await devices.OfAsync(account, cancel)).ConvertAll(device => new CallbackTarget(
+            device.Id,
+            device.Row,
+            device.Language ?? composer.DefaultLanguage,
+            delays.Push,
+            TimeSpan.FromSeconds(settings.Hooks.RetrySeconds),
+            (message, end) => SendAsync(account, device, message, end)
+        ));
+
+    private async Task<MailOutcome> SendAsync(AccountView account, PushDevice device, CallbackMessage message, CancellationToken cancel)
+    {
+        var content = new
+        {
+            title = UserText.Cut(message.Title, MaxTitle),
+            body = UserText.Cut($"{message.What}\n{message.Text}".TrimEnd(), MaxBody),
+            url = message.Address,
+            tag = message.Post,
+        };
+        var status = await client.SendAsync(device, message.Post, JsonSerializer.Serialize(content), cancel);
+        if (status is >= 200 and < 300)
+            return MailOutcome.Sent;
+        if (status is null or StatusCodes.Status404NotFound or StatusCodes.Status410Gone)
+        {
+            await writer.RemoveAsync(account, device.Id, cancel);
+            return MailOutcome.Refused;
+        }
+        // The path of an endpoint is a secret.
+        log.LogWarning(
+            "The push service {Host} did not accept a notification: status {Status}",
+            new Uri(device.Address.Endpoint).Host,
+            status
+        );
+        return status is 0 or StatusCodes.Status408RequestTimeout or StatusCodes.Status429TooManyRequests or >= 500
+            ? MailOutcome.NotSent
+            : MailOutcome.Refused;
+    }
+}

@@ -1,0 +1,61 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Writes;
+using Connect.Node.Database;
+using Connect.Node.Tables;
+using Dapper;
+
+namespace Connect.BoardWeb.Integrations.Callbacks;
+
+/// <summary>An attempt that has reached its target, or may have. Attempts that certainly failed leave no row.</summary>
+/// <param name="Author">The author of the post.</param>
+public sealed record LoggedCallback(Guid Target, Guid Topic, Guid Post, Guid Author, string Outcome, DateTimeOffset At)
+{
+    public const string Sent = "sent",
+        Refused = "refused",
+        Unknown = "unknown";
+
+    /// <summary>A moved post has a new id with the same time and counter (<see cref="Uuid7.WithTimeOf"/>).</summary>
+    public bool HasTimeOf(Guid post) => Ids.Bytes(Post).AsSpan(0, 8).SequenceEqual(Ids.Bytes(post).AsSpan(0, 8));
+}
+
+/// <summary>What was sent to whom. Any node can continue from these rows.</summary>
+public sealed class CallbackLog(BoardDatabase database, ChangeFeed feed, WriteBatcher writes)
+{
+    /// <summary>The maximum number of rows that are read: more than all targets of an account can get in a day.</summary>
+    private const int MaxRows = 10_000;
+
+    /// <summary>The latest first.</summary>
+    public async Task<List<LoggedCallback>> OfAsync(Guid account, DateTimeOffset since, CancellationToken cancel)
+    {
+        if (!feed.Has(CoreTables.Callback))
+            return [];
+        var rows = await database.ReadAsync(
+            c =>
+                c.Query<(byte[] Id, byte[] Target, byte[] Topic, byte[] Post, byte[] Author, string Outcome)>(
+                    $"""
+                    SELECT id, target_id, topic_id, post_id, author_id, outcome FROM callback
+                    WHERE account_id = @account AND id > @since AND {ValidId.Is("id")} ORDER BY id DESC LIMIT {MaxRows}
+                    """,
+                    new { account = Ids.Bytes(account), since = Ids.Bytes(Uuid7.LowestAt(since)) }
+                ),
+            cancel
+        );
+        return
+        [
+            .. rows.Select(r => new LoggedCallback(
+                Ids.Of(r.Target),
+                Ids.Of(r.Topic),
+                Ids.Of(r.Post),
+                Ids.Of(r.Author),
+                r.Outcome,
+                Uuid7.TimeOf(Ids.Of(r.Id))
+            )),
+        ];
+    }
+
+    public Task AddAsync(Guid account, LoggedCallback call) =>
+        writes.WriteAsync(
+            new(next => [new NewRow(next(), CoreTables.Callback, [account, call.Target, call.Topic, call.Post, call.Author, call.Outcome])])
+        );
+}

@@ -1,0 +1,97 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Reading.Notifications;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Integrations.Callbacks;
+
+/// <summary>An unseen message, mention or reply, without its content.</summary>
+/// <param name="Id">That of the notification.</param>
+/// <param name="Began">When the first of the posts that it stands for was written.</param>
+/// <param name="IsFurtherMessage">It stands for all unread posts of a conversation, and <paramref name="Post"/> is the latest.</param>
+/// <param name="IsMoved">The post can have been sent with another id.</param>
+public sealed record Callback(Guid Id, DateTimeOffset Began, Guid Topic, Guid Post, Guid Author, bool IsFurtherMessage, bool IsMoved);
+
+/// <summary>What an email or a push says.</summary>
+/// <param name="What">What happened.</param>
+/// <param name="Title">That of the topic, on one line.</param>
+/// <param name="Text">The Markdown of the post.</param>
+/// <param name="Address">The path of the first unread post.</param>
+/// <param name="IsFirst">The post begins its topic.</param>
+public sealed record CallbackMessage(
+    Guid Topic,
+    Guid Post,
+    Guid? RepliesTo,
+    bool IsFirst,
+    string What,
+    string Title,
+    string Text,
+    string Address
+);
+
+/// <summary>Chooses from a person's notifications those that call them back. <see cref="NotificationReader"/> decides what they are told,
+/// so access, blocks and muted topics count as on the board.</summary>
+public sealed class CallbackReader(NotificationReader notifications, TopicReader topics, PostReader posts, TimeProvider time)
+{
+    /// <summary>The latest 1,000 notifications are read: five times what a person can be sent in a day.</summary>
+    private const int PageSize = 200,
+        MaxPages = 5;
+
+    /// <summary>The post that is sent for a notification; null for kinds that are never sent.</summary>
+    public static Guid? PostOf(Notification notification) =>
+        notification.Kind switch
+        {
+            NotificationKind.Reply or NotificationKind.Mention or NotificationKind.Conversation => notification.Post,
+            NotificationKind.Topic => notification.Id,
+            _ => null,
+        };
+
+    /// <summary>The unseen ones with an id above <paramref name="since"/>, the oldest first.</summary>
+    public async Task<List<(Callback Call, Notification Source)>> UnseenAsync(AccountView account, Guid since, CancellationToken cancel)
+    {
+        var reader = Identity.Of(account, "callback", time.GetUtcNow());
+        var (unseen, after) = (new List<Notification>(), (Guid?)null);
+        for (var i = 0; i < MaxPages && (i == 0 || after > since); i++)
+        {
+            var page = await notifications.PageAsync(reader, after, PageSize, cancel, withGrouped: false);
+            unseen.AddRange(page.Items.Where(n => n.IsNew && n.Id > since && PostOf(n) is not null));
+            after = page.Next;
+        }
+        var followed = await topics.FindAsync([.. unseen.Where(IsOfTopic).Select(n => n.Topic).Distinct()], reader, cancel);
+        unseen.RemoveAll(n => IsOfTopic(n) && !followed.Exists(t => t.Id == n.Topic && t.IsConversation));
+        var written = await posts.FindAsync([.. unseen.Select(n => PostOf(n)!.Value).Distinct()], reader, cancel);
+        return
+        [
+            .. from n in unseen
+            let post = written.GetValueOrDefault(PostOf(n)!.Value)
+            where post is { IsDeleted: false, IsHeld: false }
+            orderby n.Id
+            let began = IsOfTopic(n) ? Uuid7.TimeOf(n.Post) : n.At
+            select (new Callback(n.Id, began, n.Topic, post.Id, post.AuthorId, IsOfTopic(n), post.Origin == ImportedRow.Origin), n),
+        ];
+    }
+
+    /// <summary>The message in the current language. What the person reads only as a moderator stays on the board, as in digests.</summary>
+    public async Task<CallbackMessage> MessageAsync(AccountView account, Callback call, Notification source, CancellationToken cancel)
+    {
+        var member = Identity.Of(account, "callback", time.GetUtcNow(), scopes: TokenScopes.Of([TokenScopes.Reading]));
+        var isFirst = (await topics.OpeningAsync(call.Topic, cancel))?.Post == call.Post;
+        if (
+            await topics.FindAsync(call.Topic, member, cancel) is not { } topic
+            || await posts.FindAsync(call.Post, member, cancel) is not { IsDeleted: false } post
+        )
+            return new(call.Topic, call.Post, null, isFirst, T["Callback.OnlyOnBoard"], T["Callback.ForModerators"], "", source.Address);
+        var what = source switch
+        {
+            { Kind: NotificationKind.Topic, Posts: > 1 } => T["Callback.Messages", source.Text, post.Author],
+            { Kind: NotificationKind.Topic } => T["Callback.Message", post.Author],
+            _ => source.Text,
+        };
+        return new(call.Topic, call.Post, post.RepliesTo?.Post, isFirst, what, UserText.OneLine(topic.Title), post.Body, source.Address);
+    }
+
+    private static bool IsOfTopic(Notification notification) => notification.Kind == NotificationKind.Topic;
+}

@@ -1,0 +1,123 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Writes;
+using Connect.Node;
+using Connect.Node.Database;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Integrations.Callbacks;
+
+/// <summary>Gives each person who may have a notification a turn of <see cref="CallbackSender"/>, on the one node that sends (<see
+/// cref="SenderSelection"/>). Several people are served at once, so a slow receiver delays nobody else.</summary>
+public sealed class CallbackScheduler(
+    CallbackTriggers triggers,
+    CallbackSender callbacks,
+    CallbackDelays delays,
+    SenderSelection sender,
+    WriteBatcher writes,
+    ChangeFeed feed,
+    TimeProvider time,
+    ILogger<CallbackScheduler> log
+) : BackgroundService
+{
+    /// <summary>Each turn can hold a connection to the mail server, which limits them for each client.</summary>
+    private const int MaxTurns = 8;
+
+    /// <summary>The pause after an error of the database, and after an unexpected one.</summary>
+    private static readonly TimeSpan DatabasePause = TimeSpan.FromSeconds(5),
+        ErrorPause = TimeSpan.FromMinutes(5);
+
+    /// <summary>How long a board that stops completes what it is sending, so that no other node repeats it.</summary>
+    private static readonly TimeSpan StopTime = TimeSpan.FromSeconds(3);
+
+    /// <summary>At most one entry for each account.</summary>
+    private readonly Dictionary<Guid, DateTimeOffset> _due = [];
+    private readonly Dictionary<Guid, Task<DateTimeOffset?>> _turns = [];
+
+    /// <summary>No trigger is taken before this time.</summary>
+    private DateTimeOffset _pausedUntil;
+
+    /// <summary>The time between two looks for work: a second, or less if the delays are shorter.</summary>
+    private TimeSpan Pace => TimeSpan.FromMilliseconds(Math.Clamp(delays.Shortest.TotalMilliseconds, 50, 1000));
+
+    private bool MaySend => sender.IsThisNode && feed.Started.IsCompleted && writes.WhyNotWritable(CoreTables.Callback.Step) is null;
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var end = new CancellationTokenSource();
+        var tick = Task.CompletedTask;
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            foreach (var (account, turn) in _turns.Where(t => t.Value.IsCompleted).ToList())
+            {
+                _turns.Remove(account);
+                if (await turn is { } next)
+                    Schedule(account, next);
+            }
+            if (!MaySend)
+                triggers.Forget();
+            else
+            {
+                if (tick.IsCompleted && time.GetUtcNow() >= _pausedUntil)
+                    _pausedUntil = await GuardAsync(() => TakeTriggersAsync(stoppingToken)) ?? default;
+                BeginTurns(end.Token);
+            }
+            if (tick.IsCompleted)
+                tick = time.NextTickAsync(Pace, stoppingToken);
+            await Task.WhenAny([tick, .. _turns.Values]);
+        }
+        end.CancelAfter(StopTime);
+        await Task.WhenAll(_turns.Values);
+    }
+
+    private async Task<DateTimeOffset?> TakeTriggersAsync(CancellationToken cancel)
+    {
+        try
+        {
+            foreach (var account in await triggers.TakeAsync(cancel))
+                Schedule(account, time.GetUtcNow() + delays.Shortest);
+            return null;
+        }
+        catch
+        {
+            triggers.Forget();
+            throw;
+        }
+    }
+
+    private void BeginTurns(CancellationToken cancel)
+    {
+        var now = time.GetUtcNow();
+        var due = _due.Where(d => d.Value <= now && !_turns.ContainsKey(d.Key)).OrderBy(d => d.Value).Take(MaxTurns - _turns.Count);
+        foreach (var (account, _) in due.ToList())
+        {
+            _due.Remove(account);
+            _turns[account] = GuardAsync(() => callbacks.TakeTurnAsync(account, cancel));
+        }
+    }
+
+    private void Schedule(Guid account, DateTimeOffset at)
+    {
+        if (!_due.TryGetValue(account, out var known) || at < known)
+            _due[account] = at;
+    }
+
+    /// <returns>The result of the work, or after an error the time to repeat it.</returns>
+    private async Task<DateTimeOffset?> GuardAsync(Func<Task<DateTimeOffset?>> work)
+    {
+        try
+        {
+            return await work();
+        }
+        catch (Exception e) when (e is DatabaseUnavailableException or DbException or TimeoutException or OperationCanceledException)
+        {
+            log.LogDebug("Notifications cannot be sent: {Reason}", e.Message);
+            return time.GetUtcNow() + DatabasePause;
+        }
+        catch (Exception e)
+        {
+            log.LogError(e, "A notification could not be sent; the others are sent.");
+            return time.GetUtcNow() + ErrorPause;
+        }
+    }
+}

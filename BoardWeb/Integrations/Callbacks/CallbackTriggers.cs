@@ -1,0 +1,98 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Access;
+using Connect.Node.Database;
+using Connect.Node.Tables;
+using Dapper;
+
+namespace Connect.BoardWeb.Integrations.Callbacks;
+
+/// <summary>Finds the people who may have a new notification: from the change feed, and from the rows of the last day when this node
+/// becomes the sender or was repaired. So no position is stored, and an idle node sends no statement.</summary>
+public sealed class CallbackTriggers(BoardDatabase database, ReadAccess access, IEnumerable<ICallbackRoute> routes, TimeProvider time)
+    : IProjection
+{
+    /// <summary>The maximum number of noted rows. With more, the last day is read again.</summary>
+    private const int MaxNoted = 20_000;
+
+    private static readonly string Moderators = $"""
+        SELECT d.subject_id FROM decision d
+        WHERE d.property = '{DecisionProperty.Role}' AND d.value IN ('{Roles.Moderator}', '{Roles.Administrator}')
+          AND {Folding.IsLatest("decision", "d", "subject_id", "property")}
+        """;
+
+    private readonly Lock _gate = new();
+
+    /// <summary>Null if rows may have been missed.</summary>
+    private List<RowChange>? _noted;
+
+    public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
+    {
+        lock (_gate)
+        {
+            _noted?.AddRange(changes.Where(c => c.Table == CoreTables.Mention || c.Table == CoreTables.Post || IsReview(c)));
+            if (_noted?.Count > MaxNoted)
+                _noted = null;
+        }
+        return Task.CompletedTask;
+    }
+
+    public Task ResetAsync(CancellationToken cancel)
+    {
+        Forget();
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Notes nothing until the next <see cref="TakeAsync"/>, which reads the last day.</summary>
+    public void Forget()
+    {
+        lock (_gate)
+            _noted = null;
+    }
+
+    /// <summary>The accounts since the last call. After an exception, call <see cref="Forget"/>.</summary>
+    public async Task<HashSet<Guid>> TakeAsync(CancellationToken cancel)
+    {
+        List<RowChange>? noted;
+        lock (_gate)
+            (noted, _noted) = (_noted, []);
+        var (people, topics) = noted is null ? await database.ReadAsync(OfLastDay, cancel) : await OfRowsAsync(noted, cancel);
+        // Further messages of a conversation have no row for each recipient.
+        foreach (var topic in topics)
+            people.UnionWith(await access.PeopleAsync(topic, cancel));
+        if (people.Remove(Conversations.Moderators))
+            people.UnionWith(await database.ReadAsync(c => IdsOf(c, Moderators), cancel));
+        return people;
+    }
+
+    private async Task<(HashSet<Guid> People, HashSet<Guid> Topics)> OfRowsAsync(List<RowChange> rows, CancellationToken cancel)
+    {
+        var topics = rows.Where(r => r.Table == CoreTables.Post).Select(r => r.IdIn("topic_id")).ToHashSet();
+        if (rows.Where(IsReview).Select(r => Ids.Bytes(r.IdIn("subject_id"))).ToList() is { Count: > 0 } reviewed)
+            topics.UnionWith(
+                await database.ReadAsync(c => IdsOf(c, "SELECT topic_id FROM post WHERE id IN @reviewed", new { reviewed }), cancel)
+            );
+        return ([.. rows.Where(r => r.Table == CoreTables.Mention).Select(r => r.IdIn("account_id"))], topics);
+    }
+
+    private (HashSet<Guid> People, HashSet<Guid> Topics) OfLastDay(DbConnection connection)
+    {
+        var of = new
+        {
+            since = Ids.Bytes(Uuid7.LowestAt(time.GetUtcNow() - CallbackRules.MaxAge)),
+            channel = Ids.Bytes(Conversations.Channel),
+        };
+        var subscribers = string.Join(" UNION ", routes.Select(r => $"SELECT {r.Subscribers.Owner} AS id FROM {r.Subscribers}"));
+        var people = $"SELECT s.id FROM ({subscribers}) s WHERE EXISTS (SELECT 1 FROM mention WHERE account_id = s.id AND id > @since)";
+        const string Topics =
+            "SELECT t.id FROM topic t WHERE channel_id = @channel AND EXISTS (SELECT 1 FROM post WHERE topic_id = t.id AND id > @since)";
+        return (IdsOf(connection, people, of), IdsOf(connection, Topics, of));
+    }
+
+    private static bool IsReview(RowChange row) => row.Table == CoreTables.Decision && row.TextIn("property") == DecisionProperty.Review;
+
+    private static HashSet<Guid> IdsOf(DbConnection connection, string sql, object? parameters = null) =>
+        [.. connection.Query<byte[]>(sql, parameters).Select(Ids.Of)];
+}

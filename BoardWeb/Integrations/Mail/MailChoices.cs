@@ -1,0 +1,55 @@
+using System.Globalization;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Languages;
+using Connect.Node.Database;
+using Connect.Node.Tables;
+using Dapper;
+
+namespace Connect.BoardWeb.Integrations.Mail;
+
+/// <summary>Whether a person gets an email for each message, mention and reply.</summary>
+/// <param name="Id">That of the row; the empty id if they have never chosen.</param>
+/// <param name="Language">That of the page on which they chose; null for that of the board.</param>
+public sealed record MailChoice(Guid Id, bool Enabled, CultureInfo? Language);
+
+/// <summary>Reads and saves <see cref="MailChoice"/>. The latest row counts. Without one no email is sent, so an upgrade surprises
+/// nobody.</summary>
+public sealed class MailChoices(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, Uuid7 ids)
+{
+    public async Task<MailChoice> OfAsync(Guid account, CancellationToken cancel)
+    {
+        var sql = $"SELECT id, enabled, language FROM mail_choice WHERE account_id = @id AND {ValidId.Is("id")} ORDER BY id DESC LIMIT 1";
+        var row = feed.Has(CoreTables.MailChoice)
+            ? await database.ReadAsync(c => c.QueryFirstOrDefault<(byte[]?, bool, string?)>(sql, new { id = Ids.Bytes(account) }), cancel)
+            : default;
+        return new(Ids.OrNull(row.Item1) ?? Guid.Empty, row.Item2, Language.Named(row.Item3));
+    }
+
+    /// <summary>Nothing is written if this changes nothing.</summary>
+    /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
+    public async Task<WriteResult> ChooseAsync(Guid account, bool enabled, CancellationToken cancel)
+    {
+        if (writes.WhyNotWritable(CoreTables.MailChoice.Step) is { } why)
+            throw new NodeBusyException(why);
+        var latest = await OfAsync(account, cancel);
+        if (latest.Id != Guid.Empty && latest.Enabled == enabled)
+            return WriteResult.Unchanged;
+        ids.Observe(latest.Id); // the new row must win, even if the clock of another node is ahead
+        var language = Language.Named(CultureInfo.CurrentUICulture.Name)?.Name ?? "";
+        return await writes.WriteAsync(new(next => [new NewRow(next(), CoreTables.MailChoice, [account, enabled, language])]));
+    }
+
+    /// <summary>Call it before an address is saved as confirmed. The first turns the emails on, unless the person has chosen.</summary>
+    public async Task WelcomeAsync(Guid account, CancellationToken cancel)
+    {
+        const string HadAddress = "SELECT EXISTS (SELECT 1 FROM mail_address WHERE account_id = @id AND confirmed)";
+        if (
+            writes.AllHave(CoreTables.MailChoice.Step)
+            && (await OfAsync(account, cancel)).Id == Guid.Empty
+            && !await database.ReadAsync(c => c.ExecuteScalar<bool>(HadAddress, new { id = Ids.Bytes(account) }), cancel)
+        )
+            await ChooseAsync(account, true, cancel);
+    }
+}

@@ -1,0 +1,46 @@
+using static Connect.Node.Tables.Column;
+
+namespace Connect.Node.Tables;
+
+// Where people get notifications outside of the board, and what was sent there.
+public static partial class CoreTables
+{
+    public static readonly Table MailChoice = new()
+    {
+        Name = "mail_choice",
+        Step = 15,
+        Columns = [Id("account_id"), Flag("enabled"), Text("language", 10)],
+        Owner = "account_id",
+        Place = Place.Owner,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+
+    public static readonly Table PushDevice = new()
+    {
+        Name = "push_device",
+        Step = 15,
+        Columns = [Id("account_id"), Id("device_id"), Number("began_at", long.MaxValue), Text("language", 10), Text("subscription", 4000)],
+        Owner = "account_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+
+    public static readonly Table Callback = new()
+    {
+        Name = "callback",
+        Step = 15,
+        Columns = [Id("account_id"), Id("target_id"), Id("topic_id"), Id("post_id"), Id("author_id"), Text("outcome", 10, TextForm.Word)],
+        Owner = "account_id",
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+}
