@@ -20,7 +20,9 @@ internal static partial class RouteTable
     [
         .. File.ReadLines(Path.Combine(Programs.Repository, "BoardWeb.Tests/Access/routes.txt"))
             .Where(line => line is [not '#', ..])
-            .Select(Parse),
+            .Select(Parse)
+            // These end the session that all other requests need.
+            .OrderBy(line => line is { Method: "POST", Address: "/account?handler=everywhere" or "/signout" }),
     ];
 
     public static IEnumerable<string> Listed => Lines.Select(line => KeyOf(line.Method, line.Address));
