@@ -377,6 +377,34 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Refused_requests_do_not_keep_an_address_blocked()
+    {
+        await StartAgainAsync(("CONNECT_MAX_REQUESTS_PER_ADDRESS", "5"));
+        using var office = Connect.LoadTests.Posting.PostingClient.Connect($"http://127.0.0.1:{_port}", "", IPAddress.Parse("127.0.0.2"));
+        office.Timeout = Deadline;
+        var (served, refused) = (0, 0);
+        // Each round asks for far more than the limit. If refusals counted, only the first five requests would be served.
+        await Until(async () =>
+        {
+            await Task.WhenAll(Enumerable.Range(0, 30).Select(_ => AskAsync()));
+            return served > 10 && refused > 0;
+        });
+
+        async Task AskAsync()
+        {
+            try
+            {
+                using var answer = await office.GetAsync("/", Cancel);
+                Interlocked.Increment(ref answer.IsSuccessStatusCode ? ref served : ref refused);
+            }
+            catch (HttpRequestException)
+            {
+                Interlocked.Increment(ref refused); // too many new connections
+            }
+        }
+    }
+
+    [Fact]
     public async Task Idle_connections_of_one_address_do_not_block_others()
     {
         await StartAgainAsync(("CONNECT_MAX_CONNECTIONS", "100"), ("CONNECT_MAX_CONNECTIONS_PER_ADDRESS", "50"));
