@@ -63,6 +63,19 @@ public sealed class PasskeyTests(MariaDbStage mariaDb, MySqlStage mysql, Browser
         Assert.DoesNotContain(faults, f => !f.Contains("422", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_board_with_an_IP_address_as_its_public_address_has_passkeys_at_localhost()
+    {
+        await using var node = await BoardNode.StartAsync(mariaDb.Server, "n3", s => s.Web.PublicUrl = s.Web.Url); // as in a local ring
+        await node.ReadyAsync();
+        var (page, _, _) = await OpenAsync([], LocalhostUrl(node));
+        var name = await AddAsync(page, LocalhostUrl(node));
+        await SignOutAsync(page);
+        await page.GotoAsync(LocalhostUrl(node) + "/signin/passkey");
+        await page.GetByRole(AriaRole.Button, new() { Name = "Use passkey" }).ClickAsync();
+        await Assertions.Expect(page.Locator(".me")).ToHaveTextAsync(name);
+    }
+
     private static async Task SignOutAsync(IPage page)
     {
         await page.Locator(".menu summary").ClickAsync();

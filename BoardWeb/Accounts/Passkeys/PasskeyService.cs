@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Connect.Node.Settings;
@@ -277,17 +278,20 @@ public sealed class PasskeyService(
 
     /// <summary>
     /// A passkey is bound to a domain, which must be the same on all nodes: that of the public URL, or else the host of the request.
+    /// An IP address is no domain. A board that has one as its public URL, like a local ring, uses <c>localhost</c> if it is opened there.
     /// </summary>
     private Fido2 Library(HttpRequest request)
     {
-        var (host, origin) = Uri.TryCreate(settings.Web.PublicUrl, UriKind.Absolute, out var url)
-            ? (url.Host, url.GetLeftPart(UriPartial.Authority))
-            : (request.Host.Host, $"{request.Scheme}://{request.Host}");
+        var isLocal = string.Equals(request.Host.Host, "localhost", StringComparison.OrdinalIgnoreCase);
+        var (host, origin) =
+            Uri.TryCreate(settings.Web.PublicUrl, UriKind.Absolute, out var url) && (url.HostNameType == UriHostNameType.Dns || !isLocal)
+                ? (url.Host, url.GetLeftPart(UriPartial.Authority))
+                : (request.Host.Host, $"{request.Scheme}://{request.Host}");
         return new(
             new Fido2Configuration
             {
                 RPID = host,
-                RPName = "Connect",
+                RPName = request.HttpContext.RequestServices.GetRequiredService<BoardSettings>().Title,
                 Origins = new HashSet<string> { origin },
             }
         );
