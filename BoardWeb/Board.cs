@@ -11,6 +11,7 @@ using Connect.BoardWeb.Features;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Integrations;
 using Connect.BoardWeb.Integrations.Alerts;
+using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Pages;
@@ -101,6 +102,7 @@ public static class Board
         services.AddReview();
         services.AddSingleton<SenderSelection>();
         services.AddMail();
+        services.AddSingleton<LinkMails>();
         services.AddWebhooks();
         services.AddSingleton<AlertReceivers>().AddSingleton<AlertDelivery>().AddHostedService<AlertWatch>();
         services.AddSingleton<TopicPageReader>();
@@ -174,6 +176,7 @@ public static class Board
             feature.Use(app);
         app.UseRateLimiter();
         app.UseAuthorization();
+        ClosedBoard.Use(app);
         app.UseMiddleware<AwaitedRows>();
         GuestPageCache.Use(app);
         WriteQuota.Use(app);
@@ -184,6 +187,7 @@ public static class Board
         var (api, write) = (app.MapApi(), app.MapWriting());
         foreach (var feature in FeatureList.All)
             feature.Map(app, api, write);
+        api.MapEntrySettings();
         app.MapOwnExport();
         app.MapSignIn();
         app.MapLive();

@@ -25,7 +25,13 @@ public sealed class BoardSettingsTests : IAsyncLifetime
     {
         using var admin = new PlainBrowser(_stage.A.Url);
         await admin.SignInAsync("administrator", _stage.Token);
-        Assert.Equal(4, (await admin.GoAsync("/")).QuerySelectorAll(".first-steps li:not(.done) a").Length);
+        Assert.Equal(7, (await admin.GoAsync("/")).QuerySelectorAll(".first-steps li:not(.done) a").Length);
+        await admin.FollowAsync(".first-steps a");
+        var own = await admin.SendAsync("main form", ("Name", "Olga"), ("Password", PlainBrowser.Password));
+        Assert.Equal(("Olga", 6), (own.QuerySelector(".me")!.TextContent, own.QuerySelectorAll(".first-steps li:not(.done) a").Length));
+        using var first = new PlainBrowser(_stage.A.Url);
+        Assert.NotNull((await first.SignInAsync("administrator", _stage.Token)).QuerySelector(".first-steps li.done"));
+        Assert.Null((await first.SignInAsync("Olga", _stage.Token)).QuerySelector(".first-steps"));
         using var request = _stage.A.App.Services.CreateScope();
         var atItsStart = request.ServiceProvider.GetRequiredService<BoardSettings>();
         await SaveAsync(
@@ -34,6 +40,7 @@ public sealed class BoardSettingsTests : IAsyncLifetime
             ("Welcome", "Come in <b>!</b>"),
             ("Rules", "Be **kind**. <script>alert(1)</script>"),
             ("Accent", "4"),
+            ("Contact", "olga@ferry.example"),
             ("SignUp", "Invitation")
         );
         Assert.Equal("Ferry House", _stage.A.Service<BoardSettingsReader>().Current.Name);
@@ -48,6 +55,7 @@ public sealed class BoardSettingsTests : IAsyncLifetime
         Assert.Equal("Come in <b>!</b>", page.QuerySelector(".welcome")!.TextContent);
         Assert.Equal("accent-4", page.DocumentElement.ClassName);
         Assert.Null((await guest.GoAsync("/signup")).QuerySelector("#password"));
+        Assert.NotNull((await guest.GoAsync("/reset")).QuerySelector("#contact a[href='mailto:olga@ferry.example']"));
         var rules = await guest.FollowAsync(".bottom a[href='/rules'], .other a[href='/rules']");
         Assert.Equal("kind", rules.QuerySelector(".prose strong")!.TextContent);
         Assert.Null(rules.QuerySelector(".prose script"));

@@ -1,8 +1,10 @@
 using System.Buffers.Text;
 using System.Collections.Concurrent;
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -22,10 +24,14 @@ public sealed class FakeIssuer : IAsyncDisposable
         Public = ["public"],
         Rs256 = ["RS256"];
 
+    private static readonly JsonSerializerOptions WithoutNulls = new() { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
+
     private readonly WebApplication _app;
     private readonly RSA _key = NewKey();
     private readonly ConcurrentDictionary<string, (string Challenge, string Nonce, string Redirect, string Subject, string Name)> _codes =
         new();
+
+    private readonly ConcurrentDictionary<string, IFormCollection> _pushed = new();
 
     private FakeIssuer(WebApplication app, string url) => (_app, Url) = (app, url);
 
@@ -42,6 +48,30 @@ public sealed class FakeIssuer : IAsyncDisposable
 
     /// <summary>If true, the person cancels the sign-in.</summary>
     public bool Refuses { get; set; }
+
+    /// <summary>The secret that it expects.</summary>
+    public string ClientSecret { get; set; } = Secret;
+
+    /// <summary>If true, it takes the secret only as HTTP Basic; otherwise only in the form.</summary>
+    public bool TakesOnlyBasic { get; set; }
+
+    /// <summary>The ways to send the secret that its configuration lists.</summary>
+    public IReadOnlyList<string> AnnouncedMethods { get; set; } = [];
+
+    /// <summary>The number of requests without the right secret.</summary>
+    public int RefusedClients { get; private set; }
+
+    /// <summary>The issuer in its configuration, if that is not <see cref="Url"/>.</summary>
+    public string? Announced { get; set; }
+
+    /// <summary>The issuer that its key names, as keys of Microsoft Entra do.</summary>
+    public string? IssuerOfKey { get; set; }
+
+    /// <summary>If true, it offers pushed authorization requests (RFC 9126).</summary>
+    public bool TakesPushedRequests { get; set; }
+
+    /// <summary>If set, it answers pushed requests with this and status 400.</summary>
+    public (string Type, string Body)? RefusalOfPush { get; set; }
 
     /// <summary>Changes the claims of a token before it is signed.</summary>
     public Action<Dictionary<string, object>>? ChangeClaims { get; set; }
@@ -67,36 +97,46 @@ public sealed class FakeIssuer : IAsyncDisposable
                 await next(context);
             }
         );
-        app.MapGet("/.well-known/openid-configuration", () => new
-            {
-                issuer = url,
-                authorization_endpoint = url + "/authorize",
-                token_endpoint = url + "/token",
-                jwks_uri = url + "/keys",
-                response_types_supported = Codes,
-                subject_types_supported = Public,
-                id_token_signing_alg_values_supported = Rs256,
-            });
+        app.MapGet("/.well-known/openid-configuration", () => Results.Json(
+                new
+                {
+                    issuer = issuer.Announced ?? url,
+                    pushed_authorization_request_endpoint = issuer.TakesPushedRequests ? url + "/push" : null,
+                    token_endpoint_auth_methods_supported = issuer.AnnouncedMethods.Count > 0 ? issuer.AnnouncedMethods : null,
+                    authorization_endpoint = url + "/authorize",
+                    token_endpoint = url + "/token",
+                    jwks_uri = url + "/keys",
+                    response_types_supported = Codes,
+                    subject_types_supported = Public,
+                    id_token_signing_alg_values_supported = Rs256,
+                },
+                WithoutNulls
+            ));
         app.MapGet("/keys", () =>
         {
             var key = issuer._key.ExportParameters(false);
-            return new
-            {
-                keys = new[]
+            return Results.Json(
+                new
                 {
-                    new
+                    keys = new[]
                     {
-                        kty = "RSA",
-                        use = "sig",
-                        alg = "RS256",
-                        kid = "one",
-                        n = Base64Url.EncodeToString(key.Modulus),
-                        e = Base64Url.EncodeToString(key.Exponent),
+                        new
+                        {
+                            kty = "RSA",
+                            use = "sig",
+                            alg = "RS256",
+                            kid = "one",
+                            issuer = issuer.IssuerOfKey,
+                            n = Base64Url.EncodeToString(key.Modulus),
+                            e = Base64Url.EncodeToString(key.Exponent),
+                        },
                     },
                 },
-            };
+                WithoutNulls
+            );
         });
         app.MapGet("/authorize", issuer.Authorize);
+        app.MapPost("/push", issuer.PushAsync);
         app.MapPost("/token", issuer.TokenAsync);
         await app.StartAsync();
         return issuer;
@@ -130,7 +170,10 @@ public sealed class FakeIssuer : IAsyncDisposable
 
     private IResult Authorize(HttpRequest request)
     {
-        string Asked(string name) => request.Query[name].ToString();
+        var pushed = _pushed.GetValueOrDefault(request.Query["request_uri"].ToString());
+        string Asked(string name) => (pushed?[name] ?? request.Query[name]).ToString();
+        if (TakesPushedRequests && pushed is null)
+            Complaints.Enqueue("the request was not pushed");
         foreach (
             var (name, value) in new[]
             {
@@ -162,15 +205,39 @@ public sealed class FakeIssuer : IAsyncDisposable
         );
     }
 
+    private async Task<IResult> PushAsync(HttpRequest request)
+    {
+        var form = await request.ReadFormAsync();
+        if (RefusalOfPush is var (type, body))
+            return Results.Text(body, type, statusCode: 400);
+        if (RefusalOfClient(request, form) is { } refusal)
+            return refusal;
+        var address = $"urn:ietf:params:oauth:request_uri:{Guid.NewGuid():N}";
+        _pushed[address] = form;
+        return Results.Json(new { request_uri = address, expires_in = 60 }, statusCode: 201);
+    }
+
+    /// <summary>Null if the client has sent the right secret in exactly the one way that this issuer takes.</summary>
+    private IResult? RefusalOfClient(HttpRequest request, IFormCollection form)
+    {
+        var basic = request.Headers.Authorization.ToString().Split(' ') is ["Basic", var encoded]
+            ? Encoding.ASCII.GetString(Convert.FromBase64String(encoded)).Split(':').Select(WebUtility.UrlDecode).ToArray()
+            : null;
+        var isClient = TakesOnlyBasic
+            ? basic is [Client, var secret] && secret == ClientSecret && !form.ContainsKey("client_secret")
+            : basic is null && form["client_id"] == Client && form["client_secret"] == ClientSecret;
+        if (isClient)
+            return null;
+        RefusedClients++;
+        return Results.Json(new { error = "invalid_client" }, statusCode: 401);
+    }
+
     private async Task<IResult> TokenAsync(HttpRequest request)
     {
         var form = await request.ReadFormAsync();
-        if (
-            form["client_id"] != Client
-            || form["client_secret"] != Secret
-            || form["grant_type"] != "authorization_code"
-            || !_codes.TryRemove(form["code"].ToString(), out var code)
-        )
+        if (RefusalOfClient(request, form) is { } refusal)
+            return refusal;
+        if (form["grant_type"] != "authorization_code" || !_codes.TryRemove(form["code"].ToString(), out var code))
             return Results.Json(new { error = "invalid_grant" }, statusCode: 400);
         if (
             code.Redirect != form["redirect_uri"]

@@ -222,19 +222,6 @@ public sealed class FailureTests(MariaDbStage ring)
     }
 
     [Fact]
-    public async Task Guessing_passwords_returns_429()
-    {
-        await using var node = await BoardNode.StartAsync(ring.Server, "n3");
-        await node.ReadyAsync();
-        using var reader = new PlainBrowser(node.Url);
-        for (var i = 0; i < 11; i++)
-        {
-            await reader.SignInAsync("nobody at all", $"guess number {i}");
-        }
-        Assert.Equal(HttpStatusCode.TooManyRequests, reader.Status);
-    }
-
-    [Fact]
     public async Task Metrics_have_the_Prometheus_text_format()
     {
         await ring.TopicAsync();

@@ -167,6 +167,7 @@ public static class Identity
             .AddSingleton<TokenCreation>()
             .AddSingleton<Registration>()
             .AddSingleton<SignUpRules>()
+            .AddSingleton<ClosedBoard>()
             .AddSingleton<Sessions>()
             .AddSingleton<SessionList>()
             .AddSingleton<SecondFactors>()

@@ -35,6 +35,9 @@ public sealed class KnownBrowsers(IDataProtectionProvider protection)
         );
     }
 
+    /// <summary>True if the owner of this password has signed in with the request's browser.</summary>
+    public bool IsKnown(HttpRequest request, string passwordHash) => SubjectOf(request, passwordHash) != SubjectOf(passwordHash);
+
     /// <summary>What is guessed with a request: the password in this known browser, or the password anywhere else.</summary>
     public Guid SubjectOf(HttpRequest request, string passwordHash)
     {

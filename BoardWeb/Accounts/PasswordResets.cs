@@ -55,6 +55,9 @@ public sealed class PasswordResets(
         return await registration.SetPasswordAsync(account.Id, password, revokesTokens, cancel);
     }
 
+    /// <summary>The account whose password a code can change; null if the code is invalid, expired or already used.</summary>
+    public async Task<AccountView?> AccountOfAsync(string? code, CancellationToken cancel) => (await OwnerAsync(code, cancel))?.Account;
+
     private async Task<(AccountView Account, bool ResetsAll)?> OwnerAsync(string? code, CancellationToken cancel)
     {
         if (string.IsNullOrWhiteSpace(code) || code.Length > MaxCode)

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.Extensions.Options;
 
@@ -6,7 +7,7 @@ namespace Connect.BoardWeb.Accounts;
 
 /// <summary>
 /// Hashes passwords (PBKDF2, SHA-512), at most two at a time. Otherwise many sign-ins could delay the daemon and cause false failure
-/// detections. Guessing is slowed down (<see cref="WrongPasswords"/>).
+/// detections. A client gets one at a time, and its guessing is slowed down (<see cref="WrongPasswords"/>).
 /// </summary>
 public sealed class Passwords : IDisposable
 {
@@ -22,13 +23,14 @@ public sealed class Passwords : IDisposable
 
     private readonly WrongPasswords _wrongPasswords;
     private readonly KnownBrowsers _browsers;
+    private readonly ClientShares _shares;
     private readonly PasswordHasher<object> _hasher;
     private readonly SemaphoreSlim _slots = new(MaxAtOnce);
     private readonly Lazy<string> _dummy;
 
-    public Passwords(WrongPasswords wrongPasswords, KnownBrowsers browsers, IOptions<PasswordHasherOptions> options)
+    public Passwords(WrongPasswords wrongPasswords, KnownBrowsers browsers, ClientShares shares, IOptions<PasswordHasherOptions> options)
     {
-        (_wrongPasswords, _browsers, _hasher) = (wrongPasswords, browsers, new(options));
+        (_wrongPasswords, _browsers, _shares, _hasher) = (wrongPasswords, browsers, shares, new(options));
         _dummy = new(() => _hasher.HashPassword(Nobody, "nobody has this password"));
     }
 
@@ -47,34 +49,51 @@ public sealed class Passwords : IDisposable
     public Task<string> HashAsync(string password, CancellationToken cancel) =>
         InTurnAsync(() => Task.Run(() => _hasher.HashPassword(Nobody, password), cancel), cancel);
 
+    /// <summary>Hashes the password of a new account, after those that its client sent before.</summary>
+    /// <inheritdoc cref="ClientShares.EnterAsync" path="/exception"/>
+    public async Task<string> HashAsync(string password, HttpContext context)
+    {
+        using (await _shares.EnterAsync(SharedResource.Passwords, context))
+            return await HashAsync(password, context.RequestAborted);
+    }
+
     /// <summary>
     /// Verifies a password. It takes the same time for a null hash, so that the duration does not show whether a name exists.
     /// </summary>
-    /// <param name="request">Shows in which browser the password was entered.</param>
+    /// <param name="request">Shows at which address and in which browser the password was entered.</param>
     /// <exception cref="NodeBusyException">Too many requests are waiting.</exception>
-    /// <exception cref="Web.TooManyRequestsException">There were too many wrong passwords. This one was not verified.</exception>
-    public Task<bool> VerifyAsync(string? hash, string password, HttpRequest request, CancellationToken cancel) =>
-        InTurnAsync(
-            async () =>
-            {
-                if (hash is null)
-                {
-                    await Task.Run(() => Verify(_dummy.Value, password), cancel);
-                    return false;
-                }
-                var subject = _browsers.SubjectOf(request, hash);
-                if (await _wrongPasswords.WaitOfAsync(subject, cancel) is { } wait)
-                    throw new Web.TooManyRequestsException(T["TooManyWrongPasswords", Math.Ceiling(wait.TotalSeconds)], wait);
-                // Count it also if the client has stopped waiting.
-                if (await Task.Run(() => Verify(hash, password), CancellationToken.None))
-                    return true;
-                await _wrongPasswords.AddAsync(subject);
-                return false;
-            },
-            cancel
-        );
+    /// <exception cref="TooManyRequestsException">There were too many wrong passwords. This one was not verified.</exception>
+    public async Task<bool> VerifyAsync(string? hash, string password, HttpRequest request, CancellationToken cancel)
+    {
+        using var turn = await _shares.EnterAsync(SharedResource.Passwords, request.HttpContext);
+        // Somebody who guesses must not lock out colleagues at the same address.
+        var isStranger = hash is null || !_browsers.IsKnown(request, hash);
+        if (isStranger && _wrongPasswords.WaitOfAddress(request.HttpContext) is { } wait)
+            throw new TooManyRequestsException(T["TooManyWrongPasswordsHere", Math.Ceiling(wait.TotalSeconds)], wait);
+        var isRight = await InTurnAsync(() => VerifyInTurnAsync(hash, password, request, cancel), cancel);
+        if (isStranger && !isRight)
+            _wrongPasswords.AddOfAddress(request.HttpContext);
+        return isRight;
+    }
 
     public void Dispose() => _slots.Dispose();
+
+    private async Task<bool> VerifyInTurnAsync(string? hash, string password, HttpRequest request, CancellationToken cancel)
+    {
+        if (hash is null)
+        {
+            await Task.Run(() => Verify(_dummy.Value, password), CancellationToken.None);
+            return false;
+        }
+        var subject = _browsers.SubjectOf(request, hash);
+        if (await _wrongPasswords.WaitOfAsync(subject, cancel) is { } wait)
+            throw new TooManyRequestsException(T["TooManyWrongPasswords", Math.Ceiling(wait.TotalSeconds)], wait);
+        // Count it also if the client has stopped waiting.
+        if (await Task.Run(() => Verify(hash, password), CancellationToken.None))
+            return true;
+        await _wrongPasswords.AddAsync(subject);
+        return false;
+    }
 
     private bool Verify(string hash, string password)
     {

@@ -5,6 +5,7 @@ using System.Threading.RateLimiting;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Web;
 using Connect.Node.Settings;
+using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.HttpOverrides;
 
 namespace Connect.BoardWeb.Accounts;
@@ -39,8 +40,16 @@ public static class RateLimits
 
     public static readonly TimeSpan ExportEvery = TimeSpan.FromSeconds(30);
 
-    /// <summary>Attempts to sign in, sign up or change a password, per minute and client address.</summary>
-    public const int SignInsPerMinute = 10;
+    /// <summary>
+    /// Forms to sign up, to sign in and to reset a password: this many of each from one address, then one in <see cref="EntryEvery"/>.
+    /// Enough for a school class that makes mistakes. <see cref="WrongPasswords"/> has the lower limits for guessing.
+    /// </summary>
+    public const int EntryBurst = 100;
+
+    /// <summary>Forms that change one's own account: this many, then one in <see cref="EntryEvery"/>.</summary>
+    public const int AccountBurst = 20;
+
+    public static readonly TimeSpan EntryEvery = TimeSpan.FromSeconds(6);
 
     /// <summary>
     /// What a page asks for while somebody writes (previews, names): this many requests, then <see cref="WritingPerSecond"/>.
@@ -57,6 +66,8 @@ public static class RateLimits
 
     /// <summary>All accounts at one address together get these limits of this many accounts: a school class.</summary>
     public const int FrequentAccountsOfAddress = 15;
+
+    private static readonly string[] WaysIn = ["/signin", "/signup", "/reset"];
 
     /// <exception cref="SettingsException">The load balancer's address is needed, but not in the settings.</exception>
     public static void AddRateLimits(this IServiceCollection services, NodeSettings settings)
@@ -113,6 +124,9 @@ public static class RateLimits
         || HttpMethods.IsHead(request.Method)
         || HttpMethods.IsOptions(request.Method)
         || request.Path.StartsWithSegments("/signout")
+        // The error page of a refused form. If it were refused too, the user would get an empty page.
+        || request.HttpContext.Features.Get<IStatusCodeReExecuteFeature>() is not null
+        || request.HttpContext.Features.Get<IExceptionHandlerFeature>() is not null
         || ForeignCallAttribute.Of(request.HttpContext) is { Writes: false };
 
     private static bool IsFrequent(HttpContext context) =>
@@ -150,23 +164,13 @@ public static class RateLimits
             return Bucket($"write:{Identity.AccountOf(context.User)?.ToString() ?? address}", WritingBurst, WritingPerSecond);
         if (IsAlwaysAllowed(context.Request))
             return RateLimitPartition.GetNoLimiter("");
-        if (
-            path.StartsWithSegments("/signin")
-            || path.StartsWithSegments("/signup")
-            || path.StartsWithSegments("/account")
-            || path.StartsWithSegments("/reset")
-        )
-        {
-            return RateLimitPartition.GetSlidingWindowLimiter("sign:" + address, _ => new()
-                {
-                    PermitLimit = SignInsPerMinute,
-                    Window = TimeSpan.FromMinutes(1),
-                    SegmentsPerWindow = 6,
-                });
-        }
+        if (Array.Find(WaysIn, way => path.StartsWithSegments(way)) is { } form)
+            return Bucket($"{form}:{address}", EntryBurst, 1, EntryEvery);
         if (LimitedClientOf(context) is not { } who)
             return RateLimitPartition.GetNoLimiter("");
-        return Bucket("post:" + who.Name, PostBurst, 1, PostEvery);
+        return path.StartsWithSegments("/account")
+            ? Bucket("account:" + who.Name, AccountBurst, 1, EntryEvery)
+            : Bucket("post:" + who.Name, PostBurst, 1, PostEvery);
     }
 
     /// <summary>Allows <paramref name="burst"/> requests, then <paramref name="more"/> in each period, by default a second.</summary>

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Web;
 
@@ -15,14 +16,6 @@ public sealed class Registration(
     WriteBatcher writes
 )
 {
-    /// <summary>Creates an account. <see cref="WriteResult.Existing"/> is set if the name exists on this node.</summary>
-    /// <param name="invitation">Must be accepted by <see cref="SignUpRules.FaultAsync"/>.</param>
-    public async Task<WriteResult> SignUpAsync(string name, string password, string? invitation, CancellationToken cancel)
-    {
-        var hash = await passwords.HashAsync(password, cancel);
-        return await SignUpAsync(name, invitation, (next, account) => [new NewLoginKey(next(), account, hash)]);
-    }
-
     /// <summary>
     /// The account with this name and password, or null. An API token also works as a password, because a new administrator has only a
     /// token. Tokens with scopes and delegated ones do not, because a session has all permissions of its account.
@@ -86,17 +79,23 @@ public sealed class Registration(
     /// <param name="more">Creates the further rows; it gets the source of ids and the id of the account.</param>
     public async Task<WriteResult> SignUpAsync(string name, string? invitation, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more)
     {
-        if (await accounts.NamedAsync(name, CancellationToken.None) is [{ } renamed, ..] && renamed.NameKey != AccountName.KeyOf(name))
-            return WriteResult.Unchanged with { Existing = renamed.Id }; // the writer checks only first names
         var waits = await rules.NeedsApprovalAsync(invitation, CancellationToken.None);
-        return await writes.WriteAsync(
-            New(name, (next, account) =>
-                waits
-                    ? [.. more(next, account), new NewDecision(next(), account, DecisionProperty.Role, Roles.Reader, account, "")]
-                    : more(next, account)
-            )
+        return await CreateAsync(name, (next, account) =>
+            waits
+                ? [.. more(next, account), new NewDecision(next(), account, DecisionProperty.Role, Roles.Reader, account, "")]
+                : more(next, account)
         );
     }
+
+    /// <summary>As <see cref="SignUpAsync"/>, for an administrator who creates a further account with that role for themselves.</summary>
+    public Task<WriteResult> CreateOwnerAsync(string name, Guid by, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more) =>
+        CreateAsync(name, (next, account) =>
+            [
+                .. more(next, account),
+                new NewDecision(next(), account, DecisionProperty.Role, Roles.Administrator, by, "their own account"),
+                new NewDecision(next(), BoardSettings.Subject, BoardSettings.OwnerProperty, DecisionProperty.Yes, by, ""),
+            ]
+        );
 
     /// <summary>Ends all sessions of the account.</summary>
     /// <param name="more">Creates further rows of the same transaction.</param>
@@ -132,5 +131,12 @@ public sealed class Registration(
             },
             new UniqueValue("account", "name_key", key)
         );
+    }
+
+    private async Task<WriteResult> CreateAsync(string name, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more)
+    {
+        if (await accounts.NamedAsync(name, CancellationToken.None) is [{ } renamed, ..] && renamed.NameKey != AccountName.KeyOf(name))
+            return WriteResult.Unchanged with { Existing = renamed.Id }; // the writer checks only first names
+        return await writes.WriteAsync(New(name, more));
     }
 }

@@ -29,6 +29,13 @@ public sealed class SignUpRules(BoardSettingsReader settings, IDataProtectionPro
         : invitation is null ? T["InvitationNeeded"]
         : T["InvitationInvalid"];
 
+    /// <summary>The question against robots; null if the board has none, or if the invitation replaces it.</summary>
+    public async Task<string?> QuestionAsync(string? invitation, CancellationToken cancel) =>
+        settings.Current.Entry is { AsksQuestion: true } entry && !await IsValidAsync(invitation, cancel) ? entry.SignUpQuestion : null;
+
+    /// <inheritdoc cref="EntrySettings.IsRightAnswer"/>
+    public bool IsRightAnswer(string? answer) => settings.Current.Entry.IsRightAnswer(answer);
+
     /// <summary>Whether a moderator must approve a new account. Until then it can only read.</summary>
     /// <exception cref="InvalidOperationException">Nobody can sign up with this invitation (<see cref="FaultAsync"/>).</exception>
     public async Task<bool> NeedsApprovalAsync(string? invitation, CancellationToken cancel) =>

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
@@ -10,8 +11,17 @@ namespace Connect.BoardWeb.Accounts;
 /// <summary>
 /// Slows down guessing a password from many addresses. After <see cref="MaxFree"/> wrong ones within a day, each further attempt must wait
 /// twice as long, up to <see cref="MaxDelay"/>. All nodes count together. <see cref="KnownBrowsers"/> decides what counts together.
+/// Each node also slows down an address that tries passwords for many accounts.
 /// </summary>
-public sealed class WrongPasswords(BoardDatabase database, IWriteGate gate, Uuid7 ids, TimeProvider time, ILogger<WrongPasswords> log)
+/// <param name="clientOf">Null if no limit for its address applies to a request.</param>
+public sealed class WrongPasswords(
+    BoardDatabase database,
+    IWriteGate gate,
+    Func<HttpContext, LimitedClient?> clientOf,
+    Uuid7 ids,
+    TimeProvider time,
+    ILogger<WrongPasswords> log
+)
 {
     /// <summary>The number of wrong passwords without a delay.</summary>
     public const int MaxFree = 5;
@@ -19,7 +29,12 @@ public sealed class WrongPasswords(BoardDatabase database, IWriteGate gate, Uuid
     /// <summary>The first delay is one second, this is the longest. 5 minutes: about 300 attempts per day.</summary>
     public static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(5);
 
+    /// <summary>Wrong passwords from one address, for all accounts together: this many at once, and then per minute.</summary>
+    public const int OfAddressPerMinute = 10;
+
     private static readonly TimeSpan CountedFor = TimeSpan.FromDays(1);
+
+    private readonly LeakyBuckets<string> _addresses = new(OfAddressPerMinute, TimeSpan.FromMinutes(1), time);
 
     /// <summary>How long the next attempt must wait after the last one.</summary>
     /// <param name="wrong">The number of wrong passwords until now.</param>
@@ -48,6 +63,16 @@ public sealed class WrongPasswords(BoardDatabase database, IWriteGate gate, Uuid
         if (last is null || wrong < MaxFree)
             return null;
         return Uuid7.TimeOf(Ids.Of(last)) + DelayAfter(wrong) - now is { Ticks: > 0 } wait ? wait : null;
+    }
+
+    /// <summary>How long the next attempt from the request's address must wait; null if it need not.</summary>
+    public TimeSpan? WaitOfAddress(HttpContext context) => clientOf(context) is { } client ? _addresses.WaitFor(client.Address, 1) : null;
+
+    /// <summary>Counts a wrong password for the request's address.</summary>
+    public void AddOfAddress(HttpContext context)
+    {
+        if (clientOf(context) is { } client)
+            _addresses.Add(client.Address, 1);
     }
 
     /// <summary>Counts a wrong password. If this fails, the user sees nothing of it.</summary>

@@ -52,7 +52,7 @@ public static class AppEndpoints
             "/",
             board.Title,
             board.Title.Length <= MaxShortName ? board.Title : board.Title.Split(' ')[0],
-            BoardDescription.Of(board.Title, board.Welcome),
+            BoardDescription.Of(board.Title, board.PublicWelcome),
             "/",
             "standalone",
             board.Color,

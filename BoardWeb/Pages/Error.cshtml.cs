@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Web;
@@ -24,6 +25,12 @@ public sealed class ErrorModel(IWriteGate writes) : PageModel
 
     /// <summary>The text in the form that failed, so that the user can copy it.</summary>
     public string? Text { get; private set; }
+
+    /// <summary>The address at which a guest signs in and then returns; null if signing in would not help.</summary>
+    public string? SignInAddress { get; private set; }
+
+    /// <summary>The reader was refused because they are not a member.</summary>
+    public bool IsForMembersOnly => HttpContext.Items.ContainsKey(ClosedBoard.RefusedKey);
 
     private Exception? Cause => HttpContext.Features.Get<IExceptionHandlerFeature>()?.Error;
 
@@ -52,6 +59,13 @@ public sealed class ErrorModel(IWriteGate writes) : PageModel
         }
     }
 
+    /// <summary>The query of a form names its handler, which a link cannot call.</summary>
+    private string RequestedAddress() =>
+        HttpContext.Features.Get<IStatusCodeReExecuteFeature>() is { } original
+            ? new PathString(original.OriginalPath).ToUriComponent()
+                + (HttpMethods.IsGet(Request.Method) ? original.OriginalQueryString : "")
+            : "/";
+
     private void Explain(int? code)
     {
         var status = code ?? Response.StatusCode;
@@ -60,9 +74,13 @@ public sealed class ErrorModel(IWriteGate writes) : PageModel
         Response.StatusCode = status;
         ErrorResponses.PrepareRetry(HttpContext, status);
         Detail = HttpContext.Items[ErrorResponses.ReasonKey] as string ?? ErrorResponses.DetailOf(Cause);
+        // For every 404, so that it does not show whether something private is at this address.
+        if ((status == 404 || IsForMembersOnly) && Identity.AccountOf(User) is null)
+            SignInAddress = $"/signin?returnUrl={Uri.EscapeDataString(RequestedAddress())}";
         (Heading, Advice) = status switch
         {
             400 => (T["Error400"], T["Error400Advice"]),
+            403 when IsForMembersOnly => (T["MembersOnlyTitle"], Identity.ReadOnlyReason(User) ?? T["MembersOnly"]),
             403 => (T["Error403"], T["Error403Advice"]),
             404 => (T["Error404"], T["Error404Advice"]),
             413 => (T["Error413"], T["Error413Advice"]),

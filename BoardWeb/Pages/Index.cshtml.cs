@@ -2,6 +2,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Reading.Lists;
@@ -39,12 +40,12 @@ public sealed class IndexModel(
 
     public bool IsLaterPage { get; private set; }
 
-    public async Task OnGetAsync(Guid? before, CancellationToken cancel)
+    public async Task OnGetAsync(Guid? before, [FromServices] MailSender mail, CancellationToken cancel)
     {
         Overview = await overview.ReadAsync(User, cancel);
         IsLaterPage = before is not null;
         if (!IsLaterPage)
-            FirstSteps = await FirstSteps.FindAsync(User, settings.Current, Overview.Channels, accounts, cancel);
+            FirstSteps = await FirstSteps.FindAsync(User, settings.Current, Overview.Channels, accounts, mail.IsSetUp, cancel);
         // Pinned topics are on top of the first page, and again at their place on a later one.
         var pinned = IsLaterPage ? [] : (await topics.PinnedAsync(User, MaxPinned, cancel)).Where(t => !IsArchived(t)).ToList();
         var found = await topics.RecentAsync(User, before, TopicReader.PageSize + 1, cancel);

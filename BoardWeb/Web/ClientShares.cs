@@ -7,7 +7,11 @@ namespace Connect.BoardWeb.Web;
 
 /// <summary>How many requests can use a resource at the same time.</summary>
 /// <param name="Waiting">Further requests of one client that can wait for their turn.</param>
-public sealed record ShareLimit(int PerClient, int Waiting, int PerNode = int.MaxValue);
+public sealed record ShareLimit(int PerClient, int Waiting, int PerNode = int.MaxValue)
+{
+    /// <summary>How long a request waits for its turn. 5 s by default, less than people wait for a page.</summary>
+    public TimeSpan MaxWait { get; init; } = TimeSpan.FromSeconds(5);
+}
 
 /// <summary>
 /// Gives each client a share of the resources of this node, so that one client cannot use them up (docs/limits.md). A client's further
@@ -16,9 +20,6 @@ public sealed record ShareLimit(int PerClient, int Waiting, int PerNode = int.Ma
 /// <param name="clientOf">Null if only the limits of the node apply to a request.</param>
 public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, WorkBudget budget, BoardMetrics metrics) : IDisposable
 {
-    /// <summary>How long a request waits for its turn. 5 s, less than people wait for a page.</summary>
-    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
-
     private readonly PartitionedRateLimiter<Share> _running = PartitionedRateLimiter.Create(
         (Share share) => RateLimitPartition.GetConcurrencyLimiter(share, OptionsOf)
     );
@@ -42,6 +43,8 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
         {
             SharedResource.Pages => new(PerClient: 4, Waiting: 2000),
             SharedResource.Searches => new(PerClient: 1, Waiting: 100), // the index runs three at a time
+            // A whole class can send the form to sign up in the same second.
+            SharedResource.Passwords => new(PerClient: 1, Waiting: 100) { MaxWait = TimeSpan.FromSeconds(30) },
             SharedResource.Streams => new(PerClient: 500, Waiting: 0), // ArrivalWatch has the limit of the node
             SharedResource.Downloads => new(PerClient: 16, Waiting: 500, PerNode: 128), // 512 KiB of memory each
             SharedResource.Uploads => new(PerClient: 2, Waiting: 0, PerNode: 8), // 201 MiB on disk and 50 MiB of memory each
@@ -73,7 +76,7 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
     /// <inheritdoc cref="RunAsync" path="/exception"/>
     public async ValueTask<IDisposable> EnterAsync(SharedResource resource, HttpContext context)
     {
-        var turn = new Turn();
+        var turn = new Turn(LimitOf(resource).MaxWait);
         try
         {
             if (clientOf(context) is { } client)
@@ -151,18 +154,18 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
             // The client's earlier requests are still running.
         }
         metrics.RateLimited.Inc();
-        throw new TooManyRequestsException(T["TooManyAtOnce"], MaxWait);
+        throw new TooManyRequestsException(T["TooManyAtOnce"], LimitOf(share.Resource).MaxWait);
     }
 
     private readonly record struct Share(SharedResource Resource, Holder Holder, string Name);
 
     /// <summary>What a request holds. It is released in reverse order.</summary>
-    private sealed class Turn : IDisposable
+    private sealed class Turn(TimeSpan maxWait) : IDisposable
     {
         private readonly long _began = Stopwatch.GetTimestamp();
         private readonly Stack<IDisposable> _held = new();
 
-        public TimeSpan WaitLeft => MaxWait - Stopwatch.GetElapsedTime(_began) is { Ticks: > 0 } left ? left : TimeSpan.Zero;
+        public TimeSpan WaitLeft => maxWait - Stopwatch.GetElapsedTime(_began) is { Ticks: > 0 } left ? left : TimeSpan.Zero;
 
         public void Add(IDisposable held) => _held.Push(held);
 

@@ -10,6 +10,9 @@ public enum SharedResource
     Pages,
     Searches,
 
+    /// <summary>Hashing a password.</summary>
+    Passwords,
+
     /// <summary>Open live streams.</summary>
     Streams,
     Downloads,

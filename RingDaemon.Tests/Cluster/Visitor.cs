@@ -41,7 +41,8 @@ internal sealed partial class Visitor : IDisposable
                 i =>
                     Of(i, "type") == "hidden" ? Of(i, "value")
                     : Of(i, "type") == "password" ? Password
-                    : name
+                    : Of(i, "name") == "Name" ? name
+                    : ""
             );
         using var answer = await _http.PostAsync(url, new FormUrlEncodedContent(fields), Cancel);
         return answer.StatusCode;
@@ -62,6 +63,6 @@ internal sealed partial class Visitor : IDisposable
 
     private static string Of(string input, string attribute) => Regex.Match(input, $"{attribute}=\"([^\"]*)\"").Groups[1].Value;
 
-    [GeneratedRegex("<input [^>]*>")]
+    [GeneratedRegex(@"<input\s[^>]*>")]
     private static partial Regex InputPattern();
 }

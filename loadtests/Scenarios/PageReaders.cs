@@ -11,7 +11,7 @@ internal sealed partial class PageReaders : IDisposable
     private const int FrontPageEvery = 4,
         People = 20;
 
-    /// <summary>A board accepts 10 sign-ups per minute from one address.</summary>
+    /// <summary>Boards of earlier releases accept only 10 sign-ups per minute from one address.</summary>
     private const int MembersFromOneAddress = 10;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30),

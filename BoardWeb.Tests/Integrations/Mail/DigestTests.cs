@@ -377,39 +377,6 @@ public sealed partial class DigestTests
     }
 
     [Fact]
-    public async Task Reset_codes_go_only_to_confirmed_addresses_and_the_page_does_not_reveal_who_has_one()
-    {
-        await using var sink = SmtpSink.Start();
-        await using var stage = await SendingStage.StartAsync("MariaDB", With(sink));
-        var name = $"Ann {PageTests.Unique()}";
-        using var ann = new PlainBrowser(stage.A.Url);
-        await ann.SignUpAsync(name);
-        await ann.GoAsync("/account/mail");
-        await ann.SendAsync("#address", ("Address", "ann@reader.example"), ("Password", PlainBrowser.Password));
-        using var guest = new PlainBrowser(stage.B.Url);
-        await guest.GoAsync("/reset");
-        var unconfirmed = (await guest.SendAsync("#ask", ("Name", name))).QuerySelector("main .notice")!.TextContent;
-        var unknown = (await guest.SendAsync("#ask", ("Name", "Nobody at all"))).QuerySelector("main .notice")!.TextContent;
-        Assert.Equal(unconfirmed, unknown);
-        await ann.GoAsync(Path((await sink.WaitAsync("ann@reader.example")).TextBody));
-        await ann.SendAsync("main form");
-        for (var i = 0; i < 5; i++)
-            Assert.Equal(unknown, (await guest.SendAsync("#ask", ("Name", name))).QuerySelector("main .notice")!.TextContent);
-        var code = CodePattern().Match((await sink.WaitAsync("ann@reader.example", "Reset your password")).TextBody!).Value;
-        var page = await guest.SendAsync("main form", ("Code", code), ("Password", "another long password"));
-        Assert.Equal("/signin", guest.Path.Split('?')[0]);
-        Assert.Null(page.QuerySelector(".fault:not(:empty)"));
-        Assert.NotNull((await guest.SendAsync("main form", ("Name", name), ("Password", "another long password"))).QuerySelector(".me"));
-        await Wait.UntilAsync(
-            async () =>
-                await stage.SqlAsync(c => c.ExecuteScalar<int>("SELECT COUNT(*) FROM decision WHERE property = 'reset'"))
-                == MailRules.MaxResets,
-            "all that were allowed"
-        );
-        Assert.InRange(sink.To("ann@reader.example").Count, 2, 1 + MailRules.MaxResets);
-    }
-
-    [Fact]
     public async Task Without_a_mail_server_the_pages_offer_no_mail()
     {
         await using var stage = await SendingStage.StartAsync("MariaDB");
@@ -419,6 +386,7 @@ public sealed partial class DigestTests
         Assert.Null(page.QuerySelector("#address"));
         Assert.Contains("does not send email", page.QuerySelector("main")!.TextContent, StringComparison.Ordinal);
         Assert.Null((await ann.GoAsync("/reset")).QuerySelector("#ask"));
+        Assert.Null((await ann.GoAsync("/signup")).QuerySelector("#address"));
         using var bob = await stage.MemberAsync($"Bob {PageTests.Unique()}");
         await ApiContractTests.AssertProblemAsync(
             await bob.PutAsJsonAsync("/api/v1/mail/address", new { address = "bob@reader.example" }),
@@ -597,9 +565,6 @@ public sealed partial class DigestTests
 
     [GeneratedRegex(@"https://board\.example/mail/\S+")]
     private static partial Regex LinkPattern();
-
-    [GeneratedRegex(@"(?m)^CfDJ\S+")]
-    private static partial Regex CodePattern();
 }
 
 /// <summary>Collects the lines of a log.</summary>

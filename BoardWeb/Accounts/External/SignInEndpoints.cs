@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Extensions.Options;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 
 namespace Connect.BoardWeb.Accounts.External;
 
@@ -56,13 +57,18 @@ internal static class SignInEndpoints
             await http.ChallengeAsync(provider.Scheme, properties);
             return Results.Empty;
         }
-        catch (Exception e)
-            when (!http.RequestAborted.IsCancellationRequested && !http.Response.HasStarted && SignInErrors.IsUnavailable(e))
+        catch (Exception e) when (!http.RequestAborted.IsCancellationRequested && !http.Response.HasStarted && IsFaultOfSite(e))
         {
+            if (SignInErrors.KeepCause(http, e, provider))
+                return Results.LocalRedirect(SignInErrors.AddressOf(SignInErrors.Refused, provider, properties.RedirectUri));
             log.LogWarning("The sign-in site {Provider} is not available: {Reason}", provider.Name, e.Message);
-            return Results.LocalRedirect(SignInErrors.AddressOf(SignInErrors.Unavailable, provider));
+            return Results.LocalRedirect(SignInErrors.AddressOf(SignInErrors.Unavailable, provider, properties.RedirectUri));
         }
     }
+
+    /// <summary>The last three are the framework's errors for a pushed request (RFC 9126): refused, not JSON, and invalid JSON.</summary>
+    private static bool IsFaultOfSite(Exception e) =>
+        SignInErrors.IsUnavailable(e) || e is OpenIdConnectProtocolException or InvalidOperationException or ArgumentException;
 
     /// <summary>As <c>Url.IsLocalUrl</c>, which exists only in pages.</summary>
     private static bool IsLocal(string? url) =>

@@ -1,5 +1,7 @@
+using Connect.BoardWeb.Data;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 
 namespace Connect.BoardWeb.Accounts.External;
 
@@ -9,7 +11,17 @@ public static class SignInErrors
     public const string Cancelled = "cancelled",
         Unavailable = "silent",
         Invalid = "void",
+        Refused = "refused",
         NotLinked = "not-linked";
+
+    /// <summary>Carries the reason of a refusal to the error page. In the address, any link could put a text on that page.</summary>
+    private const string CauseCookie = "connect-signin-cause";
+
+    /// <summary>The maximum length of such a reason in characters. Some sites append a long trace.</summary>
+    private const int MaxCause = 300;
+
+    /// <summary>Enough for the redirect, and for a reload.</summary>
+    private static readonly TimeSpan CauseLifetime = TimeSpan.FromMinutes(1);
 
     /// <summary>The message for an error code; null if the code is unknown.</summary>
     public static string? Message(string? fault, string site) =>
@@ -18,6 +30,7 @@ public static class SignInErrors
             Cancelled => T["SignInCancelled", site],
             Unavailable => T["SignInSilent", site],
             Invalid => T["SignInVoid", site],
+            Refused => T["SignInRefused", site],
             NotLinked => T["SignInNotLinked"],
             _ => null,
         };
@@ -25,6 +38,8 @@ public static class SignInErrors
     /// <summary>Handles an error after the other site has answered.</summary>
     public static Task SendAsync(RemoteFailureContext context, SignInProvider provider)
     {
+        if (KeepCause(context.HttpContext, context.Failure, provider))
+            return SendAsync(context, Refused, provider, context.Properties);
         var silent = IsUnavailable(context.Failure);
         if (silent)
             context
@@ -35,6 +50,40 @@ public static class SignInErrors
 
     public static Task SendAsync(AccessDeniedContext context, string fault, SignInProvider provider) =>
         SendAsync(context, fault, provider, context.Properties);
+
+    /// <summary>True if the other site has refused a request of the board. Its reason is then logged and kept for the error page.</summary>
+    public static bool KeepCause(HttpContext context, Exception? failure, SignInProvider provider)
+    {
+        // An invalid grant is a code that is too old or was used before. The user only has to start again.
+        if (
+            failure is not OpenIdConnectProtocolException
+            || failure.Data["error"] is not string { Length: > 0 } error
+            || error == "invalid_grant"
+        )
+            return false;
+        // The framework fills in a sentence for a missing description.
+        var text = failure.Data["error_description"] is string more and not "error_description is null" ? $"{error}: {more}" : error;
+        var cause = UserText.Cut(UserText.OneLine(text), MaxCause);
+        context
+            .RequestServices.GetRequiredService<ILogger<SignInProviders>>()
+            .LogWarning("The sign-in site {Provider} has refused a request: {Reason}", provider.Name, cause);
+        context.Response.Cookies.Append(
+            CauseCookie,
+            cause,
+            new()
+            {
+                HttpOnly = true,
+                SameSite = SameSiteMode.Lax,
+                Secure = context.Request.IsHttps,
+                Path = SignInProviders.ReturnPath,
+                MaxAge = CauseLifetime,
+            }
+        );
+        return true;
+    }
+
+    /// <summary>The reason from <see cref="KeepCause"/>; null if there is none.</summary>
+    public static string? CauseOf(HttpRequest request) => request.Cookies[CauseCookie];
 
     /// <summary>True if the other site did not answer or its answer was invalid. This is not the user's error.</summary>
     public static bool IsUnavailable(Exception? failure) =>

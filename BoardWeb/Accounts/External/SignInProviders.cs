@@ -41,7 +41,7 @@ public sealed class SignInProviders(IReadOnlyList<SignInProvider> all)
     private static readonly TimeSpan SignInTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>The maximum size of a response in bytes: keys, a token or a profile.</summary>
-    private const int MaxAnswer = 1 << 20;
+    internal const int MaxAnswer = 1 << 20;
 
     private const string Facebook = "https://www.facebook.com/v23.0",
         FacebookGraph = "https://graph.facebook.com/v23.0",
@@ -91,7 +91,7 @@ public sealed class SignInProviders(IReadOnlyList<SignInProvider> all)
 
     private static void Configure(OpenIdConnectOptions options, SignInSettings entry, string secret, SignInProvider provider)
     {
-        Configure(options, provider);
+        Configure(options, provider, new ClientAuthentication(options) { InnerHandler = Sockets() });
         options.Authority = entry.Authority;
         options.RequireHttpsMetadata = new Uri(entry.Authority).Scheme == Uri.UriSchemeHttps;
         (options.ClientId, options.ClientSecret) = (entry.ClientId, secret);
@@ -106,6 +106,8 @@ public sealed class SignInProviders(IReadOnlyList<SignInProvider> all)
         options.RemoteSignOutPath = options.SignedOutCallbackPath = default;
         options.TokenHandler = new SignedTokenHandler { MapInboundClaims = false };
         options.TokenValidationParameters.ValidAlgorithms = Signatures;
+        options.TokenValidationParameters.IssuerValidatorUsingConfiguration = (issuer, token, _, site) =>
+            TokenIssuer.Validate(issuer, token, site);
         options.TokenValidationParameters.ClockSkew = TimeSpan.FromMinutes(2);
         options.NonceCookie.SameSite = SameSiteMode.Lax;
         options.NonceCookie.SecurePolicy = CookieSecurePolicy.SameAsRequest;
@@ -133,7 +135,7 @@ public sealed class SignInProviders(IReadOnlyList<SignInProvider> all)
 
     private static void Configure(OAuthOptions options, SignInSettings entry, string secret, SignInProvider provider)
     {
-        Configure(options, provider);
+        Configure(options, provider, Sockets());
         var (site, graph) =
             entry.Authority.Length > 0 ? (entry.Authority.TrimEnd('/'), entry.Authority.TrimEnd('/')) : (Facebook, FacebookGraph);
         (options.AuthorizationEndpoint, options.TokenEndpoint, options.UserInformationEndpoint) = (
@@ -189,15 +191,13 @@ public sealed class SignInProviders(IReadOnlyList<SignInProvider> all)
             ? value.GetString()
             : null;
 
-    private static void Configure(RemoteAuthenticationOptions options, SignInProvider provider)
+    private static SocketsHttpHandler Sockets() => new() { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(2) };
+
+    private static void Configure(RemoteAuthenticationOptions options, SignInProvider provider, HttpMessageHandler backchannel)
     {
         options.SignInScheme = Scheme;
         options.CallbackPath = $"/signin/callback/{provider.Name}";
-        options.Backchannel = new(new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(2) })
-        {
-            Timeout = ResponseTimeout,
-            MaxResponseContentBufferSize = MaxAnswer,
-        };
+        options.Backchannel = new(backchannel) { Timeout = ResponseTimeout, MaxResponseContentBufferSize = MaxAnswer };
         options.Backchannel.DefaultRequestHeaders.UserAgent.ParseAdd("Connect");
         options.RemoteAuthenticationTimeout = SignInTimeout;
         options.CorrelationCookie.Name = "connect-signin.";

@@ -3,6 +3,7 @@ using System.Xml.Linq;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
@@ -25,16 +26,18 @@ public static class Sitemaps
 
     public static void MapSitemaps(this WebApplication app)
     {
-        app.MapGet("/robots.txt", (HttpContext context, NodeSettings settings) =>
-                Results.Text(
-                    "User-agent: *\nDisallow: /account\nDisallow: /moderation\nDisallow: /search\nDisallow: /signin\nDisallow: /signup\n"
-                        + $"Sitemap: {new Uri(FeedEndpoints.RootOf(context, settings), "/sitemap.xml")}\n"
-                )
-            )
-            .ExcludeFromDescription();
+        app.MapGet("/robots.txt", Robots).ExcludeFromDescription();
         app.MapGet("/sitemap.xml", IndexAsync).ExcludeFromDescription();
         app.MapGet("/sitemap/{month}.xml", MonthAsync).ExcludeFromDescription();
     }
+
+    private static IResult Robots(HttpContext context, NodeSettings settings, BoardSettingsReader board) =>
+        Results.Text(
+            board.Current.Entry.MembersOnly
+                ? "User-agent: *\nDisallow: /\n"
+                : "User-agent: *\nDisallow: /account\nDisallow: /moderation\nDisallow: /search\nDisallow: /signin\nDisallow: /signup\n"
+                    + $"Sitemap: {new Uri(FeedEndpoints.RootOf(context, settings), "/sitemap.xml")}\n"
+        );
 
     private static async Task<IResult> IndexAsync(
         HttpContext context,

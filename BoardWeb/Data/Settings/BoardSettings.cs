@@ -51,6 +51,9 @@ public sealed record BoardSettings(
     /// <summary>The number of colors in the stylesheet.</summary>
     public const int Accents = 10;
 
+    /// <summary>The property for <see cref="HasOwner"/>.</summary>
+    public const string OwnerProperty = "board-owner";
+
     /// <summary>The colors of links and buttons in the light color scheme, as in the stylesheet. The last one is the default.</summary>
     private static readonly string[] Colors =
     [
@@ -71,6 +74,15 @@ public sealed record BoardSettings(
     public static readonly Guid Subject = new("00000000-0000-7000-8000-626f61726400");
 
     public static readonly BoardSettings Default = Of(SubjectState.Empty);
+
+    /// <summary>The settings for people who are not members. They are not part of <see cref="Values"/>.</summary>
+    public EntrySettings Entry { get; init; } = EntrySettings.Default;
+
+    /// <summary>The owner has created an account of their own.</summary>
+    public bool HasOwner { get; init; }
+
+    /// <summary>The welcome text for places that everybody can read, also if the board is for members only.</summary>
+    public string PublicWelcome => Entry.MembersOnly ? "" : Welcome;
 
     /// <summary>The name that pages show.</summary>
     public string Title => Name ?? "Connect";
@@ -100,7 +112,11 @@ public sealed record BoardSettings(
             state.Is(DecisionProperty.BoardRules),
             state.Is(DecisionProperty.BoardStarted),
             state[DecisionProperty.InvitationsRevoked]?.Id ?? Guid.Empty
-        );
+        )
+        {
+            Entry = EntrySettings.Of(state),
+            HasOwner = state.Is(OwnerProperty),
+        };
 
     /// <summary>Reads limits for new members; null if there are none, or if they are not valid.</summary>
     public static NewMemberSettings? LimitsOf(string? json)

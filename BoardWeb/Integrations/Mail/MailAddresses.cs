@@ -47,10 +47,27 @@ public sealed class MailAddresses(BoardDatabase database, WriteBatcher writes, U
                         parameters
                     ) < MailRules.MaxConfirmations
                     && c.ExecuteScalar<long>(
-                        "SELECT COUNT(*) FROM mail_address WHERE address = @address AND id > @since AND NOT confirmed",
+                        "SELECT COUNT(*) FROM mail_address WHERE LOWER(address) = LOWER(@address) AND id > @since AND NOT confirmed",
                         parameters
                     ) < MailRules.MaxConfirmations;
             },
+            cancel
+        );
+
+    /// <summary>The accounts that have confirmed this address, the earliest first. Upper case does not matter.</summary>
+    public Task<List<Guid>> AccountsAsync(string address, int limit, CancellationToken cancel) =>
+        database.ReadAsync(
+            c =>
+                c.Query<byte[]>(
+                        $"""
+                        SELECT m.account_id FROM mail_address m
+                        WHERE LOWER(m.address) = LOWER(@address) AND m.confirmed AND {Latest}
+                        ORDER BY m.account_id LIMIT {limit}
+                        """,
+                        new { address }
+                    )
+                    .Select(Ids.Of)
+                    .ToList(),
             cancel
         );
 

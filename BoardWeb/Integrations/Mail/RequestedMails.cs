@@ -5,14 +5,15 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Dapper;
+using MimeKit;
 
 namespace Connect.BoardWeb.Integrations.Mail;
 
-/// <summary>Sends emails that users request: to confirm an address, and with a password reset code.</summary>
+/// <summary>Sends emails that users request: to confirm an address, and to reset a password.</summary>
 public sealed class RequestedMails(
     MailAddresses addresses,
     MailSender sender,
-    MailComposer mail,
+    LinkMails mail,
     Outbox outbox,
     AccountReader accounts,
     PasswordResets resets,
@@ -20,6 +21,9 @@ public sealed class RequestedMails(
     TimeProvider time
 )
 {
+    /// <summary>The maximum number of accounts with one address that get a link. A family can share an address.</summary>
+    private const int MaxSharing = 5;
+
     /// <summary>The message that the board cannot send emails.</summary>
     public static string NotSetUp => T["MailNotSetUp"];
 
@@ -37,26 +41,50 @@ public sealed class RequestedMails(
         if (!outbox.HasRoom)
             throw new NodeBusyException(T["BusyMails"]);
         var result = await addresses.GiveAsync(account.Id, address);
-        var language = mail.CurrentLanguage;
-        outbox.TryPost(_ => Task.FromResult<MimeKit.MimeMessage?>(mail.Confirmation(account, address, language)));
+        AskToConfirm(account, address);
         return (result, null);
     }
 
-    /// <summary>
-    /// Sends a password reset code to the account with this name, if it has a confirmed address. It returns immediately, so that the
-    /// response time does not show whether the account or address exists.
-    /// </summary>
-    public void AskForReset(string name)
+    /// <summary>Why a new account cannot get this address, as a message for the user; null if it can.</summary>
+    public async Task<string?> FaultOfFirstAsync(string address, CancellationToken cancel) =>
+        MailRules.Fault(address)
+        ?? (await addresses.MayAskAsync(Guid.Empty, address, cancel) ? null : T["MailAskedTooOften", MailRules.MaxConfirmations]);
+
+    /// <summary>Sends the confirmation link to an address that was just saved. If the queue is full, the user can ask again.</summary>
+    public void AskToConfirm(AccountView account, string address)
     {
         var language = mail.CurrentLanguage;
-        outbox.TryPost(cancel => ResetAsync(name, language, cancel));
+        outbox.TryPost(_ => Task.FromResult<MimeMessage?>(mail.Confirmation(account, address, language)));
     }
 
-    private async Task<MimeKit.MimeMessage?> ResetAsync(string name, CultureInfo language, CancellationToken cancel)
+    /// <summary>
+    /// Sends a link that resets the password to the confirmed address of an account. It returns immediately, so that the response time does
+    /// not show whether the account or address exists.
+    /// </summary>
+    /// <exception cref="NodeBusyException">Too many emails are waiting.</exception>
+    public void AskForReset(string nameOrAddress)
     {
-        // If several accounts have the same name, the name alone selects the earliest one.
-        if (await accounts.NamedAsync(name, cancel) is not [var account, ..])
-            return null;
+        var language = mail.CurrentLanguage;
+        if (!outbox.TryPost(QueueAsync))
+            throw new NodeBusyException(T["BusyMails"]);
+
+        async Task<MimeMessage?> QueueAsync(CancellationToken cancel)
+        {
+            var found = await FindAsync(nameOrAddress, cancel);
+            foreach (var further in found.Skip(1))
+                outbox.TryPost(later => ResetAsync(further, language, later));
+            return found is [var first, ..] ? await ResetAsync(first, language, cancel) : null;
+        }
+    }
+
+    /// <summary>If several accounts have the same name, the name alone selects the earliest one.</summary>
+    private async Task<IReadOnlyList<AccountView>> FindAsync(string nameOrAddress, CancellationToken cancel) =>
+        nameOrAddress.Contains('@', StringComparison.Ordinal)
+            ? await accounts.FindAsync(await addresses.AccountsAsync(nameOrAddress, MaxSharing, cancel), cancel)
+            : [.. (await accounts.NamedAsync(nameOrAddress, cancel)).Take(1)];
+
+    private async Task<MimeMessage?> ResetAsync(AccountView account, CultureInfo language, CancellationToken cancel)
+    {
         if (
             (await addresses.OfAsync(account.Id, cancel)).ConfirmedAddress is not { } address
             || await ResetsAsync(account.Id, cancel) >= MailRules.MaxResets

@@ -31,14 +31,19 @@ public sealed class ExternalModel(
     /// <summary>The error message; null if there is none.</summary>
     public string? Problem { get; private set; }
 
+    /// <summary>Why the other site has refused the board's request, in its own words; null if it has not.</summary>
+    public string? Cause { get; private set; }
+
     /// <summary>The displayed name of the other site.</summary>
     public string Site { get; private set; } = "";
 
     public async Task<IActionResult> OnGetAsync(string? problem, string? site, CancellationToken cancel)
     {
         Site = providers.Named(site)?.Title ?? T["TheOtherSite"];
+        Cause = problem == SignInErrors.Refused ? SignInErrors.CauseOf(Request) : null;
+        var isFaultOfSite = problem is SignInErrors.Unavailable or SignInErrors.Refused;
         if (SignInErrors.Message(problem, Site) is { } words)
-            return Stopped(words, problem == SignInErrors.Unavailable ? StatusCodes.Status502BadGateway : StatusCodes.Status400BadRequest);
+            return Stopped(words, isFaultOfSite ? StatusCodes.Status502BadGateway : StatusCodes.Status400BadRequest);
         if (await WhoAsync() is not var (who, link))
             return Stopped(SignInErrors.Message(SignInErrors.Invalid, Site)!);
         if (link is not null)

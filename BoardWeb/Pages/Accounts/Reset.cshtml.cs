@@ -1,24 +1,30 @@
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages.Accounts;
 
-/// <summary>Resets a password with a code from an administrator or from an email.</summary>
+/// <summary>Resets a password with a link from an email, or with a code from an administrator. The link contains such a code.</summary>
 public sealed class ResetModel(PasswordResets resets, RequestedMails mail, LastWrite lastWrite) : BoardPage(lastWrite)
 {
+    /// <summary>The name or the email address of the account.</summary>
     [BindProperty]
     public string? Name { get; set; }
 
-    /// <summary>A code was requested. The page does not show whether it was sent.</summary>
+    /// <summary>A link was requested. The page does not show whether it was sent.</summary>
     public bool Asked { get; private set; }
 
     public bool MaySendMail => mail.IsSetUp;
 
-    [BindProperty]
+    [BindProperty(SupportsGet = true)]
     public string? Code { get; set; }
+
+    /// <summary>The account of a valid code; null without one.</summary>
+    public AccountView? Owner { get; private set; }
+
+    public bool IsCodeInvalid { get; private set; }
 
     [BindProperty]
     public string? Password { get; set; }
@@ -28,15 +34,24 @@ public sealed class ResetModel(PasswordResets resets, RequestedMails mail, LastW
 
     protected override bool AllowsReadOnlyUsers => true;
 
+    /// <summary>Opening a link changes nothing, because mail programs open links too.</summary>
+    public async Task<IActionResult> OnGetAsync(CancellationToken cancel)
+    {
+        Owner = await resets.AccountOfAsync(Code, cancel);
+        return Owner is null && Code is not null ? InvalidCode(StatusCodes.Status400BadRequest) : Page();
+    }
+
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
-        if (Passwords.Fault(Password) is { } fault)
+        if (await resets.AccountOfAsync(Code, cancel) is not { } owner)
+            return InvalidCode();
+        if (Passwords.Fault(Password, owner.Name) is { } fault)
             ModelState.AddModelError(nameof(Password), fault);
-        if (!ModelState.IsValid)
-            return FormWithErrors();
-        if (await resets.RedeemAsync(Code, Password!, RevokeTokens, cancel) is { } result)
-            return Written("/signin", result);
-        ModelState.AddModelError(nameof(Code), T["ResetCodeInvalid"]);
+        if (ModelState.IsValid)
+            return await resets.RedeemAsync(Code, Password!, RevokeTokens, cancel) is { } result
+                ? Written("/signin", result)
+                : InvalidCode();
+        Owner = owner;
         return FormWithErrors();
     }
 
@@ -44,12 +59,18 @@ public sealed class ResetModel(PasswordResets resets, RequestedMails mail, LastW
     {
         if (!MaySendMail)
             return Refused(RequestedMails.NotSetUp);
-        if (Name is null or { Length: 0 or > AccountName.MaxLength + 5 })
+        if (Name is null or { Length: > MailRules.MaxAddress })
             ModelState.AddModelError(nameof(Name), T["ResetNameMissing"]);
         if (!ModelState.IsValid)
             return FormWithErrors();
-        mail.AskForReset(Name!);
+        mail.AskForReset(Name!.Trim());
         Asked = true;
         return Page();
+    }
+
+    private PageResult InvalidCode(int status = StatusCodes.Status422UnprocessableEntity)
+    {
+        IsCodeInvalid = true;
+        return FormWithErrors(status);
     }
 }

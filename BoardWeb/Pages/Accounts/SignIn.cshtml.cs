@@ -7,7 +7,6 @@ using Microsoft.AspNetCore.Mvc.RazorPages;
 namespace Connect.BoardWeb.Pages.Accounts;
 
 /// <summary>Signs in with name and password, and then with a code if the account has a second factor.</summary>
-[Uses(SharedResource.Pages)] // hashing a password is work
 public sealed class SignInModel(
     Registration registration,
     SecondFactors factors,
@@ -25,7 +24,11 @@ public sealed class SignInModel(
     public string? Password { get; set; }
 
     [BindProperty(SupportsGet = true)]
-    public string? ReturnUrl { get; set; }
+    public string? ReturnUrl
+    {
+        get;
+        set => field = ReturnAddress.BehindWaysIn(value);
+    }
 
     /// <summary>The session ended while the user was writing. The text is saved (<see cref="Forum.ExpiredFormFilter"/>).</summary>
     [BindProperty(SupportsGet = true)]

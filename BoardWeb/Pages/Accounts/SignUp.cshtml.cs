@@ -1,59 +1,59 @@
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
-using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages.Accounts;
 
 /// <summary>Creates an account and signs in.</summary>
-[Uses(SharedResource.Pages)] // hashing a password is work
 public sealed class SignUpModel(
     Registration registration,
     SignUpRules rules,
+    Passwords passwords,
     AccountReader accounts,
+    RequestedMails mails,
     Sessions sessions,
     LastWrite lastWrite
-) : BoardPage(lastWrite)
+) : NewAccountPage(passwords, accounts, mails, sessions, lastWrite)
 {
     /// <summary>Why this reader cannot sign up; null if they can.</summary>
     public string? Closed { get; private set; }
 
-    private string? Invitation => Request.Cookies[SignUpRules.Cookie];
+    /// <summary>What this reader must answer; null if nothing.</summary>
+    public string? Question { get; private set; }
 
     [BindProperty]
-    public string? Name { get; set; }
+    public string? Answer { get; set; }
 
+    /// <summary>A field that people and password managers do not see. Simple robots fill in every field.</summary>
     [BindProperty]
-    public string? Password { get; set; }
+    public string? Remarks { get; set; }
 
     [BindProperty(SupportsGet = true)]
-    public string? ReturnUrl { get; set; }
+    public string? ReturnUrl
+    {
+        get;
+        set => field = ReturnAddress.BehindWaysIn(value);
+    }
 
-    public async Task OnGetAsync(CancellationToken cancel) => Closed = await rules.FaultAsync(Invitation, cancel);
+    private string? Invitation => Request.Cookies[SignUpRules.Cookie];
+
+    public async Task OnGetAsync(CancellationToken cancel) =>
+        (Closed, Question) = (await rules.FaultAsync(Invitation, cancel), await rules.QuestionAsync(Invitation, cancel));
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
-        if (await rules.FaultAsync(Invitation, cancel) is { } closed)
-            return Refused(closed);
-        Name = Name?.Trim();
-        if (AccountName.Fault(Name) is { } name)
-            ModelState.AddModelError(nameof(Name), name);
-        if (Passwords.Fault(Password, Name) is { } password)
-            ModelState.AddModelError(nameof(Password), password);
-        if (!ModelState.IsValid)
-            return FormWithErrors(StatusCodes.Status422UnprocessableEntity);
-        var result = await registration.SignUpAsync(Name!, Password!, Invitation, cancel);
-        if (result.Existing is not null)
-        {
-            ModelState.AddModelError(nameof(Name), T["NameTaken"]);
-            return FormWithErrors(StatusCodes.Status409Conflict);
-        }
-        await sessions.BeginAsync(
-            HttpContext,
-            await accounts.FindAsync(result.Ids[0], cancel) ?? new(result.Ids[0], Name!, null, SubjectState.Empty)
-        );
-        return Written(SafeReturn(ReturnUrl), result);
+        await OnGetAsync(cancel);
+        if (Closed is not null)
+            return Refused(Closed);
+        if (Remarks is not null)
+            ModelState.AddModelError("", T["SignUpRobot"]);
+        if (Question is not null && !rules.IsRightAnswer(Answer))
+            ModelState.AddModelError(nameof(Answer), T["SignUpAnswerWrong"]);
+        return await CreateAsync(SafeReturn(ReturnUrl), cancel);
     }
+
+    protected override Task<WriteResult> WriteAsync(string name, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more) =>
+        registration.SignUpAsync(name, Invitation, more);
 }

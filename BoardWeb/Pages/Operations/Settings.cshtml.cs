@@ -1,6 +1,8 @@
 using System.Text.Json;
+using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Moderation;
@@ -21,6 +23,7 @@ public sealed class SettingsModel(
     BoardRules boardRules,
     NewMembers newMembers,
     AvatarStorage pictures,
+    WriteBatcher writes,
     LastWrite lastWrite
 ) : BoardPage(lastWrite)
 {
@@ -33,7 +36,7 @@ public sealed class SettingsModel(
     [BindProperty]
     public bool RemoveLogo { get; set; }
 
-    /// <summary>The rules in Markdown; null keeps them.</summary>
+    /// <summary>The rules in Markdown.</summary>
     [BindProperty]
     public string? Rules { get; set; }
 
@@ -59,12 +62,31 @@ public sealed class SettingsModel(
     [BindProperty]
     public string? DefaultLanguage { get; set; }
 
+    /// <summary>Null keeps the setting.</summary>
+    [BindProperty]
+    public bool? MembersOnly { get; set; }
+
+    /// <summary>What the form showed first. A form from before the board was closed must not open it again.</summary>
+    [BindProperty]
+    public bool? WasMembersOnly { get; set; }
+
+    [BindProperty]
+    public string? Contact { get; set; }
+
+    [BindProperty]
+    public string? SignUpQuestion { get; set; }
+
+    [BindProperty]
+    public string? SignUpAnswers { get; set; }
+
     public async Task OnGetAsync(CancellationToken cancel)
     {
         await settings.ReadAsync(cancel);
         var current = settings.Current;
         (Name, Welcome, Accent) = (current.Title, current.Welcome, current.Accent);
         (SignUp, MembersCreateChannels, DefaultLanguage) = (current.SignUp, current.MembersCreateChannels, current.DefaultLanguage);
+        (var membersOnly, Contact, SignUpQuestion, SignUpAnswers) = current.Entry;
+        MembersOnly = WasMembersOnly = membersOnly;
         (NewMembers, Rules) = (newMembers.Limits, await boardRules.ReadAsync(cancel));
     }
 
@@ -80,6 +102,15 @@ public sealed class SettingsModel(
         if (NewMembers.Faults().Any())
             ModelState.AddModelError(nameof(NewMembers), T["NewMembersFault"]);
         await settings.ReadAsync(cancel);
+        var before = settings.Current.Entry;
+        var entry = before.With(
+            MembersOnly == WasMembersOnly ? null : MembersOnly,
+            Sent(nameof(Contact)),
+            Sent(nameof(SignUpQuestion)),
+            Sent(nameof(SignUpAnswers))
+        );
+        foreach (var (field, message) in entry.Faults())
+            ModelState.AddModelError(field, message);
         var logo = RemoveLogo ? null : CurrentLogo;
         if (ModelState.IsValid && Logo is not null)
         {
@@ -90,6 +121,7 @@ public sealed class SettingsModel(
         }
         if (!ModelState.IsValid)
             return FormWithErrors();
+        var ofEntry = EntryEndpoints.ChangesOf(before, entry, writes);
         var accent = Accent is >= 0 and < BoardSettings.Accents ? Accent : null;
         // Limits that were not changed stay in the settings of each node.
         var limits = JsonSerializer.Serialize(NewMembers);
@@ -103,9 +135,12 @@ public sealed class SettingsModel(
             logo,
             limits == JsonSerializer.Serialize(newMembers.Limits) ? settings.Current.NewMembers : limits
         );
-        if (Rules is not null && Rules.Trim() != await boardRules.ReadAsync(cancel))
-            Remember(await boardRules.SaveAsync(User, Rules.Trim()));
-        var changes = wanted.Values.Except(settings.Current.Values).Select(v => new Change(BoardSettings.Subject, v.Property, v.Value));
+        if (Sent(nameof(Rules))?.Trim() is { } text && text != await boardRules.ReadAsync(cancel))
+            Remember(await boardRules.SaveAsync(User, text));
+        var changes = wanted
+            .Values.Except(settings.Current.Values)
+            .Select(v => new Change(BoardSettings.Subject, v.Property, v.Value))
+            .Concat(ofEntry);
         if (!changes.Any())
         {
             await settings.ReadAsync(cancel);
@@ -115,4 +150,7 @@ public sealed class SettingsModel(
         await settings.ReadAsync(cancel);
         return Written("/", result);
     }
+
+    /// <summary>The text of a field; null if the form does not have it. A bound property is also null for an empty one.</summary>
+    private string? Sent(string field) => Request.HasFormContentType ? Request.Form[field].FirstOrDefault() : null;
 }

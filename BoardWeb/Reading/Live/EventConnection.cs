@@ -1,4 +1,5 @@
 using System.Net.WebSockets;
+using Connect.BoardWeb.Accounts;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Connect.BoardWeb.Reading.Live;
@@ -13,12 +14,13 @@ internal sealed class EventConnection : IAsyncDisposable
     private static readonly TimeSpan CloseDeadline = TimeSpan.FromSeconds(1);
 
     private readonly HttpContext _context;
+    private readonly ClosedBoard _board;
     private readonly WebSocket? _socket;
     private readonly Task _receiving;
 
     private EventConnection(HttpContext context, WebSocket? socket)
     {
-        (_context, _socket) = (context, socket);
+        (_context, _board, _socket) = (context, context.RequestServices.GetRequiredService<ClosedBoard>(), socket);
         _receiving = socket is null ? Task.CompletedTask : EndWithPageAsync(socket);
     }
 
@@ -37,12 +39,15 @@ internal sealed class EventConnection : IAsyncDisposable
         return new(context, null);
     }
 
+    /// <summary>Sends an event, or ends the stream if the board is now closed to its reader.</summary>
     /// <param name="bytes">One whole event.</param>
     public async ValueTask WriteAsync(byte[] bytes, CancellationToken cancel)
     {
         try
         {
-            if (_socket is null)
+            if (await _board.ExcludesNowAsync(_context))
+                _context.Abort();
+            else if (_socket is null)
                 await _context.Response.BodyWriter.WriteAsync(bytes, cancel);
             else
                 await _socket.SendAsync(bytes.AsMemory(), WebSocketMessageType.Text, endOfMessage: true, cancel);

@@ -1,0 +1,89 @@
+using System.Security.Claims;
+using System.Text.Json;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Moderation;
+using Connect.Node.Settings;
+using static Connect.BoardWeb.Api.ApiResponses;
+
+namespace Connect.BoardWeb.Api;
+
+/// <summary>A missing field keeps its value.</summary>
+/// <param name="MembersOnly">Only members can read the board.</param>
+/// <param name="Contact">How people who cannot sign in reach the administrators; empty for none.</param>
+/// <param name="SignUpQuestion">What people without an invitation must answer to sign up; empty for none.</param>
+/// <param name="SignUpAnswers">The right answers, separated by commas.</param>
+public sealed record EntrySettingsBody(bool? MembersOnly, string? Contact, string? SignUpQuestion, string? SignUpAnswers);
+
+/// <summary>The settings for people who are not members yet, or who cannot sign in.</summary>
+public sealed record EntrySettingsItem(bool MembersOnly, string Contact, string SignUpQuestion, string SignUpAnswers);
+
+/// <summary>API endpoints for the <see cref="EntrySettings"/>.</summary>
+internal static class EntryEndpoints
+{
+    public static void MapEntrySettings(this RouteGroupBuilder api)
+    {
+        api.MapGet("/settings/entry", GetAsync)
+            .NeedsScope(TokenScopes.Administer)
+            .Returns<EntrySettingsItem>(403)
+            .WithSummary("Get who can read the board, its contact and its sign-up question (administrators)");
+        api.MapPatch("/settings/entry", ChangeAsync)
+            .NeedsScope(TokenScopes.Administer)
+            .Changes<DecisionsMade>(403, 422)
+            .WithSummary("Close or open the board, or change its contact or its sign-up question (administrators)");
+    }
+
+    /// <summary>The decisions that lead from some settings to others.</summary>
+    /// <exception cref="NodeBusyException">The board should be closed, but not all nodes can enforce that yet.</exception>
+    public static IReadOnlyList<Change> ChangesOf(EntrySettings current, EntrySettings wanted, WriteBatcher writes)
+    {
+        var closes = wanted.MembersOnly && !current.MembersOnly;
+        if (closes && writes.WhyNotWritable(EntrySettings.Step) is { } why)
+            throw new NodeBusyException(why);
+        return
+        [
+            .. wanted
+                .Values.Except(current.Values)
+                .Select(v => new Change(BoardSettings.Subject, v.Property, v.Value)
+                {
+                    Restricts = closes ? EntrySettings.Restriction : null,
+                }),
+        ];
+    }
+
+    private static async Task<IResult> GetAsync(ClaimsPrincipal user, BoardSettingsReader settings, CancellationToken cancel)
+    {
+        if (!Identity.MayAdminister(user))
+            return OnlyAdministrators();
+        await settings.ReadAsync(cancel);
+        var (membersOnly, contact, question, answers) = settings.Current.Entry;
+        return Results.Ok(new EntrySettingsItem(membersOnly, contact, question, answers));
+    }
+
+    private static async Task<IResult> ChangeAsync(
+        EntrySettingsBody body,
+        ClaimsPrincipal user,
+        BoardSettingsReader settings,
+        DecisionWriter decisions,
+        WriteBatcher writes,
+        NodeSettings node,
+        CancellationToken cancel
+    )
+    {
+        if (!Identity.MayAdminister(user))
+            return OnlyAdministrators();
+        await settings.ReadAsync(cancel);
+        var current = settings.Current.Entry;
+        var wanted = current.With(body.MembersOnly, body.Contact, body.SignUpQuestion, body.SignUpAnswers);
+        var faults = wanted.Faults().DistinctBy(f => f.Field);
+        if (Invalid([.. faults.Select(f => (JsonNamingPolicy.CamelCase.ConvertName(f.Field), (string?)f.Fault))]) is { } invalid)
+            return invalid;
+        var answer = await ModerationEndpoints.DecideAsync(decisions, user, null, ChangesOf(current, wanted, writes), node);
+        await settings.ReadAsync(cancel);
+        return answer;
+    }
+
+    private static IResult OnlyAdministrators() => Problem(403, "Only administrators can do this.");
+}

@@ -1,0 +1,30 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Integrations.Mail;
+using Connect.BoardWeb.Web;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Mvc;
+
+namespace Connect.BoardWeb.Pages.Accounts;
+
+/// <summary>
+/// The owner of a new board creates an administrator's account of their own. The first account stays as it is, because scripts use its
+/// token, and that token must not open the owner's private conversations.
+/// </summary>
+[Authorize(Roles = Roles.Administrator)]
+[RequiresRecentSignIn]
+public sealed class OwnerModel(
+    Registration registration,
+    Passwords passwords,
+    AccountReader accounts,
+    RequestedMails mails,
+    Sessions sessions,
+    LastWrite lastWrite
+) : NewAccountPage(passwords, accounts, mails, sessions, lastWrite)
+{
+    public Task<IActionResult> OnPostAsync(CancellationToken cancel) => CreateAsync("/", cancel);
+
+    protected override Task<WriteResult> WriteAsync(string name, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more) =>
+        registration.CreateOwnerAsync(name, Me!.Value, more);
+}

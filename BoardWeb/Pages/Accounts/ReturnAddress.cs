@@ -1,0 +1,18 @@
+using Microsoft.AspNetCore.WebUtilities;
+
+namespace Connect.BoardWeb.Pages.Accounts;
+
+/// <summary>Where people continue after signing in or up.</summary>
+internal static class ReturnAddress
+{
+    private static readonly string[] WaysIn = ["/signin", "/signup", "/reset"];
+
+    /// <summary>The links in the header name the current page. If that is a way in itself, its own return address counts.</summary>
+    /// <returns>Null for the front page. It must still be checked for leading to this board.</returns>
+    public static string? BehindWaysIn(string? url)
+    {
+        while (url?.Split('?', 2) is [var path, .. var query] && WaysIn.Contains(path, StringComparer.OrdinalIgnoreCase))
+            url = QueryHelpers.ParseQuery(query.FirstOrDefault()).GetValueOrDefault("returnUrl").FirstOrDefault();
+        return url;
+    }
+}
