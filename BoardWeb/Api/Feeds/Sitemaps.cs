@@ -72,6 +72,7 @@ public static class Sitemaps
         HttpContext context,
         BoardDatabase database,
         ReadAccess access,
+        TopicDirectory directory,
         NodeSettings settings,
         CancellationToken cancel
     )
@@ -112,7 +113,7 @@ public static class Sitemaps
             new(
                 Schema + "urlset",
                 topics
-                    .Where(t => visible.Contains(t.Id))
+                    .Where(t => visible.Contains(t.Id) && directory.Known.IsListed(t.Id))
                     .Select(t => new XElement(
                         Schema + "url",
                         new XElement(Schema + "loc", new Uri(root, TopicAddress.Of(t.Id, t.Title)).AbsoluteUri)
