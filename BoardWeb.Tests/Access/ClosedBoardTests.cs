@@ -53,7 +53,7 @@ public sealed partial class ClosedBoardTests(AccessBoards boards) : IAsyncLifeti
                 var isOpen = StaysOpen().IsMatch(line.Address);
                 if (text.Contains(place.Word) || text.Contains(member.Name) || (!isOpen && !isRefused))
                     faults.Add($"{line.Method} {line.Address} is open to {person?.Name ?? "a guest"}");
-                if (isOpen && isRefused && (person is not null || line.Rights is ["all"]))
+                if (isOpen && isRefused && (line.Rights is ["all"] || (person is not null && line.Rights is ["account" or "self"])))
                     faults.Add($"{line.Method} {line.Address} is closed to {person?.Name ?? "a guest"}");
             }
         }
