@@ -428,6 +428,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         {
             if (value is null)
                 return "NULL";
+            // Most values are ids and hashes. As parameters they took a thirtieth of the processor time of a post.
+            if (value is byte[] { Length: 16 or 32 } bytes)
+                return "0x" + Convert.ToHexString(bytes);
             var parameter = command.CreateParameter();
             parameter.ParameterName = $"@p{command.Parameters.Count}";
             parameter.Value = value;
