@@ -54,6 +54,8 @@ internal static class CoreServices
             .AddSingleton<Participants>()
             .AddSingleton<Posting>()
             .AddSingleton<TopicEditing>()
+            .AddSingleton<Selections>()
+            .AddSingleton<DecisionUndoing>()
             .AddSingleton<PostMoving>()
             .AddSingleton<ChannelCreation>()
             .AddSingleton<ChannelPeople>()

@@ -25,6 +25,7 @@ internal sealed class Inspector(Scene scene, HistoryBoard running, Random random
         "/people",
         "/moderation",
         "/moderation/log",
+        "/moderation/select",
         "/feed",
         $"/sitemap/{DateTime.UtcNow:yyyy-MM}.xml",
         "/api/v1/topics",

@@ -51,6 +51,9 @@ public sealed record AccountView(Guid Id, string Name, string? PasswordHash, Sub
     /// displayed name.</summary>
     internal string NameKey { get; init; } = "";
 
+    /// <summary>They are banned, and everything that they wrote is removed.</summary>
+    public bool IsRemovedAt(DateTimeOffset now) => BannedUntil > now && State.Text(Removal.Property) is not null;
+
     /// <summary>The short text of the profile. Only members have one, so a ban also hides it.</summary>
     public string AboutAt(DateTimeOffset now) => Standings.Of(this, now).IsMember() ? State.Text(DecisionProperty.About) ?? "" : "";
 
@@ -59,7 +62,7 @@ public sealed record AccountView(Guid Id, string Name, string? PasswordHash, Sub
 }
 
 /// <summary>Reads accounts. The latest row of each kind is valid.</summary>
-public sealed class AccountReader(BoardDatabase database, DecisionReader decisions, ChangeFeed feed)
+public sealed class AccountReader(BoardDatabase database, DecisionReader decisions, ChangeFeed feed, TimeProvider time)
 {
     /// <summary>The maximum number of accounts with the same name that can sign in with it.</summary>
     private const int MaxSharing = 3;
@@ -81,7 +84,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
           (SELECT k.password_hash FROM login_key k WHERE k.account_id = a.id AND {ValidId.Is("k.id")} ORDER BY k.id DESC LIMIT 1) AS hash
         """;
 
-    private static readonly string IsListed = $"{ValidId.Is("a.id")} AND {NameQueries.IsOpen("a.id")}";
+    private static readonly string IsListed = $"{ValidId.Is("a.id")} AND {NameQueries.IsOpen("a.id")} AND {Removal.Spares("a", "id")}";
 
     /// <summary><see cref="AccountView.EndedSessions"/> as JSON.</summary>
     private static readonly string EndedSessions = $"""
@@ -110,7 +113,7 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
     public async Task<IReadOnlyList<AccountView>> FindAsync(IReadOnlyCollection<Guid> ids, CancellationToken cancel) =>
         ids.Count == 0 ? [] : await database.ReadAsync(c => Find(c, ids), cancel);
 
-    /// <summary>The accounts whose names begin like this, in alphabetical order.</summary>
+    /// <summary>The accounts whose names begin like this, in alphabetical order. Removed people are left out.</summary>
     /// <param name="beginning">Any text. Upper case, dots and underscores do not matter, as in <see cref="AccountName.KeyOf"/>.</param>
     public Task<IReadOnlyList<AccountView>> NamedLikeAsync(string beginning, int limit, CancellationToken cancel)
     {
@@ -118,7 +121,9 @@ public sealed class AccountReader(BoardDatabase database, DecisionReader decisio
         return key.Length > 160
             ? Task.FromResult<IReadOnlyList<AccountView>>([])
             : database.ReadAsync<IReadOnlyList<AccountView>>(
-                c => Find(c, [.. NameQueries.Beginning(c, key).Select(o => o.Account).Distinct().Take(limit)]),
+                c =>
+                    Find(c, [.. NameQueries.Beginning(c, key).Select(o => o.Account).Distinct().Take(limit)])
+                        .FindAll(a => !a.IsRemovedAt(time.GetUtcNow())),
                 cancel
             );
     }

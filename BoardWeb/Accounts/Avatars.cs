@@ -22,7 +22,16 @@ public sealed class Avatars(BoardDatabase database) : IProjection
 
     private const string Choices = $"FROM decision d WHERE d.property = '{DecisionProperty.Avatar}'";
 
-    private static readonly string IsOpen = NameQueries.IsOpen("d.subject_id");
+    private static readonly string IsShown = $"{NameQueries.IsOpen("d.subject_id")} AND {Removal.Spares("d", "subject_id")}";
+
+    /// <summary>The decisions that change which picture is shown.</summary>
+    private static readonly string[] Properties =
+    [
+        DecisionProperty.Avatar,
+        DecisionProperty.Erased,
+        Removal.Property,
+        DecisionProperty.Banned,
+    ];
 
     private readonly ConcurrentDictionary<Guid, string> _chosen = new();
 
@@ -33,9 +42,7 @@ public sealed class Avatars(BoardDatabase database) : IProjection
     {
         if (changes.Any(c => c.Table == CoreTables.ImportNote))
             return ResetAsync(cancel);
-        var choices = changes.Where(c =>
-            c.Table == CoreTables.Decision && c.TextIn("property") is DecisionProperty.Avatar or DecisionProperty.Erased
-        );
+        var choices = changes.Where(c => c.Table == CoreTables.Decision && Properties.Contains(c.TextIn("property")));
         return ReadAsync(choices.Select(c => c.IdIn("subject_id")), cancel);
     }
 
@@ -50,7 +57,7 @@ public sealed class Avatars(BoardDatabase database) : IProjection
         foreach (var some in accounts.Chunk(ReadAtOnce))
         {
             var isLatest = Folding.IsLatest("decision", "d", "subject_id", "property");
-            var sql = $"SELECT d.subject_id, d.value {Choices} AND d.subject_id IN @ids AND {isLatest} AND {IsOpen}";
+            var sql = $"SELECT d.subject_id, d.value {Choices} AND d.subject_id IN @ids AND {isLatest} AND {IsShown}";
             var rows = await database.ReadAsync(c => c.Query<(byte[] Id, string File)>(sql, new { ids = some.Select(Ids.Bytes) }), cancel);
             var files = rows.Where(row => FileAddress.Of(row.File) is not null).ToDictionary(row => Ids.Of(row.Id), row => row.File);
             var hasRoom = _chosen.Count < MaxKnown;

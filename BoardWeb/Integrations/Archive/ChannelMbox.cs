@@ -91,9 +91,9 @@ public sealed class ChannelMbox(BoardDatabase database, DecisionReader decisions
     private (List<(Guid Id, string Title)> Topics, Guid? Next) Topics(DbConnection connection, Guid channel, Guid after)
     {
         var found = connection
-            .Query<(byte[] Id, string Title, byte[] Channel)>(
+            .Query<(byte[] Id, string Title, byte[] Channel, long Spared)>(
                 $"""
-                SELECT t.id, t.title, t.channel_id FROM topic t JOIN (
+                SELECT t.id, t.title, t.channel_id, {Removal.Spares("t")} FROM topic t JOIN (
                   (SELECT id FROM topic WHERE channel_id = @channel AND id > @after ORDER BY id LIMIT {TopicsAtOnce})
                   UNION (SELECT subject_id FROM decision WHERE property = '{DecisionProperty.Channel}' AND value = @text
                     AND subject_id > @after
@@ -107,11 +107,12 @@ public sealed class ChannelMbox(BoardDatabase database, DecisionReader decisions
                     after = Ids.Bytes(after),
                 }
             )
-            .Select(t => (Id: Ids.Of(t.Id), t.Title, Channel: Ids.Of(t.Channel)))
+            .Select(t => (Id: Ids.Of(t.Id), t.Title, Channel: Ids.Of(t.Channel), IsSpared: t.Spared != 0))
             .ToList();
         var states = decisions.Of(connection, [.. found.Select(t => t.Id)]);
         var seen = found.Where(t =>
             states.GetValueOrDefault(t.Id, SubjectState.Empty) is var state
+            && t.IsSpared
             && !state.Is(DecisionProperty.Hidden)
             && state.Text(DecisionProperty.Review) is null
             && DecisionProperty.ChannelOf(state.Text(DecisionProperty.Channel), t.Channel) == channel
