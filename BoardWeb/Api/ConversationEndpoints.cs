@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Reading.Lists;
+using Connect.BoardWeb.Reading.Messages;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Mvc;
 using static Connect.BoardWeb.Api.ApiResponses;
@@ -29,7 +30,8 @@ public sealed record ConversationItem(
     int Unread
 );
 
-public sealed record ParticipantsChanged(Guid Id, string Node, int Copies);
+/// <param name="Invited">After people were added: the names of those who had left, and are asked back instead.</param>
+public sealed record ParticipantsChanged(Guid Id, string Node, int Copies, IReadOnlyList<string>? Invited = null);
 
 /// <summary>API endpoints for the private conversations of the user.</summary>
 internal static class ConversationEndpoints
@@ -52,7 +54,10 @@ internal static class ConversationEndpoints
             .ProducesProblem(403)
             .ProducesProblem(404)
             .ProducesValidationProblem(422)
-            .WithSummary("Add people to a private conversation; they can read all of it");
+            .WithSummary("Add people to a private conversation; they can read all of it. People who have left are only asked back");
+        api.MapPost("/conversations/{id:guid}/rejoin", RejoinAsync)
+            .Changes<ParticipantsChanged>(404, 409)
+            .WithSummary("Come back to a private conversation that you have left, after somebody has asked you to");
         api.MapDelete("/conversations/{id:guid}/people", LeaveAsync)
             .Produces<ParticipantsChanged>()
             .Produces<ParticipantsChanged>(202)
@@ -64,7 +69,7 @@ internal static class ConversationEndpoints
         string? after,
         int? limit,
         ClaimsPrincipal user,
-        TopicReader topics,
+        Inbox inbox,
         TopicRows rows,
         Participants participants,
         CancellationToken cancel
@@ -72,7 +77,7 @@ internal static class ConversationEndpoints
     {
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;
-        var found = await topics.ConversationsAsync(user, cursor, count + 1, cancel);
+        var found = await inbox.PageAsync(user, cursor, count + 1, cancel);
         var items = new List<ConversationItem>();
         foreach (var row in await rows.OfAsync([.. found.Take(count)], user, cancel))
         {
@@ -134,9 +139,18 @@ internal static class ConversationEndpoints
         if (await topics.FindAsync(id, user, cancel) is not { IsConversation: true } topic)
             return NoTopic();
         var (result, refusal) = await participants.AddAsync(topic, Joined(body.To), user, cancel);
-        return refusal is null
-            ? Done($"/t/{id}", new ParticipantsChanged(id, settings.Name, result!.Copies), result)
-            : Refused(refusal, context);
+        if (result is null)
+            return Refused(refusal!, context);
+        var invited = await participants.InvitedAsync(topic.Id, cancel);
+        return Done($"/t/{id}", new ParticipantsChanged(id, settings.Name, result.Copies, [.. invited.Select(p => p.Name)]), result);
+    }
+
+    private static async Task<IResult> RejoinAsync(Guid id, Participants participants, HttpContext context, NodeSettings settings)
+    {
+        var (result, refusal) = await participants.RejoinAsync(id, context.User, context.RequestAborted);
+        return result is null
+            ? Refused(refusal!, context)
+            : Done($"/t/{id}", new ParticipantsChanged(id, settings.Name, result.Copies), result);
     }
 
     private static async Task<IResult> LeaveAsync(

@@ -1,10 +1,13 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
+using Connect.BoardWeb.Reading.Live;
+using Connect.BoardWeb.Reading.Messages;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
 using Connect.Node.Settings;
@@ -24,6 +27,9 @@ public sealed record ReadBody(Guid? UpTo);
 /// <param name="FirstUnread">The first unread post of another user; null if there is none, or if the topic is muted.</param>
 public sealed record TopicStatusItem(Guid Topic, string Level, Guid ReadUpTo, Guid? FirstUnread);
 
+/// <param name="Level"><c>follow</c>, <c>normal</c> or <c>mute</c>. It applies to the topics that have no level of their own.</param>
+public sealed record ChannelLevelItem(Guid Channel, string Level);
+
 /// <summary>The result of a change.</summary>
 public sealed record NotificationsChanged(Guid Id, string Node, int Copies);
 
@@ -32,7 +38,8 @@ public sealed record UnreadItem(Guid Topic, string Title, Guid FirstUnread);
 
 /// <param name="Kind"><c>reply</c>, <c>mention</c>, <c>reaction</c>, <c>private</c> (a new conversation), <c>topic</c>, or <c>decision</c>
 /// if a moderator changed a post or topic of the user. <c>account</c>: an administrator created a token or a password reset code for
-/// the user, or imported something in their name; then topic and post are the empty id.</param>
+/// the user, or imported something in their name; then topic and post are the empty id. <c>moderators</c>: a new conversation with all
+/// moderators. <c>invited</c>: the user is asked back into a conversation that they have left.</param>
 /// <param name="Post">The post; for new posts in a topic the first one, for a decision about a topic the topic.</param>
 /// <param name="By">The author of the post, the moderator, or who reacted last; null for new posts in a topic.</param>
 /// <param name="Posts">The number of new posts, at most 100; 1 for other kinds.</param>
@@ -70,6 +77,14 @@ internal static class NotificationEndpoints
             .AddSingleton<NotificationReader>()
             .AddSingleton<NotificationCount>()
             .AddSingleton<ModerationCount>();
+        services
+            .AddSingleton<IgnoredPeople>()
+            .AddSingleton<ChannelLevels>()
+            .AddSingleton<UnmutedTopics>()
+            .AddSingleton<NotificationScopes>();
+        services.AddSingleton<ParticipantHistory>().AddSingleton<Inbox>().AddSingleton<ModeratorMessages>();
+        services.AddSingleton(Participants.Invitation).AddSingleton<MovedReaders>().AddSingleton<MovedReplies>();
+        services.AddSingleton<HeaderWatch>().AddHostedService(p => p.GetRequiredService<HeaderWatch>());
         services.AddSingleton<ReadMarks>().AddHostedService(p => p.GetRequiredService<ReadMarks>());
     }
 
@@ -91,6 +106,12 @@ internal static class NotificationEndpoints
             .ProducesProblem(404)
             .ProducesValidationProblem(422)
             .WithSummary("Mark a topic as read up to a post; it cannot be marked as unread again");
+        api.MapGet("/channels/{slug}/attention", GetChannelLevel)
+            .Returns<ChannelLevelItem>(404)
+            .WithSummary("Get your notification level for a channel");
+        api.MapPut("/channels/{slug}/attention", ChooseForChannel)
+            .Changes<NotificationsChanged>(404, 422)
+            .WithSummary("Set your notification level for a channel: follow, normal or mute; a topic's own level wins");
         api.MapGet("/channels/{slug}/unread", ListUnread)
             .Produces<Listing<UnreadItem>>()
             .ProducesProblem(404)
@@ -140,22 +161,48 @@ internal static class NotificationEndpoints
         CancellationToken cancel
     )
     {
-        if (
-            Invalid(
-                (
-                    "level",
-                    NotificationLevel.All.Contains(body.Level)
-                        ? null
-                        : $"The level must be one of {string.Join(", ", NotificationLevel.All)}."
-                )
-            ) is
-            { } invalid
-        )
+        if (InvalidLevel(body) is { } invalid)
             return invalid;
         if (await topics.FindAsync(id, user, cancel) is not { } topic)
             return NoTopic();
         return Changed(topic.Id, await attention.ChooseAsync(Identity.AccountOf(user)!.Value, topic.Id, body.Level!, cancel), settings);
     }
+
+    private static async Task<IResult> GetChannelLevel(
+        string slug,
+        ClaimsPrincipal user,
+        ChannelReader channels,
+        ChannelLevels levels,
+        CancellationToken cancel
+    ) =>
+        await channels.FindAsync(slug, user, cancel) is { } channel
+            ? Results.Ok(new ChannelLevelItem(channel.Id, (await levels.OfAsync(Identity.AccountOf(user), cancel)).LevelOf(channel.Id)))
+            : NoChannel();
+
+    private static async Task<IResult> ChooseForChannel(
+        string slug,
+        NotificationLevelBody body,
+        ClaimsPrincipal user,
+        ChannelReader channels,
+        NotificationLevels attention,
+        NodeSettings settings,
+        CancellationToken cancel
+    )
+    {
+        if (InvalidLevel(body) is { } invalid)
+            return invalid;
+        if (await channels.FindAsync(slug, user, cancel) is not { } channel)
+            return NoChannel();
+        return Changed(channel.Id, await attention.ChooseAsync(Identity.AccountOf(user)!.Value, channel.Id, body.Level!, cancel), settings);
+    }
+
+    private static IResult? InvalidLevel(NotificationLevelBody body) =>
+        Invalid(
+            (
+                "level",
+                NotificationLevel.All.Contains(body.Level) ? null : $"The level must be one of {string.Join(", ", NotificationLevel.All)}."
+            )
+        );
 
     private static async Task<IResult> MarkTopic(
         Guid id,

@@ -6,15 +6,16 @@ using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Reading.Lists;
+using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages;
 
-/// <summary>The front page: the topics of all channels, latest activity first.</summary>
+/// <summary>The front page: the topics of all channels that are not muted, latest activity first.</summary>
 [GuestPage]
 public sealed class IndexModel(
-    TopicReader topics,
+    UnmutedTopics topics,
     TopicRows rows,
     BoardOverviewReader overview,
     ChannelCreation creation,

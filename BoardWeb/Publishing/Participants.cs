@@ -5,16 +5,36 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Reading.Messages;
 using Connect.BoardWeb.Reading.Notifications;
+using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>Finds and changes the participants of private conversations. Only participants can add others, and only themselves can
-/// leave.</summary>
-public sealed class Participants(AccountReader accounts, TopicReader topics, ReadAccess access, WriteBatcher writes)
+/// leave. Somebody who has left can only be asked back.</summary>
+public sealed class Participants(
+    AccountReader accounts,
+    TopicReader topics,
+    ReadAccess access,
+    ParticipantHistory history,
+    WriteBatcher writes,
+    Uuid7 ids
+)
 {
     /// <summary>The maximum number of people in a conversation.</summary>
     public const int MaxPeople = 20;
+
+    /// <summary>Asks somebody back into a conversation. It shows nothing of it, because they cannot read it yet.</summary>
+    public static readonly NoticeKind Invitation = new(
+        "invited",
+        () => T["Messages"],
+        () => T["NotifiedInvited"],
+        (topic, _) => $"/messages/{topic}/rejoin"
+    )
+    {
+        IsPersonal = true,
+    };
 
     /// <summary>Finds the accounts with these names, except the user.</summary>
     /// <param name="names">Names separated by commas.</param>
@@ -50,7 +70,8 @@ public sealed class Participants(AccountReader accounts, TopicReader topics, Rea
             ).OrderBy(a => a.Name, StringComparer.CurrentCultureIgnoreCase),
         ];
 
-    /// <summary>Adds people to a conversation. They can read all of its posts, and are notified.</summary>
+    /// <summary>Adds people to a conversation. They can read all of its posts, and are notified. People who have left are invited
+    /// instead, once for each time that they leave.</summary>
     /// <returns>The result of the write, or why nobody was added.</returns>
     public async Task<(WriteResult? Result, Refusal? Refusal)> AddAsync(
         TopicView topic,
@@ -69,7 +90,9 @@ public sealed class Participants(AccountReader accounts, TopicReader topics, Rea
             fault = T["TooManyPeople", MaxPeople];
         if (fault is not null)
             return (null, new(StatusCodes.Status422UnprocessableEntity, [("to", fault)]));
-        if (added.Count == 0)
+        var left = (await RowsAsync(topic.Id, cancel)).Where(p => !p.IsPresent && added.Remove(p.Person)).ToList();
+        left.RemoveAll(p => p.IsInvited);
+        if (added.Count + left.Count == 0)
             return (WriteResult.Unchanged, null);
         var first = (await topics.OpeningAsync(topic.Id, cancel))?.Post ?? topic.Id;
         return (
@@ -77,6 +100,13 @@ public sealed class Participants(AccountReader accounts, TopicReader topics, Rea
                 new(next =>
                     [
                         .. added.SelectMany(p => Rows(next, topic.Id, first, p, by)),
+                        .. left.SelectMany(p =>
+                            new NewRow[]
+                            {
+                                new NewParticipant(next(), topic.Id, p.Person, false, by),
+                                new NewMention(next(), topic.Id, topic.Id, topic.Id, p.Person, by, Invitation.Name, ""),
+                            }
+                        ),
                         .. NewRestriction.Of(writes, next, NewRestriction.Versions),
                     ]
                 )
@@ -89,9 +119,40 @@ public sealed class Participants(AccountReader accounts, TopicReader topics, Rea
     public async Task<WriteResult> LeaveAsync(TopicView topic, ClaimsPrincipal user, CancellationToken cancel)
     {
         var me = Identity.AccountOf(user)!.Value;
-        return (await access.PeopleAsync(topic.Id, cancel)).Contains(me)
+        return (await RowsAsync(topic.Id, cancel)).Exists(p => p.Person == me && p.IsPresent)
             ? await writes.WriteAsync(new(next => [new NewParticipant(next(), topic.Id, me, false, me)]))
             : WriteResult.Unchanged;
+    }
+
+    /// <summary>The people who were asked back into a conversation, and have not agreed yet.</summary>
+    public async Task<IReadOnlyList<AccountView>> InvitedAsync(Guid topic, CancellationToken cancel) =>
+        await accounts.FindAsync([.. (await history.CurrentAsync(topic, cancel)).Where(p => p.IsInvited).Select(p => p.Person)], cancel);
+
+    /// <summary>The user's row if they take part or are asked back; else null.</summary>
+    public async Task<Participation?> FindOwnAsync(Guid topic, ClaimsPrincipal user, CancellationToken cancel) =>
+        (await history.CurrentAsync(topic, cancel)).Find(p => p.Person == Viewer.Of(user).Participant && (p.IsPresent || p.IsInvited));
+
+    /// <summary>The user agrees to come back. Repeating the call changes nothing.</summary>
+    /// <returns>Either the result or a refusal.</returns>
+    public async Task<(WriteResult? Result, Refusal? Refusal)> RejoinAsync(Guid topic, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        if (await FindOwnAsync(topic, user, cancel) is not { } own)
+            return (null, new(StatusCodes.Status404NotFound, T["TopicNotFound"]));
+        if (own.IsPresent)
+            return (WriteResult.Unchanged, null);
+        if ((await RowsAsync(topic, cancel)).Count(p => p.IsPresent) >= MaxPeople)
+            return (null, new(StatusCodes.Status409Conflict, T["TooManyPeople", MaxPeople]));
+        return (
+            await writes.WriteAsync(
+                new(next =>
+                    [
+                        new NewParticipant(next(), topic, own.Person, true, own.Person),
+                        .. NewRestriction.Of(writes, next, NewRestriction.Versions),
+                    ]
+                )
+            ),
+            null
+        );
     }
 
     /// <summary>The rows that add somebody. The notification about the conversation comes first, so that a mention in it is not a second
@@ -99,9 +160,19 @@ public sealed class Participants(AccountReader accounts, TopicReader topics, Rea
     internal static IEnumerable<NewRow> Rows(Func<Guid> next, Guid topic, Guid firstPost, Guid person, Guid by)
     {
         yield return new NewParticipant(next(), topic, person, true, by);
+        if (person == Conversations.Moderators)
+            yield return new NewMention(next(), firstPost, firstPost, topic, person, by, NotificationKind.Moderators, "");
         if (person == by || person == Conversations.Moderators)
             yield break;
         yield return new NewMention(next(), firstPost, firstPost, topic, person, by, NotificationKind.Conversation, "");
         yield return new NewNotificationLevel(next(), person, topic, NotificationLevel.Joined);
+    }
+
+    /// <summary>New rows win over these, even if the clock of another node is ahead.</summary>
+    private async Task<List<Participation>> RowsAsync(Guid topic, CancellationToken cancel)
+    {
+        var rows = await history.CurrentAsync(topic, cancel);
+        rows.ForEach(row => ids.Observe(row.Id));
+        return rows;
     }
 }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Data.Common;
 using System.Security.Claims;
 using System.Security.Cryptography;
@@ -45,6 +46,7 @@ public sealed class PostMoving(
     DecisionReader decisions,
     WriteBatcher writes,
     ChangeFeed feed,
+    MovedReaders readers,
     IEnumerable<Table> tables
 )
 {
@@ -117,6 +119,7 @@ public sealed class PostMoving(
         work.EarlierTexts = await database.ReadAsync(c => TextsOf(c, [.. work.Earlier.Values]), cancel);
         work.Audience = kept;
         var result = await WriteAsync(moved);
+        await readers.CopyAsync(from, target, work.Target, moved.ConvertAll(post => (post, work.PlaceOf(post))), cancel);
         if (chosen is not null)
             return new(work.Target, moved.Count, result);
         // At the end, so that readers can reach the posts at any time.
@@ -300,8 +303,14 @@ public sealed class PostMoving(
 
     /// <summary>What belongs to posts and is copied with them.</summary>
     /// <param name="Rows">By post, the rows of tables with <see cref="Move.WithPost"/>.</param>
+    /// <param name="Notices">By post, the notifications about replies and reactions.</param>
     /// <param name="Files">By author, the files that they used in the old topic. Not those that others edited into their posts.</param>
-    private sealed record Attached(ILookup<Guid, NewRow> Rows, ILookup<Guid, NewRow> Mentions, ILookup<Guid, Guid> Files)
+    private sealed record Attached(
+        ILookup<Guid, NewRow> Rows,
+        ILookup<Guid, NewRow> Mentions,
+        ILookup<Guid, NewRow> Notices,
+        ILookup<Guid, Guid> Files
+    )
     {
         public static Attached Of(DbConnection connection, List<PostView> posts, IEnumerable<Table> tables, bool recordsFiles)
         {
@@ -320,6 +329,12 @@ public sealed class PostMoving(
                     .SelectMany(t => Read(t, $"x.{t.Move.Post} IN @of AND {Folding.IsLatest(t.Name, "x", [.. t.Move.Key])}", ids))
                     .ToLookup(row => row.IdIn(row.Table.Move.Post!)),
                 Read(CoreTables.Mention, $"text_id IN @of AND kind = '{NotificationKind.Mention}'", texts).ToLookup(m => m.IdIn("text_id")),
+                Read(
+                        CoreTables.Mention,
+                        $"post_id IN @of AND kind NOT IN ('{NotificationKind.Mention}', '{NotificationKind.Decision}')",
+                        ids
+                    )
+                    .ToLookup(m => m.IdIn("post_id")),
                 uses.ToLookup(u => Ids.Of(u.Author), u => Ids.Of(u.File))
             );
 
@@ -352,6 +367,8 @@ public sealed class PostMoving(
         /// <summary>The audience of a new topic.</summary>
         public Audience Audience { get; set; }
 
+        public Guid PlaceOf(PostView post) => _placed[post.Id];
+
         public List<NewRow> Rows(Func<Guid> next, List<PostView> posts, Attached attached)
         {
             var rows = new List<NewRow>();
@@ -383,6 +400,9 @@ public sealed class PostMoving(
                     rows.Add(Copy(row, (row.Table.Move.Post!, place)));
                 foreach (var mention in attached.Mentions[post.State.Edit?.Id ?? post.Id])
                     rows.Add(Copy(mention, ("text_id", text), ("post_id", place), ("topic_id", Target)));
+                // A post that returns has these already.
+                foreach (var notice in attached.Notices[post.Id].Where(_ => !Earlier.ContainsKey(post.Id)))
+                    rows.Add(Copy(notice, ("text_id", place), ("post_id", place), ("topic_id", Target)));
             }
             rows.Add(new NewImportNote(next(), Target));
             var decision = new NewDecision(next(), from.Id, DecisionProperty.PostsMoved, $"{Target:N} {posts.Count}", by, reason);
@@ -424,13 +444,16 @@ public sealed class PostMoving(
             return new(place, CoreTables.Post, [Target, post.AuthorId, inReplyTo, post.Body, key]);
         }
 
-        /// <summary>The copy notifies nobody. With its own time it replaces earlier rows if the post returns.</summary>
+        /// <summary>With its own time the copy replaces earlier rows if the post returns.</summary>
         private static ImportedRow Copy(NewRow row, params (string Column, Guid Id)[] changed)
         {
             object?[] values = [.. row.Values];
             foreach (var (column, id) in changed)
                 values[row.Table.IndexOf(column)] = id;
-            return new(Uuid7.WithTimeOf(row.Id), row.Table, values);
+            // A lower id keeps a notification seen, also if it was the last one that its reader saw.
+            var lower = new byte[sizeof(uint)];
+            BinaryPrimitives.WriteUInt32BigEndian(lower, (BinaryPrimitives.ReadUInt32BigEndian(Ids.Bytes(row.Id).AsSpan(8)) << 2) >> 3);
+            return new(Uuid7.WithTimeOf(row.Id, row.Table == CoreTables.Mention ? lower : []), row.Table, values);
         }
     }
 }

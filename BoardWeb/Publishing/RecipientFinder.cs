@@ -38,7 +38,7 @@ public sealed class RecipientFinder(BoardDatabase database, NotificationLevels a
     public async Task<Recipients> OfPostAsync(Guid? topic, Guid author, string body, Guid? inReplyTo, CancellationToken cancel)
     {
         var keys = MarkdownText.MentionsIn(body);
-        var joins = topic is not { } there || await attention.OfAsync(author, there, cancel) == NotificationLevel.Normal;
+        var joins = topic is not { } there || await attention.OfAsync(author, there, cancel) is null or NotificationLevel.Normal;
         if (keys.Count == 0 && inReplyTo is null)
             return new(author, Nobody, null, joins);
         return await database.ReadAsync(

@@ -130,7 +130,9 @@ internal static class PostActions
         s.Changes("/messages", "/api/v1/conversations");
         var call = s.Either($"POST /api/v1/conversations/{topic.Id}/people", $"POST /t/{topic.Id}/{""}?handler=add");
         await s.SendAsync(s.Writer(topic.Participants.Contains), call, ("to", new[] { added.Name }));
-        topic.Participants.Add(added);
+        // Somebody who has left is only asked back.
+        if (!AttentionActions.HasLeft(s, topic, added))
+            topic.Participants.Add(added);
     }
 
     [Action(3, After = nameof(StartConversation))]
@@ -141,6 +143,7 @@ internal static class PostActions
         s.Changes("/messages", "/api/v1/conversations");
         await s.SendAsync(who, s.Either($"DELETE /api/v1/conversations/{topic.Id}/people", $"POST /t/{topic.Id}/{""}?handler=leave"));
         topic.Participants.Remove(who);
+        s.Add(new Item("left", topic.Id, who, $"/messages/{topic.Id}/rejoin"));
     }
 
     [Action(4)]
@@ -187,7 +190,7 @@ internal static class PostActions
     public static string Text(Scene s, string word, string more = "") =>
         $"{BoardModel.CommonWord} {word} {(s.Chance(35) ? $"@{s.Any<Person>().Name}" : "")} {more}".TrimEnd();
 
-    private static async Task<Topic> Opened(Scene s, Topic topic, string title, string word)
+    internal static async Task<Topic> Opened(Scene s, Topic topic, string title, string word)
     {
         s.Model.AddTitle(s.Add(topic), title);
         var posts = await s.GetAsync(topic.Author, $"/api/v1/topics/{topic.Id}/posts");

@@ -1,7 +1,18 @@
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Pages;
+
 namespace Connect.BoardWeb.Features.Blocks;
 
 /// <summary>Blocking other people (docs/attention.md).</summary>
 internal sealed class BlocksFeature : Feature
 {
-    public override void AddServices(IServiceCollection services) { }
+    public override void AddServices(IServiceCollection services)
+    {
+        services.AddSingleton<BlockWriter>();
+        services.AddSingleton<BlockReader>().AddSingleton<IIgnoreLists>(p => p.GetRequiredService<BlockReader>());
+        services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Blocks/_BlockPerson.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.Account, "/Features/Blocks/_BlocksLink.cshtml"));
+    }
+
+    public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => BlockEndpoints.Map(api);
 }

@@ -1,13 +1,20 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Web.Fragments;
 
 namespace Connect.BoardWeb.Forum.Posts;
 
 /// <summary>Renders posts for pages and live streams. All readers of a language share the result, until something in it changes.</summary>
-public sealed class PostHtml(ComponentHtml components, Avatars avatars, IEnumerable<IPostPart> parts, TimeProvider time)
+public sealed class PostHtml(
+    ComponentHtml components,
+    Avatars avatars,
+    IEnumerable<IPostPart> parts,
+    IgnoredPeople ignoring,
+    TimeProvider time
+)
 {
     /// <summary>32 MiB: about 5,000 usual posts.</summary>
     private const int MaxBytes = 32 << 20;
@@ -35,8 +42,12 @@ public sealed class PostHtml(ComponentHtml components, Avatars avatars, IEnumera
     {
         var details = new List<(Guid Post, object Detail)>();
         if (reader is not null && Identity.AccountOf(reader) is { } me)
+        {
             foreach (var part in parts)
                 details.AddRange(await part.ReadOwnAsync(me, posts.Select(p => p.Id), cancel));
+            if (await ignoring.OfAsync(me, cancel) is { IsEmpty: false } ignored)
+                details.AddRange(posts.Where(p => ignored.Contains(p.AuthorId)).Select(p => (p.Id, (object)new IgnoredPost())));
+        }
         var own = details.ToLookup(d => d.Post, d => d.Detail);
         var (cards, language, now) = (new HtmlFragment[posts.Count], Language.Current, time.GetUtcNow());
         foreach (var (i, shared) in posts.Index())

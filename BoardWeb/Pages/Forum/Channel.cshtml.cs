@@ -60,6 +60,22 @@ public sealed class ChannelModel(
         return Page();
     }
 
+    public async Task<IActionResult> OnPostAttentionAsync(
+        string slug,
+        string? level,
+        [FromServices] NotificationLevels attention,
+        CancellationToken cancel
+    )
+    {
+        if (Me is not { } me)
+            return Challenge();
+        if (await channels.FindAsync(slug, User, cancel) is not { } channel)
+            return NotFound();
+        return NotificationLevel.All.Contains(level)
+            ? Written($"/c/{channel.Slug}", await attention.ChooseAsync(me, channel.Id, level!, cancel))
+            : BadRequest();
+    }
+
     /// <summary>Marks everything as read that was in the channel when the page was shown.</summary>
     public async Task<IActionResult> OnPostReadAsync(string slug, Guid? upTo, CancellationToken cancel)
     {

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Lists;
+using Connect.BoardWeb.Reading.Messages;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Authorization;
 
@@ -7,8 +8,7 @@ namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>The user's private conversations, latest activity first.</summary>
 [Authorize]
-public sealed class MessagesModel(TopicReader topics, TopicRows rows, BoardOverviewReader overview, LastWrite lastWrite)
-    : BoardPage(lastWrite)
+public sealed class MessagesModel(Inbox inbox, TopicRows rows, BoardOverviewReader overview, LastWrite lastWrite) : BoardPage(lastWrite)
 {
     public BoardOverview Overview { get; private set; } = null!;
 
@@ -22,7 +22,7 @@ public sealed class MessagesModel(TopicReader topics, TopicRows rows, BoardOverv
     {
         Overview = await overview.ReadAsync(User, cancel);
         IsLaterPage = before is not null;
-        var found = await topics.ConversationsAsync(User, before, TopicReader.PageSize + 1, cancel);
+        var found = await inbox.PageAsync(User, before, TopicReader.PageSize + 1, cancel);
         Next = found.Count > TopicReader.PageSize ? found[TopicReader.PageSize - 1].LastPost : null;
         Topics = await rows.OfAsync([.. found.Take(TopicReader.PageSize)], User, cancel);
     }

@@ -40,6 +40,9 @@ public sealed class TopicModel(
     /// <summary>The topic that had the posts before a moderator moved them to this new one; null if there is none.</summary>
     public TopicView? SplitFrom { get; private set; }
 
+    /// <summary>The reply was written for posts that are now in this topic, where more people may read it. It must be sent again.</summary>
+    public bool HasMoreReaders { get; private set; }
+
     /// <summary>Other topics of the channel, latest activity first; empty for private conversations.</summary>
     public IReadOnlyList<TopicView> More { get; private set; } = [];
 
@@ -82,7 +85,9 @@ public sealed class TopicModel(
                 return NotFound();
             if (at is { } post && await moving.FindMovedAsync(post, cancel) is not null)
                 return LocalRedirect($"/p/{post}");
-            return await moving.FindMergedAsync(id, cancel) is { } into ? LocalRedirect($"/t/{into}") : NotFound();
+            return await moving.FindMergedAsync(id, cancel) is { } into
+                ? LocalRedirect(await WithDraftAsync($"/t/{into}", FormPlace.OfReply(id), cancel))
+                : NotFound();
         }
         // A retry on the other side of a partition created the topic twice. The earlier one counts.
         if (topic.Id != id || (words is not null && words != TopicAddress.WordsOf(topic.Title)))
@@ -120,21 +125,23 @@ public sealed class TopicModel(
         List<IFormFile>? files,
         [FromServices] Posting posting,
         [FromServices] FormFiles formFiles,
+        [FromServices] MovedReplies replies,
         CancellationToken cancel
     )
     {
         if (Me is null)
             return Challenge();
         BeginReading();
-        if (await topics.FindAsync(id, User, cancel) is not { } topic)
+        if (await replies.FindPlaceAsync(id, InReplyTo, User, cancel) is not { Topic: var topic } place)
             return NotFound();
+        (InReplyTo, HasMoreReaders) = (place.InReplyTo, place.HasMoreReaders);
         if (files is { Count: > 0 } && await pages.FindWhyClosedAsync(topic, User, cancel) is { } closed)
             return Refused(closed); // before the files are stored
         Body = await formFiles.AddAsync(Body, files, User, ModelState, cancel);
         InReplyTo = (await pages.FindAnsweredAsync(topic, InReplyTo, User, cancel))?.Id;
         if (preview is not null)
             Preview = await posting.PreviewAsync(Body, cancel);
-        if (Preview is not null || !ModelState.IsValid)
+        if (Preview is not null || !ModelState.IsValid || HasMoreReaders)
         {
             await LoadAsync(topic, PageFrom.End, null, cancel);
             return ModelState.IsValid ? Page() : FormWithErrors();
@@ -191,7 +198,14 @@ public sealed class TopicModel(
     /// <summary>Private conversations, topics with more than posts, and forms with a text are not shared.</summary>
     async ValueTask<PageShape?> IShapedPage.ShapeAsync()
     {
-        if (Me is null || Shown.Topic.IsConversation || Shown.Topic.Kind is not null || Body is not null || InReplyTo is not null)
+        if (
+            Me is null
+            || Shown.Topic.IsConversation
+            || Shown.Topic.Kind is not null
+            || Body is not null
+            || InReplyTo is not null
+            || HasMoreReaders
+        )
             return null;
         var (services, posts) = (HttpContext.RequestServices, Shown.Posts);
         var cards = await services

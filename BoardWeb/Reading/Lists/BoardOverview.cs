@@ -1,4 +1,5 @@
 using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
@@ -18,13 +19,23 @@ public sealed record BoardOverview(
 );
 
 /// <summary>Reads the overview of the board for one reader.</summary>
-public sealed class BoardOverviewReader(ChannelReader channels, Unread unread, WeekActivity week, PresenceWatch readers)
+public sealed class BoardOverviewReader(
+    ChannelReader channels,
+    Unread unread,
+    WeekActivity week,
+    ChannelLevels levels,
+    PresenceWatch readers
+)
 {
-    public async Task<BoardOverview> ReadAsync(ClaimsPrincipal user, CancellationToken cancel) =>
-        new(
-            await channels.AllAsync(user, cancel),
+    public async Task<BoardOverview> ReadAsync(ClaimsPrincipal user, CancellationToken cancel)
+    {
+        var all = await channels.AllAsync(user, cancel);
+        var choices = await levels.OfAsync(Identity.AccountOf(user), cancel);
+        return new(
+            all,
             await unread.SummaryAsync(user, cancel),
-            await week.PopularTopicsAsync(user, cancel),
+            [.. (await week.PopularTopicsAsync(user, cancel)).Where(t => !choices.Mutes(t.Id, t.Channel))],
             readers.IsOn ? readers.Known(PresenceWatch.Board) : null
         );
+    }
 }

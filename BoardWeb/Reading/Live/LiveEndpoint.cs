@@ -6,7 +6,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Reading.Presence;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Http.HttpResults;
@@ -15,14 +14,17 @@ namespace Connect.BoardWeb.Reading.Live;
 
 /// <summary>
 /// <c>GET /t/{topic}/live</c>: server-sent events. <c>post</c>: a new or changed post as HTML. <c>here</c>: who has the topic open, as
-/// text. <c>ping</c>: every 15 s. <c>queue</c>: the number of entries that wait for moderators, only for them. <c>reload</c>: events were
+/// text. <c>ping</c>: every 15 s. <c>bell</c> and <c>queue</c>: see <see cref="HeaderWatch"/>. <c>reload</c>: events were
 /// missed, rows were repaired, or the user cannot see the topic any more. The event id contains the watermarks of all origins, so a browser
 /// can reconnect to any node and gets exactly the missed events.
 /// </summary>
 public static class LiveEndpoint
 {
-    public static void MapLive(this WebApplication app) =>
+    public static void MapLive(this WebApplication app)
+    {
         app.MapGet("/t/{topic:guid}/live", ListenAsync).WithMetadata(new UsesAttribute(SharedResource.Streams)).ExcludeFromDescription();
+        LiveHeaderEndpoint.Map(app);
+    }
 
     private static async Task<Results<EventStream, NotFound>> ListenAsync(
         Guid topic,
@@ -35,7 +37,7 @@ public static class LiveEndpoint
         Sessions sessions,
         PostReader posts,
         PostHtml html,
-        ModerationCount waiting,
+        HeaderWatch headers,
         LiveStreams streams,
         ClientShares shares
     )
@@ -51,6 +53,8 @@ public static class LiveEndpoint
         context.Response.RegisterForDispose(subscription);
         var presence = readers.Subscribe(found.Id, context.User);
         context.Response.RegisterForDispose(presence);
+        var header = headers.Subscribe(context.User);
+        context.Response.RegisterForDispose(header);
         var missed = marks is null ? [] : await posts.BeyondAsync(found.Id, marks, cancel);
         Viewer? guest = context.User.Identity?.IsAuthenticated == true ? null : Viewer.Of(context.User);
         return new EventStream(
@@ -62,7 +66,7 @@ public static class LiveEndpoint
                 marks ?? subscription.Begin,
                 missed,
                 html,
-                waiting,
+                header,
                 streams,
                 cancel
             )
@@ -86,7 +90,7 @@ public static class LiveEndpoint
         Watermarks marks,
         List<ArrivedPost> missed,
         PostHtml html,
-        ModerationCount waiting,
+        HeaderWatch.Subscription header,
         LiveStreams streams,
         [EnumeratorCancellation] CancellationToken cancel
     )
@@ -104,8 +108,7 @@ public static class LiveEndpoint
             if (arrived.Post.IsSeenBy(user))
                 yield return new(await html.RenderAsync(arrived.Post, user, cancel), "post") { EventId = marks.ToString() };
         }
-        using var events = new LiveEvents(subscription, presence, user, end.Token);
-        int? shown = null;
+        using var events = new LiveEvents(subscription, presence, header, end.Token);
         while (!end.IsCancellationRequested)
         {
             var pings = !await events.WaitAsync();
@@ -122,8 +125,8 @@ public static class LiveEndpoint
                 yield return new(reason, "reload");
             if (pings)
                 yield return new("still here", "ping");
-            if (await waiting.OfAsync(reader, end.Token) is { } count && count != shown)
-                yield return new($"{shown = count}", "queue");
+            while (await header.NextAsync(reader, end.Token) is { } number)
+                yield return number;
             // Without an id, because these events need not be repeated after a reconnect.
             if (presence.Lines.TryRead(out var line))
                 yield return new(PresenceText.Of(line), "here");

@@ -1,6 +1,4 @@
-using System.Security.Claims;
 using System.Threading.Channels;
-using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Reading.Presence;
 
 namespace Connect.BoardWeb.Reading.Live;
@@ -16,25 +14,27 @@ internal sealed class LiveEvents : IDisposable
     private static readonly TimeSpan ModeratorPingEvery = TimeSpan.FromSeconds(3);
 
     private readonly Channel<bool> _signal = Channel.CreateBounded<bool>(1);
-    private readonly ArrivalWatch.Subscription _subscription;
-    private readonly PresenceWatch.Subscription _presence;
+    private readonly ArrivalWatch.Subscription? _subscription;
+    private readonly PresenceWatch.Subscription? _presence;
+    private readonly HeaderWatch.Subscription _header;
     private readonly CancellationTokenRegistration _onEnd;
     private readonly Timer _pings;
     private bool _isPingDue;
 
     /// <param name="end">Cancelled when the stream ends.</param>
     public LiveEvents(
-        ArrivalWatch.Subscription subscription,
-        PresenceWatch.Subscription presence,
-        ClaimsPrincipal user,
+        ArrivalWatch.Subscription? subscription,
+        PresenceWatch.Subscription? presence,
+        HeaderWatch.Subscription header,
         CancellationToken end
     )
     {
-        (_subscription, _presence) = (subscription, presence);
-        subscription.Pushed += Wake;
-        subscription.Outdated += Ping;
-        presence.Pushed += Wake;
-        var every = Identity.MayModerate(user) ? ModeratorPingEvery : PingEvery;
+        (_subscription, _presence, _header) = (subscription, presence, header);
+        subscription?.Pushed += Wake;
+        subscription?.Outdated += Ping;
+        presence?.Pushed += Wake;
+        header.Pushed += Wake;
+        var every = header.Viewer.IsModerator ? ModeratorPingEvery : PingEvery;
         _pings = new(_ => Ping(), null, every, every);
         _onEnd = end.Register(Ping);
     }
@@ -44,7 +44,7 @@ internal sealed class LiveEvents : IDisposable
     {
         while (!Interlocked.Exchange(ref _isPingDue, false))
         {
-            if (_subscription.Arrivals.TryPeek(out _) || _presence.Lines.TryPeek(out _))
+            if (_subscription?.Arrivals.TryPeek(out _) == true || _presence?.Lines.TryPeek(out _) == true || _header.HasNews)
                 return true;
             await _signal.Reader.ReadAsync();
         }

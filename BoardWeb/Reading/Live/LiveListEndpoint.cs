@@ -21,8 +21,8 @@ namespace Connect.BoardWeb.Reading.Live;
 
 /// <summary>
 /// <c>GET /live</c>: server-sent events for lists of topics. <c>topic</c>: the row of a topic with new or changed posts, as HTML.
-/// <c>here</c>: who has a page of the board open, as HTML. <c>ping</c>: every 15 s. <c>queue</c>: the number of entries that wait for
-/// moderators, only for them. <c>reload</c>: events were missed. Only topics in channels that the user can see are sent, without hidden
+/// <c>here</c>: who has a page of the board open, as HTML. <c>ping</c>: every 15 s. <c>bell</c> and <c>queue</c>: see <see
+/// cref="HeaderWatch"/>. <c>reload</c>: events were missed. Only topics in channels that the user can see are sent, without hidden
 /// ones. After a reconnect the browser loads the list again. <c>unread</c>, only for members: their numbers of unread posts may have
 /// changed, with the pause of <see cref="UnreadPace"/>.
 /// </summary>
@@ -41,7 +41,7 @@ public static class LiveListEndpoint
                     PresenceWatch readers,
                     Sessions sessions,
                     LiveListHtml html,
-                    ModerationCount waiting,
+                    HeaderWatch headers,
                     UnreadPace pace,
                     LiveStreams streams
                 ) =>
@@ -51,6 +51,8 @@ public static class LiveListEndpoint
                     context.Response.RegisterForDispose(subscription);
                     var presence = readers.Subscribe(PresenceWatch.Board, context.User);
                     context.Response.RegisterForDispose(presence);
+                    var header = headers.Subscribe(context.User);
+                    context.Response.RegisterForDispose(header);
                     return (IResult)
                         new EventStream(
                             StreamAsync(
@@ -60,7 +62,7 @@ public static class LiveListEndpoint
                                 presence,
                                 () => sessions.RefreshAsync(context.User, context.RequestAborted),
                                 html,
-                                waiting,
+                                header,
                                 pace,
                                 streams,
                                 context.RequestAborted
@@ -78,7 +80,7 @@ public static class LiveListEndpoint
         PresenceWatch.Subscription presence,
         Func<Task<ClaimsPrincipal>> userAsync,
         LiveListHtml html,
-        ModerationCount waiting,
+        HeaderWatch.Subscription header,
         UnreadPace pace,
         LiveStreams streams,
         [EnumeratorCancellation] CancellationToken cancel
@@ -87,8 +89,7 @@ public static class LiveListEndpoint
         using var end = streams.Until(cancel);
         using var ofMember = Identity.AccountOf(user) is null ? null : pace.Open();
         yield return new("hello", "ping") { ReconnectionInterval = TimeSpan.FromSeconds(1) };
-        using var events = new LiveEvents(subscription, presence, user, end.Token);
-        int? shown = null;
+        using var events = new LiveEvents(subscription, presence, header, end.Token);
         while (!end.IsCancellationRequested)
         {
             var pings = !await events.WaitAsync();
@@ -98,8 +99,8 @@ public static class LiveListEndpoint
                 yield return new(reason, "reload");
             if (pings)
                 yield return new("still here", "ping");
-            if (await waiting.OfAsync(await userAsync(), end.Token) is { } count && count != shown)
-                yield return new($"{shown = count}", "queue");
+            while (await header.NextAsync(await userAsync(), end.Token) is { } number)
+                yield return number;
             if (presence.Lines.TryRead(out var line))
                 yield return new(await html.RenderAsync(line), "here");
             if (!subscription.Arrivals.TryPeek(out _))
@@ -115,7 +116,7 @@ public static class LiveListEndpoint
             var anyVisible = false;
             foreach (var topic in topics)
             {
-                if (await html.RenderAsync(topic, viewer, end.Token) is not { } row)
+                if (await html.RenderAsync(topic, viewer, channel, end.Token) is not { } row)
                     continue;
                 anyVisible = true;
                 if (channel is null || row.Channel == channel)
@@ -128,7 +129,15 @@ public static class LiveListEndpoint
 }
 
 /// <summary>Renders the events of lists with the same components as pages. Each is rendered once per language for all readers.</summary>
-public sealed class LiveListHtml(TopicDirectory directory, TopicReader topics, TopicRows rows, ComponentHtml components, Versions versions)
+public sealed class LiveListHtml(
+    TopicDirectory directory,
+    TopicReader topics,
+    TopicRows rows,
+    ComponentHtml components,
+    ChannelLevels levels,
+    IgnoredPeople ignoring,
+    Versions versions
+)
 {
     /// <summary>The maximum number of cached rows, about 3 KB each.</summary>
     private const int MaxRows = 1000;
@@ -138,16 +147,20 @@ public sealed class LiveListHtml(TopicDirectory directory, TopicReader topics, T
     );
     private readonly Cache<(TopicPresence Here, string Language, long Avatars), string> _here = new(Language.All.Count);
 
-    /// <summary>The row of a topic without unread posts. Null if the reader cannot see the topic, if it is hidden or held for review, or if
-    /// the database does not answer.</summary>
-    public async Task<LiveRow?> RenderAsync(Guid topic, Viewer viewer, CancellationToken cancel)
+    /// <summary>The row of a topic without unread posts. Null if the reader cannot see the topic, if it is hidden or held for review, if
+    /// they do not want to get it, or if the database does not answer.</summary>
+    /// <param name="listed">The channel of the list, whose topics come also if it is muted; null for the front page.</param>
+    public async Task<LiveRow?> RenderAsync(Guid topic, Viewer viewer, Guid? listed, CancellationToken cancel)
     {
         try
         {
             var table = await directory.CurrentAsync(cancel);
             if (!table.IsOpenTo(viewer, topic) || table.ChannelOf(topic) == Conversations.Channel)
                 return null;
-            return await _rows.GetAsync((topic, Language.Current), () => RenderNewAsync(topic), cancel);
+            if (await _rows.GetAsync((topic, Language.Current), () => RenderNewAsync(topic), cancel) is not { } row)
+                return null;
+            var isMuted = row.Channel != listed && (await levels.OfAsync(viewer.Account, cancel)).Mutes(topic, row.Channel);
+            return isMuted || Array.Exists(row.Authors, (await ignoring.OfAsync(viewer.Account, cancel)).Contains) ? null : row;
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException or OperationCanceledException)
         {
@@ -166,12 +179,18 @@ public sealed class LiveListHtml(TopicDirectory directory, TopicReader topics, T
     {
         // The caller has checked who can see the topic. The row is the same for all of them.
         var found = await topics.FindAsync([topic], Identity.Staff, CancellationToken.None);
-        if (found is not [{ IsHidden: false, IsHeld: false }])
+        if (found is not [{ IsHidden: false, IsHeld: false, IsEmpty: false }])
             return null;
         var row = (await rows.OfAsync(found, Identity.Staff, CancellationToken.None))[0];
-        return new(row.Topic.Channel, await components.RenderAsync<TopicRowItem>((nameof(TopicRowItem.Row), row)));
+        var latest = row.Activity.Recent.Take(1).Select(post => post.Author);
+        return new(
+            row.Topic.Channel,
+            await components.RenderAsync<TopicRowItem>((nameof(TopicRowItem.Row), row)),
+            [.. row.Topic.IsPinned ? latest.Append(row.Topic.AuthorId) : latest]
+        );
     }
 }
 
 /// <summary>A topic in a list, as HTML.</summary>
-public sealed record LiveRow(Guid Channel, string Html);
+/// <param name="Authors">Who wrote the latest post, and the one of which the row shows the beginning.</param>
+public sealed record LiveRow(Guid Channel, string Html, Guid[] Authors);

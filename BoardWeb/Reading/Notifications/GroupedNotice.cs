@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
@@ -13,10 +14,13 @@ namespace Connect.BoardWeb.Reading.Notifications;
 /// <param name="Text">Gets the name of the latest person, and the number of people.</param>
 public sealed record GroupedNotice(string Name, Table Table, string Counts, Func<string?, int, string> Text)
 {
-    /// <summary>An SQL condition: the notification <c>m</c> of the user <c>@me</c> has this kind, and still stands for somebody.</summary>
-    internal string Applies => $"(m.kind = '{Name}' AND EXISTS (SELECT 1 {OfOthers} AND r.{Table.Place.Column} = m.post_id))";
+    /// <summary>An SQL condition: the notification <c>m</c> of the user <c>@me</c> has this kind, and still stands for somebody. The row
+    /// of an ignored person stands for the people after them, who have caused none of their own.</summary>
+    internal string Applies =>
+        $"(m.kind = '{Name}' AND EXISTS (SELECT 1 {OfOthers} AND r.{Table.Place.Column} = m.post_id "
+        + "AND (m.author_id NOT IN @ignored OR r.id > m.id)))";
 
-    private string OfOthers => $"FROM {Table} r WHERE r.{Table.Owner} <> @me AND {Counts}";
+    private string OfOthers => $"FROM {Table} r WHERE r.{Table.Owner} <> @me AND r.{Table.Owner} NOT IN @ignored AND {Counts}";
 
     /// <summary>True if the author of a post has not seen its notification yet. So it needs no further one.</summary>
     public bool IsNew(DbConnection connection, Guid author, Guid post) =>
@@ -37,7 +41,8 @@ public sealed record GroupedNotice(string Name, Table Table, string Counts, Func
     internal IEnumerable<(GroupedNotice Kind, Guid Post, int People, Guid Latest)> Read(
         DbConnection connection,
         IEnumerable<Guid> posts,
-        Guid me
+        Guid me,
+        IgnoreList ignored
     ) =>
         connection
             .Query<(byte[] Post, int People, byte[] Latest)>(
@@ -47,7 +52,12 @@ public sealed record GroupedNotice(string Name, Table Table, string Counts, Func
                   {OfOthers} AND r.{Table.Place.Column} IN @posts GROUP BY 1
                 ) x JOIN {Table} l ON l.id = x.latest
                 """,
-                new { posts = posts.Select(Ids.Bytes), me = Ids.Bytes(me) }
+                new
+                {
+                    posts = posts.Select(Ids.Bytes),
+                    me = Ids.Bytes(me),
+                    ignored = ignored.Parameter,
+                }
             )
             .Select(r => (this, Ids.Of(r.Post), r.People, Ids.Of(r.Latest)));
 }

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Reading.Messages;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
@@ -11,17 +12,16 @@ using Dapper;
 namespace Connect.BoardWeb.Reading.Notifications;
 
 /// <summary>
-/// The number of entries on the page for moderators: reported posts, posts that are held for review, and people who wait for approval. All
-/// moderators share one query.
+/// The number of entries on the page for moderators: reported posts, posts that are held for review, people who wait for approval, and
+/// unread messages to all moderators. Except for these, all moderators share one query.
 /// </summary>
-public sealed class ModerationCount(BoardDatabase database, ChangeFeed feed)
+public sealed class ModerationCount(BoardDatabase database, ChangeFeed feed, ModeratorMessages messages)
 {
     /// <summary>The maximum number of counted entries of each kind, and of listed posts.</summary>
     public const int MaxCounted = 100;
 
     /// <summary>An SQL condition: the report <c>r</c> is open.</summary>
-    public static readonly string IsOpenReport =
-        $"NOT EXISTS (SELECT 1 FROM decision d WHERE d.subject_id = r.id AND d.property = '{DecisionProperty.Handled}')";
+    public static readonly string IsOpenReport = OpenReports.Condition;
 
     /// <summary>
     /// The posts that are held for review, oldest first: <c>subject_id</c>, <c>value</c> and <c>post</c>. A topic is represented by its
@@ -33,7 +33,8 @@ public sealed class ModerationCount(BoardDatabase database, ChangeFeed feed)
             AND p.id >= {ValidId.FirstSql}), d.subject_id) AS post
           FROM decision d WHERE d.property = '{DecisionProperty.Review}' AND d.value LIKE '{Approval.Waiting}%'
             AND {Folding.IsLatest("decision", "d", "subject_id", "property")}) x
-        WHERE EXISTS (SELECT 1 FROM post q WHERE q.id = x.post) AND {PublicContent.NotDeleted("x.post")} ORDER BY x.id LIMIT {MaxCounted}
+        WHERE EXISTS (SELECT 1 FROM post q WHERE q.id = x.post) AND {PublicContent.NotDeleted("x.post")}
+          AND {PublicContent.NotRemoved("x.post")} ORDER BY x.id LIMIT {MaxCounted}
         """;
 
     private static readonly string Count = $"""
@@ -49,7 +50,9 @@ public sealed class ModerationCount(BoardDatabase database, ChangeFeed feed)
 
     /// <summary>Null for users who cannot moderate, and if the database does not answer.</summary>
     public async Task<int?> OfAsync(ClaimsPrincipal user, CancellationToken cancel) =>
-        feed.IsRecent && Identity.MayModerate(user)
-            ? await NotificationCount.OrNullAsync(_known.GetAsync(0, () => database.ReadAsync(c => c.ExecuteScalar<int>(Count)), cancel))
-            : null;
+        feed.IsRecent && Identity.MayModerate(user) ? await NotificationCount.OrNullAsync(CountAsync(user, cancel)) : null;
+
+    private async ValueTask<int> CountAsync(ClaimsPrincipal user, CancellationToken cancel) =>
+        await _known.GetAsync(0, () => database.ReadAsync(c => c.ExecuteScalar<int>(Count)), cancel)
+        + (await messages.UnreadAsync(user, cancel)).Count;
 }

@@ -10,7 +10,7 @@ namespace Connect.BoardWeb.Reading.Notifications;
 /// <summary>
 /// The number of new notifications in the page header. It is cached for each user, and left out if the database does not answer.
 /// </summary>
-public sealed class NotificationCount(NotificationReader notifications, ChangeFeed feed)
+public sealed class NotificationCount(NotificationReader notifications, NotificationScopes scopes, ChangeFeed feed)
 {
     /// <summary>The maximum number of accounts and their topics, 16 bytes each.</summary>
     private const int MaxIds = 500_000;
@@ -21,9 +21,9 @@ public sealed class NotificationCount(NotificationReader notifications, ChangeFe
     private readonly Cache<Viewer, (int Count, List<Guid> Topics)> _known = new(MaxIds, feed.Versions, (viewer, known) =>
         known
             .Topics.Select(topic => feed.Versions.Of(topic, CoreTables.Post, CoreTables.Topic))
-            .Append(feed.Versions.Of(CoreTables.Decision))
-            .Append(feed.Versions.Of(viewer.Account!.Value, CoreTables.Mention, CoreTables.Attention))
-            .Append(known.Count > 0 ? feed.Versions.Of(viewer.Account.Value, CoreTables.ReadMark) : 0)
+            .Append(feed.Versions.Of(CoreTables.Decision, CoreTables.Channel))
+            .Append(scopes.VersionOf(viewer))
+            .Append(known.Count > 0 ? feed.Versions.Of(viewer.Account!.Value, CoreTables.ReadMark) : 0)
             .Max()
     )
     {
@@ -35,6 +35,13 @@ public sealed class NotificationCount(NotificationReader notifications, ChangeFe
         feed.IsRecent && Viewer.Of(user) is { Account: not null } viewer
             ? (await OrNullAsync(_known.GetAsync(viewer, () => notifications.CountWithTopicsAsync(user, default), cancel)))?.Count
             : null;
+
+    /// <summary>The number if it needs no query; else null.</summary>
+    internal int? Known(Viewer viewer) => _known.TryGet(viewer, out var known) ? known.Count : null;
+
+    /// <summary>When the reader last read something, or got a mention or a private message, by <see cref="Versions"/>.</summary>
+    internal long OwnVersionOf(Viewer viewer) =>
+        Math.Max(scopes.VersionOf(viewer), feed.Versions.Of(viewer.Account!.Value, CoreTables.ReadMark));
 
     /// <summary>No page fails because of such a number.</summary>
     internal static async ValueTask<T?> OrNullAsync<T>(ValueTask<T> number)

@@ -4,7 +4,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
-/// <summary>The notification levels of a topic.</summary>
+/// <summary>The notification levels of a topic or a channel.</summary>
 public static class NotificationLevel
 {
     /// <summary>Follow: notifications for new posts. Normal: the topic is marked if it has unread posts. Mute: neither.</summary>
@@ -31,21 +31,21 @@ public static class NotificationLevel
     }
 }
 
-/// <summary>The notification levels that users chose for topics. Each choice is a row.</summary>
+/// <summary>The notification levels that users chose for topics and channels. Each choice is a row.</summary>
 public sealed class NotificationLevels(ReaderTopics reader, WriteBatcher writes, ChangeFeed feed)
 {
     private const int MaxKnown = 10_000;
 
     /// <summary>Each post adds a read mark, so <see cref="ReaderTopics"/> alone would need a query for each post.</summary>
-    private readonly Cache<(Guid Account, Guid Topic), string> _levels = new(MaxKnown, feed.Versions, (key, _) =>
+    private readonly Cache<(Guid Account, Guid Topic), string?> _levels = new(MaxKnown, feed.Versions, (key, _) =>
         Math.Min(feed.Versions.Of(key.Account, CoreTables.Attention), feed.Versions.Of(key.Topic, CoreTables.Attention))
     );
 
-    /// <summary>The level as of the feed's last step.</summary>
-    public ValueTask<string> OfAsync(Guid account, Guid topic, CancellationToken cancel) =>
+    /// <summary>The level of just this topic or channel, as of the feed's last step; null if it has none.</summary>
+    public ValueTask<string?> OfAsync(Guid account, Guid topic, CancellationToken cancel) =>
         _levels.GetAsync((account, topic), async () => (await reader.OfAsync([(account, topic)], default)).Values.Single().Level, cancel);
 
-    /// <summary>Sets a level. Nothing is written if this changes nothing.</summary>
+    /// <summary>Sets the level of a topic or a channel. Nothing is written if this changes nothing.</summary>
     /// <param name="level">One of <see cref="NotificationLevel.All"/>.</param>
     public async Task<WriteResult> ChooseAsync(Guid account, Guid topic, string level, CancellationToken cancel)
     {

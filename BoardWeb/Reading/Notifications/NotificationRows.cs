@@ -9,6 +9,7 @@ namespace Connect.BoardWeb.Reading.Notifications;
 public sealed record NewReadMark(Guid Id, Guid Account, Guid Subject, Guid UpTo)
     : NewRow(Id, CoreTables.ReadMark, [Account, Subject, UpTo]);
 
+/// <param name="Topic">A topic, or a channel for its topics that have no level of their own.</param>
 /// <param name="Level">One of <see cref="NotificationLevel.All"/>, or <see cref="NotificationLevel.Joined"/>.</param>
 public sealed record NewNotificationLevel(Guid Id, Guid Account, Guid Topic, string Level)
     : NewRow(Id, CoreTables.Attention, [Account, Topic, Level]);

@@ -12,8 +12,16 @@ public readonly record struct TopicInChannel(Guid Topic, Guid Channel);
 /// <summary>What a reader has done about a topic.</summary>
 /// <param name="Mark">The last post that they have read: the highest mark of the topic, of its channel, and of the account itself, because
 /// everything older than the account counts as read.</param>
-/// <param name="Level">One of <see cref="NotificationLevel.All"/>.</param>
-public readonly record struct ReaderTopic(Guid Mark, string Level);
+/// <param name="Level">One of <see cref="NotificationLevel.All"/>: that of the topic, else that of its channel.</param>
+public readonly record struct ReaderTopic(Guid Mark, string Level)
+{
+    /// <summary>See <see cref="MovedMarks"/>. The empty id if there is none.</summary>
+    public Guid MovedMark { get; init; }
+}
+
+/// <summary>The rows of a reader about one topic or channel.</summary>
+/// <param name="Level">Null if there is no choice.</param>
+internal readonly record struct ReaderSubject(Guid Mark, Guid MovedMark, string? Level);
 
 /// <summary>How far readers have read topics, and their notification levels. Most pages need no query for them.</summary>
 public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, Uuid7 ids)
@@ -24,7 +32,7 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, Uuid7 
     private static readonly Table[] Tables = [CoreTables.ReadMark, CoreTables.Attention];
 
     /// <summary>A row about a pair changes the versions of both its parts, so the lower one is enough.</summary>
-    private readonly Cache<(Guid Account, Guid Subject), ReaderTopic> _known = new(MaxKnown, feed.Versions, (key, _) =>
+    private readonly Cache<(Guid Account, Guid Subject), ReaderSubject> _known = new(MaxKnown, feed.Versions, (key, _) =>
         Math.Min(feed.Versions.Of(key.Account, Tables), feed.Versions.Of(key.Subject, Tables))
     );
 
@@ -39,11 +47,15 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, Uuid7 
         var subjects = await OfAsync(topics.SelectMany(t => new[] { (account, t.Topic), (account, t.Channel) }), cancel);
         return topics.Distinct().ToDictionary(t => t, t => Both(subjects[(account, t.Topic)], subjects[(account, t.Channel)]));
 
-        ReaderTopic Both(ReaderTopic topic, ReaderTopic channel) => new(new[] { account, topic.Mark, channel.Mark }.Max(), topic.Level);
+        ReaderTopic Both(ReaderSubject topic, ReaderSubject channel) =>
+            new(new[] { account, topic.Mark, channel.Mark }.Max(), topic.Level ?? channel.Level ?? NotificationLevel.Normal)
+            {
+                MovedMark = topic.MovedMark,
+            };
     }
 
     /// <summary>The marks and levels of just these subjects, as of the feed's last step.</summary>
-    internal Task<Dictionary<(Guid Account, Guid Subject), ReaderTopic>> OfAsync(
+    internal Task<Dictionary<(Guid Account, Guid Subject), ReaderSubject>> OfAsync(
         IEnumerable<(Guid, Guid)> pairs,
         CancellationToken cancel
     ) => _known.GetAllAsync(pairs, missing => database.ReadAsync(c => Read(c, missing)), cancel);
@@ -51,17 +63,18 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, Uuid7 
     /// <summary>True if it is known without a query that the reader has read this far.</summary>
     internal bool HasRead(Guid account, Guid subject, Guid upTo) => _known.TryGet((account, subject), out var known) && known.Mark >= upTo;
 
-    private Dictionary<(Guid Account, Guid Subject), ReaderTopic> Read(DbConnection connection, List<(Guid Account, Guid Subject)> pairs)
+    private Dictionary<(Guid Account, Guid Subject), ReaderSubject> Read(DbConnection connection, List<(Guid Account, Guid Subject)> pairs)
     {
         var last = Ids.Of(ValidId.Last);
+        var withMoved = pairs.Concat(pairs.Select(p => (p.Account, MovedMarks.SubjectOf(p.Subject))));
         var rows = connection
             .QueryOnce<(byte[] Account, byte[] Subject, string? Level, byte[] Id)>(
                 $"""
                 SELECT account_id, subject_id, NULL, MAX(up_to) FROM read_mark
-                WHERE ({Which("subject_id")}) AND up_to <= 0x{last:N} GROUP BY account_id, subject_id
+                WHERE ({Which("subject_id", withMoved)}) AND up_to <= 0x{last:N} GROUP BY account_id, subject_id
                 UNION ALL
                 SELECT account_id, topic_id, level, MAX(id) FROM attention
-                WHERE ({Which("topic_id")}) AND id <= 0x{last:N} GROUP BY account_id, topic_id, level
+                WHERE ({Which("topic_id", pairs)}) AND id <= 0x{last:N} GROUP BY account_id, topic_id, level
                 """
             )
             .ToLookup(r => ((Ids.Of(r.Account), Ids.Of(r.Subject)), IsLevel: r.Level is not null), r => (Id: Ids.Of(r.Id), r.Level!));
@@ -70,10 +83,14 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, Uuid7 
             ids.Observe(levels.Max(level => level.Id));
         return pairs.ToDictionary(
             p => p,
-            p => new ReaderTopic(rows[(p, false)].FirstOrDefault().Id, NotificationLevel.Of(rows[(p, true)]))
+            p => new ReaderSubject(
+                rows[(p, false)].FirstOrDefault().Id,
+                rows[((p.Account, MovedMarks.SubjectOf(p.Subject)), false)].FirstOrDefault().Id,
+                rows.Contains((p, true)) ? NotificationLevel.Of(rows[(p, true)]) : null
+            )
         );
 
-        string Which(string subject) =>
+        static string Which(string subject, IEnumerable<(Guid Account, Guid Subject)> pairs) =>
             string.Join(
                 " OR ",
                 pairs

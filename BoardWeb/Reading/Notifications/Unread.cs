@@ -4,9 +4,11 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Reading.Messages;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -30,13 +32,15 @@ public sealed record UnreadSummary(int Topics, IReadOnlyDictionary<Guid, int> Ch
 
 /// <summary>
 /// Finds unread posts: those of other users that are later than the read marks of the topic and of its channel, and later than the creation
-/// of the account. So new users do not start with years of unread posts. Muted topics are never unread.
+/// of the account. So new users do not start with years of unread posts. Muted topics and posts of ignored people are never unread.
 /// </summary>
 public sealed class Unread(
     BoardDatabase database,
     TopicDirectory directory,
     ReaderTopics reader,
     TopicActivityReader activity,
+    IgnoredPeople ignoring,
+    Inbox inbox,
     Versions versions
 )
 {
@@ -66,17 +70,24 @@ public sealed class Unread(
 
     /// <summary>Up to <see cref="OfferedTopics"/> unread topics of each reader.</summary>
     private readonly Cache<Viewer, List<(TopicPlace Topic, UnreadPosts Posts)>> _offered = ForReaders<List<(TopicPlace, UnreadPosts)>>(
-        versions
+        versions,
+        ignoring
     );
 
-    private readonly Cache<Viewer, UnreadSummary> _summaries = ForReaders<UnreadSummary>(versions);
+    private readonly Cache<Viewer, UnreadSummary> _summaries = ForReaders<UnreadSummary>(versions, ignoring);
 
     /// <summary>The unread posts after a reader's mark, if there are more than <see cref="TopicActivity.MaxRecent"/>. About 8 MB.</summary>
-    private readonly Cache<AfterMark, UnreadPosts> _counted = new(25_000, versions, (key, _) => directory.VersionOf(key.Topic));
+    private readonly Cache<AfterMark, UnreadPosts> _counted = new(25_000, versions, (key, _) =>
+        Math.Max(directory.VersionOf(key.Topic), ignoring.VersionOf(key.Account))
+    );
 
     /// <summary>The unread posts of each of these topics. Topics without unread posts are left out.</summary>
     public Task<Dictionary<Guid, UnreadPosts>> OfAsync(Guid account, IReadOnlyCollection<TopicView> topics, CancellationToken cancel) =>
         OfAsync(account, [.. topics.Select(t => new Candidate(t.Id, t.Channel, t.LastPost))], int.MaxValue, countsAll: true, cancel);
+
+    /// <summary>The unread posts of these conversations, also those of ignored people.</summary>
+    internal Task<Dictionary<Guid, UnreadPosts>> OfEverybodyAsync(Guid account, List<TopicPlace> conversations, CancellationToken cancel) =>
+        OfAsync(account, conversations.ConvertAll(Candidate.OfConversation), int.MaxValue, countsAll: false, cancel, ignores: false);
 
     /// <summary>The unread posts among the latest <see cref="MaxRecent"/> posts of the board.</summary>
     public async Task<UnreadSummary> SummaryAsync(ClaimsPrincipal user, CancellationToken cancel)
@@ -91,12 +102,20 @@ public sealed class Unread(
     {
         var (table, viewer) = (directory.Known, Viewer.Of(user));
         var conversations = await ConversationsAsync(user, cancel);
-        var posts = directory.Posts.Public(MaxRecent).Where(p => p.Author != account).ToLookup(p => p.Topic, p => p.Id);
+        var ignored = await ignoring.OfAsync(account, cancel);
+        var posts = directory
+            .Posts.Public(MaxRecent)
+            .Where(p => p.Author != account && !ignored.Contains(p.Author))
+            .ToLookup(p => p.Topic, p => p.Id);
         var topics = table
             .Places([.. posts.Select(t => t.Key)], viewer)
             .Select(t => new Candidate(t.Topic, table.ChannelOf(t.Topic), t.Latest));
-        var unread = (await NotReadAsync(account, [.. topics.Where(t => t.Channel != Conversations.Channel)], cancel))
-            .Select(t => (Channel: table.ChannelOf(t.Id), Posts: posts[t.Id].Count(post => post > t.Mark)))
+        var notRead = await NotReadAsync(account, [.. topics.Where(t => t.Channel != Conversations.Channel)], cancel);
+        var merged = await CountedAsync(notRead.Where(t => t.HasMoved), cancel);
+        var unread = notRead
+            .Select(t =>
+                (Channel: table.ChannelOf(t.Topic), Posts: t.HasMoved ? merged[t].Count : posts[t.Topic].Count(post => post > t.Mark))
+            )
             .Where(t => t.Posts > 0)
             .ToList();
         return new UnreadSummary(
@@ -116,14 +135,9 @@ public sealed class Unread(
     {
         if (Identity.AccountOf(user) is not { } account)
             return [];
-        var latest = (await directory.CurrentAsync(cancel)).ConversationsOf(Viewer.Of(user), null, MaxConversations);
-        var posts = await OfAsync(
-            account,
-            [.. latest.Select(p => new Candidate(p.Topic, Conversations.Channel, p.Latest))],
-            int.MaxValue,
-            countsAll: true,
-            cancel
-        );
+        await directory.CurrentAsync(cancel);
+        var latest = await inbox.LatestAsync(Viewer.Of(user), null, MaxConversations, cancel);
+        var posts = await OfAsync(account, latest.ConvertAll(Candidate.OfConversation), int.MaxValue, countsAll: true, cancel);
         return [.. latest.Where(p => posts.ContainsKey(p.Topic)).Select(p => (p, posts[p.Topic]))];
     }
 
@@ -198,27 +212,29 @@ public sealed class Unread(
         IReadOnlyCollection<Candidate> topics,
         int limit,
         bool countsAll,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool ignores = true
     )
     {
         var found = new Dictionary<Guid, UnreadPosts>();
+        var ignored = ignores ? await ignoring.OfAsync(account, cancel) : IgnoreList.Empty;
         // Some candidates have only new posts of the reader. So this can need more than one query.
         foreach (var some in (await NotReadAsync(account, topics, cancel)).Chunk(Math.Min(limit, TopicsAtOnce)))
         {
             if (found.Count >= limit)
                 break;
-            var recent = await activity.RecentAsync(some.Select(t => t.Id), cancel);
+            var recent = await activity.RecentAsync(some.Select(t => t.Topic), cancel);
             var longer = new List<AfterMark>();
             foreach (var topic in some)
             {
-                var later = recent[topic.Id].TakeWhile(p => p.Id.CompareTo(topic.Mark) > 0).ToList();
-                var unread = later.FindAll(p => p.Author != account);
-                if (later.Count == TopicActivity.MaxRecent && (countsAll || unread.Count == 0))
-                    longer.Add(new(account, topic.Id, topic.Mark));
+                var later = recent[topic.Topic].TakeWhile(p => p.Id.CompareTo(topic.Mark) > 0).ToList();
+                var unread = later.FindAll(p => p.Author != account && !ignored.Contains(p.Author));
+                if (topic.HasMoved || (later.Count == TopicActivity.MaxRecent && (countsAll || unread.Count == 0)))
+                    longer.Add(topic with { Ignores = ignores });
                 else if (unread.Count > 0)
-                    found[topic.Id] = new(unread[^1].Id, unread.Count);
+                    found[topic.Topic] = new(unread[^1].Id, unread.Count);
             }
-            foreach (var (key, unread) in await _counted.GetAllAsync(longer, missing => database.ReadAsync(c => Count(c, missing)), cancel))
+            foreach (var (key, unread) in (await CountedAsync(longer, cancel)).Where(c => c.Value.Count > 0))
                 found[key.Topic] = unread;
         }
         return found;
@@ -226,56 +242,76 @@ public sealed class Unread(
 
     /// <summary>The topics with posts after the reader's marks, in the given order, and the relevant marks. Muted topics are left
     /// out.</summary>
-    private async Task<List<(Guid Id, Guid Mark)>> NotReadAsync(
-        Guid account,
-        IReadOnlyCollection<Candidate> topics,
-        CancellationToken cancel
-    )
+    private async Task<List<AfterMark>> NotReadAsync(Guid account, IReadOnlyCollection<Candidate> topics, CancellationToken cancel)
     {
         if (topics.Count == 0)
             return [];
         var states = await reader.OfAsync(account, [.. topics.Select(t => new TopicInChannel(t.Id, t.Channel))], cancel);
-        var found = new List<(Guid, Guid)>();
+        var found = new List<AfterMark>();
         foreach (var topic in topics)
         {
-            var (mark, level) = states[new(topic.Id, topic.Channel)];
-            if (topic.Latest > mark && level != NotificationLevel.Mute)
-                found.Add((topic.Id, mark));
+            var state = states[new(topic.Id, topic.Channel)];
+            if (topic.Latest > state.Mark && state.Level != NotificationLevel.Mute)
+                found.Add(new(account, topic.Id, state.Mark, state.MovedMark));
         }
         return found;
     }
 
-    /// <param name="topics">Of one account.</param>
-    private static Dictionary<AfterMark, UnreadPosts> Count(DbConnection connection, List<AfterMark> topics)
+    /// <param name="topics">Of one call.</param>
+    private Task<Dictionary<AfterMark, UnreadPosts>> CountedAsync(IEnumerable<AfterMark> topics, CancellationToken cancel) =>
+        _counted.GetAllAsync(
+            topics,
+            async missing =>
+            {
+                var ignored = missing[0].Ignores ? await ignoring.OfAsync(missing[0].Account, default) : IgnoreList.Empty;
+                return await database.ReadAsync(c => Count(c, missing, ignored));
+            },
+            cancel
+        );
+
+    private static Dictionary<AfterMark, UnreadPosts> Count(DbConnection connection, List<AfterMark> topics, IgnoreList ignored)
     {
-        var parameters = new DynamicParameters(new { account = Ids.Bytes(topics[0].Account) });
+        var parameters = new DynamicParameters(new { account = Ids.Bytes(topics[0].Account), ignored = ignored.Parameter });
         var each = topics.Select(
             (topic, i) =>
             {
                 parameters.Add($"t{i}", Ids.Bytes(topic.Topic));
                 parameters.Add($"m{i}", Ids.Bytes(topic.Mark));
+                parameters.Add($"v{i}", Ids.Bytes(topic.MovedMark));
                 return $"""
                     (SELECT {i}, MIN(u.id), COUNT(*) FROM (
                       SELECT p.topic_id, p.id FROM {PostReader.Table} WHERE p.topic_id = @t{i} AND p.id > @m{i} AND p.author_id <> @account
+                        AND p.author_id NOT IN @ignored AND (p.node <> {ImportedRow.Origin} OR p.id > @v{i})
                         AND {PostReader.IsPublic} ORDER BY p.id LIMIT {MaxCounted}) u GROUP BY u.topic_id)
                     """;
             }
         );
-        return connection
+        var found = connection
             .Query<(int Index, byte[] First, long Count)>(string.Join(" UNION ALL ", each), parameters)
             .ToDictionary(r => topics[r.Index], r => new UnreadPosts(Ids.Of(r.First), (int)r.Count));
+        return topics.ToDictionary(t => t, t => found.GetValueOrDefault(t));
     }
 
-    /// <summary>For 10,000 readers. A value depends on all posts, and on the marks and levels of its reader.</summary>
-    private static Cache<Viewer, T> ForReaders<T>(Versions versions) =>
+    /// <summary>For 10,000 readers. A value depends on all posts, and on the marks, levels and ignored people of its reader.</summary>
+    private static Cache<Viewer, T> ForReaders<T>(Versions versions, IgnoredPeople ignoring) =>
         new(10_000, versions, (viewer, _) =>
             Math.Max(
                 versions.Of(CoreTables.Post, CoreTables.Topic, CoreTables.Decision),
-                versions.Of(viewer.Account!.Value, CoreTables.ReadMark, CoreTables.Attention)
+                Math.Max(
+                    versions.Of(viewer.Account!.Value, CoreTables.ReadMark, CoreTables.Attention),
+                    ignoring.VersionOf(viewer.Account.Value)
+                )
             )
         );
 
-    private readonly record struct Candidate(Guid Id, Guid Channel, Guid Latest);
+    private readonly record struct Candidate(Guid Id, Guid Channel, Guid Latest)
+    {
+        public static Candidate OfConversation(TopicPlace place) => new(place.Topic, Conversations.Channel, place.Latest);
+    }
 
-    private readonly record struct AfterMark(Guid Account, Guid Topic, Guid Mark);
+    private readonly record struct AfterMark(Guid Account, Guid Topic, Guid Mark, Guid MovedMark, bool Ignores = true)
+    {
+        /// <summary>Some posts after the mark were read in another topic. Only a query can tell which.</summary>
+        public bool HasMoved => MovedMark > Mark;
+    }
 }

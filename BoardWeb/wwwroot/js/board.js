@@ -53,7 +53,7 @@ export function replace(old, fresh) {
 // Handlers get the event; connected(true or false) tells whether the stream is open. Returns a function that closes it.
 export function openStream(address, handlers, connected = () => {}) {
   const opened = import(document.querySelector('link[href^="/js/stream.js"]')?.href ?? '/js/stream.js')
-    .then(({ keepOpen }) => keepOpen(address, { ping() {}, queue: showQueue, ...handlers }, connected));
+    .then(({ keepOpen }) => keepOpen(address, { ping() {}, queue: showQueue, bell: showBell, ...handlers }, connected));
   return () => opened.then(stream => stream.close());
 }
 
@@ -77,6 +77,15 @@ function showQueue(event) {
   if (!count) return;
   count.firstChild.data = event.data;
   count.hidden = event.data === '0';
+}
+
+// The number of new notifications.
+function showBell({ data }) {
+  const count = document.getElementById('bell');
+  if (!count) return;
+  count.firstChild.data = data > 99 ? '99+' : data;
+  count.className = 'count';
+  count.hidden = data === '0';
 }
 
 function startLiveUpdates(list) {
@@ -247,6 +256,9 @@ else if (here && 'EventSource' in window) {
     close();
     startLiveUpdates(posts);
   });
+} else if (isMember && !document.getElementById('topics')?.dataset.live) {
+  // Pages without another stream get only the numbers in the header.
+  openStream(() => '/live/header', { reload: (_, stream) => stream.close() });
 }
 document.addEventListener('more-posts', () => localTimes(posts));
 const reload = img => { img.src = `${img.src.split('?')[0]}?${Date.now()}`; };

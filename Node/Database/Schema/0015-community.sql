@@ -32,3 +32,15 @@ CREATE TABLE IF NOT EXISTS callback (           -- a notification that went out 
   outcome VARCHAR(10) NOT NULL,                 -- sent, refused, unknown
   KEY by_account (account_id, id)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
+-- New values of mention.kind: moderators, invited. attention.topic_id can be a channel. A row of participant that is not present, and
+-- has another author than its account, asks that account back.
+CREATE TABLE IF NOT EXISTS account_block (      -- of each account and person the latest counts
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  account_id BINARY(16) NOT NULL,
+  person_id BINARY(16) NOT NULL,
+  blocked BOOLEAN NOT NULL,                     -- false: unblocked
+  KEY by_account (account_id, person_id, id),
+  KEY by_origin (node, id)                      -- for the change feed
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;

@@ -1,0 +1,114 @@
+using System.Net;
+using Connect.BoardWeb.Reading.Notifications;
+using Connect.BoardWeb.Tests.Stage;
+using Dapper;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Reading;
+
+/// <summary>How private messages reach people, and how people get away from them.</summary>
+public sealed class MessageTests(MariaDbStage ring, MySqlStage mysql)
+{
+    [Theory]
+    [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
+    public async Task A_message_to_all_moderators_notifies_them_and_counts_on_the_shield_until_it_is_read(string engine)
+    {
+        var stage = StageOn.Of(engine, ring, mysql);
+        using var moderator = await Reader.NewAsync(stage, "moderator");
+        using var ann = await Reader.NewAsync(stage);
+        using var bob = await Reader.NewAsync(stage);
+        var before = await ShieldAsync();
+        var talk = (Guid)
+            (
+                await ann.CallAsync(
+                    "POST conversations",
+                    new
+                    {
+                        moderators = true,
+                        title = "Help",
+                        body = "Please",
+                    }
+                )
+            )["id"]!;
+        Assert.Equal([("moderators", talk)], await moderator.NewsAsync());
+        Assert.Empty(await bob.NewsAsync());
+        Assert.Equal(before + 1, await ShieldAsync());
+        Assert.True(await moderator.SeesAsync("/moderation", $"#messages a[href^='/t/{talk}']"));
+
+        await moderator.CallAsync($"PUT topics/{talk}/read", new { upTo = await moderator.FirstUnreadAsync(talk) });
+        Assert.Empty(await moderator.NewsAsync());
+        Assert.Equal(before, await ShieldAsync());
+        await ann.PostAsync(talk);
+        Assert.Equal([("topic", talk)], await moderator.NewsAsync());
+
+        await moderator.CallAsync($"PUT blocks/{ann.Account.Id}");
+        Assert.Empty(await moderator.NewsAsync());
+        Assert.Equal(before + 1, await ShieldAsync());
+        await moderator.CallAsync($"DELETE blocks/{ann.Account.Id}");
+        await moderator.BecomeAsync("member");
+        Assert.Empty(await moderator.NewsAsync());
+
+        async Task<int> ShieldAsync() =>
+            int.Parse((await moderator.Browser.GoAsync("/")).QuerySelector("#queue .count")!.FirstChild!.TextContent);
+    }
+
+    [Fact]
+    public async Task Somebody_who_has_left_a_conversation_is_asked_once_and_returns_only_if_they_agree()
+    {
+        using var ann = await Reader.NewAsync(ring);
+        using var bob = await Reader.NewAsync(ring);
+        var talk = await bob.WriteToAsync(ann);
+        await ann.CallAsync($"DELETE conversations/{talk}/people");
+        Assert.Equal(HttpStatusCode.NotFound, (await ann.Api.PostAsync($"/api/v1/conversations/{talk}/rejoin", null)).StatusCode);
+
+        for (var i = 0; i < 2; i++)
+            Assert.Equal(ann.Name, (string?)(await bob.AddAsync(talk, ann))["invited"]![0]);
+        await bob.PostAsync(talk, $"Come back, @{ann.Name}");
+        Assert.Equal([("invited", talk)], await ann.NewsAsync());
+        Assert.Empty(await ann.ConversationsAsync());
+        Assert.Equal(HttpStatusCode.NotFound, (await ann.Api.GetAsync($"/api/v1/topics/{talk}/posts")).StatusCode);
+        Assert.True(await bob.SeesAsync($"/t/{talk}", "#invited"));
+
+        await ann.Browser.GoAsync("/notifications");
+        Assert.Contains(bob.Name, (await ann.Browser.FollowAsync(".notified a")).QuerySelector("#rejoin")!.TextContent);
+        Assert.Contains("Come back", (await ann.Browser.SendAsync("#rejoin")).QuerySelector("#posts")!.TextContent);
+        Assert.Equal([talk], await ann.ConversationsAsync());
+    }
+
+    [Fact]
+    public async Task A_message_in_an_old_conversation_notifies_also_after_many_later_choices()
+    {
+        using var ann = await Reader.NewAsync(ring);
+        using var bob = await Reader.NewAsync(ring);
+        var talk = await bob.WriteToAsync(ann);
+        await ann.SeeNotificationsAsync();
+        var rows = Enumerable
+            .Range(0, NotificationReader.MaxFollowed)
+            .Select(_ => $"(0x{Guid.CreateVersion7():N}, 4853, 0x{ann.Account.Id:N}, 0x{Guid.CreateVersion7():N}, 'follow')");
+        await ring.SqlAsync(c => c.Execute($"INSERT INTO attention VALUES {string.Join(',', rows)}"));
+        Assert.Empty(await ann.NewsAsync());
+        await bob.PostAsync(talk);
+        Assert.Equal([("topic", talk)], await ann.NewsAsync());
+    }
+
+    [Fact]
+    public async Task Every_open_page_gets_the_number_of_notifications_from_another_node()
+    {
+        using var ann = await Reader.NewAsync(ring);
+        using var bob = await Reader.NewAsync(ring);
+        using var header = await ann.ListenAsync("/live/header");
+        using var list = await ann.ListenAsync("/live");
+        using var topic = await ann.ListenAsync($"/t/{await ring.TopicAsync()}/live");
+        await ExpectAsync("0");
+        await bob.WriteToAsync(ann);
+        await ExpectAsync("1");
+        await ann.SeeNotificationsAsync();
+        await ExpectAsync("0");
+
+        async Task ExpectAsync(string number)
+        {
+            foreach (var stream in new[] { header, list, topic })
+                Assert.Equal(number, (await stream.NextAsync("bell")).Data);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.Node.Database;
+using Connect.Node.Tables;
+using Dapper;
+
+namespace Connect.BoardWeb.Reading.Notifications;
+
+/// <summary>The channels that one reader follows or mutes.</summary>
+/// <param name="Followed">The id of the choice, by channel.</param>
+/// <param name="Unmuted">The topics with a level of their own that is not "mute". Empty if no channel is muted.</param>
+public sealed record ChannelChoices(IReadOnlyDictionary<Guid, Guid> Followed, IReadOnlySet<Guid> Muted, IReadOnlySet<Guid> Unmuted)
+{
+    public static readonly ChannelChoices None = new(new Dictionary<Guid, Guid>(), new HashSet<Guid>(), new HashSet<Guid>());
+
+    /// <summary>One of <see cref="NotificationLevel.All"/>.</summary>
+    public string LevelOf(Guid channel)
+    {
+        if (Muted.Contains(channel))
+            return NotificationLevel.Mute;
+        return Followed.ContainsKey(channel) ? NotificationLevel.Follow : NotificationLevel.Normal;
+    }
+
+    /// <summary>True if the channel is muted, and the topic is no exception.</summary>
+    public bool Mutes(Guid topic, Guid channel) => Muted.Contains(channel) && !Unmuted.Contains(topic);
+}
+
+/// <summary>Reads the notification levels of channels. <see cref="NotificationLevels"/> writes them.</summary>
+public sealed class ChannelLevels(BoardDatabase database, Versions versions)
+{
+    /// <summary>16 MiB: 30,000 people with a few choices each.</summary>
+    private const int MaxBytes = 16 << 20;
+
+    /// <summary>The number of a reader's latest choices among which exceptions from muted channels are found.</summary>
+    private const int MaxChoices = 10_000;
+
+    private static readonly string Latest =
+        $"SELECT topic_id, id, level FROM attention WHERE account_id = @me AND {ValidId.Is("id")} ORDER BY id DESC LIMIT {MaxChoices}";
+
+    private readonly Cache<Guid, ChannelChoices> _known = new(MaxBytes, versions, (account, _) =>
+        Math.Max(versions.Of(account, CoreTables.Attention), versions.Of(CoreTables.Channel))
+    )
+    {
+        SizeOf = choices => 500 + (40 * (choices.Followed.Count + choices.Muted.Count + choices.Unmuted.Count)),
+    };
+
+    /// <summary>As of the feed's last step, mostly without a query.</summary>
+    /// <param name="reader">Null for a guest.</param>
+    public ValueTask<ChannelChoices> OfAsync(Guid? reader, CancellationToken cancel) =>
+        reader is { } account
+            ? _known.GetAsync(account, () => database.ReadAsync(c => Read(c, account)), cancel)
+            : new(ChannelChoices.None);
+
+    private static ChannelChoices Read(DbConnection connection, Guid account)
+    {
+        var channels = Rows(
+            $"""
+            SELECT a.topic_id, a.id, a.level FROM channel c JOIN attention a ON a.account_id = @me AND a.topic_id = c.id
+            WHERE {ValidId.Is("a.id")}
+            """
+        );
+        if (channels.Count == 0)
+            return ChannelChoices.None;
+        var levels = channels.ToLookup(NotificationLevel.Of);
+        var muted = levels[NotificationLevel.Mute].Select(c => c.Key).ToHashSet();
+        var topics = muted.Count == 0 ? [] : Rows(Latest);
+        return new(
+            levels[NotificationLevel.Follow].ToDictionary(c => c.Key, c => c.Max(row => row.Id)),
+            muted,
+            topics.Where(t => NotificationLevel.Of(t) != NotificationLevel.Mute).Select(t => t.Key).ToHashSet()
+        );
+
+        List<IGrouping<Guid, (Guid Id, string Level)>> Rows(string sql) =>
+            [
+                .. connection
+                    .Query<(byte[] Subject, byte[] Id, string Level)>(sql, new { me = Ids.Bytes(account) })
+                    .GroupBy(row => Ids.Of(row.Subject), row => (Ids.Of(row.Id), row.Level)),
+            ];
+    }
+}

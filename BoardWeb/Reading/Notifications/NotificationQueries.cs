@@ -1,0 +1,190 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.Node.Database;
+using Dapper;
+using static Connect.BoardWeb.Reading.Notifications.SeenNotifications;
+
+namespace Connect.BoardWeb.Reading.Notifications;
+
+/// <summary>The SQL that finds the notifications of one reader. It does not check who can see a topic.</summary>
+internal sealed class NotificationQueries(NotificationScope scope, IEnumerable<NoticeKind> notices, IEnumerable<GroupedNotice> grouped)
+{
+    /// <summary>The maximum number of mentions and replies that are counted for the page header.</summary>
+    public const int MaxNew = 100;
+
+    /// <summary>The row has a <see cref="NoticeKind"/>.</summary>
+    private const string IsNotice = "m.kind IN @notices";
+
+    /// <summary>The decision gives a topic a title. The author of a hidden topic must not learn it.</summary>
+    private const string IsNewTitle =
+        $"EXISTS (SELECT 1 FROM decision t WHERE t.id = m.text_id AND t.property = '{DecisionProperty.Title}')";
+
+    /// <summary>The row <c>a</c> may use a place of the page. Imported rows are old, unless they came with a moved post. Of the grouped
+    /// notices of a post, the latest counts.</summary>
+    private static readonly string Counts = $"""
+        {ValidId.Is("a.id")} AND (a.node <> {ImportedRow.Origin} OR {PostRevisions.IsCopy("a.post_id")})
+          AND (a.kind IN @always OR a.kind IN @grouped OR a.author_id NOT IN @ignored AND {Removal.Spares("a")})
+          AND NOT (a.kind IN @grouped AND EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post) WHERE e.post_id = a.post_id
+            AND e.account_id = a.account_id AND e.kind = a.kind AND e.id > a.id AND e.author_id NOT IN @ignored AND {ValidId.Is("e.id")}))
+        """;
+
+    /// <summary>The <c>FROM</c> clause of new <see cref="AccountNotices"/>.</summary>
+    public static readonly string NewOfAccount = $"FROM decision d WHERE {AccountNotices.IsMine} AND d.id > {SeenUpTo}";
+
+    /// <summary>The topic of each new notification, whether the user need not belong to its audience, and whether it counts also in a
+    /// muted place.</summary>
+    public string New =>
+        $"""
+            SELECT x.topic_id, x.closing, x.closing OR x.kind = '{NotificationKind.Decision}'
+            FROM ({Addressed("", MaxNew)}) x WHERE x.shown AND NOT x.seen
+            UNION ALL SELECT y.topic_id, 0, 0 FROM ({Followed}) y WHERE NOT y.seen
+            UNION ALL (SELECT d.id, 1, 1 {NewOfAccount} LIMIT {MaxNew})
+            """;
+
+    /// <summary>The topics of the rows that <see cref="New"/> reads.</summary>
+    public string Sources =>
+        $"""
+            (SELECT topic_id FROM attention WHERE account_id = @me AND {ValidId.Is("id")}
+              ORDER BY id DESC LIMIT {NotificationReader.MaxFollowed})
+            UNION SELECT m.topic_id FROM ({Mentions("", MaxNew)}) m
+            """;
+
+    /// <summary>Followed topics whose newest post is unread and by another user. Not if it is a reply or mention, which has a notification
+    /// of its own.</summary>
+    public string Followed =>
+        $"""
+            SELECT n.id, n.topic_id, n.author_id, f.since,
+              (SELECT r.up_to FROM read_mark r WHERE r.account_id = @me AND r.subject_id = n.topic_id AND {ValidId.Is("r.up_to")}
+                ORDER BY r.up_to DESC LIMIT 1) AS up_to,
+              (n.id <= {SeenUpTo}) AS seen
+            FROM (
+              SELECT g.topic_id, g.since, (
+                SELECT p.id FROM post p WHERE p.topic_id = g.topic_id AND {Tells("p")} ORDER BY p.id DESC LIMIT 1
+              ) AS newest
+              FROM ({Watched}) g WHERE g.since IS NOT NULL
+            ) f JOIN post n ON n.id = f.newest
+            WHERE n.id > f.since AND n.author_id <> @me AND {Unmuted("n.topic_id")} AND {Visible("n.topic_id")}
+              AND COALESCE((SELECT a.level FROM attention a WHERE a.account_id = @me AND a.topic_id = n.topic_id AND {ValidId.Is("a.id")}
+                ORDER BY a.id DESC LIMIT 1), '') <> '{NotificationLevel.Normal}'
+              AND NOT EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post) WHERE e.post_id = n.id AND e.account_id = @me
+                AND e.kind IN ('{NotificationKind.Reply}', '{NotificationKind.Mention}') AND {ValidId.Is("e.id")})
+              AND NOT EXISTS (SELECT 1 FROM read_mark r WHERE r.account_id = @me AND r.subject_id = n.topic_id AND r.up_to >= n.id
+                AND {ValidId.Is("r.up_to")})
+            """;
+
+    /// <summary>The topics that the user may follow, and since when: those of their latest choices, their conversations, and topics of
+    /// followed channels. A topic's own choice gives the time if there is one, so each topic has one row.</summary>
+    private string Watched
+    {
+        get
+        {
+            var chosen = $"(SELECT MAX(a.id) FROM attention a WHERE a.account_id = @me AND a.topic_id = t.id AND {ValidId.Is("a.id")})";
+            var toModerators = scope.Viewer.IsModerator
+                ? "(SELECT MIN(w.id) FROM mention w WHERE w.account_id = @moderators AND w.id > t.id AND w.topic_id = t.id)"
+                : "NULL";
+            List<string> parts =
+            [
+                $"""
+                    SELECT topic_id, MAX(id) AS since FROM (
+                      SELECT topic_id, id FROM attention WHERE account_id = @me AND {ValidId.Is("id")}
+                      ORDER BY id DESC LIMIT {NotificationReader.MaxFollowed}
+                    ) c GROUP BY topic_id
+                    """,
+                .. scope.InChannels.Select((_, i) => $"SELECT t.id, COALESCE({chosen}, UNHEX(@s{i})) FROM topic t WHERE t.id IN @c{i}x"),
+            ];
+            if (scope.Conversations.Count > 0)
+                parts.Add($"SELECT t.id, COALESCE({chosen}, {toModerators}) FROM topic t WHERE t.id IN @conversations");
+            return string.Join(" UNION ", parts);
+        }
+    }
+
+    /// <summary>A post has one notification for its earliest reply or mention, and one of each <see cref="GroupedNotice"/>.</summary>
+    private string IsOnlyOne =>
+        $"""
+            IF(m.kind IN @grouped,
+              {string.Join(" OR ", grouped.Select(g => g.Applies).DefaultIfEmpty("FALSE"))},
+              NOT EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post) WHERE e.post_id = m.post_id AND e.account_id = m.account_id
+                AND e.kind <> '{NotificationKind.Decision}' AND e.kind NOT IN @grouped AND e.id < m.id))
+            """;
+
+    /// <summary>Replies, mentions and notices. Rows that are not shown have <c>shown = 0</c>.</summary>
+    /// <param name="condition">A further condition, or an empty string.</param>
+    public string Addressed(string condition, int limit) =>
+        $"""
+            SELECT m.id, m.text_id, m.post_id, m.topic_id, m.author_id, m.kind, IF({IsNotice}, m.named, NULL) AS item,
+              (m.kind = '{NotificationKind.Decision}' AND m.named = '{NewMention.Closing}' OR {IsNotice}) AS closing,
+              IF(m.kind = '{NotificationKind.Decision}', {Visible("m.topic_id")} OR NOT {IsNewTitle},
+                (({IsNotice} OR m.author_id <> @me AND {Exists("m.post_id")} AND {Unmuted("m.topic_id")}
+                AND {Visible("m.topic_id")}) AND {IsOnlyOne})) AS shown,
+              {IsSeen} AS seen
+            FROM ({Mentions(condition, limit)}) m
+            """;
+
+    /// <summary><see cref="AccountNotices"/>, with the columns and parameters of <see cref="Addressed"/>.</summary>
+    public static string OfAccount(string before, int limit) =>
+        $"""
+            SELECT d.id, d.id, d.subject_id, d.subject_id, d.author_id, '{NotificationKind.Account}', NULL, 1, 1, d.id <= {SeenUpTo}
+            FROM decision d WHERE {AccountNotices.IsMine} {before} ORDER BY d.id DESC LIMIT {limit}
+            """;
+
+    /// <summary>The post can be a new one in a followed topic, unless the user wrote it.</summary>
+    /// <param name="post">The alias of its table.</param>
+    public static string Tells(string post) =>
+        $"""
+            {ValidId.Is($"{post}.id")} AND {post}.author_id NOT IN @ignored AND {Exists($"{post}.id")}
+              AND ({post}.node <> {ImportedRow.Origin} OR NOT EXISTS (SELECT 1 FROM read_mark k WHERE k.account_id = @me
+                AND k.subject_id = {MovedMarks.SubjectOf($"{post}.topic_id")} AND k.up_to >= {post}.id))
+            """;
+
+    public DynamicParameters Parameters()
+    {
+        var parameters = new DynamicParameters(
+            new
+            {
+                me = Ids.Bytes(scope.Viewer.Account!.Value),
+                moderator = scope.Viewer.IsModerator ? 1 : 0,
+                moderators = Ids.Bytes(Conversations.Moderators),
+                notices = notices.Select(n => n.Name).ToList(),
+                always = notices.Where(n => !n.IsPersonal).Select(n => n.Name).Append(NotificationKind.Decision).ToList(),
+                grouped = grouped.Select(g => g.Name).ToList(),
+                ignored = scope.Ignored.Parameter,
+                conversations = scope.Conversations.ConvertAll(Ids.Bytes),
+            }
+        );
+        foreach (var (i, (since, topics)) in scope.InChannels.Index())
+        {
+            parameters.Add($"s{i}", since.ToString("N"));
+            parameters.Add($"c{i}x", topics.ConvertAll(Ids.Bytes));
+        }
+        return parameters;
+    }
+
+    /// <summary>The latest rows for the user, and for a moderator also those for all moderators that do not name the user.</summary>
+    private string Mentions(string condition, int limit)
+    {
+        const string NotNamed =
+            "NOT EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post) WHERE e.post_id = a.post_id AND e.account_id = @me)";
+        return scope.Viewer.IsModerator ? $"({Of("@me")}) UNION ALL ({Of($"@moderators AND {NotNamed}")})" : Of("@me");
+
+        string Of(string account) =>
+            $"""
+                SELECT id, node, text_id, post_id, topic_id, account_id, author_id, kind, named FROM mention a
+                WHERE account_id = {account} {condition} AND {Counts} ORDER BY id DESC LIMIT {limit}
+                """;
+    }
+
+    /// <summary>The post is not deleted and not held for review.</summary>
+    /// <param name="post">The column with its id.</param>
+    private static string Exists(string post) => $"{PublicContent.NotDeleted(post)} AND {PublicContent.Post(post)}";
+
+    /// <summary>As in <see cref="NotificationLevel.Of"/>.</summary>
+    private static string Unmuted(string topic) =>
+        $"COALESCE((SELECT a.level FROM attention a WHERE a.account_id = @me AND a.topic_id = {topic} "
+        + $"AND a.level <> '{NotificationLevel.Joined}' AND {ValidId.Is("a.id")} ORDER BY a.id DESC LIMIT 1), '') "
+        + $"<> '{NotificationLevel.Mute}'";
+
+    private static string Visible(string topic) =>
+        $"(@moderator = 1 AND {PublicContent.NotRemoved(topic, "topic")} OR ({PublicContent.Topic(topic)}))";
+}
