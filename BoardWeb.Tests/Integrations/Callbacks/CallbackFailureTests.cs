@@ -1,3 +1,8 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
@@ -122,6 +127,32 @@ public sealed class CallbackFailureTests
 
         Task DeferredAsync(int times) =>
             Wait.UntilAsync(() => Task.FromResult(stage.Sink.Deferred[busy.Address] >= times), "an answer 450");
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task An_applicant_gets_nothing_from_a_board_that_is_closed()
+    {
+        await using var stage = new CallbackStage();
+        await stage.StartAsync("MariaDB");
+        var (node, ann) = (stage.Ring.A, await stage.PersonAsync());
+        await CallbackStage.SeeAsync(node, "n0", "n1");
+        await stage.MentionAsync(ann, "for members");
+        var id = ann.Account.Id;
+        await node.Service<WriteBatcher>()
+            .WriteAsync(new(next => [new NewDecision(next(), id, DecisionProperty.Role, Roles.Reader, id, "")]));
+        var applicant = (await node.Service<AccountReader>().FindAsync(id, default))!;
+        Assert.Equal((1, true), await WaitingAsync());
+        var close = (BoardSettings.Subject, EntrySettings.MembersOnlyProperty);
+        await node.Service<WriteBatcher>()
+            .WriteAsync(new(next => [new NewDecision(next(), close.Subject, close.MembersOnlyProperty, DecisionProperty.Yes, id, "")]));
+        await node.StepAsync();
+        Assert.Equal((0, false), await WaitingAsync());
+
+        async Task<(int Callbacks, bool Digest)> WaitingAsync() =>
+            (
+                (await node.Service<CallbackReader>().UnseenAsync(applicant, Guid.Empty, default)).Count,
+                await node.Service<MailComposer>().OfAsync(applicant, DigestFrequency.Daily, null, default) is not null
+            );
     }
 
     [Fact, Trait("Run", "all")]

@@ -84,7 +84,6 @@ public sealed class CallbackStage : IAsyncLifetime
             new { token = Ring.A.Service<MailTokens>().ForConfirming(account.Id, person.Address) },
             person
         );
-        await CallAsync("PUT mail/notifications", new { enabled = true }, person); // WELCOME
         await CallAsync("POST push/devices", person.Device.Json, person);
         return person;
     }

@@ -66,7 +66,7 @@ public sealed class CallbackTests(CallbackStage stage) : IClassFixture<CallbackS
     }
 
     [Fact]
-    public async Task What_was_read_deleted_or_closed_to_the_person_before_its_turn_is_not_sent()
+    public async Task What_was_read_removed_blocked_or_closed_to_the_person_before_its_turn_is_not_sent()
     {
         var (ann, banned) = (await stage.PersonAsync(), await stage.PersonAsync());
         await CallbackStage.SeeAsync(A, "n0", "n1");
@@ -92,6 +92,11 @@ public sealed class CallbackTests(CallbackStage stage) : IClassFixture<CallbackS
                 }
             );
             await stage.CallAsync($"DELETE conversations/{talk.GetProperty("id")}/people", null, ann);
+            var (spammer, blocked) = (await stage.PersonAsync(), await stage.PersonAsync());
+            foreach (var author in new[] { spammer, blocked })
+                await stage.CallAsync("POST channels/general/topics", new { title = "unwanted", body = ann.Mention }, author);
+            await stage.CallAsync($"PUT accounts/{spammer.Account.Id}/removal", new { reason = "spam" });
+            await stage.CallAsync($"PUT blocks/{blocked.Account.Id}", null, ann);
             var edited = await stage.MentionAsync(ann, "edited");
             await stage.CallAsync($"PUT posts/{edited.Post}", new { body = $"{ann.Mention} corrected" });
         }
@@ -103,6 +108,29 @@ public sealed class CallbackTests(CallbackStage stage) : IClassFixture<CallbackS
         Assert.Equal((1, 1), (stage.Sink.To(ann.Address).Count, stage.Push.To(ann.Device).Count));
         Assert.Null(await A.Service<CallbackSender>().TakeTurnAsync(banned.Account.Id, default));
         Assert.Equal((0, 0), (stage.Sink.To(banned.Address).Count, stage.Push.To(banned.Device).Count));
+    }
+
+    [Fact]
+    public async Task A_message_to_all_moderators_calls_them_back_without_its_content()
+    {
+        var (mona, bob) = (await stage.PersonAsync(), await stage.PersonAsync());
+        await stage.CallAsync($"PUT accounts/{mona.Account.Id}/role", new { role = "moderator" });
+        await stage.CallAsync(
+            "POST conversations",
+            new
+            {
+                moderators = true,
+                title = "A secret",
+                body = "A secret",
+            },
+            bob
+        );
+        var mail = await stage.ReceivedAsync(mona, "only moderators can read");
+        Assert.DoesNotContain(
+            "secret",
+            $"{mail.Subject} {mail.TextBody} {stage.Push.To(mona.Device)[0].Content}",
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

@@ -34,7 +34,13 @@ public sealed record CallbackMessage(
 
 /// <summary>Chooses from a person's notifications those that call them back. <see cref="NotificationReader"/> decides what they are told,
 /// so access, blocks and muted topics count as on the board.</summary>
-public sealed class CallbackReader(NotificationReader notifications, TopicReader topics, PostReader posts, TimeProvider time)
+public sealed class CallbackReader(
+    NotificationReader notifications,
+    TopicReader topics,
+    PostReader posts,
+    ClosedBoard closed,
+    TimeProvider time
+)
 {
     /// <summary>The latest 1,000 notifications are read: five times what a person can be sent in a day.</summary>
     private const int PageSize = 200,
@@ -45,7 +51,8 @@ public sealed class CallbackReader(NotificationReader notifications, TopicReader
         notification.Kind switch
         {
             NotificationKind.Reply or NotificationKind.Mention or NotificationKind.Conversation => notification.Post,
-            NotificationKind.Topic => notification.Id,
+            NotificationKind.Moderators => notification.Post,
+            NotificationKind.Topic when notification.IsPrivate => notification.Id,
             _ => null,
         };
 
@@ -53,6 +60,8 @@ public sealed class CallbackReader(NotificationReader notifications, TopicReader
     public async Task<List<(Callback Call, Notification Source)>> UnseenAsync(AccountView account, Guid since, CancellationToken cancel)
     {
         var reader = Identity.Of(account, "callback", time.GetUtcNow());
+        if (closed.Excludes(reader))
+            return [];
         var (unseen, after) = (new List<Notification>(), (Guid?)null);
         for (var i = 0; i < MaxPages && (i == 0 || after > since); i++)
         {
@@ -60,8 +69,6 @@ public sealed class CallbackReader(NotificationReader notifications, TopicReader
             unseen.AddRange(page.Items.Where(n => n.IsNew && n.Id > since && PostOf(n) is not null));
             after = page.Next;
         }
-        var followed = await topics.FindAsync([.. unseen.Where(IsOfTopic).Select(n => n.Topic).Distinct()], reader, cancel);
-        unseen.RemoveAll(n => IsOfTopic(n) && !followed.Exists(t => t.Id == n.Topic && t.IsConversation));
         var written = await posts.FindAsync([.. unseen.Select(n => PostOf(n)!.Value).Distinct()], reader, cancel);
         return
         [

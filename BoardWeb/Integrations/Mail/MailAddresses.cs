@@ -23,7 +23,7 @@ public sealed record Subscriber(Guid Account, string Address, string Frequency, 
 /// Reads and saves email addresses and digest settings. The latest row of an account is valid. Before an address is confirmed, only the
 /// confirmation email is sent to it.
 /// </summary>
-public sealed class MailAddresses(BoardDatabase database, WriteBatcher writes, Uuid7 ids, TimeProvider time)
+public sealed class MailAddresses(BoardDatabase database, WriteBatcher writes, MailChoices choices, Uuid7 ids, TimeProvider time)
 {
     private static readonly string Latest = Folding.IsLatest("mail_address", "m", "account_id");
 
@@ -81,9 +81,10 @@ public sealed class MailAddresses(BoardDatabase database, WriteBatcher writes, U
         var choice = await OfAsync(account, cancel);
         if (choice.Address != address)
             return null;
-        return choice.Confirmed
-            ? Unchanged(account)
-            : await writes.WriteAsync(new(next => [new NewMailAddress(next(), account, address, true)]));
+        if (choice.Confirmed)
+            return Unchanged(account);
+        await choices.WelcomeAsync(account, cancel);
+        return await writes.WriteAsync(new(next => [new NewMailAddress(next(), account, address, true)]));
     }
 
     /// <summary>Removes the address.</summary>

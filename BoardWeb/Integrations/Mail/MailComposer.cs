@@ -19,6 +19,7 @@ public sealed class MailComposer(
     NotificationReader notifications,
     CallbackLog callbacks,
     BoardSettingsReader board,
+    ClosedBoard closed,
     MailTokens tokens,
     NodeSettings settings,
     TimeProvider time,
@@ -51,6 +52,8 @@ public sealed class MailComposer(
         (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = (DefaultLanguage, DefaultLanguage);
         // A digest contains only what members can see. Moderators' content stays on the board.
         var reader = Identity.Of(account, "digest", time.GetUtcNow(), scopes: TokenScopes.Of([TokenScopes.Reading]));
+        if (closed.Excludes(reader))
+            return null;
         var page = await notifications.PageAsync(reader, null, NotificationReader.PageSize, cancel, withGrouped: false);
         var news = page.Items.Where(i => i.IsNew);
         var items = news.Where(i => sent is null || i.At > sent - Overlap).ToList();
@@ -93,25 +96,6 @@ public sealed class MailComposer(
         };
         return message;
     }
-
-    /// <summary>Creates the email that asks to confirm an address.</summary>
-    public MimeMessage Confirmation(AccountView account, string address, CultureInfo language) => Language.RunIn(language, () =>
-        {
-            var message = New(account.Name, address, T["ConfirmMailSubject"]);
-            message.Body = new TextPart("plain")
-            {
-                Text = T["ConfirmMail", account.Name, Board, $"{Board}/mail/confirm?token={tokens.ForConfirming(account.Id, address)}"],
-            };
-            return message;
-        });
-
-    /// <summary>Creates the email with a password reset code.</summary>
-    public MimeMessage Reset(AccountView account, string address, string code, CultureInfo language) => Language.RunIn(language, () =>
-        {
-            var message = New(account.Name, address, T["ResetMailSubject"]);
-            message.Body = new TextPart("plain") { Text = T["ResetMail", account.Name, Board + "/reset", code] };
-            return message;
-        });
 
     /// <summary>Creates an email with plain text.</summary>
     public MimeMessage Plain(string name, string address, string subject, string text)
