@@ -76,6 +76,7 @@ public sealed class RemovalTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal(before, await ListsAsync());
         Assert.Empty(await ShowingSpamAsync());
         Assert.Empty(await ann.ListAsync("notifications", "id"));
+        Assert.DoesNotContain(spammers[2].Name, (await ann.Browser.GoAsync("/people")).Body!.TextContent);
         Assert.Null((await ann.CallAsync($"GET posts/{old[0].Post}"))["reactions"]?["like"]);
         Assert.DoesNotContain(spam, await mona.ListAsync("reports", "reason"));
         Assert.Equal(6, (await mona.Browser.GoAsync($"/u/{spammers[2].Id}/removal")).QuerySelectorAll(".hits .badge").Length);

@@ -1,7 +1,6 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Moderation;
-using Connect.BoardWeb.Publishing;
 
 namespace Connect.BoardWeb.Features.Removals;
 
@@ -11,7 +10,6 @@ internal sealed class RemovalsFeature : Feature
 {
     public override void AddServices(IServiceCollection services)
     {
-        services.AddSingleton<Selections>().AddSingleton<DecisionUndoing>();
         services.AddSingleton<RemovalRules>().AddSingleton<RemovedPosts>();
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Removals/_OfPerson.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Removals/_OfPost.cshtml"));

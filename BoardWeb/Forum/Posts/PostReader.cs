@@ -119,6 +119,7 @@ public sealed class PostReader(
     /// <summary>The maximum number of revisions in the history of a post.</summary>
     public const int MaxHistory = 100;
 
+    /// <remarks>Without the index hints, MySQL joins a few accounts by hash, and then sorts all posts of the topic.</remarks>
     private static readonly string Columns = $"""
         SELECT p.id, p.node, p.topic_id, p.author_id, p.in_reply_to, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body,
           {NameQueries.Shown("a")} AS author,
@@ -126,8 +127,10 @@ public sealed class PostReader(
           {NameQueries.Shown("b")} AS replied,
           w.id AS own_id, w.value AS own, w.reason AS own_reason, v.id AS topics_id, v.value AS topics, v.reason AS topics_reason,
           removal.id AS removal_id, removal.reason AS removal_reason
-        FROM post p LEFT JOIN account a ON a.id = p.author_id {Waits("w", "p.id")} {Waits("v", "p.topic_id")} {Removal.Join("removal", "p")}
-          LEFT JOIN post q ON q.id = p.in_reply_to AND {PublicContent.Post("q.id")} LEFT JOIN account b ON b.id = q.author_id
+        FROM post p LEFT JOIN account a FORCE INDEX (PRIMARY) ON a.id = p.author_id
+          {Waits("w", "p.id")} {Waits("v", "p.topic_id")} {Removal.Join("removal", "p")}
+          LEFT JOIN post q ON q.id = p.in_reply_to AND {PublicContent.Post("q.id")}
+          LEFT JOIN account b FORCE INDEX (PRIMARY) ON b.id = q.author_id
         """;
 
     private static string Waits(string decision, string subject) =>

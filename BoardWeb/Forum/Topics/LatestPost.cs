@@ -15,12 +15,15 @@ internal sealed record LatestPost(Guid Id, Guid Author, IReadOnlyList<Guid> Skip
     /// <summary>The number of topics in one query for removed posts.</summary>
     private const int TopicsAtOnce = 200;
 
+    /// <summary>Without the topic in this order, MySQL sorts all its posts.</summary>
+    private const string Newest = "ORDER BY p.topic_id DESC, p.id DESC LIMIT 1";
+
     /// <summary>An SQL expression for the topic <c>t</c>, with the parameter <c>@arrived</c>: the id and the author of its newest post that
     /// is not deleted, and one more byte if that post is removed. Empty if all are deleted, and NULL if none has arrived.</summary>
     public static readonly string Sql = $"""
         COALESCE(
           (SELECT CONCAT(p.id, p.author_id, IF(removal.id IS NULL, '', '-')) FROM {PostReader.LiveTable}
-            WHERE p.topic_id = t.id AND COALESCE(p.id) <= @arrived AND {PostReader.IsKept} ORDER BY p.id DESC LIMIT 1),
+            WHERE p.topic_id = t.id AND COALESCE(p.id) <= @arrived AND {PostReader.IsKept} {Newest}),
           (SELECT LEFT(p.id, 0) FROM {PostReader.ReviewTable}
             WHERE p.topic_id = t.id AND COALESCE(p.id) <= @arrived AND {PostReader.IsApproved} LIMIT 1))
         """;
@@ -47,7 +50,7 @@ internal sealed record LatestPost(Guid Id, Guid Author, IReadOnlyList<Guid> Skip
         var live = connection.QueryOnce<(byte[] Topic, byte[]? Found)>(
             $"""
             SELECT t.id, (SELECT CONCAT(p.id, p.author_id) FROM {PostReader.LiveTable} WHERE p.topic_id = t.id
-              AND COALESCE(p.id) <= 0x{Ids.Of(ValidId.LastArrived):N} AND {PostReader.IsLive} ORDER BY p.id DESC LIMIT 1)
+              AND COALESCE(p.id) <= 0x{Ids.Of(ValidId.LastArrived):N} AND {PostReader.IsLive} {Newest})
             FROM topic t WHERE t.id IN ({string.Join(',', topics.Select(topic => $"0x{topic:N}"))})
             """
         );
