@@ -1,4 +1,5 @@
--- New values of decision.property: name, about (of an account). New values of the decision "erased": account.
+-- New values of decision.property: account-name, about, posts-erased, all-removed (of an account), and further settings of the board.
+-- New values of the decision "erased": account, title.
 
 CREATE TABLE IF NOT EXISTS mail_choice (        -- whether somebody gets an email for each notification; of each account the latest counts
   id BINARY(16) NOT NULL PRIMARY KEY,
