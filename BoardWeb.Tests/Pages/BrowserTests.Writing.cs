@@ -231,6 +231,29 @@ public sealed partial class BrowserTests
         Assert.Empty(_faults);
     }
 
+    [Fact]
+    public async Task A_reply_that_is_being_typed_survives_a_merge_of_its_topic()
+    {
+        var (from, into) = (await ring.TopicAsync(), await ring.TopicAsync("The other topic"));
+        var open = await WriterAsync($"/t/{from}");
+        await open.GetByLabel("Your reply").FillAsync("Begun before the merge");
+        await Assertions.Expect(open.GetByText("Draft saved")).ToBeVisibleAsync();
+        using var admin = ring.Admin(ring.A);
+        (await admin.PostAsJsonAsync($"/api/v1/topics/{from}/move", new { to = into })).EnsureSuccessStatusCode();
+
+        var later = await open.Context.NewPageAsync();
+        await VisitAsync(later, "/drafts");
+        await later.GetByRole(AriaRole.Link, new() { Name = "The other topic" }).ClickAsync();
+        await ArriveAsync(later, $"/t/{into}");
+        await Assertions.Expect(later.GetByLabel("Your reply")).ToHaveValueAsync("Begun before the merge");
+
+        await open.GetByLabel("Your reply").PressAsync("Control+Enter");
+        await ArriveAsync(open, $"/t/{into}");
+        await Assertions.Expect(open.Locator("article.post").Last).ToContainTextAsync("Begun before the merge");
+        await VisitAsync(later, "/drafts");
+        await Assertions.Expect(later.GetByText("You have no drafts")).ToBeVisibleAsync();
+    }
+
     /// <summary>Opens a page as a new member.</summary>
     private async Task<IPage> WriterAsync(string address)
     {

@@ -210,7 +210,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
                 await http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = words + "\n\n> quoted\n\nand `code`" })
             ).EnsureSuccessStatusCode();
         }
-        await MeasureAsync("a guest", await OpenAsync(ring.A), topic);
+        await MeasureAsync("a guest", await OpenAsync(ring.A), $"/t/{topic}");
         // Members load the scripts for writing too.
         using var member = new PlainBrowser(ring.A.Url);
         await member.SignUpAsync($"Ann {PageTests.Unique()}");
@@ -223,8 +223,18 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
                 Url = ring.A.Url,
             },
         ]);
-        await MeasureAsync("a member", page, topic);
+        await MeasureAsync("a member", page, $"/t/{topic}");
         await Assertions.Expect(page.Locator("#reply")).ToBeVisibleAsync();
+        var front = await OpenAsync(ring.A);
+        await front.Context.AddCookiesAsync([
+            new()
+            {
+                Name = "connect",
+                Value = member.Cookie("connect")!,
+                Url = ring.A.Url,
+            },
+        ]);
+        await MeasureAsync("a member", front, "/");
         Assert.Empty(_faults);
     }
 
@@ -255,7 +265,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         Assert.True(await page.EvaluateAsync<bool>("self.whole"), "The browser drew the page before its end had arrived.");
     }
 
-    private async Task MeasureAsync(string reader, IPage page, Guid topic)
+    private async Task MeasureAsync(string reader, IPage page, string path)
     {
         var network = await page.Context.NewCDPSessionAsync(page);
         await network.SendAsync("Network.enable");
@@ -275,9 +285,8 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
                 + ".map(e => `${e.value} ${e.sources.map(s => s.node?.outerHTML?.slice(0, 200))}`)))"
                 + ".observe({ type: 'layout-shift', buffered: true })"
         );
-        await page.GotoAsync($"{ring.A.Url}/t/{topic}");
-        await Assertions.Expect(page.Locator("#posts[data-connected=yes]")).ToBeVisibleAsync();
-        await Assertions.Expect(page.Locator("article.post")).ToHaveCountAsync(50);
+        await page.GotoAsync(path);
+        await Assertions.Expect(page.Locator(":is(#posts, #topics)[data-connected=yes]")).ToBeVisibleAsync();
 
         double Sum(params string[] of)
         {
@@ -285,10 +294,13 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
                 return bytes.Where(b => kinds.TryGetValue(b.Key, out var kind) && (of.Length == 0 || of.Contains(kind))).Sum(b => b.Value);
         }
         var (script, all) = (Sum("Script"), Sum());
-        TestContext.Current.TestOutputHelper?.WriteLine($"a page of 50 posts for {reader}: {script:0} bytes of script, {all:0} in all");
-        Assert.True(Sum("Document") > 3000 && Sum("Stylesheet") > 1000 && script > 1000, "Not everything was counted.");
+        TestContext.Current.TestOutputHelper?.WriteLine($"{path} for {reader}: {script:0} bytes of script, {all:0} in all");
+        Assert.True(Sum("Document") > 1000 && Sum("Stylesheet") > 1000 && script > 1000, "Not everything was counted.");
         Assert.InRange(script, 1, 15 * 1024);
         Assert.InRange(all, 1, 60 * 1024);
+        if (path == "/")
+            return; // other tests change its rows
+        await Assertions.Expect(page.Locator("article.post")).ToHaveCountAsync(50);
         Assert.Empty(await page.EvaluateAsync<string[]>("self.shifts"));
         Assert.Empty(
             await page.EvaluateAsync<string[]>(
