@@ -265,7 +265,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         Assert.True(await page.EvaluateAsync<bool>("self.whole"), "The browser drew the page before its end had arrived.");
     }
 
-    private async Task MeasureAsync(string reader, IPage page, string path)
+    private static async Task MeasureAsync(string reader, IPage page, string path)
     {
         var network = await page.Context.NewCDPSessionAsync(page);
         await network.SendAsync("Network.enable");
