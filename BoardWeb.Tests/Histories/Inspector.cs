@@ -27,6 +27,8 @@ internal sealed class Inspector(Scene scene, HistoryBoard running, Random random
         "/moderation",
         "/moderation/log",
         "/moderation/select",
+        "/api/v1/settings/entry",
+        "/api/v1/push",
         "/feed",
         $"/sitemap/{DateTime.UtcNow:yyyy-MM}.xml",
         "/api/v1/topics",
