@@ -96,7 +96,7 @@ public sealed class MessageTests(MariaDbStage ring, MySqlStage mysql)
     {
         using var ann = await Reader.NewAsync(ring);
         using var bob = await Reader.NewAsync(ring);
-        using var header = await ann.ListenAsync("/live/header");
+        using var header = await ann.ListenAsync("/header/live");
         using var list = await ann.ListenAsync("/live");
         using var topic = await ann.ListenAsync($"/t/{await ring.TopicAsync()}/live");
         await ExpectAsync("0");

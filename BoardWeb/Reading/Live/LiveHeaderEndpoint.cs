@@ -9,13 +9,13 @@ using Connect.BoardWeb.Web;
 namespace Connect.BoardWeb.Reading.Live;
 
 /// <summary>
-/// <c>GET /live/header</c>: server-sent events for pages of members that have no other stream. <c>bell</c> and <c>queue</c>: see <see
+/// <c>GET /header/live</c>: server-sent events for pages of members that have no other stream. <c>bell</c> and <c>queue</c>: see <see
 /// cref="HeaderWatch"/>. <c>ping</c>: every 15 s. <c>reload</c>: the session has ended, or has other rights. It does not hurry the feed.
 /// </summary>
 internal static class LiveHeaderEndpoint
 {
     public static void Map(WebApplication app) =>
-        app.MapGet("/live/header", Listen).WithMetadata(new UsesAttribute(SharedResource.Streams)).ExcludeFromDescription();
+        app.MapGet("/header/live", Listen).WithMetadata(new UsesAttribute(SharedResource.Streams)).ExcludeFromDescription();
 
     private static IResult Listen(HttpContext context, HeaderWatch watch, Sessions sessions, LiveStreams streams)
     {

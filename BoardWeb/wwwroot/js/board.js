@@ -258,7 +258,7 @@ else if (here && 'EventSource' in window) {
   });
 } else if (isMember && !document.getElementById('topics')?.dataset.live) {
   // Pages without another stream get only the numbers in the header.
-  openStream(() => '/live/header', { reload: (_, stream) => stream.close() });
+  openStream(() => '/header/live', { reload: (_, stream) => stream.close() });
 }
 document.addEventListener('more-posts', () => localTimes(posts));
 const reload = img => { img.src = `${img.src.split('?')[0]}?${Date.now()}`; };
