@@ -152,6 +152,8 @@ public sealed class HostileRows
                     ValueKind.Control => "REPEAT(@Control, 100)",
                     _ => "'<nonsense'",
                 };
+            case "text":
+                return most ? "REPEAT('x', 65535)" : "''";
             case "mediumblob":
                 return most ? $"REPEAT(CHAR(255), {large})" : "''";
             case "tinyint":
