@@ -29,6 +29,7 @@ internal sealed class Inspector(Scene scene, HistoryBoard running, Random random
         "/moderation/select",
         "/api/v1/settings/entry",
         "/api/v1/push",
+        "/account/blocks",
         "/feed",
         $"/sitemap/{DateTime.UtcNow:yyyy-MM}.xml",
         "/api/v1/topics",

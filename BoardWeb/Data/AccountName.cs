@@ -107,7 +107,7 @@ public static class AccountName
 
     /// <summary>The displayed name, or a substitute if the account has not arrived.</summary>
     /// <param name="name">The result of <see cref="NameQueries.Shown"/>.</param>
-    public static string DisplayName(string? name, Guid id, bool takenEarlier = false) => name ?? $"~{Ids.SuffixOf(id)}";
+    public static string DisplayName(string? name, Guid id) => name ?? $"~{Ids.SuffixOf(id)}";
 
     /// <summary>
     /// The alphabet of a letter, or of a sign that names in Hindi and Thai need. Null for historic alphabets, accents without a letter,

@@ -172,7 +172,7 @@ public sealed class NotificationReader(
                 if (!groups.Remove((found.Kind, post.Id), out var some))
                     continue;
                 // The row can arrive before its author's account.
-                var by = names.GetValueOrDefault(some.Latest) ?? AccountName.DisplayName(null, some.Latest, false);
+                var by = names.GetValueOrDefault(some.Latest) ?? AccountName.DisplayName(null, some.Latest);
                 items.Add(
                     new(found.Id, found.Kind, topic.Id, topic.Title, post.Id, by, 1, !found.Seen)
                     {
