@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
 using Xunit;
@@ -65,6 +66,25 @@ public sealed class MovedReaderTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal([(Guid)posts[2]["id"]!, (Guid)posts[1]["id"]!], (await ann.ItemsAsync("notifications")).Select(n => (Guid)n["post"]!));
         Assert.Equal("follow", (string?)(await ann.CallAsync($"GET topics/{split}/attention"))["level"]);
         Assert.Equal("mute", (string?)(await carl.CallAsync($"GET topics/{split}/attention"))["level"]);
+    }
+
+    [Fact]
+    public async Task An_open_report_follows_its_post_and_a_closed_one_stays_closed()
+    {
+        using var ann = await Reader.NewAsync(ring);
+        using var bob = await Reader.NewAsync(ring);
+        var (source, target) = (await bob.OpenAsync("general"), await ring.TopicAsync());
+        var post = await bob.PostAsync(source);
+        var (closed, open) = ($"Closed {post}", $"Open {post}");
+        var handled = (await ann.CallAsync($"POST posts/{post}/reports", new { reason = closed }))["id"];
+        await Reader.AdminAsync(ring, $"POST reports/{handled}/handled", new { });
+        await ann.CallAsync($"POST posts/{post}/reports", new { reason = open });
+
+        await Reader.AdminAsync(ring, $"POST topics/{source}/move", new { posts = new[] { post }, to = target });
+        var copy = (Guid)(await ann.ItemsAsync($"topics/{target}/posts"))[^1]["id"]!;
+        var reports = await ring.B.Service<Reports>().OpenOfAsync(copy, default);
+        Assert.Equal((open, ann.Name), (Assert.Single(reports).Reason, reports[0].By));
+        Assert.Empty(await ring.B.Service<Reports>().OpenOfAsync(post, default));
     }
 
     [Theory]

@@ -304,11 +304,13 @@ public sealed class PostMoving(
     /// <summary>What belongs to posts and is copied with them.</summary>
     /// <param name="Rows">By post, the rows of tables with <see cref="Move.WithPost"/>.</param>
     /// <param name="Notices">By post, the notifications about replies and reactions.</param>
+    /// <param name="Reports">By post, its open reports.</param>
     /// <param name="Files">By author, the files that they used in the old topic. Not those that others edited into their posts.</param>
     private sealed record Attached(
         ILookup<Guid, NewRow> Rows,
         ILookup<Guid, NewRow> Mentions,
         ILookup<Guid, NewRow> Notices,
+        ILookup<Guid, NewRow> Reports,
         ILookup<Guid, Guid> Files
     )
     {
@@ -335,6 +337,8 @@ public sealed class PostMoving(
                         ids
                     )
                     .ToLookup(m => m.IdIn("post_id")),
+                Read(CoreTables.Report, $"post_id IN @of AND {PublicContent.Without("x.id", DecisionProperty.Handled)}", ids)
+                    .ToLookup(report => report.IdIn("post_id")),
                 uses.ToLookup(u => Ids.Of(u.Author), u => Ids.Of(u.File))
             );
 
@@ -400,6 +404,11 @@ public sealed class PostMoving(
                     rows.Add(Copy(row, (row.Table.Move.Post!, place)));
                 foreach (var mention in attached.Mentions[post.State.Edit?.Id ?? post.Id])
                     rows.Add(Copy(mention, ("text_id", text), ("post_id", place), ("topic_id", Target)));
+                foreach (var report in attached.Reports[post.Id])
+                {
+                    rows.Add(Copy(report, ("post_id", place)));
+                    rows.Add(new NewDecision(next(), report.Id, DecisionProperty.Handled, DecisionProperty.Yes, by, reason));
+                }
                 // A post that returns has these already.
                 foreach (var notice in attached.Notices[post.Id].Where(_ => !Earlier.ContainsKey(post.Id)))
                     rows.Add(Copy(notice, ("text_id", place), ("post_id", place), ("topic_id", Target)));

@@ -20,9 +20,6 @@ public sealed class ModerationCount(BoardDatabase database, ChangeFeed feed, Mod
     /// <summary>The maximum number of counted entries of each kind, and of listed posts.</summary>
     public const int MaxCounted = 100;
 
-    /// <summary>An SQL condition: the report <c>r</c> is open.</summary>
-    public static readonly string IsOpenReport = OpenReports.Condition;
-
     /// <summary>
     /// The posts that are held for review, oldest first: <c>subject_id</c>, <c>value</c> and <c>post</c>. A topic is represented by its
     /// first post. Posts that were deleted or have not arrived on this node need no decision.
@@ -39,7 +36,7 @@ public sealed class ModerationCount(BoardDatabase database, ChangeFeed feed, Mod
 
     private static readonly string Count = $"""
         SELECT (SELECT COUNT(*) FROM (SELECT DISTINCT r.post_id FROM report r
-            WHERE {IsOpenReport} AND EXISTS (SELECT 1 FROM post p WHERE p.id = r.post_id) LIMIT {MaxCounted}) a)
+            WHERE {OpenReports.Condition} AND EXISTS (SELECT 1 FROM post p WHERE p.id = r.post_id) LIMIT {MaxCounted}) a)
           + (SELECT COUNT(*) FROM ({HeldPosts}) b)
           + (SELECT COUNT(*) FROM (SELECT d.id FROM decision d WHERE {DecisionReader.IsReaderByChoice} LIMIT {MaxCounted}) c)
         """;
