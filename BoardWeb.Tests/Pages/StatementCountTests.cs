@@ -40,6 +40,7 @@ public sealed class StatementCountTests(MariaDbStage ring)
         {
             await PostElsewhereAsync();
             await other.GoAsync($"/t/{topic}");
+            await ring.A.Service<ChangeFeed>().LatestAsync(default); // for the heartbeats that arrived while that page was rendered
             return () => reader.GoAsync($"/t/{topic}");
         });
         var post = 0;
