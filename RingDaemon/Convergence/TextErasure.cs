@@ -53,13 +53,15 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
                     .Query<(string Kind, byte[] Subject)>(
                         $"SELECT DISTINCT value, subject_id FROM {Table("decision")} WHERE property = '{Erasure.Property}'"
                     )
-                    .ToLookup(decision => decision.Kind, decision => decision.Subject);
-                foreach (var kind in CoreTables.All.SelectMany(Erasure.In, (t, e) => (Table: t.Name, Rule: e)).GroupBy(e => e.Rule.Of))
+                    .ToLookup(decision => GroupOf(decision.Kind), decision => decision.Subject);
+                foreach (
+                    var kind in CoreTables.All.SelectMany(Erasure.In, (t, e) => (Table: t.Name, Rule: e)).GroupBy(e => GroupOf(e.Rule.Of))
+                )
                 foreach (var some in erased[kind.Key].Chunk(MaxIdsPerStatement))
                 {
-                    byte[][] subjects = kind.Key == Erasure.Post ? [.. some, .. Repeated(connection, some)] : some;
+                    byte[][] posts = kind.Key == Erasure.Post ? [.. some, .. Repeated(connection, some)] : [];
                     foreach (var (table, erasure) in kind)
-                        if (Find(connection, table, erasure, subjects) is { Count: > 0 } rows)
+                        if (Find(connection, table, erasure, erasure.Of == Erasure.Post ? posts : some) is { Count: > 0 } rows)
                             changed[table] = changed.GetValueOrDefault(table) + Erase(connection, table, erasure, rows);
                 }
                 return changed;
@@ -67,6 +69,10 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
             Deadline,
             cancel
         );
+
+    /// <summary>Daemons of earlier releases ignore the kind of a decision, and all must erase the same rows. The many rules for accounts
+    /// run only for accounts, so that they cost other boards nothing.</summary>
+    private static string GroupOf(string kind) => kind is Erasure.Account or Erasure.Title ? kind : Erasure.Post;
 
     /// <summary>Finds copies of the erased posts. A request that was repeated on another node may have saved the same text twice, with the
     /// same request key: as a post, or as a topic with its first post.</summary>
