@@ -71,7 +71,11 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
         // Another node answered the same request too, so there is a second row with the same text.
         var twin = await WritePostAsync(pair[0], Secret, keyOf: post);
         var (topic, opening) = await WriteTopicAsync(pair[0], null);
-        var (_, openingTwin) = await WriteTopicAsync(pair[0], topic);
+        var (twinTopic, openingTwin) = await WriteTopicAsync(pair[0], topic);
+        // An older post of somebody else was moved there, and is the first one now.
+        var moved = Uuid7.ToBytes(Guid.CreateVersion7(DateTimeOffset.UtcNow.AddDays(-1)));
+        const string Move = "INSERT INTO post (id, node, topic_id, author_id, body) VALUES (@moved, 0, @twinTopic, @moved, 'moved')";
+        await pair[0].Board.RunAsync(c => c.Execute(Move, new { moved, twinTopic }), Wait, Cancel);
         Assert.Empty(await left.TextErasure.RunAsync(Cancel));
         foreach (var subject in new[] { post, file, opening })
             await EraseAsync(pair[0], subject);
@@ -93,6 +97,7 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
             foreach (var gone in new[] { post, twin, opening, openingTwin })
                 Assert.Equal("", await BodyAsync(server, gone));
             Assert.Equal("stays", await BodyAsync(server, other));
+            Assert.Equal("moved", await BodyAsync(server, moved));
             Assert.Equal("a law", await server.AdminAsync<string>("SELECT GROUP_CONCAT(reason SEPARATOR '') FROM connect.post_revision"));
             await AssertSecretIsGoneAsync(server);
         }

@@ -75,7 +75,7 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
     private static string GroupOf(string kind) => kind is Erasure.Account or Erasure.Title ? kind : Erasure.Post;
 
     /// <summary>Finds copies of the erased posts. A request that was repeated on another node may have saved the same text twice, with the
-    /// same request key: as a post, or as a topic with its first post.</summary>
+    /// same request key: as a post, or as a topic with its first post. Posts that are older than their topic were moved there.</summary>
     private IEnumerable<byte[]> Repeated(DbConnection connection, byte[][] subjects) =>
         connection.Query<byte[]>(
             $"""
@@ -84,8 +84,8 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
             UNION
             SELECT f.id FROM {Table("post")} p JOIN {Table("topic")} t ON t.id = p.topic_id
               JOIN {Table("topic")} u ON u.request_key = t.request_key AND u.id <> t.id JOIN {Table("post")} f ON f.topic_id = u.id
-            WHERE p.id IN @subjects AND p.id = (SELECT MIN(m.id) FROM {Table("post")} m WHERE m.topic_id = t.id)
-              AND f.id = (SELECT MIN(m.id) FROM {Table("post")} m WHERE m.topic_id = u.id)
+            WHERE p.id IN @subjects AND p.id = (SELECT MIN(m.id) FROM {Table("post")} m WHERE m.topic_id = t.id AND m.id >= t.id)
+              AND f.id = (SELECT MIN(m.id) FROM {Table("post")} m WHERE m.topic_id = u.id AND m.id >= u.id)
             """,
             new { subjects }
         );
