@@ -495,7 +495,7 @@ public sealed class ModerationTests(MariaDbStage mariaDb, MySqlStage mysql)
         await forgetful.SendAsync("main form", ("Code", code), ("Password", "short"));
         Assert.Equal(HttpStatusCode.UnprocessableEntity, forgetful.Status);
         await forgetful.SendAsync("main form", ("Code", code), ("Password", Another));
-        Assert.Equal("/signin", forgetful.Path);
+        Assert.Equal("/signin?confirm=PasswordChanged", forgetful.Path);
         Assert.Equal(
             name,
             (await forgetful.SendAsync("main form", ("Name", name), ("Password", Another))).QuerySelector(".me")!.TextContent

@@ -8,6 +8,7 @@ using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.Filters;
 using Microsoft.AspNetCore.Mvc.RazorPages;
+using Microsoft.AspNetCore.WebUtilities;
 
 namespace Connect.BoardWeb.Pages;
 
@@ -16,6 +17,9 @@ public abstract class BoardPage(LastWrite lastWrite) : PageModel
 {
     /// <summary>The query parameter of the redirect if copies are still pending.</summary>
     private const string PendingQuery = "pending";
+
+    /// <summary>The query parameter of the redirect with a <see cref="Confirmation"/>.</summary>
+    private const string DoneQuery = "confirm";
 
     /// <summary>The random key of a form, so that sending it twice saves it once.</summary>
     [BindProperty]
@@ -39,6 +43,7 @@ public abstract class BoardPage(LastWrite lastWrite) : PageModel
                 await Feed.CurrentAsync(HttpContext.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         ViewData["Pending"] = Request.Query.ContainsKey(PendingQuery);
+        ViewData["Confirmation"] = Confirmations.TextOf(Request.Query[DoneQuery]);
         FormKey ??= Guid.NewGuid().ToString("N");
         if (!HttpMethods.IsGet(Request.Method) && !AllowsReadOnlyUsers && Identity.ReadOnlyReason(User) is { } why)
             context.Result = Refused(why);
@@ -53,14 +58,13 @@ public abstract class BoardPage(LastWrite lastWrite) : PageModel
     protected void BeginReading() => Feed.BeginPage();
 
     /// <summary>Redirects after a write, and stores its position for read-your-writes consistency.</summary>
-    protected IActionResult Written(string path, WriteResult result)
+    /// <param name="done">What the next page confirms; null if it shows the result anyway.</param>
+    protected IActionResult Written(string path, WriteResult result, Confirmation? done = null)
     {
         Remember(result);
-        if (result.Satisfied)
-            return LocalRedirect(path);
-        var hash = path.IndexOf('#', StringComparison.Ordinal);
-        var (address, fragment) = hash < 0 ? (path, "") : (path[..hash], path[hash..]);
-        return LocalRedirect($"{address}{(address.Contains('?', StringComparison.Ordinal) ? '&' : '?')}{PendingQuery}=1{fragment}");
+        if (done is not null)
+            path = QueryHelpers.AddQueryString(path, DoneQuery, $"{done}");
+        return LocalRedirect(result.Satisfied ? path : QueryHelpers.AddQueryString(path, PendingQuery, "1"));
     }
 
     /// <summary>Stores the position of a write, so that the user sees it on other nodes.</summary>

@@ -64,16 +64,16 @@ public sealed class RemovalModel(
     }
 
     public async Task<IActionResult> OnPostRestoreAsync(Guid id, CancellationToken cancel) =>
-        await LoadAsync(id, cancel) ? await SaveAsync(removals.Restore(User, Person, KeepBan, Reason)) : NotFound();
+        await LoadAsync(id, cancel) ? await SaveAsync(removals.Restore(User, Person, KeepBan, Reason), Confirmation.Restored) : NotFound();
 
-    private async Task<IActionResult> SaveAsync((Change[] Changes, Refusal? Refusal) plan)
+    private async Task<IActionResult> SaveAsync((Change[] Changes, Refusal? Refusal) plan, Confirmation? done = null)
     {
         if (plan.Refusal is { } refusal)
             return Refused(refusal);
         var address = $"/u/{Person.Id}/removal";
         return plan.Changes.Length == 0
             ? LocalRedirect(address)
-            : Written(address, await decisions.DecideAsync(User, Reason, plan.Changes));
+            : Written(address, await decisions.DecideAsync(User, Reason, plan.Changes), done);
     }
 
     private async Task<bool> LoadAsync(Guid id, CancellationToken cancel)

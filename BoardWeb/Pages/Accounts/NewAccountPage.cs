@@ -56,7 +56,7 @@ public abstract class NewAccountPage(
         if (Address is not null)
             mails.AskToConfirm(created, Address);
         await sessions.BeginAsync(HttpContext, created);
-        return Written(next, result);
+        return Written(next, result, Address is null ? null : Confirmation.MailSent);
     }
 
     /// <inheritdoc cref="Registration.SignUpAsync"/>

@@ -49,7 +49,7 @@ public sealed class ResetModel(PasswordResets resets, RequestedMails mail, LastW
             ModelState.AddModelError(nameof(Password), fault);
         if (ModelState.IsValid)
             return await resets.RedeemAsync(Code, Password!, RevokeTokens, cancel) is { } result
-                ? Written("/signin", result)
+                ? Written("/signin", result, Confirmation.PasswordChanged)
                 : InvalidCode();
         Owner = owner;
         return FormWithErrors();
