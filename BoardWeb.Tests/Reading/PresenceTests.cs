@@ -202,6 +202,16 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
     }
 
     [Fact]
+    public async Task Somebody_whose_posts_were_all_removed_is_not_named()
+    {
+        var spammer = await PersonAsync(mariaDb.A, "Spammer");
+        var visibility = mariaDb.B.Service<PresenceVisibility>();
+        Assert.True(await visibility.IsShownAsync(spammer.Id, default));
+        await Reader.AdminAsync(mariaDb, $"PUT accounts/{spammer.Id}/removal", new { });
+        Assert.False(await visibility.IsShownAsync(spammer.Id, default));
+    }
+
+    [Fact]
     public async Task Presence_can_be_disabled_in_the_settings()
     {
         await using var node = await BoardNode.StartAsync(mariaDb.Server, "n3", s => s.Web.ShowReaders = false);

@@ -51,7 +51,13 @@ public sealed class Registration(
     public async Task<WriteResult> SetPasswordAsync(Guid account, string password, bool revokesTokens, CancellationToken cancel)
     {
         var hash = await passwords.HashAsync(password, cancel);
-        return await EndSessionsAsync(account, "the password was changed", revokesTokens, next => [new NewLoginKey(next(), account, hash)], cancel);
+        return await EndSessionsAsync(
+            account,
+            "the password was changed",
+            revokesTokens,
+            next => [new NewLoginKey(next(), account, hash)],
+            cancel
+        );
     }
 
     /// <summary>Ends all sessions of the account.</summary>
