@@ -66,6 +66,21 @@ public sealed class CallbackTests(CallbackStage stage) : IClassFixture<CallbackS
     }
 
     [Fact]
+    public async Task An_answer_calls_back_the_person_who_asked_but_not_everybody_who_follows()
+    {
+        var (ann, bob) = (await stage.PersonAsync(), await stage.PersonAsync());
+        var asked = await stage.CallAsync("POST channels/general/topics", new { title = "A question", body = "How?" }, ann);
+        var posts = $"POST topics/{asked.GetProperty("id").GetGuid()}/posts";
+        await stage.CallAsync(posts, new { body = "first answer" }, bob, stage.Ring.B);
+        Assert.Contains("answered in your topic", (await stage.ReceivedAsync(ann, "first answer")).TextBody);
+        await stage.CallAsync(posts, new { body = "second answer" });
+        await stage.ReceivedAsync(ann, "second answer");
+        await stage.MentionAsync(bob, "the end");
+        await stage.ReceivedAsync(bob, "the end");
+        Assert.Equal((2, 1), (stage.Sink.To(ann.Address).Count, stage.Sink.To(bob.Address).Count));
+    }
+
+    [Fact]
     public async Task What_was_read_removed_blocked_or_closed_to_the_person_before_its_turn_is_not_sent()
     {
         var (ann, banned) = (await stage.PersonAsync(), await stage.PersonAsync());

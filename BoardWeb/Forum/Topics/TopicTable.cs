@@ -261,6 +261,20 @@ public sealed class TopicTable
             return _topics.GetValueOrDefault(topic)?.Channel ?? Guid.Empty;
     }
 
+    /// <summary>Who began a topic; null if it is unknown.</summary>
+    public Guid? AuthorOf(Guid topic)
+    {
+        lock (_gate)
+            return _topics.GetValueOrDefault(topic)?.Author;
+    }
+
+    /// <summary>Who began the topics that have a post after this id.</summary>
+    public List<Guid> AuthorsOfActive(Guid since)
+    {
+        lock (_gate)
+            return [.. _topics.Values.Where(t => t.Latest > since).Select(t => t.Author).Distinct()];
+    }
+
     /// <summary>The participants of a private conversation; empty for other topics.</summary>
     public IReadOnlySet<Guid> PeopleOf(Guid topic)
     {

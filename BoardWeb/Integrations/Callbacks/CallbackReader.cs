@@ -11,7 +11,8 @@ namespace Connect.BoardWeb.Integrations.Callbacks;
 /// <summary>An unseen message, mention or reply, without its content.</summary>
 /// <param name="Id">That of the notification.</param>
 /// <param name="Began">When the first of the posts that it stands for was written.</param>
-/// <param name="IsFurtherMessage">It stands for all unread posts of a conversation, and <paramref name="Post"/> is the latest.</param>
+/// <param name="IsFurtherMessage">It stands for all unread posts of a conversation or of an own topic, and <paramref name="Post"/> is the
+/// latest.</param>
 /// <param name="IsMoved">The post can have been sent with another id.</param>
 public sealed record Callback(Guid Id, DateTimeOffset Began, Guid Topic, Guid Post, Guid Author, bool IsFurtherMessage, bool IsMoved);
 
@@ -52,7 +53,7 @@ public sealed class CallbackReader(
         {
             NotificationKind.Reply or NotificationKind.Mention or NotificationKind.Conversation => notification.Post,
             NotificationKind.Moderators => notification.Post,
-            NotificationKind.Topic when notification.IsPrivate => notification.Id,
+            NotificationKind.Topic when notification.IsPrivate || notification.IsOwnTopic => notification.Id,
             _ => null,
         };
 
@@ -94,7 +95,7 @@ public sealed class CallbackReader(
         var what = source switch
         {
             { Kind: NotificationKind.Topic, Posts: > 1 } => T["Callback.Messages", source.Text, post.Author],
-            { Kind: NotificationKind.Topic } => T["Callback.Message", post.Author],
+            { Kind: NotificationKind.Topic } => source.IsPrivate ? T["Callback.Message", post.Author] : T["Callback.Answer", post.Author],
             _ => source.Text,
         };
         return new(call.Topic, call.Post, post.RepliesTo?.Post, isFirst, what, UserText.OneLine(topic.Title), post.Body, source.Address);

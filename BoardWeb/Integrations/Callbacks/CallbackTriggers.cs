@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
@@ -11,7 +12,7 @@ namespace Connect.BoardWeb.Integrations.Callbacks;
 
 /// <summary>Finds the people who may have a new notification: from the change feed, and from the rows of the last day when this node
 /// becomes the sender or was repaired. So no position is stored, and an idle node sends no statement.</summary>
-public sealed class CallbackTriggers(BoardDatabase database, ReadAccess access, IEnumerable<ICallbackRoute> routes, TimeProvider time)
+public sealed class CallbackTriggers(BoardDatabase database, ReadAccess access, TopicDirectory directory, IEnumerable<ICallbackRoute> routes, TimeProvider time)
     : IProjection
 {
     /// <summary>The maximum number of noted rows. With more, the last day is read again.</summary>
@@ -74,7 +75,14 @@ public sealed class CallbackTriggers(BoardDatabase database, ReadAccess access, 
             topics.UnionWith(
                 await database.ReadAsync(c => IdsOf(c, "SELECT topic_id FROM post WHERE id IN @reviewed", new { reviewed }), cancel)
             );
-        return ([.. rows.Where(r => r.Table == CoreTables.Mention).Select(r => r.IdIn("account_id"))], topics);
+        // An answer to a topic has no row for its author. Their own posts there need no turn.
+        var writers = rows.Where(r => r.Table == CoreTables.Post).ToLookup(r => r.IdIn("topic_id"), r => r.IdIn("author_id"));
+        var askers =
+            from topic in topics
+            let author = directory.Known.AuthorOf(topic)
+            where author is not null && (!writers.Contains(topic) || writers[topic].Any(writer => writer != author))
+            select author.Value;
+        return ([.. rows.Where(r => r.Table == CoreTables.Mention).Select(r => r.IdIn("account_id")), .. askers], topics);
     }
 
     private (HashSet<Guid> People, HashSet<Guid> Topics) OfLastDay(DbConnection connection)
@@ -88,7 +96,7 @@ public sealed class CallbackTriggers(BoardDatabase database, ReadAccess access, 
         var people = $"SELECT s.id FROM ({subscribers}) s WHERE EXISTS (SELECT 1 FROM mention WHERE account_id = s.id AND id > @since)";
         const string Topics =
             "SELECT t.id FROM topic t WHERE channel_id = @channel AND EXISTS (SELECT 1 FROM post WHERE topic_id = t.id AND id > @since)";
-        return (IdsOf(connection, people, of), IdsOf(connection, Topics, of));
+        return ([.. IdsOf(connection, people, of), .. directory.Known.AuthorsOfActive(Ids.Of(of.since))], IdsOf(connection, Topics, of));
     }
 
     private static bool IsReview(RowChange row) => row.Table == CoreTables.Decision && row.TextIn("property") == DecisionProperty.Review;

@@ -75,6 +75,9 @@ public sealed record Notification(
     /// <summary>The topic is a private conversation.</summary>
     public bool IsPrivate { get; init; }
 
+    /// <summary>It is about new posts in a topic that the user began.</summary>
+    public bool IsOwnTopic { get; init; }
+
     /// <summary>The author of the topic, if its first post is the only new one; else null.</summary>
     public string? StartedBy { get; init; }
 

@@ -162,6 +162,7 @@ public sealed class NotificationReader(
                     new(found.Id, found.Kind, topic.Id, topic.Title, found.Post, null, found.Posts, !found.Seen)
                     {
                         IsPrivate = topic.IsConversation,
+                        IsOwnTopic = topic.AuthorId == Identity.AccountOf(user),
                         StartedBy = found.Posts == 1 && found.Mark < topic.Id && found.By == topic.AuthorId ? topic.Author : null,
                     }
                 );
