@@ -153,7 +153,7 @@ public sealed class BoardSettingsTests : IAsyncLifetime
     {
         await admin.GoAsync("/settings");
         await admin.SendAsync("main form", fields);
-        Assert.Equal(("/", HttpStatusCode.OK), (admin.Path, admin.Status));
+        Assert.Equal(("/?confirm=SettingsSaved", HttpStatusCode.OK), (admin.Path, admin.Status));
     }
 
     /// <summary>Waits for the number of entries for moderators in the header. A page leaves it out if the database is slow.</summary>

@@ -13,9 +13,9 @@ internal static class FeatureList
         new Galleries.GalleriesFeature(),
         new Rides.RidesFeature(),
         new Profiles.ProfilesFeature(),
-        new Closing.ClosingFeature(),
         new Removals.RemovalsFeature(),
         new Blocks.BlocksFeature(),
         new Push.PushFeature(),
+        new Closing.ClosingFeature(),
     ];
 }

@@ -6,6 +6,7 @@ public enum Confirmation
     MailSent,
     PasswordChanged,
     Restored,
+    SettingsSaved,
 }
 
 internal static class Confirmations
@@ -17,6 +18,7 @@ internal static class Confirmations
             nameof(Confirmation.MailSent) => T["Done.MailSent"],
             nameof(Confirmation.PasswordChanged) => T["Done.PasswordChanged"],
             nameof(Confirmation.Restored) => T["Done.Restored"],
+            nameof(Confirmation.SettingsSaved) => T["Done.SettingsSaved"],
             _ => null,
         };
 }

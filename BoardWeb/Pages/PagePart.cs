@@ -15,9 +15,6 @@ public enum PageSlot
     /// <summary>For members, on the page of a post that is neither deleted nor held. The model is a <c>PostView</c>.</summary>
     BelowThePost,
 
-    /// <summary>On the page of the own account. The model is an <c>AccountView</c>.</summary>
-    Account,
-
     /// <summary>Below the name on a profile, for every reader. The model is the <c>AccountView</c> of the profile.</summary>
     Person,
     NewTopic,
@@ -31,6 +28,9 @@ public sealed record PagePart(PageSlot Slot, string View);
 
 /// <summary>A link in the menu of all members, registered as a service.</summary>
 public sealed record MenuLink(string Address, Func<string> Text);
+
+/// <summary>A link at the top of the page of the own account, registered as a service.</summary>
+public sealed record AccountLink(string Address, Func<string> Text);
 
 public static class PageParts
 {

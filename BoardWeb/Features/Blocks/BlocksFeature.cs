@@ -11,7 +11,7 @@ internal sealed class BlocksFeature : Feature
         services.AddSingleton<BlockWriter>();
         services.AddSingleton<BlockReader>().AddSingleton<IIgnoreLists>(p => p.GetRequiredService<BlockReader>());
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Blocks/_BlockPerson.cshtml"));
-        services.AddSingleton(new PagePart(PageSlot.Account, "/Features/Blocks/_BlocksLink.cshtml"));
+        services.AddSingleton(new AccountLink("/account/blocks", () => T["Blocks"]));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => BlockEndpoints.Map(api);

@@ -10,7 +10,7 @@ internal sealed class PushFeature : Feature
     {
         services.AddSingleton<VapidKeys>().AddSingleton<PushDevices>().AddSingleton<PushDeviceWriter>();
         services.AddSingleton<PushClient>().AddSingleton<ICallbackRoute, PushRoute>();
-        services.AddSingleton(new PagePart(PageSlot.Account, "/Features/Push/_PushLink.cshtml"));
+        services.AddSingleton(new AccountLink("/account/push", () => T["Push"]));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => PushEndpoints.Map(api);

@@ -12,8 +12,13 @@ namespace Connect.BoardWeb.Integrations.Callbacks;
 
 /// <summary>Finds the people who may have a new notification: from the change feed, and from the rows of the last day when this node
 /// becomes the sender or was repaired. So no position is stored, and an idle node sends no statement.</summary>
-public sealed class CallbackTriggers(BoardDatabase database, ReadAccess access, TopicDirectory directory, IEnumerable<ICallbackRoute> routes, TimeProvider time)
-    : IProjection
+public sealed class CallbackTriggers(
+    BoardDatabase database,
+    ReadAccess access,
+    TopicDirectory directory,
+    IEnumerable<ICallbackRoute> routes,
+    TimeProvider time
+) : IProjection
 {
     /// <summary>The maximum number of noted rows. With more, the last day is read again.</summary>
     private const int MaxNoted = 20_000;

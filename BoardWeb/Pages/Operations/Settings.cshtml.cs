@@ -148,7 +148,7 @@ public sealed class SettingsModel(
         }
         var result = await decisions.DecideAsync(User, null, [.. changes]);
         await settings.ReadAsync(cancel);
-        return Written("/", result);
+        return Written("/", result, Confirmation.SettingsSaved);
     }
 
     /// <summary>The text of a field; null if the form does not have it. A bound property is also null for an empty one.</summary>
