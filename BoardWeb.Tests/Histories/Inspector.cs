@@ -49,8 +49,7 @@ internal sealed class Inspector(Scene scene, HistoryBoard running, Random random
         Person[] involved = [.. scene.Touched.OfType<Person>().Distinct()];
         Person[] readers = [.. involved, Person.Guest, .. random.GetItems<Person>([.. scene.All<Person>(), Person.Guest], 1)];
         var subjects = scene.Touched.Where(subject => subject is not Person).ToList() is [_, ..] things ? things : scene.Touched;
-        // Profiles use the search index, which is compared at the end.
-        string[] addresses = [.. subjects.SelectMany(subject => subject.Addresses).Where(a => a is not ['/', 'u', '/', ..]).Distinct()];
+        string[] addresses = [.. subjects.SelectMany(subject => subject.Addresses).Where(a => !UsesIndex(a)).Distinct()];
         random.Shuffle(addresses);
         return
         [
@@ -100,6 +99,10 @@ internal sealed class Inspector(Scene scene, HistoryBoard running, Random random
                 throw new WrongAnswerException($"{address} is wrong for {login}. {fault}");
         }
     }
+
+    /// <summary>The posts of a person come from the search index, which follows later. It is compared at the end.</summary>
+    private static bool UsesIndex(string address) =>
+        address is ['/', 'u', '/', ..] || address.EndsWith("/removal", StringComparison.Ordinal);
 
     /// <summary>Guests have no token, so they read the front page instead of the API.</summary>
     private static Question Ask(Person who, string address) =>
