@@ -1,0 +1,1 @@
+-- What the data service, the gallery and the rides need for daily use.
