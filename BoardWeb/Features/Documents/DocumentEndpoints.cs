@@ -1,8 +1,5 @@
-using System.ComponentModel;
 using System.Security.Claims;
-using System.Text;
 using System.Text.Json;
-using System.Text.Unicode;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Data.Writes;
@@ -35,7 +32,7 @@ internal static class DocumentEndpoints
             .ProducesProblem(429)
             .ProducesProblem(503)
             .AddEndpointFilter(async (context, next) => await WhyNotAsync(context.HttpContext) ?? await next(context));
-        all.MapGet("", ListAsync).Produces<Listing<DocumentItem>>().WithSummary("List documents by key, or find them by a field");
+        all.MapQueries();
         all.MapGet("/{key}", GetAsync).Produces<DocumentItem>().WithSummary("Get a document");
         all.MapGet("/{key}/revisions", RevisionsAsync)
             .Produces<Listing<DocumentItem>>()
@@ -78,24 +75,6 @@ internal static class DocumentEndpoints
         )
             return Problem(403, why);
         return context.GetRouteValue("key") is string key ? Invalid(("key", DocumentRules.KeyFault(key))) : null;
-    }
-
-    private static async Task<IResult> ListAsync(
-        string collection,
-        [Description("The name of a field; dots lead into nested objects")] string? field,
-        [Description("The value that the field must have, or contain as an array")] string? value,
-        [Description("Only keys that start so")] string? prefix,
-        string? after,
-        int? limit,
-        DocumentStore store,
-        CancellationToken cancel
-    )
-    {
-        var unpaired = Invalid(("field", field is null != value is null ? "Use 'field' and 'value' together." : null));
-        if ((Page(null, limit, out _, out var count) ?? unpaired) is { } invalid)
-            return invalid;
-        var page = await store.ListAsync(collection, new(count, after ?? "", prefix ?? "", field, value ?? ""), cancel);
-        return Results.Ok(new Listing<DocumentItem>([.. page.Items.Select(DocumentItem.Of)], page.Next));
     }
 
     private static async Task<IResult> GetAsync(string collection, string key, HttpContext context, DocumentStore store)
@@ -141,10 +120,8 @@ internal static class DocumentEndpoints
     )
     {
         var bytes = await FileEndpoints.ReadAsync(context.Request.Body, context.RequestAborted);
-        if (!Utf8.IsValid(bytes) || DocumentRules.Parse(Encoding.UTF8.GetString(bytes)) is not var (body, stored))
-            return Invalid(("document", $"Send a JSON object in UTF-8, with at most {DocumentRules.MaxDepth} levels and no field twice."))!;
-        if (Encoding.UTF8.GetByteCount(stored) is > DocumentRules.MaxBytes and var size)
-            return Problem(413, $"A document can have at most {DocumentRules.MaxBytes} bytes; this one has {size}.");
+        if (DocumentText.Read(bytes, out var body, out var stored) is { } fault)
+            return Refused(fault, context);
         if (CollectionTokens.ScopeOf(context.User) is null && quota.Add(context.User, stored) is { } tooMuch)
             return Refused(tooMuch, context);
         var (result, before) = await store.WriteAsync(

@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using System.Text.Json;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.Node.Database;
+using Connect.Node.Ring;
+using Connect.Node.Tables;
+using Dapper;
+
+namespace Connect.BoardWeb.Features.Documents;
+
+/// <summary>Reads rows of the table <c>document</c> as revisions.</summary>
+internal sealed class DocumentRows(BoardDatabase database, ChangeFeed feed, Uuid7 ids, SkippedRows skipped)
+{
+    /// <summary>A revision that a <see cref="Removal"/> covers reads as a deletion.</summary>
+    public static readonly string Columns =
+        $"SELECT d.doc_key, d.id, d.author_id, IF({Removal.Spares("d")}, LEFT(d.body, @longest), NULL) FROM document d";
+    public const string OfCollection = "collection = @collection AND id <= @last";
+
+    /// <summary>The empty string is lower than all binary ids.</summary>
+    public const string Cleared = $"COALESCE((SELECT MAX(id) FROM document WHERE {OfCollection} AND doc_key = ''), '')";
+
+    private readonly ConcurrentDictionary<Guid, SkippedRow> _invalid = new();
+
+    /// <param name="empty">The result during an upgrade, while the server lacks the table.</param>
+    public Task<TResult> ReadAsync<TResult>(Func<DbConnection, TResult> query, TResult empty, CancellationToken cancel) =>
+        feed.Has(CoreTables.Document) ? database.ReadAsync(query, cancel) : Task.FromResult(empty);
+
+    public static DynamicParameters Parameters(string collection, object others)
+    {
+        var parameters = new DynamicParameters(others);
+        parameters.AddDynamicParams(
+            new
+            {
+                collection,
+                last = ValidId.Last,
+                longest = DocumentRules.MaxBytes,
+            }
+        );
+        return parameters;
+    }
+
+    public List<Document> Query(DbConnection connection, string sql, string collection, object parameters)
+    {
+        var found = connection
+            .Query<(string Key, byte[] Id, byte[] Author, string? Body)>(sql, Parameters(collection, parameters))
+            .Select(row => new Document(row.Key, Ids.Of(row.Id), Ids.Of(row.Author), BodyOf(Ids.Of(row.Id), row.Body)))
+            .ToList();
+        // New ids must be higher than all ids that this node has read. Otherwise an older revision would win.
+        found.ForEach(d => ids.Observe(d.Revision));
+        return found;
+    }
+
+    /// <summary>A row that is not valid counts as a deletion.</summary>
+    private JsonElement? BodyOf(Guid revision, string? text)
+    {
+        var body = text is null ? null : DocumentRules.Parse(text)?.Body;
+        if (text is not null && body is null && _invalid.Count < SkippedRows.MaxNamed)
+        {
+            _invalid[revision] = SkippedRows.Name(CoreTables.Document.Name, revision, "it is not a valid JSON object");
+            skipped.Found(nameof(DocumentStore), [.. _invalid.Values]);
+        }
+        return body;
+    }
+}

@@ -1,0 +1,129 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Connect.BoardWeb.Forum.Posts;
+
+namespace Connect.BoardWeb.Features.Documents;
+
+/// <summary>Reads the text that a client sends as a document, and writes the text that is stored.</summary>
+internal static partial class DocumentText
+{
+    /// <summary>UTF-32 comes first, because its mark starts like that of UTF-16. Windows PowerShell writes files in UTF-16.</summary>
+    private static readonly Encoding[] Marked =
+    [
+        new UTF32Encoding(false, true, true),
+        new UTF32Encoding(true, true, true),
+        new UnicodeEncoding(false, true, true),
+        new UnicodeEncoding(true, true, true),
+        new UTF8Encoding(true, true),
+    ];
+
+    /// <param name="text">The shortest form of the document. It is never longer than what was sent in UTF-8.</param>
+    /// <returns>Why this is no document; null if it is one.</returns>
+    public static Refusal? Read(byte[] sent, out JsonElement body, out string text)
+    {
+        (body, text) = (default, "");
+        if (Decode(sent, out var decoded) is { } unreadable)
+            return Invalid(unreadable);
+        if (DocumentRules.Parse(decoded) is not { } parsed)
+            return Invalid(FaultOf(Encoding.UTF8.GetBytes(decoded)));
+        (body, text) = (parsed.Body, WithoutEscapes(parsed.Stored));
+        var size = Encoding.UTF8.GetByteCount(text);
+        if (size <= DocumentRules.MaxBytes)
+            return null;
+        var shortest = size == sent.Length ? "" : $", and {size} in UTF-8 without spaces and escapes";
+        return new(413, $"A document can have at most {DocumentRules.MaxBytes} bytes; this one has {sent.Length}{shortest}.");
+    }
+
+    /// <summary>The serializer writes an emoji as 12 bytes of escapes. They stay if the document fits, because nodes of earlier releases
+    /// search for that form.</summary>
+    public static string Stored(object body)
+    {
+        var text = JsonSerializer.Serialize(body, DocumentRules.Json);
+        return Encoding.UTF8.GetByteCount(text) <= DocumentRules.MaxBytes ? text : WithoutEscapes(text);
+    }
+
+    private static string WithoutEscapes(string json) =>
+        Escape()
+            .Replace(json, escape =>
+                escape.Length == 6
+                && (char)int.Parse(escape.ValueSpan[2..], NumberStyles.HexNumber, CultureInfo.InvariantCulture) is > '~' and var plain
+                    ? plain.ToString()
+                    : escape.Value
+            );
+
+    private static string? Decode(byte[] sent, out string text)
+    {
+        var encoding = Array.Find(Marked, e => sent.AsSpan().StartsWith(e.Preamble));
+        var start = encoding?.Preamble.Length ?? 0;
+        encoding ??= Marked[^1];
+        try
+        {
+            text = encoding.GetString(sent, start, sent.Length - start);
+            return null;
+        }
+        catch (DecoderFallbackException e)
+        {
+            text = "";
+            var before = Encoding.GetEncoding(encoding.CodePage).GetString(sent, start, Math.Clamp(e.Index, 0, sent.Length - start));
+            return $"{PlaceAfter(before)}: This is not valid {encoding.WebName.ToUpperInvariant()}. Save the document as UTF-8.";
+        }
+    }
+
+    /// <summary>Finds the place of an error. The parser tells none for a repeated field or half a surrogate pair.</summary>
+    private static string FaultOf(byte[] json)
+    {
+        var reader = new Utf8JsonReader(json);
+        var objects = new Stack<HashSet<string>>();
+        try
+        {
+            while (reader.Read())
+            {
+                var token = reader.TokenType;
+                if (objects.Count == 0 && token != JsonTokenType.StartObject)
+                    return At(reader.TokenStartIndex, "A document must be a JSON object, which starts with '{'.");
+                if (token is JsonTokenType.StartObject or JsonTokenType.StartArray && reader.CurrentDepth >= DocumentRules.MaxDepth)
+                    return At(reader.TokenStartIndex, $"A document can have at most {DocumentRules.MaxDepth} levels.");
+                var text = token is JsonTokenType.String or JsonTokenType.PropertyName ? reader.GetString() : null;
+                if (token == JsonTokenType.StartObject)
+                    objects.Push([]);
+                else if (token == JsonTokenType.EndObject)
+                    objects.Pop();
+                else if (token == JsonTokenType.PropertyName && !objects.Peek().Add(text!))
+                    return At(reader.TokenStartIndex, "The object already has a field with this name.");
+            }
+            return "Send a JSON object.";
+        }
+        catch (InvalidOperationException)
+        {
+            return At(reader.TokenStartIndex, "This string has an escape for half a surrogate pair.");
+        }
+        catch (JsonException e)
+        {
+            var lineStart = 0;
+            for (var line = 0; line < e.LineNumber; line++)
+                lineStart = Array.IndexOf(json, (byte)'\n', lineStart) + 1;
+            var at = Math.Min(lineStart + (e.BytePositionInLine ?? 0), json.Length);
+            return At(at, $"This is not valid JSON. {(at == json.Length ? "The text ends too early." : Advice().Replace(e.Message, ""))}");
+        }
+
+        string At(long index, string fault) => $"{PlaceAfter(Encoding.UTF8.GetString(json, 0, (int)index))}: {fault}";
+    }
+
+    /// <summary>Lines and columns count from 1, and columns count characters, as in editors.</summary>
+    private static string PlaceAfter(string before)
+    {
+        var lines = before.Split(["\r\n", "\n", "\r"], StringSplitOptions.None);
+        return $"At line {lines.Length}, column {lines[^1].EnumerateRunes().Count() + 1}";
+    }
+
+    private static Refusal Invalid(string fault) => Refusal.OfFields(StatusCodes.Status422UnprocessableEntity, ("document", fault))!;
+
+    [GeneratedRegex(@"\\(?:u[0-9A-Fa-f]{4}|.)")]
+    private static partial Regex Escape();
+
+    /// <summary>The parts of the parser's messages that are meant for its programmers.</summary>
+    [GeneratedRegex(@" which is not supported in this mode| Change the reader options\.| LineNumber: \d+ \| BytePositionInLine: \d+\.$")]
+    private static partial Regex Advice();
+}
