@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Settings;
 using static Connect.BoardWeb.Api.ApiResponses;
 
@@ -8,7 +9,14 @@ namespace Connect.BoardWeb.Features.Documents;
 
 /// <param name="Readers">Who can read, besides the collection's tokens and administrators.</param>
 /// <param name="Writers">Who can write, besides them.</param>
-public sealed record CollectionItem(string Name, string Readers, string Writers);
+public sealed record CollectionItem(string Name, string Readers, string Writers)
+{
+    /// <inheritdoc cref="CollectionAccess.RequireMajority"/>
+    public bool RequireMajority { get; init; }
+
+    internal static CollectionItem Of(string name, CollectionAccess access) =>
+        new(name, access.Readers, access.Writers) { RequireMajority = access.RequireMajority };
+}
 
 /// <param name="Token">It is shown only in the answer that created it.</param>
 public sealed record CollectionTokenItem(string Id, string Label, bool Write, bool Unlimited, string? Token = null);
@@ -33,8 +41,8 @@ internal static class CollectionEndpoints
         all.MapGet("", ListAsync).Produces<Listing<CollectionItem>>().WithSummary("List the collections of the data service");
         all.MapPut("/{name}", SaveAsync)
             .Produces<CollectionItem>(201)
-            .Returns<CollectionItem>(422)
-            .WithSummary("Create a collection, or change who can read and write it");
+            .Returns<CollectionItem>(422, 503)
+            .WithSummary("Create a collection, or replace its settings, such as who can read and write it");
 
         var one = all.MapGroup("/{name}").ProducesProblem(404).AddEndpointFilter(MustExistAsync);
         one.MapDelete("", DeleteAsync).Produces<RevisionSaved>().WithSummary("Delete a collection with its documents and tokens");
@@ -67,19 +75,27 @@ internal static class CollectionEndpoints
             from document in page.Items
             let access = document.As<CollectionAccess>()
             where access is not null
-            select new CollectionItem(document.Key, access.Readers, access.Writers);
+            select CollectionItem.Of(document.Key, access);
         return Results.Ok(new Listing<CollectionItem>([.. items], page.Next));
     }
 
-    private static async Task<IResult> SaveAsync(string name, CollectionAccess? body, HttpContext context, Collections collections)
+    private static async Task<IResult> SaveAsync(
+        string name,
+        CollectionAccess? body,
+        HttpContext context,
+        Collections collections,
+        WriteBatcher writes
+    )
     {
         if (Invalid(("name", Collections.NameFault(name))) is { } invalid)
             return invalid;
         var access = body ?? new();
         if (access.Fault() is { } refusal)
             return Refused(refusal, context);
+        if (access.RequireMajority && !writes.AllHave(CollectionAccess.MajorityStep))
+            return Problem(503, T["NeedsUpgrade"]);
         var (result, isNew) = await collections.SaveAsync(name, access, Identity.AccountOf(context.User)!.Value, context.RequestAborted);
-        var (address, item) = ($"/api/v1/collections/{name}/documents", new CollectionItem(name, access.Readers, access.Writers));
+        var (address, item) = ($"/api/v1/collections/{name}/documents", CollectionItem.Of(name, access));
         return isNew ? Created(address, item, result) : Done(address, item, result);
     }
 
