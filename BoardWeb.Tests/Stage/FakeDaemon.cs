@@ -20,7 +20,7 @@ namespace Connect.BoardWeb.Tests.Stage;
 
 /// <summary>A fake daemon for one board, over real HTTP. Only presence (who has which topic open) and the calls for the console use the
 /// code of the real daemon.</summary>
-public sealed class FakeDaemon : IAsyncDisposable
+public sealed partial class FakeDaemon : IAsyncDisposable
 {
     private readonly WebApplication _app;
 
@@ -158,7 +158,7 @@ public sealed class FakeDaemon : IAsyncDisposable
             daemon.Heartbeats = report;
             return new { taken = true };
         });
-        app.MapGet("/v1/pools", () => new PoolReport("n1", PoolSettings.Default, PoolState.Empty, PoolState.Empty, []));
+        daemon.MapPools();
         app.MapPost("/v1/pools/usage", () => new UsageReceived(true, daemon.Cache));
         app.MapGet("/v1/explain", () => new ExplainReport { Considered = [new("n1", true, "it is the predecessor")] });
         app.MapPost("/v1/{action}", (string action, OrderBody body) =>
