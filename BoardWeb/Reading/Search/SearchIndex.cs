@@ -151,10 +151,23 @@ public sealed class SearchIndex : IDisposable
                     .Concat(Oldest($"channel : \"{Guid.Empty:N}\" AND topic : \"{topic.Key:N}\"", int.MaxValue))
             );
 
-    /// <summary>True if the post is indexed in this state.</summary>
-    internal bool Matches(IndexedPost post) =>
-        NumberOf(post.Id) is { } number
-        && Prepared("SELECT value FROM digest WHERE number = @number", ("@number", number)).ExecuteScalar() as long? == post.Digest();
+    /// <summary>The posts that are not indexed in this state.</summary>
+    internal List<IndexedPost> Differing(List<IndexedPost> posts)
+    {
+        const string Sql = "SELECT value FROM digest WHERE number = @number";
+        using var transaction = _writer.BeginTransaction(deferred: true); // otherwise each statement locks the file
+        _transaction = transaction;
+        try
+        {
+            return posts.FindAll(post =>
+                NumberOf(post.Id) is not { } number || Prepared(Sql, ("@number", number)).ExecuteScalar() as long? != post.Digest()
+            );
+        }
+        finally
+        {
+            _transaction = null;
+        }
+    }
 
     /// <summary>The indexed posts below a number, highest first.</summary>
     internal List<(long Number, Guid Id)> Before(long number, int limit)
@@ -188,7 +201,8 @@ public sealed class SearchIndex : IDisposable
         _transaction = transaction;
         try
         {
-            foreach (var post in posts)
+            // FTS5 begins a new segment whenever a number is lower than the one before it.
+            foreach (var post in posts.OrderBy(post => Number(post.Id)))
                 Add(post);
         }
         catch

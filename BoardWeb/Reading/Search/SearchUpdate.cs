@@ -37,15 +37,15 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
         foreach (var some in posts.Union(decided).Chunk(PostsAtOnce))
             await AddAsync(await ReadAsync(some, cancel), cancel);
         var topics = await IdsAsync("SELECT DISTINCT topic_id FROM post WHERE topic_id IN @ids", decided, cancel);
-        foreach (var topic in topics.Union(rows[CoreTables.ImportNote].Select(note => note.IdIn("topic_id"))))
-            await CompareTopicAsync(topic, cancel);
+        foreach (var some in topics.Union(rows[CoreTables.ImportNote].Select(note => note.IdIn("topic_id"))).Chunk(PostsAtOnce))
+            await CompareTopicsAsync(some, cancel);
     }
 
     /// <summary>Indexes those of these posts that differ from their rows. Their earlier words stay in the file until a purge.</summary>
     public async Task CompareAsync(IEnumerable<Guid> posts, CancellationToken cancel)
     {
         foreach (var some in posts.Chunk(PostsAtOnce))
-            AddValid(index.Write, (await ReadAsync(some, cancel)).FindAll(post => !index.Matches(post)));
+            AddValid(index.Write, index.Differing(await ReadAsync(some, cancel)));
     }
 
     /// <summary>Runs a query that takes <c>@ids</c> and returns ids.</summary>
@@ -55,14 +55,25 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
     public Task<Guid[]> QueryAsync(string sql, object parameters, CancellationToken cancel) =>
         database.ReadAsync(c => c.Query<byte[]>(sql, parameters).Select(Ids.Of).ToArray(), cancel);
 
-    private async Task CompareTopicAsync(Guid topic, CancellationToken cancel)
+    private async Task CompareTopicsAsync(Guid[] topics, CancellationToken cancel)
     {
-        var sql = $"SELECT id FROM post WHERE topic_id = @topic AND id > @last ORDER BY id LIMIT {PostsAtOnce}";
-        for (Guid? last = Guid.Empty; last is not null; )
+        var sql = $"""
+            SELECT topic_id, id FROM post FORCE INDEX (by_topic)
+            WHERE topic_id IN @topics AND (topic_id > @topic OR (topic_id = @topic AND id > @post))
+            ORDER BY topic_id, id LIMIT {PostsAtOnce}
+            """;
+        for ((byte[] Topic, byte[] Post)? last = ([], []); last is var (topic, post); )
         {
-            var some = await QueryAsync(sql, new { topic = Ids.Bytes(topic), last = Ids.Bytes(last.Value) }, cancel);
-            await AddAsync((await ReadAsync(some, cancel)).FindAll(post => !index.Matches(post)), cancel);
-            last = some.Length == PostsAtOnce ? some[^1] : null;
+            var after = new
+            {
+                topics = topics.Select(Ids.Bytes),
+                topic,
+                post,
+            };
+            var some = await database.ReadAsync(c => c.Query<(byte[] Topic, byte[] Post)>(sql, after).AsList(), cancel);
+            var posts = await ReadAsync([.. some.Select(row => Ids.Of(row.Post))], cancel);
+            await AddAsync(index.Differing(posts), cancel);
+            last = some.Count == PostsAtOnce ? some[^1] : null;
         }
     }
 
