@@ -68,6 +68,19 @@ public sealed class CatchUpDetectorTests
         Assert.True(Look(behind: 600_000));
     }
 
+    [Fact]
+    public void A_large_import_counts_until_it_has_paused_and_a_small_one_never()
+    {
+        var seen = Watermarks.None.With(1, At(0));
+        Assert.False(_detector.Check(seen, 1, isLarge: false));
+        Assert.False(_detector.Check(seen, 2, isLarge: false));
+        Assert.True(_detector.Check(seen, 3, isLarge: true));
+        _time.Advance(CatchUpDetector.MinProgress / 2);
+        Assert.True(_detector.Check(seen, 3, isLarge: true));
+        _time.Advance(CatchUpDetector.MinProgress / 2);
+        Assert.False(_detector.Check(seen, 3, isLarge: true));
+    }
+
     /// <summary>Moves the clock by one second. The newest row is <paramref name="behind"/> seconds old.</summary>
     private bool Look(int behind)
     {

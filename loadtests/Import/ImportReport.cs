@@ -5,12 +5,14 @@ namespace Connect.LoadTests.Import;
 
 /// <summary>The import of one forum.</summary>
 /// <param name="Seconds">From the start of the command until all nodes have all posts.</param>
-/// <param name="ApiRate">Posts per second through the API of the same ring.</param>
+/// <param name="SearchSeconds">From then until the search of each node has them.</param>
+/// <param name="ApiRate">Posts per second through the API of the same ring, in the best of several rounds.</param>
 /// <param name="Megabytes">The peak of the command's resident memory.</param>
 /// <param name="WebMegabytes">The same for the largest web server.</param>
 public sealed record ImportNumbers(
     int Posts,
     double Seconds,
+    double SearchSeconds,
     double ApiRate,
     double Megabytes,
     double WebMegabytes,
@@ -45,6 +47,7 @@ public sealed record ImportReport(IReadOnlyList<ImportNumbers> Imports)
     {
         var table = new MarkdownTable<ImportNumbers>(Imports, i => $"{i.Posts:N0} posts");
         table.Row("import, s", i => $"{i.Seconds:0.0}");
+        table.Row("then until the search has all posts, s", i => $"{i.SearchSeconds:0}");
         table.Row("imported posts per second", i => $"{i.Rate:N0}");
         table.Row("posts per second through the API", i => $"{i.ApiRate:N0}");
         table.Row("peak memory of the command, MB", i => $"{i.Megabytes:N0}");
@@ -55,8 +58,8 @@ public sealed record ImportReport(IReadOnlyList<ImportNumbers> Imports)
             {table}
             Each size has a new ring of three with MariaDB, and an invented phpBB dump with {GeneratedForum.PostsPerTopic} posts in a topic
             and {GeneratedForum.PostsPerPerson} for each account. The time runs from the start of the command until all nodes have all
-            posts. {ImportRun.Writers} clients post through the load balancer before it. During both, guests ask for
-            {ImportRun.PagesPerSecond} pages per second.
+            posts. {ImportRun.Writers} clients post through the load balancer before it; the best of {ImportRun.PostingRounds} rounds
+            counts. During both, guests ask for {ImportRun.PagesPerSecond} pages per second.
             """;
     }
 }

@@ -5,7 +5,7 @@ namespace Connect.BoardWeb.Reading.Search;
 
 /// <summary>
 /// Detects whether this node's server is catching up after an outage: the newest rows are old, and their age shrinks much faster than time
-/// passes. Work that can wait should pause meanwhile, so that replication gets the processors.
+/// passes. A large import counts too. Work that can wait should pause meanwhile, so that replication and pages get the processors.
 /// </summary>
 public sealed class CatchUpDetector(TimeProvider time)
 {
@@ -17,13 +17,22 @@ public sealed class CatchUpDetector(TimeProvider time)
 
     private Watermarks? _before;
     private long? _since;
+    private (long Version, long At) _import;
 
     /// <param name="newest">The current watermarks of the server.</param>
-    public bool Check(Watermarks newest)
+    public bool Check(Watermarks newest) => Check(newest, _import.Version, isLarge: false);
+
+    /// <param name="newest">The current watermarks of the server.</param>
+    /// <param name="imports">The version of imports. An import has ended when it stays the same for <see cref="MinProgress"/>.</param>
+    /// <param name="isLarge">The last work was mostly for an import.</param>
+    public bool Check(Watermarks newest, long imports, bool isLarge)
     {
         var (before, now) = (_before, time.GetUtcNow());
         _before = newest;
-        if (before is null || !newest.Origins.Any(IsCatchingUp))
+        if (imports != _import.Version)
+            _import = (imports, time.GetTimestamp());
+        var isImporting = isLarge && time.GetElapsedTime(_import.At) < MinProgress;
+        if (before is null || !(isImporting || newest.Origins.Any(IsCatchingUp)))
         {
             _since = null;
             return false;

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Settings;
+using Connect.Node.Tables;
 using Dapper;
 using Microsoft.Data.Sqlite;
 
@@ -12,7 +13,7 @@ namespace Connect.BoardWeb.Reading.Search;
 /// <summary>
 /// Updates this node's <see cref="SearchIndex"/>, about a second after posts arrive. After the first start it indexes all posts. If the
 /// index fails, for example because the disk is full, only the search is affected. Indexing pauses while the server catches up after an
-/// outage.
+/// outage, and during a large import.
 /// </summary>
 public sealed class SearchIndexer(
     BoardDatabase database,
@@ -30,6 +31,7 @@ public sealed class SearchIndexer(
     private volatile SearchIndex? _index;
     private volatile string? _fault = "This server has not opened its search index yet. Try again in a few seconds.";
     private volatile bool _complete;
+    private bool _hadWholeTopics;
     private SearchRepair? _repair;
     private ChangeCursor? _cursor;
 
@@ -105,7 +107,7 @@ public sealed class SearchIndexer(
             var (rows, version) = (feed.Rows!, feed.Versions.Of(SearchUpdate.Tables));
             var index = _index ?? await OpenAsync(rows, cancel);
             var (update, hasNews) = (new SearchUpdate(database, index, time, log), _read != (rows, version));
-            if (_catchingUp.Check(feed.Seen) && hasNews && mayPause)
+            if (_catchingUp.Check(feed.Seen, feed.Versions.Of(CoreTables.ImportNote), _hadWholeTopics) && hasNews && mayPause)
             {
                 _complete = false;
                 return false;
@@ -113,7 +115,10 @@ public sealed class SearchIndexer(
             if (rows != _read.Rows)
                 await _cursor!.SeekAsync(onlyBack: true, cancel);
             if (hasNews)
+            {
                 await FollowAsync(index, _cursor!, update, cancel);
+                _hadWholeTopics = update.InTopics >= SearchUpdate.PostsAtOnce;
+            }
             (_read, _complete) = ((rows, version), true);
             return await _repair!.ContinueAsync(rows, cancel);
         }

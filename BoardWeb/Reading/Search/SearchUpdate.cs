@@ -26,6 +26,9 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
         "SELECT r.id FROM post p STRAIGHT_JOIN post r FORCE INDEX (by_request) "
         + "ON r.request_key = p.request_key AND r.id > p.id WHERE p.id IN @ids";
 
+    /// <summary>The number of posts that were compared because their topics were imported or changed.</summary>
+    public int InTopics { get; private set; }
+
     public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
         var rows = changes.ToLookup(change => change.Table);
@@ -73,6 +76,7 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
             var some = await database.ReadAsync(c => c.Query<(byte[] Topic, byte[] Post)>(sql, after).AsList(), cancel);
             var posts = await ReadAsync([.. some.Select(row => Ids.Of(row.Post))], cancel);
             await AddAsync(index.Differing(posts), cancel);
+            InTopics += some.Count;
             last = some.Count == PostsAtOnce ? some[^1] : null;
         }
     }
