@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Security;
 using System.Text.Json;
 using Connect.Node;
 using Connect.Node.Database;
@@ -10,6 +11,7 @@ using Connect.RingDaemon.Api.History;
 using Connect.RingDaemon.Audit;
 using Connect.RingDaemon.Checks;
 using Connect.RingDaemon.Convergence;
+using Connect.RingDaemon.Convergence.Locks;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Gossip;
@@ -232,23 +234,7 @@ public static class DaemonHost
             .AddSingleton<OperatorCommands>()
             .AddSingleton<LockOut>();
 
-        services.AddSingleton(_ => new HttpClient(
-            new SocketsHttpHandler
-            {
-                UseProxy = false,
-                AllowAutoRedirect = false,
-                SslOptions = trust,
-                ConnectTimeout = TimeSpan.FromMilliseconds(500),
-                PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
-                AutomaticDecompression = DecompressionMethods.None,
-                MaxConnectionsPerServer = MaxCallsToOne,
-            }
-        )
-        {
-            MaxResponseContentBufferSize = LargestAnswer,
-            // Every call has its own deadline. The default of 100 s would shorten those of comparisons, repairs and resyncs.
-            Timeout = Timeout.InfiniteTimeSpan,
-        });
+        services.AddSingleton(_ => ClientForMembers(trust, MaxCallsToOne));
         services.AddSingleton<MemberClient>();
         services.AddRingSettings(settings);
         services.AddPresence();
@@ -280,6 +266,14 @@ public static class DaemonHost
             p.GetRequiredService<IAudit>()
         ));
         services.AddHostedService<ErasureWatch>();
+        services.AddSingleton<ILatestRevisions>(_ => new LatestRevisions(
+            new(own, accounts.Daemon, settings.Database.Schema, settings.Database.ServerTls(), maxThreads: 2, driverSeconds: 2)
+        ));
+        services.AddSingleton(p =>
+        {
+            var client = new MemberClient(ClientForMembers(trust, DocumentLock.MaxOfNode), p.GetRequiredService<IClusterKeys>(), settings);
+            return ActivatorUtilities.CreateInstance<DocumentLocks>(p, client);
+        });
         services
             .AddSingleton<OwnReplica>()
             .AddSingleton<Replicas>()
@@ -309,6 +303,25 @@ public static class DaemonHost
             .AddSingleton<PasswordKeeper>()
             .AddHostedService(p => p.GetRequiredService<PasswordKeeper>());
     }
+
+    private static HttpClient ClientForMembers(SslClientAuthenticationOptions trust, int callsToOne) =>
+        new(
+            new SocketsHttpHandler
+            {
+                UseProxy = false,
+                AllowAutoRedirect = false,
+                SslOptions = trust,
+                ConnectTimeout = TimeSpan.FromMilliseconds(500),
+                PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
+                AutomaticDecompression = DecompressionMethods.None,
+                MaxConnectionsPerServer = callsToOne,
+            }
+        )
+        {
+            MaxResponseContentBufferSize = LargestAnswer,
+            // Every call has its own deadline. The default of 100 s would shorten those of comparisons, repairs and resyncs.
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
 
     private static PeerServer PeerOf(NodeSettings settings, DatabaseAccounts accounts, ServerAddress server, RingIdCheck? ring = null) =>
         new(settings.Database.Engine, server, accounts.Peer, settings.Database.Schema, settings.Database.ServerTls()) { Ring = ring };

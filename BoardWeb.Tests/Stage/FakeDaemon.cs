@@ -7,6 +7,7 @@ using Connect.Node.Settings;
 using Connect.RingDaemon.Api;
 using Connect.RingDaemon.Api.History;
 using Connect.RingDaemon.Audit;
+using Connect.RingDaemon.Convergence.Locks;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Health.Heartbeats;
 using Connect.RingDaemon.Membership;
@@ -18,8 +19,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Connect.BoardWeb.Tests.Stage;
 
-/// <summary>A fake daemon for one board, over real HTTP. Only presence (who has which topic open) and the calls for the console use the
-/// code of the real daemon.</summary>
+/// <summary>A fake daemon for one board, over real HTTP. Only presence (who has which topic open), the locks of documents and the calls
+/// for the console use the code of the real daemon.</summary>
 public sealed partial class FakeDaemon : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -86,6 +87,9 @@ public sealed partial class FakeDaemon : IAsyncDisposable
     /// <summary>Why it refuses actions of operators; null if it accepts them.</summary>
     public string? Refusal { get; set; }
 
+    /// <summary>What it tells other daemons about the revisions of documents.</summary>
+    public ReportedRevisions Revisions => (ReportedRevisions)_app.Services.GetRequiredService<ILatestRevisions>();
+
     /// <summary>The figures for the console's charts.</summary>
     public RingHistory History => _app.Services.GetRequiredService<RingHistory>();
 
@@ -110,6 +114,7 @@ public sealed partial class FakeDaemon : IAsyncDisposable
                 .AddSingleton<IClusterKeys>(keys);
             services.AddSingleton(_ => new HttpClient(new SocketsHttpHandler { UseProxy = false })).AddSingleton<MemberClient>();
             services.AddPresence();
+            services.AddSingleton<ILatestRevisions, ReportedRevisions>().AddSingleton<DocumentLocks>();
             services.AddSingleton<BoardHeartbeats>().AddConsole();
         });
         var (daemon, token) = (new FakeDaemon(app, url, neighbours), keys.ApiToken);
@@ -168,6 +173,7 @@ public sealed partial class FakeDaemon : IAsyncDisposable
                 ? Results.Problem(why, statusCode: 409)
                 : Results.Ok(new OperatorAnswer(!body.DryRun, $"{settings.Name} answers.", [$"a step of {action}"]));
         });
+        app.MapLocks();
         app.MapGroup("/v1").MapPresence();
         app.MapGroup("/v1").MapConsole();
         await app.StartAsync();

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Resources;
 using Connect.BoardWeb.Languages;
+using Connect.Node.Ring;
 
 namespace Connect.BoardWeb.Tests.Stage;
 
@@ -22,6 +23,7 @@ internal sealed class RetryHandler(HttpMessageHandler inner) : DelegatingHandler
         .. TextsOf("DatabaseSlow", "NodeDaemonSilent", "NodeJustStarted", "Drawing.Loading", "SearchTooSlow"),
         "has not opened its search index yet",
         "did not answer within", // a late heartbeat stops writes
+        LockGrant.NotLocked,
     ];
 
     /// <summary>Only forms are repeated after this, because they have a key against saving twice.</summary>

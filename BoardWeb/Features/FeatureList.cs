@@ -12,6 +12,7 @@ internal static class FeatureList
         new Bookmarks.BookmarksFeature(),
         new Drawings.DrawingsFeature(),
         new Documents.DocumentsFeature(),
+        new Documents.ConditionalWritesFeature(),
         new Galleries.GalleriesFeature(),
         new Rides.RidesFeature(),
         new Groups.GroupsFeature(),

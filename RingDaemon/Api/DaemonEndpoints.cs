@@ -45,6 +45,7 @@ public static class DaemonEndpoints
             )
             .WithMetadata(AllowWithoutToken.Instance);
         app.MapPost("/v1/join", JoinAsync).WithMetadata(AllowWithoutToken.Instance);
+        app.MapLocks();
 
         var v1 = app.MapGroup("/v1");
         v1.MapEnrollment();

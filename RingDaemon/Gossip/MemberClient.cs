@@ -21,22 +21,32 @@ public sealed class MemberClient(HttpClient http, IClusterKeys keys, NodeSetting
     public async Task<T?> PostAsync<T>(string daemonUrl, string path, object body, TimeSpan deadline, CancellationToken cancel)
         where T : class => (await OrderAsync<T>(daemonUrl, path, body, deadline, cancel)).Answer;
 
+    /// <summary>As <see cref="PostAsync"/>, and says if the daemon has a release without this call.</summary>
+    public async Task<(T? Answer, bool IsUnknown)> PostIfKnownAsync<T>(string daemonUrl, string path, object body, TimeSpan deadline)
+        where T : class
+    {
+        var (answer, _, isUnknown) = await SendAsync<T>(Post(daemonUrl, path, body), deadline, CancellationToken.None);
+        return (answer, isUnknown);
+    }
+
     /// <summary>As <see cref="PostAsync"/>, with the reason if the daemon refuses the call in its current state.</summary>
-    public Task<(T? Answer, string? Refusal)> OrderAsync<T>(
+    public async Task<(T? Answer, string? Refusal)> OrderAsync<T>(
         string daemonUrl,
         string path,
         object body,
         TimeSpan deadline,
         CancellationToken cancel
     )
-        where T : class =>
-        SendAsync<T>(
-            new(HttpMethod.Post, new Uri(new Uri(daemonUrl), path)) { Content = JsonContent.Create(body, options: Json) },
-            deadline,
-            cancel
-        );
+        where T : class
+    {
+        var (answer, refusal, _) = await SendAsync<T>(Post(daemonUrl, path, body), deadline, cancel);
+        return (answer, refusal);
+    }
 
-    private async Task<(T? Answer, string? Refusal)> SendAsync<T>(HttpRequestMessage request, TimeSpan deadline, CancellationToken cancel)
+    private static HttpRequestMessage Post(string daemonUrl, string path, object body) =>
+        new(HttpMethod.Post, new Uri(new Uri(daemonUrl), path)) { Content = JsonContent.Create(body, options: Json) };
+
+    private async Task<(T? Answer, string? Refusal, bool IsUnknown)> SendAsync<T>(HttpRequestMessage request, TimeSpan deadline, CancellationToken cancel)
         where T : class
     {
         using var _ = request;
@@ -52,8 +62,9 @@ public sealed class MemberClient(HttpClient http, IClusterKeys keys, NodeSetting
         {
             using var response = await http.SendAsync(request, timeout.Token);
             if (response.StatusCode == HttpStatusCode.Conflict)
-                return (null, (await response.Content.ReadFromJsonAsync<ProblemDetails>(Json, timeout.Token))?.Detail);
-            return (response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<T>(Json, timeout.Token) : null, null);
+                return (null, (await response.Content.ReadFromJsonAsync<ProblemDetails>(Json, timeout.Token))?.Detail, false);
+            var answer = response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<T>(Json, timeout.Token) : null;
+            return (answer, null, response.StatusCode == HttpStatusCode.NotFound);
         }
         catch (Exception e)
             when (e is HttpRequestException or JsonException or IOException

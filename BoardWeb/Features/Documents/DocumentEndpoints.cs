@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Data.Writes;
@@ -15,6 +16,10 @@ namespace Connect.BoardWeb.Features.Documents;
 /// <param name="Document">Null for a revision that deleted the document.</param>
 public sealed record DocumentItem(string Key, Guid Revision, DateTimeOffset At, Guid AuthorId, JsonElement? Document)
 {
+    /// <summary>Recent revisions that a conditional change has replaced without having seen them. Only when one document is read.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<Guid>? Conflicts { get; init; }
+
     public static DocumentItem Of(Document d) => new(d.Key, d.Revision, d.At, d.Author, d.Body);
 }
 
@@ -22,9 +27,9 @@ public sealed record DocumentItem(string Key, Guid Revision, DateTimeOffset At, 
 /// collections, no token.</summary>
 internal static class DocumentEndpoints
 {
-    public static void MapDocuments(this WebApplication app)
-    {
-        var all = app.MapGroup($"/api/v1/collections/{{{CollectionTokens.RouteValue}}}/documents")
+    /// <summary>A group for routes below a collection. Reading needs one of its readers, and everything else one of its writers.</summary>
+    public static RouteGroupBuilder MapCollection(this WebApplication app) =>
+        app.MapGroup($"/api/v1/collections/{{{CollectionTokens.RouteValue}}}")
             .ProducesProblem(401)
             .ProducesProblem(403)
             .ProducesProblem(404)
@@ -32,6 +37,10 @@ internal static class DocumentEndpoints
             .ProducesProblem(429)
             .ProducesProblem(503)
             .AddEndpointFilter(async (context, next) => await WhyNotAsync(context.HttpContext) ?? await next(context));
+
+    public static void MapDocuments(this WebApplication app)
+    {
+        var all = app.MapCollection().MapGroup("/documents");
         all.MapQueries();
         all.MapGet("/{key}", GetAsync).Produces<DocumentItem>().WithSummary("Get a document");
         all.MapGet("/{key}/revisions", RevisionsAsync)
@@ -45,7 +54,7 @@ internal static class DocumentEndpoints
             .Produces<RevisionSaved>(201)
             .Changes<RevisionSaved>(412, 413)
             .WithSummary("Create or replace a document; If-Match and If-None-Match make it conditional");
-        writing.MapDelete("/{key}", DeleteAsync).Returns<RevisionSaved>(412).WithSummary("Delete a document");
+        writing.MapDelete("/{key}", DeleteAsync).Changes<RevisionSaved>(412).WithSummary("Delete a document");
         writing
             .MapDelete("", ClearAsync)
             .Produces<RevisionSaved>()
@@ -74,15 +83,25 @@ internal static class DocumentEndpoints
             && (Identity.ReadOnlyReason(user) ?? (access.MayWrite(user) ? null : "This token can only read this collection.")) is { } why
         )
             return Problem(403, why);
+        context.Features.Set(access);
         return context.GetRouteValue("key") is string key ? Invalid(("key", DocumentRules.KeyFault(key))) : null;
     }
 
-    private static async Task<IResult> GetAsync(string collection, string key, HttpContext context, DocumentStore store)
+    private static async Task<IResult> GetAsync(
+        string collection,
+        string key,
+        HttpContext context,
+        DocumentStore store,
+        Collections collections,
+        Conflicts conflicts
+    )
     {
         if (await store.FindAsync(collection, key, context.RequestAborted) is not { } document)
             return NoDocument();
         context.Response.Headers.ETag = $"\"{document.Revision}\"";
-        return Results.Ok(DocumentItem.Of(document));
+        var lost = await conflicts.RecentAsync(collection, key, context.RequestAborted);
+        var since = lost.Count == 0 ? Guid.Empty : await collections.OpenSinceAsync(collection, context.User, context.RequestAborted);
+        return Results.Ok(DocumentItem.Of(document) with { Conflicts = [.. lost.Select(c => c.Revision).Where(id => id > since)] });
     }
 
     private static async Task<IResult> RevisionsAsync(
@@ -114,7 +133,7 @@ internal static class DocumentEndpoints
         string collection,
         string key,
         HttpContext context,
-        DocumentStore store,
+        DocumentRequests requests,
         TextQuota quota,
         NodeSettings settings
     )
@@ -124,10 +143,7 @@ internal static class DocumentEndpoints
             return Refused(fault, context);
         if (CollectionTokens.ScopeOf(context.User) is null && quota.Add(context.User, stored) is { } tooMuch)
             return Refused(tooMuch, context);
-        var (result, before) = await store.WriteAsync(
-            new(collection, key, AuthorOf(context.User), body) { If = current => IsExpected(context.Request, current) },
-            context.RequestAborted
-        );
+        var (result, before) = await requests.WriteAsync(new(collection, key, AuthorOf(context.User), body), context);
         if (result is null)
             return Unexpected(before);
         context.Response.Headers.ETag = $"\"{result.Ids[0]}\"";
@@ -140,40 +156,24 @@ internal static class DocumentEndpoints
         string collection,
         string key,
         HttpContext context,
-        DocumentStore store,
+        DocumentRequests requests,
         NodeSettings settings
     ) =>
-        await store.WriteAsync(
-            new(collection, key, AuthorOf(context.User), null)
-            {
-                If = current => current is not null && IsExpected(context.Request, current),
-            },
-            context.RequestAborted
-        ) switch
+        await requests.WriteAsync(new(collection, key, AuthorOf(context.User), null), context) switch
         {
             ({ } result, _) => Saved(result, settings),
             (_, { } before) => Unexpected(before),
             _ => NoDocument(),
         };
 
-    private static async Task<IResult> ClearAsync(string collection, HttpContext context, DocumentStore store, NodeSettings settings)
+    private static async Task<IResult> ClearAsync(string collection, HttpContext context, DocumentRequests requests, NodeSettings settings)
     {
         // A key that is empty by mistake, or a filter that the client expects to work, must not delete everything.
         if (context.Request.Path.Value!.EndsWith('/') || context.Request.QueryString.HasValue)
             return Invalid(("key", "To delete one document, name its key. To delete all, leave out the last slash and all parameters."))!;
         return CollectionAccess.MayClear(context.User)
-            ? Saved(await store.ClearAsync(collection, AuthorOf(context.User), null, context.RequestAborted), settings)
+            ? Saved(await requests.ClearAsync(collection, AuthorOf(context.User), context.RequestAborted), settings)
             : Problem(403, "Only administrators and tokens of this collection can clear it.");
-    }
-
-    /// <summary>Checks <c>If-Match</c> and <c>If-None-Match</c>. Revisions count with and without quotes.</summary>
-    private static bool IsExpected(HttpRequest request, Document? current)
-    {
-        return (request.Headers.IfMatch.Count == 0 || Names("If-Match")) && !Names("If-None-Match");
-
-        bool Names(string header) =>
-            current is not null
-            && request.Headers.GetCommaSeparatedValues(header).Any(tag => tag == "*" || tag == current.Revision.ToString());
     }
 
     private static Guid AuthorOf(ClaimsPrincipal user) => Identity.AccountOf(user)!.Value;

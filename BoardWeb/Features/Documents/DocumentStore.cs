@@ -11,11 +11,15 @@ namespace Connect.BoardWeb.Features.Documents;
 /// <param name="Body">It is written as JSON; null deletes the document.</param>
 public sealed record DocumentChange(string Collection, string Key, Guid Author, object? Body)
 {
-    /// <summary>Gets the current document on this node, and says whether to write.</summary>
+    /// <summary>Gets the current document on this node, and says whether to write. <see cref="ConditionalWrites"/> and <see
+    /// cref="RingLocks"/> extend the check to the ring.</summary>
     public Func<Document?, bool> If { get; init; } = _ => true;
 
     /// <summary>Further rows of the same transaction. It gets the source of ids and the replaced document.</summary>
     public Func<Func<Guid>, Document?, IEnumerable<NewRow>> With { get; init; } = (_, _) => [];
+
+    /// <summary>Rows with the id of the revision. It gets that id, and the id of the latest row that changed or cleared the key.</summary>
+    internal Func<Guid, Guid?, NewRow[]> Record { get; init; } = (_, _) => [];
 }
 
 /// <summary>Stores JSON documents on the ring (docs/data-service.md). Each change is a row, and the latest row of a key counts. A change
@@ -92,9 +96,10 @@ public sealed class DocumentStore(BoardDatabase database, ChangeFeed feed, Write
         );
     }
 
-    private static Document? IfExists(Document? latest) => latest is { Key.Length: > 0, Body: not null } ? latest : null;
+    internal static Document? IfExists(Document? latest) => latest is { Key.Length: > 0, Body: not null } ? latest : null;
 
-    private async Task<Document?> LatestAsync(string collection, string key, CancellationToken cancel)
+    /// <summary>The latest row that changed the key or cleared the collection.</summary>
+    internal async Task<Document?> LatestAsync(string collection, string key, CancellationToken cancel)
     {
         var sql = $"""
             ({Columns} WHERE {OfCollection} AND doc_key = @key ORDER BY id DESC LIMIT 1)
@@ -108,11 +113,12 @@ public sealed class DocumentStore(BoardDatabase database, ChangeFeed feed, Write
     {
         Guid Later(Guid id) => latest >= id ? Guid.CreateVersion7(Uuid7.TimeOf(latest.Value).AddMilliseconds(1)) : id;
         var body = change.Body is null ? null : DocumentText.Stored(change.Body);
-        return writes.WriteAsync(
-            new(next => [new NewDocument(Later(next()), change.Collection, change.Key, change.Author, body), .. change.With(next, before)])
-            {
-                Everywhere = true,
-            }
-        );
+        return writes.WriteAsync(new(RowsOf) { Everywhere = true });
+
+        IReadOnlyList<NewRow> RowsOf(Func<Guid> next)
+        {
+            var revision = new NewDocument(Later(next()), change.Collection, change.Key, change.Author, body);
+            return [.. change.Record(revision.Id, latest), revision, .. change.With(next, before)];
+        }
     }
 }
