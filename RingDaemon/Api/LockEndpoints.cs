@@ -26,7 +26,8 @@ public static class LockEndpoints
         release.Members is null ? Results.Problem("members is missing", statusCode: 400) : WhyInvalid(release.Lock);
 
     private static IResult? WhyInvalid(DocumentLock? request) =>
-        request is { Collection: not null, Key: not null } && request.WaitMilliseconds <= DocumentLock.Lifetime.TotalMilliseconds
+        request is { Collection: not null, Key: not null, WaitMilliseconds: >= 0 }
+        && request.WaitMilliseconds <= DocumentLock.Lifetime.TotalMilliseconds
             ? null
             : Results.Problem($"A lock needs collection and key, and can wait {DocumentLock.Lifetime.TotalSeconds} s.", statusCode: 400);
 }
