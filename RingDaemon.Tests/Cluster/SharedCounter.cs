@@ -74,7 +74,9 @@ internal sealed class SharedCounter : IDisposable
         await Eventually.RowsAsync(
             async () =>
             {
-                shown = await Task.WhenAll(ring.Names.Select(async n => (await SendAsync(HttpMethod.Get, ring.BoardOf(n) + Document)).Body));
+                shown = await Task.WhenAll(
+                    ring.Names.Select(async n => (await SendAsync(HttpMethod.Get, ring.BoardOf(n) + Document)).Body)
+                );
                 return shown.All(body => (int?)body?["document"]?["n"] >= atLeast && JsonNode.DeepEquals(body, shown[0]));
             },
             () => $"The nodes do not all show {atLeast}: {string.Join(' ', shown.AsEnumerable())}"

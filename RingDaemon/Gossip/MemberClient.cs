@@ -46,7 +46,11 @@ public sealed class MemberClient(HttpClient http, IClusterKeys keys, NodeSetting
     private static HttpRequestMessage Post(string daemonUrl, string path, object body) =>
         new(HttpMethod.Post, new Uri(new Uri(daemonUrl), path)) { Content = JsonContent.Create(body, options: Json) };
 
-    private async Task<(T? Answer, string? Refusal, bool IsUnknown)> SendAsync<T>(HttpRequestMessage request, TimeSpan deadline, CancellationToken cancel)
+    private async Task<(T? Answer, string? Refusal, bool IsUnknown)> SendAsync<T>(
+        HttpRequestMessage request,
+        TimeSpan deadline,
+        CancellationToken cancel
+    )
         where T : class
     {
         using var _ = request;
