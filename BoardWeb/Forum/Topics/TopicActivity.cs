@@ -52,6 +52,9 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
     /// <summary>The maximum number of cached topics, about 2 KB each.</summary>
     private const int MaxKnown = 10_000;
 
+    /// <summary>The rows of a topic that are read first to find its latest posts. A few of them can be deleted or held.</summary>
+    private const int FirstRows = TopicActivity.MaxRecent + 6;
+
     private readonly Cache<Guid, TopicActivity> _known = new(MaxKnown, versions, (topic, _) => directory.VersionOf(topic));
     private readonly Cache<Guid, List<(Guid Id, Guid Author)>> _recent = new(MaxKnown, versions, (topic, _) => directory.VersionOf(topic));
 
@@ -135,24 +138,36 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
             .ToDictionary(r => Ids.Of(r.Topic), r => ((int)r.Posts, Ids.Of(r.First)));
     }
 
-    /// <summary>The latest posts of each topic, latest first.</summary>
-    private static Dictionary<Guid, List<(Guid Id, Guid Author)>> Latest(DbConnection connection, List<Guid> topics)
+    /// <summary>The latest posts of each topic, latest first. The condition for public posts is slow to plan, so it stands once in the
+    /// statement, and is applied to the newest rows. Where too few of them are public, more rows are read.</summary>
+    private static Dictionary<Guid, List<(Guid Id, Guid Author)>> Latest(DbConnection connection, List<Guid> topics, long rows = FirstRows)
     {
         var parameters = new DynamicParameters();
         var each = topics.Select(
             (topic, i) =>
             {
                 parameters.Add($"t{i}", Ids.Bytes(topic));
-                return $"(SELECT p.topic_id, p.id, p.author_id FROM {PostReader.Table} WHERE p.topic_id = @t{i} AND {PostReader.IsPublic} "
-                    + $"ORDER BY p.id DESC LIMIT {TopicActivity.MaxRecent})";
+                return $"(SELECT id FROM post FORCE INDEX (by_topic) WHERE topic_id = @t{i} ORDER BY id DESC LIMIT {rows})";
             }
         );
         var posts = connection
-            .Query<(byte[] Topic, byte[] Id, byte[] Author)>(string.Join(" UNION ALL ", each), parameters)
-            .Select(p => (Topic: Ids.Of(p.Topic), Id: Ids.Of(p.Id), Author: Ids.Of(p.Author)))
-            .OrderByDescending(p => p.Id)
-            .ToLookup(p => p.Topic, p => (p.Id, p.Author));
-        return topics.ToDictionary(topic => topic, topic => posts[topic].ToList());
+            .Query<(byte[] Topic, byte[] Id, byte[] Author, bool IsPublic)>(
+                $"""
+                SELECT DISTINCT p.topic_id, p.id, p.author_id, IF({PostReader.IsPublic}, 1, 0)
+                FROM ({string.Join(" UNION ALL ", each)}) newest STRAIGHT_JOIN {PostReader.Table} WHERE p.id = newest.id
+                """,
+                parameters
+            )
+            .ToLookup(p => Ids.Of(p.Topic), p => (Id: Ids.Of(p.Id), Author: Ids.Of(p.Author), p.IsPublic));
+        var latest = topics.ToDictionary(
+            topic => topic,
+            topic =>
+                posts[topic].Where(p => p.IsPublic).Select(p => (p.Id, p.Author)).OrderDescending().Take(TopicActivity.MaxRecent).ToList()
+        );
+        if (topics.FindAll(t => latest[t].Count < TopicActivity.MaxRecent && posts[t].Count() >= rows) is [_, ..] longer)
+            foreach (var (topic, found) in Latest(connection, longer, 8 * rows))
+                latest[topic] = found;
+        return latest;
     }
 
     /// <summary>The displayed names of the accounts that have arrived.</summary>
