@@ -14,6 +14,16 @@ public sealed class CacheTests
 
     public CacheTests() => _cache = new(10, _versions, (_, _) => _versions.Of(CoreTables.Post)) { SizeOf = text => text.Length };
 
+    /// <summary>With one slot for each subject, about 30 would be outdated.</summary>
+    [Fact]
+    public void Rows_outdate_their_subjects_and_almost_no_others()
+    {
+        var changed = Enumerable.Range(0, 40).Select(_ => Guid.NewGuid()).ToList();
+        changed.ForEach(id => _versions.Add(CoreTables.Post, id));
+        Assert.All(changed.Index(), row => Assert.True(_versions.Of(row.Item, CoreTables.Post) > row.Index));
+        Assert.InRange(Enumerable.Range(0, 100_000).Count(_ => _versions.Of(Guid.NewGuid(), CoreTables.Decision) > 0), 0, 5);
+    }
+
     [Fact]
     public async Task Callers_share_one_load_even_if_the_first_one_leaves()
     {

@@ -18,6 +18,8 @@ public sealed class StatementCountTests(MariaDbStage ring)
     [Fact]
     public async Task Pages_and_posts_of_a_member_need_few_SQL_statements()
     {
+        // A post whose id is ahead of the clock needs a further step of the feed. An earlier test can have caused such ids.
+        await ring.ClocksAgreeAsync();
         using var reader = new PlainBrowser(ring.A.Url);
         await reader.SignUpAsync($"Reader {PageTests.Unique()}");
         var profile = (await reader.GoAsync("/")).QuerySelector(".me")!.GetAttribute("href")!;

@@ -10,7 +10,8 @@ namespace Connect.BoardWeb.Data.Changes;
 /// </summary>
 public class Versions
 {
-    /// <summary>Subjects share this many versions, 1 MiB. Sharing one only causes a needless query.</summary>
+    /// <summary>Subjects share this many versions, 1 MiB. Each has two, and the lower one counts. With one, a subject that
+    /// shares it with a busy table would need a query after each row, as long as the process runs.</summary>
     private const int Slots = 1 << 17;
 
     private readonly long[] _slots = new long[Slots];
@@ -39,9 +40,9 @@ public class Versions
         lock (_adding)
         {
             var now = Interlocked.Increment(ref _now);
-            Volatile.Write(ref _slots[SlotOf(table, 0)], now);
+            Write(table, 0, now);
             foreach (var subject in subjects)
-                Volatile.Write(ref _slots[SlotOf(table, HashOf(subject))], now);
+                Write(table, HashOf(subject), now);
         }
     }
 
@@ -52,11 +53,17 @@ public class Versions
             Volatile.Write(ref _all, Interlocked.Increment(ref _now));
     }
 
+    private void Write(Table table, int subject, long now)
+    {
+        Volatile.Write(ref Slot(table, subject, 0), now);
+        Volatile.Write(ref Slot(table, subject, 1), now);
+    }
+
     private long Latest(int subject, ReadOnlySpan<Table> tables)
     {
         var latest = Volatile.Read(ref _all);
         foreach (var table in tables)
-            latest = Math.Max(latest, Volatile.Read(ref _slots[SlotOf(table, subject)]));
+            latest = Math.Max(latest, Math.Min(Volatile.Read(ref Slot(table, subject, 0)), Volatile.Read(ref Slot(table, subject, 1))));
         return latest;
     }
 
@@ -70,5 +77,6 @@ public class Versions
             _ => HashOf(Encoding.UTF8.GetBytes($"{subject}")),
         };
 
-    private static int SlotOf(Table table, int subject) => HashCode.Combine(RuntimeHelpers.GetHashCode(table), subject) & (Slots - 1);
+    private ref long Slot(Table table, int subject, int which) =>
+        ref _slots[HashCode.Combine(RuntimeHelpers.GetHashCode(table), subject, which) & (Slots - 1)];
 }
