@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -35,12 +36,14 @@ public sealed class ParticipantHistory(BoardDatabase database, ChangeFeed feed)
     internal Task<Dictionary<Guid, List<Participation>>> OfAsync(IEnumerable<Guid> conversations, CancellationToken cancel) =>
         _known.GetAllAsync(conversations, missing => database.ReadAsync(c => Read(c, missing)), cancel);
 
+    /// <remarks>An imported row invites nobody. Otherwise an administrator could ask themselves into a conversation.</remarks>
     private static Dictionary<Guid, List<Participation>> Read(DbConnection connection, List<Guid> topics)
     {
         var rows = connection
             .Query<(byte[] Topic, byte[] Id, byte[] Person, bool IsPresent, byte[] By)>(
                 $"""
-                SELECT p.topic_id, p.id, p.account_id, p.present, p.author_id FROM participant p
+                SELECT p.topic_id, p.id, p.account_id, p.present,
+                  IF(p.node = {ImportedRow.Origin} AND NOT p.present, p.account_id, p.author_id) FROM participant p
                 WHERE p.topic_id IN @topics AND {Folding.IsLatest("participant", "p", "topic_id", "account_id")} ORDER BY p.id
                 """,
                 new { topics = topics.Select(Ids.Bytes) }
