@@ -124,7 +124,7 @@ public sealed class AccountReader(
     public async Task<IReadOnlyList<AccountView>> NamedAsync(string name, CancellationToken cancel) =>
         await NamedAsync(name, MaxSharing, cancel);
 
-    /// <summary>The accounts that somebody can mean who signs in with this name or address, the most likely first.</summary>
+    /// <summary>The accounts that somebody can mean who signs in with this name, the most likely first.</summary>
     public async Task<IReadOnlyList<AccountView>> SigningInAsync(string typed, CancellationToken cancel)
     {
         var all = await NamedAsync(typed, int.MaxValue, cancel);
@@ -132,9 +132,8 @@ public sealed class AccountReader(
         var likely = all.Where(a => a.PasswordHash is not null)
             .OrderBy(a => a.FirstName != typed && a.Name != typed)
             .ThenBy(a => !string.Equals(a.FirstName, typed, StringComparison.OrdinalIgnoreCase));
-        var addressed = await WithAddressAsync(typed.Trim(), cancel);
         var first = all.Take(all.Count > MaxSharing ? 1 : MaxSharing);
-        return [.. likely.Take(MaxSharing).Concat(first).Concat(addressed).DistinctBy(a => a.Id)];
+        return [.. likely.Take(MaxSharing).Concat(first).DistinctBy(a => a.Id)];
     }
 
     /// <summary>The accounts that have confirmed this email address, the earliest first. Upper case does not matter. The author of
@@ -143,13 +142,13 @@ public sealed class AccountReader(
     {
         if (!MailAddressForm.IsValid(address))
             return [];
+        var values = new DynamicParameters(new { author = Ids.Bytes(NamedId.OfMailAuthor(address)) });
         var sql = $"""
-            SELECT m.account_id AS id FROM mail_address m
-            WHERE LOWER(m.address) = LOWER(@address) AND m.confirmed AND {Folding.IsCurrent("mail_address", "m", "account_id")}
+            SELECT m.account_id AS id FROM mail_address m FORCE INDEX (by_address)
+            WHERE {AnyCase.Is("m.address", address, values)} AND m.confirmed AND {Folding.IsCurrent("mail_address", "m", "account_id")}
             UNION SELECT a.id FROM account a WHERE a.id = @author AND NOT EXISTS (SELECT 1 FROM mail_address m WHERE m.account_id = a.id)
             ORDER BY id LIMIT {MaxWithAddress}
             """;
-        var values = new { address, author = Ids.Bytes(NamedId.OfMailAuthor(address)) };
         return await database.ReadAsync(c => Find(c, [.. c.Query<byte[]>(sql, values).Select(Ids.Of)]).FindAll(a => !a.IsClosed), cancel);
     }
 

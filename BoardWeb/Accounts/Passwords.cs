@@ -67,14 +67,20 @@ public sealed class Passwords : IDisposable
     /// <param name="request">Shows at which address and in which browser the password was entered.</param>
     /// <exception cref="NodeBusyException">Too many requests are waiting.</exception>
     /// <exception cref="TooManyRequestsException">There were too many wrong passwords. This one was not verified.</exception>
-    public async Task<bool> VerifyAsync(string? hash, string password, HttpRequest request, CancellationToken cancel)
+    public Task<bool> VerifyAsync(string? hash, string password, HttpRequest request, CancellationToken cancel) =>
+        VerifyForAsync(hash, password, request, null, cancel);
+
+    /// <summary>As <see cref="VerifyAsync"/>, but wrong passwords of strangers count for this subject, also with a null hash.</summary>
+    internal async Task<bool> VerifyForAsync(string? hash, string password, HttpRequest request, Guid? subject, CancellationToken cancel)
     {
         using var turn = await _shares.EnterAsync(SharedResource.Passwords, request.HttpContext);
         // Somebody who guesses must not lock out colleagues at the same address.
         var isStranger = hash is null || !_browsers.IsKnown(request, hash);
         if (isStranger && _wrongPasswords.WaitOfAddress(request.HttpContext) is { } wait)
             throw new TooManyRequestsException(T["TooManyWrongPasswordsHere", Math.Ceiling(wait.TotalSeconds)], wait);
-        var isRight = await InTurnAsync(() => VerifyInTurnAsync(hash, password, request, cancel), cancel);
+        if (hash is not null && !(isStranger && subject is not null))
+            subject = _browsers.SubjectOf(request, hash);
+        var isRight = await InTurnAsync(() => VerifyInTurnAsync(hash, password, subject, cancel), cancel);
         if (isStranger && !isRight)
             _wrongPasswords.AddOfAddress(request.HttpContext);
         return isRight;
@@ -82,20 +88,15 @@ public sealed class Passwords : IDisposable
 
     public void Dispose() => _slots.Dispose();
 
-    private async Task<bool> VerifyInTurnAsync(string? hash, string password, HttpRequest request, CancellationToken cancel)
+    private async Task<bool> VerifyInTurnAsync(string? hash, string password, Guid? subject, CancellationToken cancel)
     {
-        if (hash is null)
-        {
-            await Task.Run(() => Verify(_dummy.Value, password), CancellationToken.None);
-            return false;
-        }
-        var subject = _browsers.SubjectOf(request, hash);
-        if (await _wrongPasswords.WaitOfAsync(subject, cancel) is { } wait)
+        if (subject is not null && await _wrongPasswords.WaitOfAsync(subject.Value, cancel) is { } wait)
             throw new TooManyRequestsException(T["TooManyWrongPasswords", Math.Ceiling(wait.TotalSeconds)], wait);
         // Count it also if the client has stopped waiting.
-        if (await Task.Run(() => Verify(hash, password), CancellationToken.None))
+        if (await Task.Run(() => Verify(hash ?? _dummy.Value, password), CancellationToken.None) && hash is not null)
             return true;
-        await _wrongPasswords.AddAsync(subject);
+        if (subject is not null)
+            await _wrongPasswords.AddAsync(subject.Value);
         return false;
     }
 

@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Web;
 using Connect.Node.Database;
+using Connect.Node.Mail;
 using Connect.Node.Security;
 
 namespace Connect.BoardWeb.Accounts;
@@ -26,27 +27,27 @@ public sealed class Registration(
     /// <exception cref="TooManyRequestsException">There were too many wrong passwords.</exception>
     public async Task<AccountView?> SignInAsync(string name, string password, HttpRequest request, CancellationToken cancel)
     {
-        var candidates = await accounts.SigningInAsync(name, cancel);
+        var (named, address) = (await accounts.SigningInAsync(name, cancel), name.Trim());
+        List<AccountView> candidates = [.. named.UnionBy(await accounts.WithAddressAsync(address, cancel), a => a.Id)];
         if (password.StartsWith(ApiTokens.Prefix, StringComparison.Ordinal) && await tokens.OwnerAsync(password, cancel) is { } owner)
-            return owner is { Scopes: null, IsDelegated: false } ? candidates.FirstOrDefault(a => a.Id == owner.Account.Id) : null;
+            return owner is { Scopes: null, IsDelegated: false } ? candidates.Find(a => a.Id == owner.Account.Id) : null;
         TooManyRequestsException? mustWait = null;
-        foreach (var candidate in candidates)
+        foreach (var (i, candidate) in candidates.DefaultIfEmpty().Index())
         {
+            // Addresses are private. So a delay must not show that an account has one, or which account.
+            var subject =
+                i >= named.Count && MailAddressForm.IsValid(address) ? WrongPasswords.SubjectOf(address, i - named.Count) : (Guid?)null;
             try
             {
-                if (await passwords.VerifyAsync(candidate.PasswordHash, password, request, cancel))
-                    return await WithOwnHashAsync(candidate, password, cancel);
+                if (await passwords.VerifyForAsync(candidate?.PasswordHash, password, request, subject, cancel))
+                    return await WithOwnHashAsync(candidate!, password, cancel);
             }
             catch (TooManyRequestsException e)
             {
                 mustWait = e; // the password can belong to another account with this name
             }
         }
-        if (mustWait is not null)
-            throw mustWait;
-        if (candidates.Count == 0)
-            await passwords.VerifyAsync(null, password, request, cancel);
-        return null;
+        return mustWait is null ? null : throw mustWait;
     }
 
     /// <summary>Changes a password and ends all sessions of the account.</summary>

@@ -1,4 +1,6 @@
 using System.Data.Common;
+using System.Security.Cryptography;
+using System.Text;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Web;
@@ -40,6 +42,11 @@ public sealed class WrongPasswords(
     /// <param name="wrong">The number of wrong passwords until now.</param>
     public static TimeSpan DelayAfter(int wrong) =>
         wrong < MaxFree ? TimeSpan.Zero : TimeSpan.FromSeconds(Math.Min(MaxDelay.TotalSeconds, Math.Pow(2, wrong - MaxFree)));
+
+    /// <summary>What is guessed with an email address, whether an account has it or not.</summary>
+    /// <param name="place">Which of the accounts with this address, from 0.</param>
+    public static Guid SubjectOf(string email, int place) =>
+        new(SHA256.HashData(Encoding.UTF8.GetBytes($"{place} {email.ToLowerInvariant()}")).AsSpan(0, 16));
 
     /// <summary>How long the next attempt must wait; null if it need not.</summary>
     public async Task<TimeSpan?> WaitOfAsync(Guid subject, CancellationToken cancel)
