@@ -104,6 +104,9 @@ public sealed class DecisionWriter(WriteBatcher writes, DecisionNotices notices,
             throw new NodeBusyException(why);
         if (changes.Any(c => c.Property == Removal.Property) && writes.WhyNotWritable(Removal.Step) is { } notYet)
             throw new NodeBusyException(notYet);
+        // This reason marks a channel that an import has replaced. Typed, it is only a text.
+        if (reason?.TrimEnd() == DecisionProperty.ReplacedByImport)
+            reason = $"{DecisionProperty.ReplacedByImport}.";
         changes = [.. changes, .. await SignOutsAsync(changes)];
         var told = await notices.OfAsync(changes, CancellationToken.None);
         return await writes.WriteAsync(
