@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
+using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -10,7 +11,11 @@ namespace Connect.BoardWeb.Accounts;
 
 /// <summary>The account that remains after a merge, as posts show it.</summary>
 /// <param name="StaffRole">Null unless it is a moderator or an administrator.</param>
-public sealed record RemainingAccount(Guid Id, string Name, string? StaffRole);
+public sealed record RemainingAccount(Guid Id, string Name, string? StaffRole)
+{
+    /// <summary>Its owner has proved that the merged account is theirs too. Only then does a merge cover private things.</summary>
+    public bool IsProven { get; init; }
+}
 
 /// <summary>Which accounts were merged into which, in memory (docs/adr/0059). Rows keep their author, and readers ask here whom it stands
 /// for. So pages need no further statement, and a merge can be undone.</summary>
@@ -36,6 +41,14 @@ public sealed class MergedAccounts(BoardDatabase database, Versions versions) : 
         ORDER BY d.id
         """;
 
+    /// <remarks>An administrator can import any row, so those prove nothing. Undoing a merge ends its proof.</remarks>
+    private static readonly string Proofs = $"""
+        SELECT d.subject_id, d.value FROM decision d
+        WHERE d.property = '{AccountProperty.Claimed}' AND d.node <> {ImportedRow.Origin} AND {ValidId.Is("d.id")}
+          AND NOT EXISTS (SELECT 1 FROM decision u
+            WHERE u.subject_id = d.subject_id AND u.property = '{AccountProperty.Merged}' AND u.value = '' AND u.id > d.id)
+        """;
+
     private static readonly string[] Properties = [DecisionProperty.Name, DecisionProperty.Role, DecisionProperty.Erased];
 
     private volatile State _state = new([], [], false);
@@ -46,11 +59,34 @@ public sealed class MergedAccounts(BoardDatabase database, Versions versions) : 
     /// <summary>The account at the end of the merges of this one; null if it was not merged.</summary>
     public RemainingAccount? Into(Guid account) => _state.Remaining.GetValueOrDefault(account);
 
+    /// <summary>As <see cref="Into(Guid)"/>, for something that the account has written.</summary>
+    /// <param name="isPrivate">It stays with its author unless the merge is proven. An author reads earlier versions, and others answer
+    /// the name that they see.</param>
+    public RemainingAccount? Into(Guid account, bool isPrivate) => Into(account) is { } into && (into.IsProven || !isPrivate) ? into : null;
+
     /// <summary>The account that an author stands for, which mostly is the author.</summary>
     public Guid Resolve(Guid account) => Into(account)?.Id ?? account;
 
     /// <summary>The accounts that were merged into this one, also through others.</summary>
     public IReadOnlyList<Guid> PartsOf(Guid account) => [.. _state.Parts[account].Order()];
+
+    /// <summary>The account, followed by those of its parts whose rows count as its own.</summary>
+    /// <param name="isPrivate">As in <see cref="Into(Guid, bool)"/>.</param>
+    public List<Guid> WithParts(Guid account, bool isPrivate = false) =>
+        [account, .. _state.Parts[account].Where(part => Into(part, isPrivate) is not null)];
+
+    /// <summary>An SQL condition that is true for both accounts of each merge, and for few others. A query that counts people reads the
+    /// rows of these accounts one by one, and its caller combines them.</summary>
+    /// <param name="account">A column with an id: a constant, never input.</param>
+    public string MayInclude(string account) =>
+        _state.Remaining.Count == 0
+            ? "FALSE"
+            : $"""
+                (EXISTS (SELECT 1 FROM decision mg FORCE INDEX (by_subject)
+                    WHERE mg.subject_id = {account} AND mg.property = '{AccountProperty.Merged}')
+                  OR EXISTS (SELECT 1 FROM decision mg FORCE INDEX (by_value) WHERE mg.property = '{AccountProperty.Merged}'
+                    AND mg.value = CONVERT(LOWER(HEX({account})) USING utf8mb4) COLLATE utf8mb4_bin))
+                """;
 
     public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel) =>
         changes.Any(Matters) ? ResetAsync(cancel) : Task.CompletedTask;
@@ -67,30 +103,35 @@ public sealed class MergedAccounts(BoardDatabase database, Versions versions) : 
     private bool Matters(RowChange change) =>
         change.Table == CoreTables.Decision
             ? change.TextIn("property") is var property
-                && (property == AccountProperty.Merged || (_state.HasRows && Properties.Contains(property)))
+                && (property is AccountProperty.Merged or AccountProperty.Claimed || (_state.HasRows && Properties.Contains(property)))
             : change.Table == CoreTables.ImportNote || (change.Table == CoreTables.Account && _state.HasRows);
 
     private static State Read(DbConnection connection)
     {
         if (!connection.ExecuteScalar<bool>($"SELECT EXISTS (SELECT 1 FROM decision WHERE property = '{AccountProperty.Merged}')"))
             return new([], [], false);
+        var proofs = connection.Query<(byte[] Account, string By)>(Proofs).Select(p => (Ids.Of(p.Account), p.By)).ToHashSet();
         var (next, circular) = (new Dictionary<Guid, RemainingAccount>(), new List<Guid>());
         foreach (var (subject, into, name, role) in connection.Query<(byte[], byte[], string, string?)>(Merges))
         {
             var (merged, target) = (Ids.Of(subject), new RemainingAccount(Ids.Of(into), name, role));
-            if (End(target).Id == merged)
+            if (End(merged, target).Id == merged)
                 circular.Add(merged);
             else
                 next[merged] = target;
         }
-        return new(next.ToDictionary(merge => merge.Key, merge => End(merge.Value)), circular, true);
+        return new(next.ToDictionary(merge => merge.Key, merge => End(merge.Key, merge.Value)), circular, true);
 
-        RemainingAccount End(RemainingAccount account)
+        // A chain is proven by each of its links, or by the owner of its end.
+        RemainingAccount End(Guid first, RemainingAccount account)
         {
+            var isProven = HasProof(first, account);
             while (next.TryGetValue(account.Id, out var further))
-                account = further;
-            return account;
+                (isProven, account) = ((isProven && HasProof(account.Id, further)) || HasProof(first, further), further);
+            return account with { IsProven = isProven };
         }
+
+        bool HasProof(Guid account, RemainingAccount by) => proofs.Contains((account, DecisionProperty.IdText(by.Id)));
     }
 
     /// <param name="HasRows">There is a decision on a merge, also one without effect.</param>

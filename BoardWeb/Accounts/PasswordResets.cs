@@ -12,7 +12,7 @@ namespace Connect.BoardWeb.Accounts;
 /// <summary>
 /// Password reset codes. An administrator creates a code, and the user chooses a new password with it. Codes are not stored: they are
 /// encrypted with the ring's keys, so every node can check them. A code expires after <see cref="Lifetime"/> and contains a hash of the old
-/// password, so it works only once.
+/// password, so it works only once. A claim of the account also ends it.
 /// </summary>
 public sealed class PasswordResets(
     IDataProtectionProvider protection,
@@ -83,6 +83,7 @@ public sealed class PasswordResets(
                 Guid.TryParseExact(content.Split(' ')[0], "N", out var id)
                 && await accounts.FindAsync(id, cancel) is { } account
                 && (content == Content(account) || content == Content(account) + AllFactors)
+                && !(account.State[AccountProperty.Claimed]?.At >= end - Lifetime)
                 && await CreatorsAsync(id, end - Lifetime, cancel) is { } others
                 && others.All(by => Standings.RoleOf(by, time.GetUtcNow()) == Roles.Administrator)
                 ? (account, content != Content(account), others.Count == 0)

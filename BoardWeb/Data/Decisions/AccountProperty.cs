@@ -17,6 +17,10 @@ public static class AccountProperty
     /// <summary>The id of an account that was merged into it. Only for the log and the notification.</summary>
     public const string Received = "account-received";
 
+    /// <summary>Its owner has added it to their other account. The value is the id of that one if they gave the password or a link from an
+    /// email, and empty for an administrator's code. Earlier reset codes end.</summary>
+    public const string Claimed = "account-claimed";
+
     /// <summary>The reason of the decision that gives the first administrator their role.</summary>
     public const string CreatedTheRing = "created the ring";
 }

@@ -44,7 +44,12 @@ public sealed class AccountClaims(
         if (isOwnProof && await factors.OfAsync(other.Id, cancel) is not null)
             return Refused(StatusCodes.Status409Conflict, T["Merging.SecondFactor"]);
         var (result, refusal) = await merging.SaveAsync(other, me, me.Id, "", cancel);
-        return (result is not null && isOwnProof ? await JoinAsync(other.Id, me.Id, cancel) ?? result : result, refusal);
+        if (result is null)
+            return (null, refusal);
+        if (isOwnProof)
+            await JoinAsync(other.Id, me.Id, cancel);
+        // This ends the code, so it comes last. If an earlier step fails, the code can be used again.
+        return (await merging.SaveClaimAsync(other.Id, me.Id, isOwnProof, cancel), null);
     }
 
     private static (WriteResult?, Refusal?) Refused(int status, string why) => (null, new(status, [("", why)]));
@@ -65,8 +70,7 @@ public sealed class AccountClaims(
     }
 
     /// <summary>Adds the person to the conversations of their other account, as that account could do itself.</summary>
-    /// <returns>Null if there was none.</returns>
-    private async Task<WriteResult?> JoinAsync(Guid other, Guid me, CancellationToken cancel)
+    private async Task JoinAsync(Guid other, Guid me, CancellationToken cancel)
     {
         var sql = $"""
             SELECT p.topic_id, p.id, p.account_id = @me, p.present FROM participant p
@@ -79,9 +83,8 @@ public sealed class AccountClaims(
         foreach (var row in rows)
             ids.Observe(Ids.Of(row.Id));
         var present = rows.Where(row => row.IsPresent).ToLookup(row => row.IsMe, row => Ids.Of(row.Topic));
-        WriteResult? result = null;
         foreach (var some in present[false].Except(present[true]).Chunk(JoinedAtOnce))
-            result = await writes.WriteAsync(
+            await writes.WriteAsync(
                 new(next =>
                     [
                         .. some.Select(topic => new NewParticipant(next(), topic, me, true, other)),
@@ -89,6 +92,5 @@ public sealed class AccountClaims(
                     ]
                 )
             );
-        return result;
     }
 }

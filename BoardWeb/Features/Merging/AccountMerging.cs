@@ -10,7 +10,7 @@ using Connect.BoardWeb.Integrations.Mail;
 namespace Connect.BoardWeb.Features.Merging;
 
 /// <summary>Merges accounts, and undoes that. A merge moves only what was written in channels: no conversation, way to sign in, role,
-/// group or ban. So it opens nothing to anybody. Each method returns either the result or a refusal, and can be repeated.</summary>
+/// group or ban. So it opens nothing to anybody. Each method can be repeated.</summary>
 public sealed class AccountMerging(AccountReader accounts, MergedAccounts merged, WriteBatcher writes, AccessMails mails, ChangeFeed feed)
 {
     /// <summary>An administrator merges two accounts.</summary>
@@ -90,6 +90,18 @@ public sealed class AccountMerging(AccountReader accounts, MergedAccounts merged
         await mails.TellAsync(into.Id, AccountProperty.Received, by);
         await feed.LatestAsync(cancel);
         return (result, null);
+    }
+
+    /// <summary>Records that the owner of the remaining account has claimed the merged one.</summary>
+    /// <param name="isProven">With its password, or with a link that no administrator has seen.</param>
+    internal async Task<WriteResult> SaveClaimAsync(Guid account, Guid by, bool isProven, CancellationToken cancel)
+    {
+        var value = isProven ? DecisionProperty.IdText(by) : "";
+        var result = await writes.WriteAsync(
+            new(next => [new NewDecision(next(), account, AccountProperty.Claimed, value, by, "")]) { Everywhere = true }
+        );
+        await feed.LatestAsync(cancel);
+        return result;
     }
 
     private string? WhyNot(AccountView account, AccountView into)

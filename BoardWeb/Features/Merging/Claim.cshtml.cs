@@ -22,7 +22,14 @@ public sealed class ClaimModel(AccountClaims claims, PasswordResets resets, Time
     /// <summary>The account of the code in the address; null without a valid one.</summary>
     public AccountView? Other { get; private set; }
 
-    public async Task OnGetAsync(CancellationToken cancel) => Other = await resets.AccountOfAsync(Code, cancel);
+    public async Task<IActionResult> OnGetAsync(CancellationToken cancel)
+    {
+        Other = await resets.AccountOfAsync(Code, cancel);
+        if (Other is not null || Code is null)
+            return Page();
+        ModelState.AddModelError("", T["ResetCodeInvalid"]);
+        return FormWithErrors(StatusCodes.Status400BadRequest);
+    }
 
     public async Task<IActionResult> OnPostAsync()
     {

@@ -16,6 +16,8 @@ internal sealed class MergingFeature : Feature
         services.AddSingleton(new LogText(AccountProperty.Merged, "", about => T.Html("Log.AccountUnmerged", about)));
         services.AddSingleton(new LogText(AccountProperty.Merged, null, about => T.Html("Log.AccountMerged", about)));
         services.AddSingleton(new LogText(AccountProperty.Received, null, about => T.Html("Log.AccountReceived", about)));
+        services.AddSingleton(new LogText(AccountProperty.Claimed, "", about => T.Html("Log.AccountClaimedByCode", about)));
+        services.AddSingleton(new LogText(AccountProperty.Claimed, null, about => T.Html("Log.AccountClaimed", about)));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => MergingEndpoints.Map(api);

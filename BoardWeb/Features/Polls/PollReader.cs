@@ -18,12 +18,21 @@ internal sealed record PollIsClosed;
 internal sealed record OwnVote(string Choices);
 
 /// <summary>Reads polls with their posts, so a poll has the audience of its post. Pages without a poll need no statement.</summary>
-internal sealed class PollReader(BoardDatabase database, ChangeFeed feed, IgnoredPeople ignoring, Uuid7 ids, TimeProvider time) : IPostPart
+internal sealed class PollReader(
+    BoardDatabase database,
+    ChangeFeed feed,
+    MergedAccounts merged,
+    IgnoredPeople ignoring,
+    Uuid7 ids,
+    TimeProvider time
+) : IPostPart
 {
     /// <summary>8 MiB: the votes of 20,000 readers in one poll each.</summary>
     private const int MaxBytes = 8 << 20;
 
-    private readonly Cache<OwnKey, string> _own = new(MaxBytes, feed.Versions, (key, _) => feed.Versions.Of(key.Account, key.Votes))
+    private readonly Cache<OwnKey, string> _own = new(MaxBytes, feed.Versions, (key, _) =>
+        merged.WithParts(key.Account).Max(account => feed.Versions.Of(account, key.Votes))
+    )
     {
         SizeOf = choices => 350 + (sizeof(char) * choices.Length),
     };
@@ -34,7 +43,7 @@ internal sealed class PollReader(BoardDatabase database, ChangeFeed feed, Ignore
 
     public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
     {
-        var polls = PollTable.Read(connection, posts);
+        var polls = PollTable.Read(connection, merged, posts);
         // The next change must win, and a closing must follow all votes, even if the clock of another node is ahead.
         polls.ForEach(found => ids.Observe(found.Latest));
         return polls.ConvertAll(found => (found.Poll.Post, (object)found.Poll));
@@ -59,7 +68,10 @@ internal sealed class PollReader(BoardDatabase database, ChangeFeed feed, Ignore
 
         async Task<Dictionary<OwnKey, string>> LoadAsync(List<OwnKey> missing)
         {
-            var found = await database.ReadAsync(c => VoteTable.Of(c, me, missing.ConvertAll(key => keys[key])), CancellationToken.None);
+            var found = await database.ReadAsync(
+                c => VoteTable.Of(c, merged, me, missing.ConvertAll(key => keys[key])),
+                CancellationToken.None
+            );
             return missing.ToDictionary(key => key, key => found.TryGetValue(key.Post, out var vote) ? vote.Choices : "");
         }
     }
@@ -69,7 +81,7 @@ internal sealed class PollReader(BoardDatabase database, ChangeFeed feed, Ignore
     {
         if (Identity.AccountOf(user) is not { } me || !ShowsOwnVote(poll, user))
             return null;
-        var vote = (await database.ReadAsync(c => VoteTable.Of(c, me, [poll]), cancel)).GetValueOrDefault(poll.Post);
+        var vote = (await database.ReadAsync(c => VoteTable.Of(c, merged, me, [poll]), cancel)).GetValueOrDefault(poll.Post);
         ids.Observe(vote.Id);
         return poll.ChosenIn(vote.Choices);
     }
@@ -85,7 +97,7 @@ internal sealed class PollReader(BoardDatabase database, ChangeFeed feed, Ignore
     {
         // Blocks are private, so an administrator's token for the person must not show their effect.
         var ignored = await ignoring.OfAsync(Identity.IsDelegated(user) ? null : Identity.AccountOf(user), cancel);
-        return await database.ReadAsync(c => VoteTable.List(c, poll, ignored.Since.Keys, before, limit), cancel);
+        return await database.ReadAsync(c => VoteTable.List(c, merged, poll, ignored, before, limit), cancel);
     }
 
     private static bool ShowsOwnVote(Poll poll, ClaimsPrincipal user) => !(poll.IsSecret && Identity.IsDelegated(user));

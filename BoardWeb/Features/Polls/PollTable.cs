@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
@@ -50,14 +51,14 @@ internal static class PollTable
 
     /// <summary>The polls of these posts with their results, also removed ones. Each comes with the highest id of its rows and
     /// votes.</summary>
-    public static List<(Poll Poll, Guid Latest)> Read(DbConnection connection, IEnumerable<Guid> posts)
+    public static List<(Poll Poll, Guid Latest)> Read(DbConnection connection, MergedAccounts merged, IEnumerable<Guid> posts)
     {
         var rows = connection
             .Query<(byte[], byte[], string, string?, string?, bool, int, ulong, uint)>(Sql, new { posts = posts.Select(Ids.Bytes) })
             .Select(r => new Row(Ids.Of(r.Item1), Ids.Of(r.Item2), r.Item3, r.Item4, r.Item5, r.Item6, r.Item7, r.Item8, r.Item9))
             .ToLookup(row => row.Post);
         List<Poll> polls = [.. rows.Select(Fold).OfType<Poll>()];
-        var ballots = VoteTable.Count(connection, polls.FindAll(poll => poll is { IsRemoved: false, HasOnlyTotals: false }));
+        var ballots = VoteTable.Count(connection, merged, polls.FindAll(poll => poll is { IsRemoved: false, HasOnlyTotals: false }));
         return polls.ConvertAll(poll =>
             (
                 poll.HasOnlyTotals ? poll : Counted(poll, ballots[poll.Post]),

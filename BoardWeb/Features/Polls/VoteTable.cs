@@ -1,5 +1,8 @@
 using System.Data.Common;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 
@@ -17,32 +20,53 @@ public sealed record VoteItem(Guid Account, string Name, IReadOnlyList<string> C
 
 /// <summary>
 /// Reads votes. A row holds the whole vote of a person, and their latest row before the closing time counts. So a person has one vote on
-/// all nodes together, also after a partition.
+/// all nodes together, also after a partition. Merged accounts are one person, but a merge never changes the result of a secret poll:
+/// that would reveal a vote.
 /// </summary>
 internal static class VoteTable
 {
     /// <summary>The votes that count, by post. One statement.</summary>
     /// <remarks>Grouped by a digest, because servers compare only the beginning of long texts when they sort.</remarks>
-    public static ILookup<Guid, Ballot> Count(DbConnection connection, IReadOnlyList<Poll> polls)
+    public static ILookup<Guid, Ballot> Count(DbConnection connection, MergedAccounts merged, IReadOnlyList<Poll> polls)
     {
         var parts = polls.Select(
             (poll, i) =>
-                $"(SELECT {i}, MIN(v.choices), COUNT(*), MAX(v.id) FROM {poll.Votes} v WHERE {Counts(poll)} GROUP BY SHA2(v.choices, 256))"
+                $"""
+                    (SELECT {i}, MIN(v.choices), COUNT(*), MAX(v.id),
+                      IF({(poll.IsSecret ? "FALSE" : merged.MayInclude("v.author_id"))}, v.author_id, NULL) AS part
+                    FROM {poll.Votes} v WHERE {Counts(poll)} GROUP BY SHA2(v.choices, 256), part)
+                    """
         );
         var rows =
             polls.Count == 0
                 ? []
-                : connection.QueryOnce<(int Poll, string Choices, int People, byte[] Latest)>(string.Join(" UNION ALL ", parts));
-        return rows.ToLookup(row => polls[row.Poll].Post, row => new Ballot(row.Choices, row.People, Ids.Of(row.Latest)));
+                : connection.QueryOnce<(int Poll, string Choices, int People, byte[] Latest, byte[]? Part)>(
+                    string.Join(" UNION ALL ", parts)
+                );
+        var latest = rows.Where(row => row.Part is not null)
+            .OrderByDescending(row => Ids.Of(row.Latest))
+            .DistinctBy(row => (row.Poll, merged.Resolve(Ids.Of(row.Part!))));
+        return rows.Where(row => row.Part is null)
+            .Concat(latest)
+            .ToLookup(row => polls[row.Poll].Post, row => new Ballot(row.Choices, row.People, Ids.Of(row.Latest)));
     }
 
     /// <summary>The latest vote of a person in each of these polls, if there is one. One statement.</summary>
-    public static Dictionary<Guid, (Guid Id, string Choices)> Of(DbConnection connection, Guid account, IReadOnlyList<Poll> polls)
+    /// <remarks>A secret vote comes with withdrawals for the person's merged accounts, so the account's own row wins there.</remarks>
+    public static Dictionary<Guid, (Guid Id, string Choices)> Of(
+        DbConnection connection,
+        MergedAccounts merged,
+        Guid account,
+        IReadOnlyList<Poll> polls
+    )
     {
         var parts = polls.Select(
             (poll, i) =>
-                $"(SELECT {i}, v.id, v.choices FROM {poll.Votes} v WHERE v.post_id = 0x{poll.Post:N} AND v.author_id = 0x{account:N} "
-                + $"AND {IsInTime("v", poll)} ORDER BY v.id DESC LIMIT 1)"
+                $"""
+                    (SELECT {i}, v.id, v.choices FROM {poll.Votes} v WHERE v.post_id = 0x{poll.Post:N} AND {IsInTime("v", poll)}
+                      AND v.author_id IN ({string.Join(", ", merged.WithParts(account, poll.IsSecret).Select(id => $"0x{id:N}"))})
+                    ORDER BY {(poll.IsSecret ? $"v.author_id = 0x{account:N} DESC," : "")} v.id DESC LIMIT 1)
+                    """
         );
         return connection
             .QueryOnce<(int Poll, byte[] Id, string Choices)>(string.Join(" UNION ALL ", parts))
@@ -53,8 +77,9 @@ internal static class VoteTable
     /// <param name="ignored">People to leave out.</param>
     public static (List<VoteItem> Items, Guid? Next) List(
         DbConnection connection,
+        MergedAccounts merged,
         Poll poll,
-        IEnumerable<Guid> ignored,
+        IgnoreList ignored,
         Guid? before,
         int limit
     )
@@ -62,25 +87,9 @@ internal static class VoteTable
         if (poll.IsSecret || poll.HasOnlyTotals)
             return ([], null);
         var isCurrent = string.Join(" OR ", poll.Choices.Select(choice => $"v.choices LIKE '%{choice.Id}%'"));
-        var rows = connection.QueryOnce<(byte[] Id, byte[] By, string? Name, string Choices)>(
-            $"""
-            SELECT v.id, v.author_id, {NameQueries.Shown("a")}, v.choices
-            FROM {CoreTables.Vote} v LEFT JOIN account a ON a.id = v.author_id
-            WHERE {Counts(poll)} AND ({isCurrent}) AND v.id < 0x{before ?? Guid.AllBitsSet:N}
-              AND v.author_id NOT IN ({string.Join(", ", ignored.Append(Guid.AllBitsSet).Select(person => $"0x{person:N}"))})
-            ORDER BY v.id DESC LIMIT {limit + 1}
-            """
-        );
-        var items =
-            from row in rows.Take(limit)
-            let account = Ids.Of(row.By)
-            select new VoteItem(
-                account,
-                AccountName.DisplayName(row.Name, account),
-                poll.ChosenIn(row.Choices),
-                Uuid7.TimeOf(Ids.Of(row.Id))
-            );
-        return ([.. items], rows.Count > limit ? Ids.Of(rows[limit - 1].Id) : null);
+        var query = new PeopleQuery(CoreTables.Vote, "v", "v.choices", Counts(poll), $"({isCurrent})");
+        var (rows, next) = query.Page(connection, merged, ignored, before, limit);
+        return (rows.ConvertAll(row => new VoteItem(row.Account, row.Name, poll.ChosenIn(row.Value), Uuid7.TimeOf(row.Id))), next);
     }
 
     /// <summary>An SQL condition for the vote <c>v</c>. Secret votes of removed people still count. Otherwise a moderator could read a vote

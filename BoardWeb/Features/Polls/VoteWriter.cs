@@ -8,7 +8,14 @@ using Connect.BoardWeb.Forum.Topics;
 namespace Connect.BoardWeb.Features.Polls;
 
 /// <summary>Casts, changes and withdraws votes. Pages and the API share these rules.</summary>
-internal sealed class VoteWriter(WriteBatcher writes, PollReader polls, TopicReader topics, ChannelReader channels, TimeProvider time)
+internal sealed class VoteWriter(
+    WriteBatcher writes,
+    PollReader polls,
+    TopicReader topics,
+    ChannelReader channels,
+    MergedAccounts merged,
+    TimeProvider time
+)
 {
     /// <summary>Why the user cannot vote now; null if they can. The right to reply is not needed, so that people can vote on
     /// announcements.</summary>
@@ -54,8 +61,12 @@ internal sealed class VoteWriter(WriteBatcher writes, PollReader polls, TopicRea
         // A withdrawal is always written. It must also replace a vote that has not arrived yet, or that is for an earlier wording.
         if (chosen.Count > 0 && chosen.SequenceEqual(before))
             return WriteResult.Unchanged;
-        object?[] values = [post.Id, Identity.AccountOf(user)!.Value, string.Join(' ', chosen)];
-        var result = await writes.WriteAsync(new(next => [new NewRow(next(), poll.Votes, values)]));
+        // Secret votes are counted by account. So those of the person's merged accounts are withdrawn.
+        var me = Identity.AccountOf(user)!.Value;
+        var (accounts, vote) = (poll.IsSecret ? merged.WithParts(me, isPrivate: true) : [me], string.Join(' ', chosen));
+        var result = await writes.WriteAsync(
+            new(next => [.. accounts.Select(account => new NewRow(next(), poll.Votes, [post.Id, account, account == me ? vote : ""]))])
+        );
         // The poll can close while the vote waits for its id.
         return result.Ids[0] < poll.End ? result : new Refusal(StatusCodes.Status409Conflict, T["Polls.IsClosed"]);
     }

@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
-using Dapper;
 
 namespace Connect.BoardWeb.Features.Reactions;
 
@@ -14,14 +13,10 @@ namespace Connect.BoardWeb.Features.Reactions;
 public sealed record ReactionItem(string Kind, Guid Account, string Name, DateTimeOffset CreatedAt);
 
 /// <summary>Lists who reacted to a post. People who were removed, and those whom the reader blocks, are left out.</summary>
-public sealed class ReactionList(BoardDatabase database, IgnoredPeople ignoring)
+public sealed class ReactionList(BoardDatabase database, MergedAccounts merged, IgnoredPeople ignoring)
 {
-    private static readonly string Sql = $"""
-        SELECT r.id, r.kind, r.author_id, {NameQueries.Shown("a")} FROM reaction r LEFT JOIN account a ON a.id = r.author_id
-        WHERE r.post_id = @post AND r.id < @before AND r.kind IN @kinds AND r.author_id NOT IN @ignored
-          AND {ReactionTable.IsGiven} AND {ReactionTable.IsLatest}
-        ORDER BY r.id DESC LIMIT @limit
-        """;
+    private static readonly string IsListed =
+        $"{ReactionTable.IsGiven} AND r.kind IN ({string.Join(", ", ReactionKind.All.Select(kind => $"'{kind.Name}'"))})";
 
     /// <summary>A page of reactions, the latest first, and the cursor of the next page. A deleted post has none.</summary>
     /// <param name="post">A post that the user can see.</param>
@@ -37,19 +32,17 @@ public sealed class ReactionList(BoardDatabase database, IgnoredPeople ignoring)
             return ([], null);
         // Blocks are private, so an administrator's token for the person must not show their effect.
         var ignored = await ignoring.OfAsync(Identity.IsDelegated(user) ? null : Identity.AccountOf(user), cancel);
-        var values = new
+        var query = new PeopleQuery(
+            ReactionTable.Declaration,
+            "r",
+            "r.kind",
+            $"r.post_id = 0x{post.Id:N} AND {ReactionTable.IsLatest}",
+            IsListed
+        )
         {
-            post = Ids.Bytes(post.Id),
-            before = Ids.Bytes(before ?? Guid.AllBitsSet),
-            kinds = ReactionKind.All.Select(kind => kind.Name),
-            ignored = ignored.Parameter,
-            limit = limit + 1,
+            IsOnePerValue = true,
         };
-        var rows = await database.ReadAsync(c => c.Query<(byte[] Id, string Kind, byte[] By, string? Name)>(Sql, values).AsList(), cancel);
-        var items =
-            from row in rows.Take(limit)
-            let account = Ids.Of(row.By)
-            select new ReactionItem(row.Kind, account, AccountName.DisplayName(row.Name, account), Uuid7.TimeOf(Ids.Of(row.Id)));
-        return ([.. items], rows.Count > limit ? Ids.Of(rows[limit - 1].Id) : null);
+        var (rows, next) = await database.ReadAsync(c => query.Page(c, merged, ignored, before, limit), cancel);
+        return (rows.ConvertAll(row => new ReactionItem(row.Value, row.Account, row.Name, Uuid7.TimeOf(row.Id))), next);
     }
 }

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
@@ -27,8 +28,9 @@ public sealed record ReactionCount(ReactionKind Kind, int People);
 
 /// <summary>
 /// Reads reactions to posts. Each click adds a row. The latest row for a post, person and kind is valid, also after a partition.
+/// Merged accounts are one person.
 /// </summary>
-public sealed class ReactionTable(Uuid7 ids) : IPostPart
+public sealed class ReactionTable(MergedAccounts merged, Uuid7 ids) : IPostPart
 {
     public static readonly Table Declaration = new()
     {
@@ -53,28 +55,35 @@ public sealed class ReactionTable(Uuid7 ids) : IPostPart
     /// <summary>The counts in the order of <see cref="ReactionKind.All"/>. Unknown kinds of later versions are left out.</summary>
     public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
     {
-        var rows = connection.Query<(byte[] Post, string Kind, int People, byte[] Latest)>(
+        var rows = connection.Query<(byte[] Post, string Kind, int People, byte[] Latest, byte[]? Part)>(
             $"""
-            SELECT r.post_id, r.kind, CAST(SUM({IsGiven}) AS SIGNED), MAX(r.id) FROM reaction r
-            WHERE r.post_id IN @posts AND {IsLatest} GROUP BY r.post_id, r.kind
+            SELECT r.post_id, r.kind, CAST(SUM({IsGiven}) AS SIGNED), MAX(r.id),
+              IF({merged.MayInclude("r.author_id")}, r.author_id, NULL) AS part
+            FROM reaction r WHERE r.post_id IN @posts AND {IsLatest} GROUP BY r.post_id, r.kind, part
             """,
             new { posts = posts.Select(Ids.Bytes) }
         );
         // The next click must win, even if the clock of another node is ahead.
         foreach (var row in rows)
             ids.Observe(Ids.Of(row.Latest));
+        var counts = rows.OrderByDescending(r => Ids.Of(r.Latest))
+            .DistinctBy(r => (Ids.Of(r.Post), r.Kind, r.Part is null ? (Guid?)null : merged.Resolve(Ids.Of(r.Part))))
+            .Where(r => r.People > 0)
+            .ToLookup(r => (Post: Ids.Of(r.Post), r.Kind), r => r.People);
         return from kind in ReactionKind.All
-            from row in rows
-            where row.Kind == kind.Name && row.People > 0
-            select (Ids.Of(row.Post), (object)new ReactionCount(kind, row.People));
+            from count in counts
+            where count.Key.Kind == kind.Name
+            select (count.Key.Post, (object)new ReactionCount(kind, count.Sum()));
     }
 
-    /// <summary>The reactions of this person to a post by name. The value is false if a reaction was removed.</summary>
-    public static Dictionary<string, bool> ChosenBy(DbConnection connection, Guid author, Guid post) =>
+    /// <summary>The reactions of a person to a post by name. The value is false if a reaction was removed.</summary>
+    /// <param name="accounts">All accounts of the person.</param>
+    public static Dictionary<string, bool> ChosenBy(DbConnection connection, IEnumerable<Guid> accounts, Guid post) =>
         connection
             .Query<(string Kind, bool Given)>(
-                $"SELECT r.kind, r.given FROM reaction r WHERE r.post_id = @post AND r.author_id = @author AND {IsLatest}",
-                new { post = Ids.Bytes(post), author = Ids.Bytes(author) }
+                $"SELECT r.kind, r.given FROM reaction r WHERE r.post_id = @post AND r.author_id IN @ids AND {IsLatest} ORDER BY r.id DESC",
+                new { post = Ids.Bytes(post), ids = accounts.Select(Ids.Bytes) }
             )
+            .DistinctBy(r => r.Kind)
             .ToDictionary(r => r.Kind, r => r.Given);
 }

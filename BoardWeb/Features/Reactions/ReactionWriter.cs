@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
@@ -9,7 +10,7 @@ namespace Connect.BoardWeb.Features.Reactions;
 /// Adds and removes reactions, and tells the author of the post. Each person who reacts can cause one notification for a post, and it
 /// includes all later reactions until the author has seen it.
 /// </summary>
-public sealed class ReactionWriter(BoardDatabase database, WriteBatcher writes)
+public sealed class ReactionWriter(BoardDatabase database, MergedAccounts merged, WriteBatcher writes)
 {
     internal static readonly GroupedNotice Notice = new(
         "reaction",
@@ -25,13 +26,13 @@ public sealed class ReactionWriter(BoardDatabase database, WriteBatcher writes)
     );
 
     /// <summary>The names of the user's own reactions to a post.</summary>
-    public Task<HashSet<string>> MineAsync(Guid post, Guid author, CancellationToken cancel) =>
-        database.ReadAsync(c => ReactionTable.ChosenBy(c, author, post).Where(r => r.Value).Select(r => r.Key).ToHashSet(), cancel);
+    public async Task<HashSet<string>> MineAsync(Guid post, Guid author, CancellationToken cancel) =>
+        [.. (await ChosenAsync(post, author, cancel)).Where(r => r.Value).Select(r => r.Key)];
 
     /// <summary>Adds or removes a reaction. Nothing is written if this changes nothing.</summary>
     public async Task<WriteResult> GiveAsync(PostView post, Guid me, ReactionKind kind, bool given, CancellationToken cancel)
     {
-        var mine = await database.ReadAsync(c => ReactionTable.ChosenBy(c, me, post.Id), cancel);
+        var mine = await ChosenAsync(post.Id, me, cancel);
         if (mine.GetValueOrDefault(kind.Name) == given)
             return WriteResult.Unchanged;
         var tells =
@@ -44,4 +45,7 @@ public sealed class ReactionWriter(BoardDatabase database, WriteBatcher writes)
             })
         );
     }
+
+    private Task<Dictionary<string, bool>> ChosenAsync(Guid post, Guid author, CancellationToken cancel) =>
+        database.ReadAsync(c => ReactionTable.ChosenBy(c, merged.WithParts(author), post), cancel);
 }

@@ -422,9 +422,8 @@ public sealed class PostReader(
             MentionsHash = MarkdownText.HashOf(mentioned),
         };
 
-        // An author can read earlier versions, so private messages stay with the account that wrote them.
         RemainingAccount? Remaining(byte[] account) =>
-            merged.Into(Ids.Of(account)) is { } into && directory.Known.ChannelOf(topic) != Conversations.Channel ? into : null;
+            merged.Into(Ids.Of(account), isPrivate: directory.Known.ChannelOf(topic) == Conversations.Channel);
 
         string Render()
         {

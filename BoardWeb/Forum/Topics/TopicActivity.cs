@@ -76,13 +76,9 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
 
     private TopicActivity WithMerges(Guid topic, TopicActivity activity)
     {
-        var people = activity.Participants.Select(p => merged.Into(p.Id) is { } into ? new(into.Id, into.Name) : p);
-        return directory.Known.ChannelOf(topic) == Conversations.Channel
-            ? activity
-            : activity with
-            {
-                Participants = [.. people.Distinct()],
-            };
+        var isPrivate = directory.Known.ChannelOf(topic) == Conversations.Channel;
+        var people = activity.Participants.Select(p => merged.Into(p.Id, isPrivate) is { } into ? new(into.Id, into.Name) : p);
+        return activity with { Participants = [.. people.Distinct()] };
     }
 
     /// <summary>The results parse Markdown when they are called, so that no thread of the database does it.</summary>

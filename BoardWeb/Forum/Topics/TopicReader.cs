@@ -277,7 +277,7 @@ public sealed class TopicReader(
         };
 
         (Guid Id, string Name) Shown((Guid Id, string Name) stored) =>
-            channel != Conversations.Channel && merged.Into(stored.Id) is { } into ? (into.Id, into.Name) : stored;
+            merged.Into(stored.Id, isPrivate: channel == Conversations.Channel) is { } into ? (into.Id, into.Name) : stored;
     }
 
     private static string Name(string? name, byte[] id) => AccountName.DisplayName(name, Ids.Of(id));

@@ -54,17 +54,6 @@ public sealed class BoardExport(
         CoreTables.PostRevision,
     ];
 
-    /// <summary>What a person's own export contains of the accounts that were merged into theirs.</summary>
-    private static readonly Table[] MovedByMerge =
-    [
-        CoreTables.Account,
-        CoreTables.FileUse,
-        CoreTables.File,
-        CoreTables.Topic,
-        CoreTables.Post,
-        CoreTables.PostRevision,
-    ];
-
     /// <param name="author">Exports only the data of this account; null exports everything.</param>
     /// <param name="begin">Called after the first query succeeded and before the first output.</param>
     /// <param name="onlyShared">Leaves out private rows and conversations also for one account.</param>
@@ -84,14 +73,16 @@ public sealed class BoardExport(
             header["account"] = author;
         await LineAsync(header);
         var objects = 0L;
+        var mergedParts = author is { } own ? merged.PartsOf(own) : [];
         foreach (var table in First.Union(tables.OrderBy(t => (t.Step, t.Name))))
         {
             if (table.Export is null || table == CoreTables.FilePart || !feed.Has(table) || (author is not null && table.Owner is null))
                 continue;
             // Before the schema step of private places, everything is shared.
             var which = ExportQuery.Where(table, author is not null, (author is null || onlyShared) && feed.Has(CoreTables.FileUse));
-            if (author is { } own && MovedByMerge.Contains(table) && merged.PartsOf(own) is [_, ..] others)
-                which = $"({which} OR {ExportQuery.WhereMerged(table, others)})";
+            // Without a proof, a merged account adds only rows that an administrator's export has too.
+            foreach (var others in mergedParts.GroupBy(part => onlyShared || merged.Into(part, isPrivate: true)?.Id != author))
+                which = $"({which} OR {ExportQuery.WhereMerged(table, others, onlyShared: others.Key)})";
             for (Guid? next = Guid.Empty; next is { } after; )
                 next = (await CopyAsync(c => Page(c, table, which, after, author))).Next;
         }

@@ -18,9 +18,10 @@ internal static class ExportQuery
         + (onlyShared ? $" AND {IsShared(table.Place)}" : "")
         + (onlyShared && table == CoreTables.FileUse ? $" AND {IsShared(Place.File("file_id"))}" : "");
 
-    /// <summary>The rows of these accounts, without those of conversations.</summary>
-    public static string WhereMerged(Table table, IEnumerable<Guid> owners) =>
-        $"{Where(table, onlyOwn: false, onlyShared: true)} AND ({table.Export!.WhereOwn}) "
+    /// <summary>The rows of these accounts.</summary>
+    /// <param name="onlyShared">As in <see cref="Where"/>.</param>
+    public static string WhereMerged(Table table, IEnumerable<Guid> owners, bool onlyShared) =>
+        $"{Where(table, onlyOwn: false, onlyShared)} AND ({table.Export!.WhereOwn}) "
         + $"AND x.{table.Owner} IN ({string.Join(", ", owners.Select(id => $"0x{id:N}"))})";
 
     /// <remarks>A row can arrive before its post or topic. It may be private then, so it is left out.</remarks>

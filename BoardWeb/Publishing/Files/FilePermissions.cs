@@ -16,17 +16,17 @@ public static class FilePermissions
 
     /// <summary>Who can see the details of a file. The owner can see them even if the file is deleted.</summary>
     public static bool MaySeeDetails(StoredFile file, ClaimsPrincipal user) =>
-        MaySee(file, user) || Identity.MayModerate(user) || Identity.AccountOf(user) == file.AuthorId;
+        MaySee(file, user) || Identity.MayModerate(user) || file.BelongsTo(Identity.AccountOf(user));
 
     public static bool MayDelete(StoredFile file, ClaimsPrincipal user) =>
-        !file.IsHidden && (Identity.AccountOf(user) == file.AuthorId || Identity.MayModerate(user));
+        !file.IsHidden && (file.BelongsTo(Identity.AccountOf(user)) || Identity.MayModerate(user));
 
     /// <summary>Moderators can restore all files; owners only those that they deleted themselves.</summary>
     public static bool MayRestore(StoredFile file, ClaimsPrincipal user) =>
         file is { IsHidden: true, IsErased: false, IsRemoved: false }
         && (
             Identity.MayModerate(user)
-            || (Identity.AccountOf(user) == file.AuthorId && file.State[DecisionProperty.Hidden]!.ById == file.AuthorId)
+            || (file.BelongsTo(Identity.AccountOf(user)) && file.BelongsTo(file.State[DecisionProperty.Hidden]!.ById))
         );
 
     /// <summary>The change that deletes or restores a file.</summary>

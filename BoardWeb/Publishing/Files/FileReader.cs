@@ -13,21 +13,31 @@ using Dapper;
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>Reads files and their contents. <see cref="VisibleFiles"/> decides who can see them.</summary>
-public sealed class FileReader(BoardDatabase database, ChangeFeed feed, DecisionReader decisions)
+public sealed class FileReader(BoardDatabase database, ChangeFeed feed, DecisionReader decisions, MergedAccounts merged)
 {
     public const int PageSize = 50;
 
-    private static readonly string Columns = $"""
-        SELECT f.id, f.node, f.author_id, f.name, f.type, f.content_id, f.size, f.width, f.height,
+    private static readonly string Fields = $"""
+        f.id, f.node, f.author_id, f.name, f.type, f.content_id, f.size, f.width, f.height,
           f.shown_id, f.shown_size, f.shown_width, f.shown_height, {Removal.Spares("f")} AS spared,
           {NameQueries.Shown("a")} AS author,
           (SELECT COUNT(*) FROM file_part p WHERE p.content_id = f.content_id) AS parts,
           (SELECT COUNT(*) FROM file_part p WHERE p.content_id = f.shown_id) AS shown_parts
-        FROM file f LEFT JOIN account a ON a.id = f.author_id
         """;
 
     private static readonly string WasInConversation =
         $"EXISTS (SELECT 1 FROM file_use u WHERE u.file_id = f.id AND u.author_id = f.author_id AND {Conversations.Is("u.topic_id")})";
+
+    /// <summary>As <see cref="WasInConversation"/>, but a place that has not arrived counts too.</summary>
+    private static readonly string HasPrivateUse = $"""
+        EXISTS (SELECT 1 FROM file_use u WHERE u.file_id = f.id AND u.author_id = f.author_id AND u.topic_id <> 0x{Guid.Empty:N}
+          AND NOT EXISTS (SELECT 1 FROM topic t WHERE t.id = u.topic_id AND t.channel_id <> 0x{Conversations.Channel:N})
+          AND NOT EXISTS (SELECT 1 FROM channel c WHERE c.id = u.topic_id))
+        """;
+
+    private string IsPrivate => feed.Has(CoreTables.FileUse) ? HasPrivateUse : "FALSE";
+
+    private string Columns => $"SELECT {Fields}, {IsPrivate} AS is_private FROM file f LEFT JOIN account a ON a.id = f.author_id";
 
     /// <summary>The files with these ids that exist on this node, also those that the user cannot see.</summary>
     public Task<List<StoredFile>> FindAsync(IReadOnlyCollection<Guid> wanted, CancellationToken cancel) =>
@@ -45,10 +55,16 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
                 Views(
                     c,
                     c.Query(
-                        $"{Columns} WHERE f.author_id = @author {(before is null ? "" : "AND f.id < @before")} "
+                        $"{Columns} WHERE f.author_id IN @all AND (f.author_id IN @proven OR NOT {IsPrivate}) "
+                            + (before is null ? "" : "AND f.id < @before ")
                             + (Identity.IsDelegated(user) && feed.Has(CoreTables.FileUse) ? $"AND NOT {WasInConversation} " : "")
                             + $"ORDER BY f.id DESC LIMIT {limit}",
-                        new { author = Ids.Bytes(Identity.AccountOf(user)!.Value), before = Ids.Bytes(before ?? Guid.Empty) }
+                        new
+                        {
+                            all = merged.WithParts(Identity.AccountOf(user)!.Value).Select(Ids.Bytes),
+                            proven = merged.WithParts(Identity.AccountOf(user)!.Value, isPrivate: true).Select(Ids.Bytes),
+                            before = Ids.Bytes(before ?? Guid.Empty),
+                        }
                     )
                 ),
             cancel
@@ -135,17 +151,18 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
         && (long)row.parts == FileRules.PartsOf((int)row.size)
         && (long)row.shown_parts == FileRules.PartsOf((int)row.shown_size);
 
-    private static StoredFile View(dynamic row, IReadOnlyDictionary<Guid, SubjectState> states)
+    private StoredFile View(dynamic row, IReadOnlyDictionary<Guid, SubjectState> states)
     {
         var (id, author) = (Ids.Of((byte[])row.id), Ids.Of((byte[])row.author_id));
         var whole = new Content(Ids.Of((byte[])row.content_id), (int)row.size, (int)row.width, (int)row.height);
         var shown = row.shown_id is byte[] shownId
             ? new Content(Ids.Of(shownId), (int)row.shown_size, (int)row.shown_width, (int)row.shown_height)
             : null;
+        var remaining = merged.Into(author, Convert.ToBoolean((object)row.is_private, CultureInfo.InvariantCulture));
         return new(
             id,
             author,
-            AccountName.DisplayName((string?)row.author, author),
+            remaining?.Name ?? AccountName.DisplayName((string?)row.author, author),
             (string)row.name,
             (string)row.type,
             whole,
@@ -154,6 +171,7 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
             states.GetValueOrDefault(id, SubjectState.Empty)
         )
         {
+            OwnerId = remaining?.Id ?? author,
             IsRemoved = Convert.ToInt64(row.spared, CultureInfo.InvariantCulture) == 0,
         };
     }

@@ -35,9 +35,9 @@ public sealed class KnownFiles(FileReader files, FilePlaceReader places, FileCac
         return GetAsync(_places, file.Id, until => places.ReadAsync(file, until), cancel);
     }
 
-    /// <summary>A new account can change the displayed name of the author.</summary>
+    /// <summary>A new account can change the displayed name of the author. A use can change the owner after a merge.</summary>
     private static long VersionOf(Guid file, Versions versions) =>
-        Math.Max(versions.Of(file, CoreTables.Decision), versions.Of(CoreTables.Account));
+        Math.Max(versions.Of(file, CoreTables.Decision, CoreTables.FileUse), versions.Of(CoreTables.Account));
 
     private static long VersionOf(Guid file, FilePlaces known, Versions versions)
     {

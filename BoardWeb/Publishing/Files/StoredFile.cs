@@ -13,6 +13,8 @@ namespace Connect.BoardWeb.Publishing.Files;
 public sealed record Content(Guid Id, int Size, int Width, int Height);
 
 /// <summary>A file whose parts have all arrived on this node.</summary>
+/// <param name="AuthorId">The account that uploaded it. Only its texts give the file readers.</param>
+/// <param name="Author">The displayed name of <see cref="OwnerId"/>.</param>
 /// <param name="Type">The media type.</param>
 /// <param name="Whole">The original content.</param>
 /// <param name="Shown">A smaller version of an image for posts, if there is one.</param>
@@ -31,6 +33,9 @@ public sealed record StoredFile(
 )
 {
     public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);
+
+    /// <summary>It differs from <see cref="AuthorId"/> after that account was merged.</summary>
+    public Guid OwnerId { get; init; } = AuthorId;
 
     /// <summary>Guests can download it, and browsers can keep it for a while.</summary>
     public bool IsForEverybody { get; init; }
@@ -55,6 +60,8 @@ public sealed record StoredFile(
 
     /// <summary>The Markdown that shows the file in a post or links to it.</summary>
     public string Markdown => FileAddress.Markdown(Id, Name, IsPicture ? ShownName : null);
+
+    public bool BelongsTo(Guid? account) => account == AuthorId || account == OwnerId;
 
     /// <summary>The content with this name; null if there is none.</summary>
     public Content? Named(string name) =>
