@@ -6,6 +6,7 @@ const {
 } = await import(document.querySelector('link[href^="/js/drawing.js"]').href);
 
 const width = Number(data.width), height = Number(data.height);
+const closeScale = 16; // the size of a pixel after a click, in CSS pixels
 const heatColors = ['#1e2427', '#4f8fe8', '#a56be0', '#d94fa0', '#e0484f', '#f4791f', '#fbb337', '#fbe98a', ...Array(8).fill('#ffffff')];
 
 // A picture with one palette index for each pixel.
@@ -74,7 +75,7 @@ const surface = createView({
   cancel() { corner = undefined; },
   click(point) {
     if (point.x < 0 || point.y < 0 || point.x >= width || point.y >= height) return;
-    if (view.scale < 8) surface.zoom(16 / view.scale, point); // single pixels are too small to see
+    if (view.scale < 8) surface.zoom(closeScale / view.scale, point); // single pixels are too small to see
     choose(pixelAt(point));
   },
   key(event) {
@@ -173,9 +174,39 @@ const history = createHistory(async share => {
   return pastTime;
 });
 
+// A link names a pixel and optionally the zoom: #pixel=120,45,16.
+async function copyLink() {
+  const { x, y } = chosen && isInView(chosen) ? chosen : pixelAt(surface.middle());
+  const hash = `#pixel=${x},${y},${Number(view.scale.toFixed(2))}`, texts = button('link').dataset;
+  try {
+    await navigator.clipboard.writeText(location.origin + data.address.replace(/\/drawing$/, '') + hash);
+    showNote(texts.copied);
+  } catch { // without HTTPS there is no clipboard
+    window.history.replaceState(null, '', hash);
+    showNote(texts.uncopied);
+  }
+}
+
+function isInView({ x, y }) {
+  const middle = surface.middle();
+  return x + 1 > view.x && x < 2 * middle.x - view.x && y + 1 > view.y && y < 2 * middle.y - view.y;
+}
+
+function openLink() {
+  const numbers = /^#pixel=(.*)/.exec(location.hash)?.[1].split(/,|%2C/i).map(text => parseFloat(text));
+  const [x, y, scale] = numbers ?? [];
+  if (!Number.isFinite(x) || !Number.isFinite(y)) return;
+  const pixel = pixelAt({ x, y });
+  surface.zoom((scale > 0 ? scale : Math.max(closeScale, view.scale)) / view.scale);
+  surface.center({ x: pixel.x + .5, y: pixel.y + .5 });
+  choose(pixel);
+  part('.surface').scrollIntoView({ block: 'nearest' });
+}
+
 const toggle = action => (button(action).ariaPressed = `${!isPressed(action)}`) === 'true';
 onClick({
   place,
+  link: copyLink,
   protect: () => moderate('protect'),
   unprotect: () => moderate('unprotect'),
   restore: () => moderate('restore'),
@@ -192,6 +223,8 @@ onClick({
 });
 
 surface.fit();
+openLink();
+addEventListener('hashchange', openLink);
 if (draws) askForWait();
 follow(position, changes => {
   const bytes = atob(changes.pixels);
