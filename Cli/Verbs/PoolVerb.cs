@@ -173,13 +173,21 @@ internal static class PoolVerb
         {
             var state = report.Of(pool);
             output.WriteLine();
-            var size = report.Controller is null ? "unknown" : $"{state.Size}{(state.IsSettled ? "" : ", changing")}";
+            var size = state switch
+            {
+                { Ready: null } when report.Controller is null => "unknown",
+                _ when state.Ready < state.Size => $"{state.Ready} of {state.Size} ready",
+                { IsSettled: false, Problem: null } => $"{state.Size}, changing",
+                _ => $"{state.Size}",
+            };
             WrappedText.Write(output, $"{pool} nodes: {size}");
             WrappedText.Write(output, $"  Policy: {report.Settings.Describe(pool)}");
             if (state.Judgement is { } judgement)
                 WrappedText.Write(output, $"  Last check: {judgement}");
-            if (state.Fault is { } fault)
-                WrappedText.Write(output, $"  Problem: {fault}");
+            foreach (var problem in new[] { state.Fault, state.Problem }.OfType<string>())
+                WrappedText.Write(output, $"  Problem: {problem}");
+            foreach (var node in state.Nodes.Where(node => node.State != WorkerState.Ready))
+                WrappedText.Write(output, $"  {node.Name}: {node.State.Word()}{(node.Problem is { Length: > 0 } why ? $": {why}" : "")}");
         }
         var table = new TextTable("WORKER", "STATE", "ADDRESS", "ITEMS", "MB", "RUNS AS");
         List<Worker> workers = [.. report.Cache.Workers, .. report.Board.Workers];

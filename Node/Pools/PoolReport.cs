@@ -27,27 +27,57 @@ public sealed record PoolState(int Size, bool IsSettled, IReadOnlyList<Worker> W
 
     /// <summary>The last judgement of an automatic policy, in words.</summary>
     public string? Judgement { get; init; }
+
+    /// <summary>All its nodes: the workers, and the members that an operator added.</summary>
+    public IReadOnlyList<Worker> Nodes { get; init; } = [];
+
+    /// <summary>The number of <see cref="Nodes"/> that are ready; null in the answer of an earlier release.</summary>
+    public int? Ready { get; init; }
+
+    /// <summary>What is wrong with the whole pool or ring, or why its state is not known; null if there is nothing.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>It is settled, all its nodes are ready, and it has no fault or problem.</summary>
+    public bool Healthy { get; init; }
+
+    /// <summary>True if the node is one of the <see cref="Workers"/>.</summary>
+    public bool Has(Worker node) => Workers.Any(worker => worker.Name == node.Name);
+
+    /// <summary>The state when the workers could not be checked again.</summary>
+    public PoolState InDoubt() =>
+        this with
+        {
+            IsSettled = false,
+            Workers = [.. Workers.Select(w => w with { State = WorkerState.Unknown })],
+        };
 }
 
 /// <summary>The state of a worker.</summary>
 [JsonConverter(typeof(WordConverter<WorkerState>))]
 public enum WorkerState
 {
-    /// <summary>A state of a newer version.</summary>
+    /// <summary>It could not be checked, or has a state of a newer version.</summary>
     Unknown,
     Starting,
     Ready,
     Draining,
     Failed,
+
+    /// <summary>A board node that runs, but takes no readers or no posts, for example in maintenance.</summary>
+    Unready,
 }
 
-/// <summary>A node that a pool has added.</summary>
+/// <summary>A node of a pool.</summary>
 /// <param name="Name">Like <c>cache-2</c> or <c>n4</c>.</param>
 /// <param name="Address">Empty if it has none yet.</param>
-/// <param name="Host">What it runs as: a process or an instance.</param>
+/// <param name="Host">What it runs as: a process or an instance. Empty if an operator added it.</param>
 /// <param name="Items">The number of items of a cache node.</param>
 /// <param name="Bytes">Their size in memory.</param>
-public sealed record Worker(string Name, WorkerState State, string Address, string Host, long? Items = null, long? Bytes = null);
+public sealed record Worker(string Name, WorkerState State, string Address, string Host, long? Items = null, long? Bytes = null)
+{
+    /// <summary>Why a board node is not ready; null if it is.</summary>
+    public string? Problem { get; init; }
+}
 
 /// <summary>Both pools during one step of time.</summary>
 /// <param name="At">The end of the step, in seconds since 1970.</param>
@@ -60,6 +90,12 @@ public sealed record PoolSample(long At, double Seconds, int CacheNodes, int Boa
 
     /// <summary>The number of samples in 30 minutes.</summary>
     public const int Kept = 180;
+
+    /// <summary>How many of the <see cref="CacheNodes"/> answered; null in samples of an earlier release.</summary>
+    public int? CacheReady { get; init; }
+
+    /// <summary>How many of the <see cref="BoardNodes"/> served; null in samples of an earlier release.</summary>
+    public int? BoardsReady { get; init; }
 
     /// <summary>The percentage of misses; null without lookups.</summary>
     [JsonIgnore]

@@ -109,6 +109,41 @@ public sealed class PoolStories(MariaDbRing ring, Chromium chromium) : IClassFix
         await ring.EverywhereAsync();
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task The_buttons_resize_the_cache_and_page_and_command_show_a_dead_node()
+    {
+        await ring.BeginAsync();
+        await using var reader = await chromium.ReaderAsync(ring.BoardOf("n2"));
+        await reader.SignInAsync("administrator", SecretFile.Read(ring.Local.Folder.TokenFile).Trim());
+        var page = reader.Page;
+        await page.GotoAsync("/ops/pools");
+        await Expect(page.Locator("#board.well li.well")).ToHaveCountAsync(3);
+        foreach (var size in new[] { 1, 2 })
+        {
+            await page.Locator("#more-cache button").ClickAsync();
+            await Expect(page.Locator("#cache.well li.well")).ToHaveCountAsync(size);
+        }
+        await page.Locator("#fewer-cache button").ClickAsync();
+        await page.Locator("#sure button").ClickAsync();
+        await Expect(page.Locator("#cache.well li.well")).ToHaveCountAsync(1);
+        var audit = await ring.AskDaemonAsync<AuditReport>(HttpMethod.Get, "n1", "/v1/audit");
+        Assert.Contains(
+            "administrator",
+            audit.Items.First(entry => entry.Action == "change the cache pool").Evidence,
+            StringComparison.Ordinal
+        );
+
+        await ring.KillAsync("n1");
+        await ring.RingOfAsync("n2", "n3");
+        await Expect(page.Locator("#board.ill h2")).ToHaveTextAsync("Board nodes 2 of 3 ready");
+        await Expect(page.Locator("#board li.ill b")).ToHaveTextAsync("n1");
+        await UntilAsync(report => report.Board is { Size: 3, Ready: 2, Healthy: false });
+        Assert.Contains("n1: failed", await RunAsync(0, "list"), StringComparison.Ordinal);
+        await ring.StartAsync("n1");
+        await UntilAsync(report => report.Board is { Ready: 3, Healthy: true });
+        await ring.HealthyAsync();
+    }
+
     /// <param name="gallery">Its pictures are read meanwhile, and every answer must be right.</param>
     private async Task<PoolReport> UntilAsync(Func<PoolReport, bool> condition, GalleryLoad? gallery = null, int pictures = Pictures)
     {

@@ -50,26 +50,35 @@ public static class PoolEndpoints
         );
     }
 
-    /// <param name="passedOn">The caller is another daemon, so the request is not passed on again.</param>
+    /// <param name="passedOn">The caller is another daemon, so the request is not passed on again, and the caller judges the
+    /// nodes.</param>
     private static async Task<PoolReport> ReportAsync(
         bool? passedOn,
         PoolCopy copy,
         NodeSettings settings,
         IMembership membership,
         MemberClient members,
+        RingObserver ring,
         CancellationToken cancel
-    ) =>
-        PoolController.ControllerOf(membership.Current) switch
+    )
+    {
+        var controller = PoolController.ControllerOf(membership.Current);
+        if (passedOn == true)
+            return controller is null ? copy.Report with { Controller = null } : copy.Report;
+        var status = ring.QuickStatusAsync(cancel);
+        var current =
+            controller is not null && controller.Name != settings.Name
+                ? await members.GetAsync<PoolReport>(controller.Facts.DaemonUrl, "/v1/pools?passedOn=true", ReportTimeout, cancel)
+                : copy.Report;
+        var doubt = controller switch
         {
-            null => copy.Report with { Controller = null },
-            { } other when other.Name != settings.Name && passedOn != true => await members.GetAsync<PoolReport>(
-                other.Facts.DaemonUrl,
-                "/v1/pools?passedOn=true",
-                ReportTimeout,
-                cancel
-            ) ?? copy.Report,
-            _ => copy.Report,
+            null => NoController,
+            _ when current is null => $"{controller.Name} controls the pools, but does not answer.",
+            _ when current.Controller != controller.Name => $"{controller.Name} is taking control of the pools, and has not reported yet.",
+            _ => null,
         };
+        return ((current ?? copy.Report) with { Controller = controller?.Name }).Judged(await status, doubt);
+    }
 
     private static async Task<ConsoleAnswer> OrderAsync(
         PoolOrder order,

@@ -141,7 +141,7 @@ public sealed class PoolController(
             }
             catch (WorkerException e)
             {
-                pool.State = pool.State with { IsSettled = false, Fault = e.Message };
+                pool.State = pool.State.InDoubt() with { Fault = e.Message };
             }
             await JudgeAsync(pool);
         }
@@ -151,7 +151,13 @@ public sealed class PoolController(
             var workers = _pools[0].State.Workers;
             var seconds = time.GetElapsedTime(_sampledSince).TotalSeconds;
             var (items, bytes) = (workers.Sum(w => w.Items ?? 0), workers.Sum(w => w.Bytes ?? 0));
-            _sample = new(at, seconds, _pools[0].State.Size, _pools[1].State.Size, items, bytes, _sampled);
+            _sample = new(at, seconds, _pools[0].State.Size, _pools[1].State.Size, items, bytes, _sampled)
+            {
+                CacheReady = workers.Count(w => w.State == WorkerState.Ready),
+                BoardsReady = membership.Current.Members.Count(m =>
+                    m is { Liveness: Liveness.Alive, Facts: { Phase: Phase.Serving, MysqlUp: true, WebUp: true } }
+                ),
+            };
             (_sampled, _sampledSince) = (Usage.None, time.GetTimestamp());
         }
     }

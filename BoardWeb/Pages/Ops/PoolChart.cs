@@ -13,8 +13,8 @@ public sealed record PoolChart(string Id, string Title, params PoolLine[] Lines)
             new(
                 "nodes",
                 T["Pools.Chart.Nodes"],
-                new(T["Pools.Nodes.Cache"], s => s.CacheNodes),
-                new(T["Pools.Nodes.Board"], s => s.BoardNodes)
+                new(T["Pools.Nodes.Cache"], s => s.CacheReady ?? s.CacheNodes),
+                new(T["Pools.Nodes.Board"], s => s.BoardsReady ?? s.BoardNodes)
             ),
             new("misses", T["Pools.Chart.Misses"], new(T["Pools.Misses"], s => s.MissRate), new(T["Pools.Hits"], s => 100 - s.MissRate)),
             new("lookups", T["Pools.Chart.Lookups"], new PoolLine(T["Pools.Nodes.Cache"], s => s.PerMinute(s.Usage.Lookups))),

@@ -17,6 +17,7 @@ public sealed class PoolsModel(ConsoleClient daemon, LastWrite lastWrite) : Boar
     /// <summary>The query parameter of the redirect after an action.</summary>
     public const string DoneQuery = "done";
 
+    /// <summary>What a policy's form has sent. The page is rendered only if it was refused.</summary>
     private PoolChange? _refused;
 
     /// <summary>Null if the daemon does not answer.</summary>
@@ -25,8 +26,23 @@ public sealed class PoolsModel(ConsoleClient daemon, LastWrite lastWrite) : Boar
     /// <summary>Why an action was refused, or the report is missing.</summary>
     public string? Fault { get; private set; }
 
+    /// <summary>False for the texts of the daemon, which are in English.</summary>
+    public bool IsFaultTranslated { get; private set; }
+
+    /// <summary>The step that the administrator has to confirm; null if there is none.</summary>
+    public PoolStep? Question { get; private set; }
+
     /// <summary>The values for the forms.</summary>
     public PoolSettings Entered => _refused?.ApplyTo(Report!.Settings) ?? Report!.Settings;
+
+    /// <summary>The style of a pool, as in <see cref="RingState.StyleOf"/>.</summary>
+    public static string StyleOf(PoolState state) =>
+        state switch
+        {
+            { Healthy: true } => "well",
+            { Fault: null, Problem: null } when state.Nodes.All(node => node.State != WorkerState.Failed) => "out",
+            _ => "ill",
+        };
 
     public Task OnGetAsync(CancellationToken cancel) => ReadAsync(cancel);
 
@@ -35,7 +51,31 @@ public sealed class PoolsModel(ConsoleClient daemon, LastWrite lastWrite) : Boar
     public Task<IActionResult> OnGetHistoryAsync(CancellationToken cancel) => PartAsync("_PoolCharts", cancel);
 
     public async Task<IActionResult> OnPostChangeAsync([Bind(Prefix = "")] PoolChange change, CancellationToken cancel) =>
-        ModelState.IsValid && change.IsFinite ? await RunAsync(new() { Change = change }, cancel) : BadRequest();
+        ModelState.IsValid && change.IsFinite ? await RunAsync(new() { Change = _refused = change }, cancel) : BadRequest();
+
+    /// <param name="size">The size after the step, as the page has shown it.</param>
+    public async Task<IActionResult> OnPostResizeAsync(PoolKind pool, bool adds, int size, bool sure, CancellationToken cancel)
+    {
+        if (!ModelState.IsValid || pool is not (PoolKind.Cache or PoolKind.Board))
+            return BadRequest();
+        if (RequiresRecentSignInAttribute.Redirect(HttpContext) is { } signIn)
+            return signIn;
+        await ReadAsync(cancel);
+        if (Report is null)
+            return FormWithErrors(StatusCodes.Status503ServiceUnavailable);
+        var step = new PoolStep(Report, pool, adds);
+        if (Report.Settings.Of(pool).Mode == PoolMode.Manual && step.From == size)
+            return Done(); // the same form again
+        if ((step.To == size ? step.WhyNot : T["Pools.Outdated", step.From]) is { } why)
+        {
+            (Fault, IsFaultTranslated) = (why, true);
+            return FormWithErrors(StatusCodes.Status409Conflict);
+        }
+        if (sure || !step.NeedsQuestion)
+            return await RunAsync(new() { Change = step.Change }, cancel);
+        Question = step;
+        return Page();
+    }
 
     public Task<IActionResult> OnPostKillAsync(string? worker, CancellationToken cancel) => RunAsync(new() { Kill = worker }, cancel);
 
@@ -59,6 +99,8 @@ public sealed class PoolsModel(ConsoleClient daemon, LastWrite lastWrite) : Boar
         }
     }
 
+    private LocalRedirectResult Done() => LocalRedirect($"/ops/pools?{DoneQuery}=1");
+
     private async Task<IActionResult> RunAsync(PoolOrder order, CancellationToken cancel)
     {
         if (RequiresRecentSignInAttribute.Redirect(HttpContext) is { } signIn)
@@ -72,8 +114,7 @@ public sealed class PoolsModel(ConsoleClient daemon, LastWrite lastWrite) : Boar
             Fault = e.Message;
         }
         if (Fault is null)
-            return LocalRedirect($"/ops/pools?{DoneQuery}=1");
-        _refused = order.Change;
+            return Done();
         await ReadAsync(cancel);
         return FormWithErrors(StatusCodes.Status409Conflict);
     }
