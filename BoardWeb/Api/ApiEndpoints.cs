@@ -54,11 +54,12 @@ public static class ApiEndpoints
             .WithSummary("Create a topic with its first post");
         api.MapGet("/search", Search)
             .WithMetadata(new UsesAttribute(SharedResource.Searches))
-            .Returns<Listing<SearchItem>>(404, 422)
+            .Returns<ListingOfSearchItem>(404, 422)
             .WithSummary(
                 "Search posts, newest first: all words must match, also in other forms; "
                     + "\"quotes\" find an exact phrase, -word excludes a word, begin* finds words that start with \"begin\", "
-                    + "and in:channel, from:name, after:2026-05 and before:2026-05-01 are filters"
+                    + "and in:channel, from:name, after:2026-05 and before:2026-05-01 are filters. "
+                    + "The first page has results of other kinds in 'others'"
             );
         api.MapGet("/topics/{id:guid}/posts", ListPosts).Returns<Listing<PostItem>>(404).WithSummary("List a topic's posts, oldest first");
         api.MapPost("/topics/{id:guid}/posts", CreatePost)
@@ -126,10 +127,12 @@ public static class ApiEndpoints
         [Description("The name of an author")] string? author,
         [Description("The first day, month or year in UTC, such as 2026-05-01, 2026-05 or 2026")] string? since,
         [Description("The last day, month or year in UTC")] string? until,
+        [Description("Only results of this kind of 'others', and no posts. Then 'after' is the 'next' of that kind.")] string? kind,
         string? after,
         int? limit,
         ClaimsPrincipal user,
         BoardSearch search,
+        ItemSearch items,
         TopicReader topics,
         NodeNames names,
         CancellationToken cancel
@@ -137,6 +140,8 @@ public static class ApiEndpoints
     {
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;
+        if (Invalid(("kind", items.KindFault(kind))) is { } unknownKind)
+            return unknownKind;
         var (filters, wrong) = SearchFilters.Of(channel, author, since, until);
         if (filters is null)
             return Invalid(wrong!.Value)!;
@@ -148,10 +153,11 @@ public static class ApiEndpoints
         var (scope, unknown) = await search.ScopeAsync(query.Filters, topic, user, cancel);
         if (scope is null)
             return Invalid(("q", unknown))!;
-        var found = await search.FindAsync(query, scope, cursor, count, user, cancel);
-        return found.Fault is { } why
-            ? Problem(503, why)
-            : Results.Ok(new Listing<SearchItem>([.. found.Hits.Select(h => SearchItem.Of(h, names))], found.Next?.ToString()));
+        var found = string.IsNullOrEmpty(kind) ? await search.FindAsync(query, scope, cursor, count, user, cancel) : SearchResult.Empty;
+        if (found.Fault is { } why)
+            return Problem(503, why);
+        var others = await items.FindAsync(query, scope, (kind, cursor, count), user, cancel);
+        return Results.Ok(new ListingOfSearchItem([.. found.Hits.Select(h => SearchItem.Of(h, names))], found.Next?.ToString(), others));
     }
 
     private static async Task<IResult> CreateTopic(

@@ -7,9 +7,10 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace Connect.BoardWeb.Pages;
 
-/// <summary>Searches posts on the whole board or in one topic, with filters for channel, author and date.</summary>
+/// <summary>Searches the whole board or one topic, with filters for channel, author and date.</summary>
 [Uses(SharedResource.Searches)]
-public sealed class SearchModel(BoardSearch search, TopicReader topics, ChannelReader channels, LastWrite lastWrite) : BoardPage(lastWrite)
+public sealed class SearchModel(BoardSearch search, ItemSearch items, TopicReader topics, ChannelReader channels, LastWrite lastWrite)
+    : BoardPage(lastWrite)
 {
     public string? Q { get; private set; }
 
@@ -31,6 +32,12 @@ public sealed class SearchModel(BoardSearch search, TopicReader topics, ChannelR
 
     public SearchResult? Result { get; private set; }
 
+    /// <summary>The results that are no posts.</summary>
+    public IReadOnlyList<FoundItems> Others { get; private set; } = [];
+
+    /// <summary>Only results of this kind of <see cref="Others"/> are shown; empty for all.</summary>
+    public string? Kind { get; private set; }
+
     public string? Fault { get; private set; }
 
     public bool IsIncomplete { get; private set; }
@@ -39,23 +46,25 @@ public sealed class SearchModel(BoardSearch search, TopicReader topics, ChannelR
 
     public bool HasFilters => new[] { Channel, Author, Since, Until }.Any(value => !string.IsNullOrEmpty(value));
 
-    /// <summary>The address of the next page of results.</summary>
-    public string? Older =>
-        Result?.Next is { } next
-            ? QueryHelpers.AddQueryString(
-                "/search",
-                new Dictionary<string, string?>
-                {
-                    ["q"] = Q,
-                    ["topic"] = Topic?.Id.ToString(),
-                    ["channel"] = Channel,
-                    ["author"] = Author,
-                    ["since"] = Since,
-                    ["until"] = Until,
-                    ["before"] = next.ToString(),
-                }
-            )
-            : null;
+    /// <summary>The address of the next page of posts.</summary>
+    public string? Older => Result?.Next is { } next ? AddressOf(null, next) : null;
+
+    /// <summary>The address of another page of this search.</summary>
+    public string AddressOf(string? kind, Guid? before) =>
+        QueryHelpers.AddQueryString(
+            "/search",
+            new Dictionary<string, string?>
+            {
+                ["q"] = Q,
+                ["topic"] = Topic?.Id.ToString(),
+                ["channel"] = Channel,
+                ["author"] = Author,
+                ["since"] = Since,
+                ["until"] = Until,
+                ["kind"] = kind,
+                ["before"] = before?.ToString(),
+            }
+        );
 
     public async Task<IActionResult> OnGetAsync(
         string? q,
@@ -64,17 +73,18 @@ public sealed class SearchModel(BoardSearch search, TopicReader topics, ChannelR
         string? author,
         string? since,
         string? until,
+        string? kind,
         Guid? before,
         CancellationToken cancel
     )
     {
-        (Q, Channel, Author, Since, Until) = (q, channel, author, since, until);
+        (Q, Channel, Author, Since, Until, Kind) = (q, channel, author, since, until, kind);
         if (topic is { } id && (Topic = await topics.FindAsync(id, User, cancel)) is null)
             return NotFound();
         Channels = await channels.AllAsync(User, cancel);
         var (filters, invalid) = SearchFilters.Of(Channel, Author, Since, Until);
-        Fault = invalid?.Fault;
-        if (filters is null)
+        Fault = invalid?.Fault ?? items.KindFault(kind);
+        if (filters is null || Fault is not null)
             return FormWithErrors();
         (var query, Fault) = search.Parse(Q, filters);
         if (query is null)
@@ -82,8 +92,11 @@ public sealed class SearchModel(BoardSearch search, TopicReader topics, ChannelR
         (var scope, Fault) = await search.ScopeAsync(query.Filters, Topic?.Id, User, cancel);
         if (scope is null)
             return FormWithErrors();
-        Result = await search.FindAsync(query, scope, before, BoardSearch.PageSize, User, cancel);
-        (Fault, IsIncomplete) = (Result.Fault, Result.Fault is null && !search.IsComplete);
+        var hasPosts = string.IsNullOrEmpty(kind);
+        Result = hasPosts ? await search.FindAsync(query, scope, before, BoardSearch.PageSize, User, cancel) : SearchResult.Empty;
+        Others = await items.FindAsync(query, scope, (kind, before, BoardSearch.PageSize), User, cancel);
+        Fault = Result.Fault;
+        IsIncomplete = Fault is null && ((hasPosts && !search.IsComplete) || Others.Any(others => !others.Complete));
         return Fault is null ? Page() : FormWithErrors(StatusCodes.Status503ServiceUnavailable);
     }
 }

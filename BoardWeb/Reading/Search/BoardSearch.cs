@@ -17,7 +17,10 @@ public sealed record SearchHit(PostView Post, string Title, string Excerpt);
 
 /// <summary>A page of results, newest first, or the reason why the search failed.</summary>
 /// <param name="Next">The cursor of the next page; null at the end.</param>
-public sealed record SearchResult(IReadOnlyList<SearchHit> Hits, Guid? Next, string? Fault);
+public sealed record SearchResult(IReadOnlyList<SearchHit> Hits, Guid? Next, string? Fault)
+{
+    public static SearchResult Empty { get; } = new([], null, null);
+}
 
 /// <summary>
 /// Searches posts. The results of the index are checked in the database, so hidden, deleted and held posts are never shown or counted.

@@ -24,7 +24,12 @@ public static class SearchExcerpt
     {
         if (query.Wanted.Count == 0 && Excerpt.Of(body).Text is { Length: > 0 } beginning)
             return Html(beginning);
-        var text = Excerpt.PlainText(SourceOf(query, body));
+        return OfPlainText(query, Excerpt.PlainText(SourceOf(query, body)));
+    }
+
+    /// <summary>As <see cref="Of"/>, for a text that is not Markdown.</summary>
+    public static string OfPlainText(SearchQuery query, string text)
+    {
         var words = SearchWords.Of(text);
         var marks = Marks(query, words);
         var (start, end) = Part(text, marks);

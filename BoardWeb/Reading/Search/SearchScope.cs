@@ -1,3 +1,5 @@
+using Connect.Node.Database;
+
 namespace Connect.BoardWeb.Reading.Search;
 
 /// <summary>Where to search.</summary>
@@ -26,4 +28,10 @@ public sealed record SearchScope(
 
     /// <summary>Only posts of one account.</summary>
     public static SearchScope WrittenBy(Guid author) => new(null, [], [author]);
+
+    /// <summary>True if this author, and the time of this id, are in the scope.</summary>
+    public bool Has(Guid id, Guid author) =>
+        (Authors.Count == 0 || Authors.Contains(author))
+        && (From is null || Uuid7.TimeOf(id) >= From)
+        && (Until is null || Uuid7.TimeOf(id) < Until);
 }

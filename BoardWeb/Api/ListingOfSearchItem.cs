@@ -1,0 +1,10 @@
+using Connect.BoardWeb.Reading.Search;
+
+namespace Connect.BoardWeb.Api;
+
+/// <summary>A page of search results.</summary>
+/// <remarks>Generated clients know the schema by this name, which is that of a <see cref="Listing{T}"/>.</remarks>
+/// <param name="Items">The posts.</param>
+/// <param name="Next">The cursor of the next page of posts; null at the end.</param>
+/// <param name="Others">The results that are no posts, by kind.</param>
+public sealed record ListingOfSearchItem(IReadOnlyList<SearchItem> Items, string? Next, IReadOnlyList<FoundItems> Others);
