@@ -110,7 +110,11 @@ public sealed class ConvergenceTests
             < 8 => new(EditOp.Remove, key),
             < 13 => new(EditOp.Show, key),
             < 20 => new(EditOp.Move, key, [random.Next(100), random.Next(100)]),
-            _ => new(EditOp.Line, key, [0, 0, 9, 9], "#000000", 2),
+            20 => new(EditOp.Change, key, [0, 0, random.Next(100), random.Next(100)]),
+            21 => new(EditOp.Change, key, Width: random.Next(1, 9)) { Label = $"{random.Next(9)}" },
+            22 => new(EditOp.Change, key) { To = $"shape00{random.Next(8)}" },
+            < 27 => new(EditOp.Rectangle, key, [0, 0, 9, 9], "#000000", 2),
+            _ => new(EditOp.Line, key, [0, 0, 9, 9], "#000000", 2) { From = $"shape00{random.Next(8)}" },
         };
     }
 

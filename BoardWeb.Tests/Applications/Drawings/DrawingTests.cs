@@ -70,7 +70,7 @@ public sealed class DrawingTests(MariaDbStage ring, MySqlStage mysql)
             {
                 Op = EditOp.Text,
                 Points = [0, 0],
-                Text = "a\nb",
+                Text = "a\ab",
             },
             Line() with
             {
@@ -103,6 +103,8 @@ public sealed class DrawingTests(MariaDbStage ring, MySqlStage mysql)
         var text = Line() with { Op = EditOp.Text, Points = [0, 0], Text = $"buy {word}" };
         var problem = await ApiContractTests.AssertProblemAsync(await board.EditAsync(member, text), 422);
         Assert.Contains(word, problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        await ApiContractTests.AssertProblemAsync(await board.EditAsync(member, Line() with { Label = word }), 422);
+        await ApiContractTests.AssertProblemAsync(await board.EditAsync(member, text with { Op = EditOp.Change }), 422);
         (await board.Admin.DeleteAsync($"/api/v1/words?word={word}")).EnsureSuccessStatusCode();
     }
 

@@ -721,7 +721,8 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
             await admin.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = $"{picture.Markdown} {text.Markdown}" })
         ).EnsureSuccessStatusCode();
         using var board = await TestDrawing.WhiteboardAsync(stage);
-        (await board.EditAsync(board.Admin, TestDrawing.Line())).EnsureSuccessStatusCode();
+        var line = TestDrawing.Line();
+        (await board.EditAsync(board.Admin, line, new("change", line.Key) { Label = "two\nlines" })).EnsureSuccessStatusCode();
         using var gallery = await TestChannel.CreateAsync(stage, "gallery");
         await TestChannel.JsonAsync(gallery.UploadAsync(gallery.Admin, "cat", TestChannel.Photo()));
         var page = await admin.GetStringAsync($"/c/{gallery.Slug}/pictures/cat");

@@ -31,6 +31,13 @@ public sealed record DrawingButton(string Action, string Label, string Path)
             new("delete", T["Drawing.Delete"], "M4.5 7h15M9.5 7V4.5h5V7M6.5 7l1 12.5h9l1-12.5"),
         ];
 
+    public static DrawingButton[] Selection =>
+        [
+            new("edit", T["Drawing.EditText"], "M3.5 17L8 6l4.5 11M5 13.5h6M18 5v14M15.5 5h5M15.5 19h5"),
+            new("copy", T["Drawing.Copy"], "M9 9h11v11H9zM15 9V4H4v11h5"),
+            new("paste", T["Drawing.Paste"], "M9 5.5H5.5V20.5h13V5.5H15M9 3.5h6v4H9z"),
+        ];
+
     public static DrawingButton[] View =>
         [
             new("out", T["Drawing.ZoomOut"], "M6 12h12"),

@@ -22,6 +22,9 @@ public static class EditOp
         Remove = "remove",
         Show = "show";
 
+    /// <summary>Sets fields of a shape. Of each field, the latest value counts.</summary>
+    public const string Change = "change";
+
     /// <summary>Sets one pixel of a canvas.</summary>
     public const string Pixel = "pixel";
 
@@ -61,7 +64,31 @@ public sealed record DrawingEdit(
     /// <summary>In each direction. A screen shows about 2,000.</summary>
     public const int MaxCoordinate = 1_000_000;
 
+    /// <summary>Nodes without this schema step refuse <c>change</c>, line breaks, labels, and arrows that follow boxes.</summary>
+    public const int ChangesStep = 18;
+
     private const int MaxWidth = 400;
+
+    private const string NoControls = "not only spaces, and no control characters except \\n";
+
+    /// <summary>The text in the middle of a rectangle, an ellipse, a line or an arrow. Empty for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Label { get; init; }
+
+    /// <summary>The key of the rectangle, ellipse or picture that the start of a line or an arrow follows. Empty for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? From { get; init; }
+
+    /// <summary>The same for its end.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? To { get; init; }
+
+    internal bool IsLine => Op is EditOp.Line or EditOp.Arrow;
+
+    /// <summary>Lines and arrows can follow it.</summary>
+    internal bool IsBox => Op is EditOp.Rectangle or EditOp.Ellipse or EditOp.Picture;
+
+    internal bool TakesLabel => IsLine || Op is EditOp.Rectangle or EditOp.Ellipse;
 
     internal bool AddsShape =>
         Op is EditOp.Pen or EditOp.Line or EditOp.Arrow or EditOp.Rectangle or EditOp.Ellipse or EditOp.Text or EditOp.Picture;
@@ -76,9 +103,7 @@ public sealed record DrawingEdit(
     {
         try
         {
-            return JsonSerializer.Deserialize<DrawingEdit>(json, JsonSerializerOptions.Web) is { } edit && edit.Fault(format) is null
-                ? edit
-                : null;
+            return EditRowText.Read(json) is { } edit && edit.Fault(format) is null ? edit : null;
         }
         catch (JsonException)
         {
@@ -87,7 +112,7 @@ public sealed record DrawingEdit(
     }
 
     /// <summary>The text of its row.</summary>
-    public string ToJson() => JsonSerializer.Serialize(this, JsonSerializerOptions.Web);
+    public string ToJson() => EditRowText.Of(this);
 
     /// <summary>What is wrong, as a message for a programmer; null if it is valid.</summary>
     public string? Fault(DrawingFormat format) =>
@@ -96,26 +121,36 @@ public sealed record DrawingEdit(
             { Points.Length: > 3 * MaxPenPoints } => $"An edit can have at most {MaxPenPoints} points.",
             { Points: { } all } when all.Any(n => n is < -MaxCoordinate or > MaxCoordinate) =>
                 $"Coordinates must be within ±{MaxCoordinate}.",
-            { Key: { } key } when key.Length is < 8 or > 32 || !key.All(char.IsAsciiLetterOrDigit) =>
-                "'key' must be 8 to 32 letters or digits.",
+            { Key: { } key } when !IsKey(key) => "'key' must be 8 to 32 letters or digits.",
+            { From: { Length: > 0 } start } when !IsKey(start) => "'from' must be the key of a shape, or empty.",
+            { To: { Length: > 0 } end } when !IsKey(end) => "'to' must be the key of a shape, or empty.",
             { Color: { } color } when !DrawingFormat.IsColor(color) => "'color' must look like #ff4500.",
             { Width: < 1 or > MaxWidth } => $"'width' must be 1 to {MaxWidth}.",
-            { Text: { } text } when !IsText(text) => $"'text' must have 1 to {MaxTextLength} characters on one line.",
+            { Text: { } text } when !IsText(text) => $"'text' must have 1 to {MaxTextLength} characters, {NoControls}.",
+            { Label: { Length: > 0 } label } when !IsText(label) => $"'label' can have {MaxTextLength} characters, {NoControls}.",
             { Op: EditOp.Restore, At: null } => "'restore' needs the time in 'at'.",
             _ => format.IsCanvas ? CanvasFault(format) : WhiteboardFault(),
         };
 
+    private static bool IsKey(string key) => key.Length is >= 8 and <= 32 && key.All(char.IsAsciiLetterOrDigit);
+
     /// <summary>Control characters and U+FFFE and U+FFFF are not allowed in SVG.</summary>
     private static bool IsText(string text) =>
-        text.Length <= MaxTextLength && !string.IsNullOrWhiteSpace(text) && !text.Any(c => char.IsControl(c) || c >= '\uFFFE');
+        text.Length <= MaxTextLength
+        && !string.IsNullOrWhiteSpace(text)
+        && !text.Any(c => (char.IsControl(c) && c != '\n') || c >= '\uFFFE');
 
     private string? WhiteboardFault() =>
         this switch
         {
             { Op: EditOp.Clear or EditOp.Restore } => null,
-            { AddsShape: false, Op: not (EditOp.Move or EditOp.Remove or EditOp.Show) } => "A whiteboard has no such 'op'.",
+            { AddsShape: false, Op: not (EditOp.Move or EditOp.Remove or EditOp.Show or EditOp.Change) } =>
+                "A whiteboard has no such 'op'.",
             { Key: null } => $"'{Op}' needs a 'key'.",
             { Op: EditOp.Remove or EditOp.Show } => null,
+            { Op: EditOp.Change, Points: null, Color: null, Width: null, Text: null, Label: null, From: null, To: null } =>
+                "'change' needs 'points', 'color', 'width', 'text', 'label', 'from' or 'to'.",
+            { Op: EditOp.Change, Points: null or [_, _] or [_, _, _, _] } => null,
             { Op: EditOp.Move or EditOp.Text, Points: not [_, _] } => $"'{Op}' needs 'points' with x and y.",
             { Op: EditOp.Move } => null,
             { Op: EditOp.Pen } when Points is not { Length: > 0 } || Points.Length % 3 != 0 =>

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Web;
 using Connect.Node.Database;
+using Connect.Node.Presence;
 using Connect.Node.Settings;
 using Microsoft.Net.Http.Headers;
 using static Connect.BoardWeb.Api.ApiResponses;
@@ -227,10 +228,12 @@ internal static class DrawingEndpoints
     private static async Task<IResult> AuthorAsync(Guid? account, AccountCache accounts, CancellationToken cancel) =>
         Results.Text(await NameAsync(accounts, account ?? Guid.Empty, cancel));
 
+    /// <param name="stroke">The shape that is being drawn, if any. It is not stored.</param>
     private static async Task<IResult> MoveCursorAsync(
         Guid id,
         int x,
         int y,
+        DrawingEdit? stroke,
         HttpContext context,
         DrawingWriter writer,
         CursorWatch cursors
@@ -239,7 +242,10 @@ internal static class DrawingEndpoints
         var (drawing, refusal) = await writer.OpenAsync(context.User, id, context.RequestAborted);
         if (drawing is null)
             return Refused(refusal!, context);
-        cursors.Move(new(drawing.Topic, Identity.AccountOf(context.User)!.Value, context.User.Identity!.Name!, x, y));
+        var text = stroke is { Op: not null } ? stroke.ToJson() : null;
+        if (text is not null && CursorWatch.StrokeOf(text) is null)
+            return Invalid(("stroke", $"Send a pen, line, arrow, rectangle or ellipse of at most {Cursor.MaxStrokeLength} characters."))!;
+        cursors.Move(new(drawing.Topic, Identity.AccountOf(context.User)!.Value, context.User.Identity!.Name!, x, y) { Stroke = text });
         return Results.NoContent();
     }
 

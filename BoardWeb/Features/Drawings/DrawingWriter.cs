@@ -140,10 +140,14 @@ public sealed class DrawingWriter(
     {
         if (!drawing.Read(d => HasRoom(d, edits)))
             return new(StatusCodes.Status409Conflict, T["Drawing.Full"]);
-        // The picture of a whiteboard contains its pictures, so nobody may add a file that is not their own.
+        // The picture of a whiteboard contains its pictures, so people add only their own files, and copies of those that it has.
         var pictures = edits.Select(edit => edit.File).OfType<Guid>().ToHashSet();
         var found = pictures.Count == 0 ? [] : await files.FindAsync(pictures, cancel);
-        if (found.Count(file => file is { IsPicture: true, IsHidden: false } && file.AuthorId == Identity.AccountOf(user)) < pictures.Count)
+        var others = found.Where(file => file.AuthorId != Identity.AccountOf(user)).Select(file => file.Id).ToHashSet();
+        if (
+            found.Count(file => file is { IsPicture: true, IsHidden: false }) < pictures.Count
+            || (others.Count > 0 && !drawing.Read(d => d is Whiteboard board && others.IsSubsetOf(board.Pictures())))
+        )
             return new(StatusCodes.Status422UnprocessableEntity, [("edits", T["Drawing.NotOwnPicture"])]);
         if (Identity.MayModerate(user))
             return null;
@@ -151,7 +155,7 @@ public sealed class DrawingWriter(
             return new(StatusCodes.Status403Forbidden, "Only moderators can do this.");
         // Nothing on a whiteboard can be held for review.
         if (
-            string.Join('\n', edits.Select(edit => edit.Text)).Trim() is { Length: > 0 } text
+            string.Join('\n', edits.Select(edit => $"{edit.Text}\n{edit.Label}")).Trim() is { Length: > 0 } text
             && await words.InAsync(cancel, text) is [var word, ..]
         )
             return new(StatusCodes.Status422UnprocessableEntity, [("edits", T["WordRefused", word.Text])]);

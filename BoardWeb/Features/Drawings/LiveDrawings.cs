@@ -10,8 +10,8 @@ namespace Connect.BoardWeb.Features.Drawings;
 
 /// <summary>
 /// Sends the events of a drawing to an open page. <c>changes</c>: <see cref="DrawingChanges"/>. <c>behind</c>: the page must ask for the
-/// changes, and connect again. <c>cursors</c>: who is pointing where. <c>reload</c>: the reader cannot see the topic any more, or a
-/// repair or an erasure has replaced edits.
+/// changes, and connect again. <c>cursors</c>: who is pointing where, and drawing what. <c>reload</c>: the reader cannot see the topic any
+/// more, or a repair or an erasure has replaced edits.
 /// </summary>
 public sealed class LiveDrawings(FeedPace pace, LiveStreams streams, Sessions sessions, TopicDirectory directory, TimeProvider time)
 {

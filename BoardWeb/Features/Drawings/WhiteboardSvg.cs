@@ -63,11 +63,7 @@ public static class WhiteboardSvg
     {
         var p = edit.Points!;
         if (edit.Op == EditOp.Text)
-        {
-            var text = Element("text", ("x", p[0]), ("y", p[1]), ("font-size", edit.Width!), ("fill", edit.Color!));
-            text.Add(edit.Text);
-            return text;
-        }
+            return TextOf(edit.Text!.Split('\n'), p[0], p[1], edit.Width!.Value, edit.Color!);
         if (edit.Op == EditOp.Picture)
         {
             var box = (
@@ -78,10 +74,31 @@ public static class WhiteboardSvg
                 ? Element("use", ("href", "#" + name), box)
                 : Element("rect", ("width", 1), ("height", 1), ("fill", "#e2e0d8"), box);
         }
-        return Element("path", ("d", PathOf(edit.Op!, p, edit.Width!.Value)), ("stroke", edit.Color!), ("stroke-width", edit.Width));
+        var path = Element("path", ("d", PathOf(edit.Op!, p, edit.Width!.Value)), ("stroke", edit.Color!), ("stroke-width", edit.Width));
+        if (ShapeLabel.Of(edit) is not { } label)
+            return path;
+        var (left, top) = (label.X - (label.Width / 2), label.Y - (label.Height / 2));
+        var group = Element("g", ("text-anchor", "middle"));
+        group.Add(path);
+        if (edit.IsLine)
+            group.Add(Element("rect", ("x", left), ("y", top), ("width", label.Width), ("height", label.Height), ("fill", "#ffffff")));
+        group.Add(TextOf(label.Lines, label.X, label.Baseline, label.Size, edit.Color!));
+        return group;
     }
 
-    /// <summary>As <c>pathOf</c> in <c>whiteboard.js</c>.</summary>
+    /// <param name="y">The baseline of the first line.</param>
+    private static XElement TextOf(IReadOnlyList<string> lines, double x, double y, int size, string color)
+    {
+        var texts = new List<XElement>();
+        foreach (var (index, line) in lines.Index())
+        {
+            texts.Add(Element("text", ("x", x), ("y", y + (index * size * ShapeLabel.LineHeight)), ("font-size", size), ("fill", color)));
+            texts[^1].Add(line, lines.Count > 1 ? new XAttribute(XNamespace.Xml + "space", "preserve") : null);
+        }
+        return texts is [var only] ? only : new(Svg + "g", texts);
+    }
+
+    /// <summary>As <c>pathOf</c> in <c>whiteboard-paint.js</c>.</summary>
     private static string PathOf(string op, int[] p, int width)
     {
         if (op == EditOp.Pen)
@@ -113,14 +130,17 @@ public static class WhiteboardSvg
     private static (int X, int Y)[] Corners(Shape shape)
     {
         var (edit, p) = (shape.Edit, shape.Edit.Points!);
-        var points =
-            edit.Op == EditOp.Text
-                ?
-                [
-                    [p[0], p[1] - edit.Width!.Value],
-                    [p[0] + (int)(edit.Text!.Length * edit.Width.Value * LetterWidth), p[1]],
-                ]
-                : p.Chunk(edit.Op == EditOp.Pen ? 3 : 2).ToArray();
+        var points = p.Chunk(edit.Op == EditOp.Pen ? 3 : 2).ToList();
+        if (edit is { Op: EditOp.Text, Width: { } size })
+        {
+            var lines = edit.Text!.Split('\n');
+            var (width, below) = (lines.Max(line => line.Length) * size * LetterWidth, (lines.Length - 1) * size * ShapeLabel.LineHeight);
+            points.Add([p[0], p[1] - size]);
+            points.Add([p[0] + (int)width, p[1] + (int)below]);
+        }
+        if (ShapeLabel.Of(edit) is { } label)
+            foreach (var side in (double[])[-0.5, 0.5])
+                points.Add([(int)(label.X + (side * label.Width)), (int)(label.Y + (side * label.Height))]);
         return
         [
             (points.Min(c => c[0]) + shape.X, points.Min(c => c[1]) + shape.Y),

@@ -2,10 +2,11 @@
 
 const { openStream } = await import(document.querySelector('script[src^="/js/board.js"]').src);
 
-export const root = document.getElementById('drawing');
-export const data = root.dataset;
+export const root = /** @type {HTMLElement} */ (document.getElementById('drawing'));
+export const data = /** @type {Record<string, string>} */ (root.dataset);
 export const draws = data.draws === 'yes';
 export const colors = data.colors.split(' ');
+/** @type {(selector: string) => any} */
 export const part = selector => root.querySelector(selector);
 export const button = action => part(`[data-action=${action}]`);
 export const chosenColor = () => Number(part('[name=color]:checked').value);
@@ -29,7 +30,8 @@ export const view = { x: 0, y: 0, scale: 1 };
 // Shows a drawing, and passes the pointer and the keyboard to it. All points are in its units. `of` has:
 //   paintBack(context, moved), paintFront(context): the drawing, and what is on top of it; `moved` says that the context is empty
 //   bounds(): left, top, right and bottom of everything; minScale, maxScale, maxFitScale
-//   pans(): whether dragging moves the view; down, move and up(point, event), cancel(), and click(point) if the view did not move
+//   pans(): whether dragging moves the view; down, move and up(point, event), and click(point) if the view did not move
+//   cancel(wasMeant): the pointer is gone without up(); `wasMeant` is false for a palm, and for the first of two fingers
 //   hover(point); key(event): returns true if it has used the key
 export function createView(of) {
   let moved = true, frame = 0;
@@ -88,46 +90,61 @@ export function createView(of) {
     pan(outside(x, view.x, width), outside(y, view.y, height));
   }
 
-  // One pointer draws or pans. Two fingers pan and zoom.
+  // One pointer draws or pans. Two fingers pan and zoom. All other pointers are ignored, because they are usually a palm.
   const pointers = new Map();
-  let mode, dragged;
+  const shortDrag = 24; // pixels that the first of two fingers can move before the second one lands
+  const penNear = 500; // milliseconds after an event of a pen in which a touch is a palm
+  let mode, dragged, penAt = -Infinity;
+  const isPalm = event => event.pointerType === 'touch' && event.timeStamp - penAt < penNear;
+  const distance = (a, b) => Math.hypot(a.clientX - b.clientX, a.clientY - b.clientY) || 1;
   front.addEventListener('pointerdown', event => {
     if (event.button > 1) return;
     event.preventDefault();
+    if (event.pointerType === 'pen') penAt = event.timeStamp;
+    const [first] = pointers.values(), isTouched = first?.pointerType === 'touch';
+    const pinches = isTouched && event.pointerType === 'touch' && pointers.size === 1 && (mode === 'pan' || dragged < shortDrag);
+    if (isPalm(event) || (first && !pinches && !(isTouched && event.pointerType === 'pen'))) return;
     front.focus({ preventScroll: true, focusVisible: false });
     front.setPointerCapture(event.pointerId);
+    if (mode === 'draw') of.cancel(false);
+    if (!pinches) pointers.clear();
     pointers.set(event.pointerId, event);
-    if (mode === 'draw') of.cancel();
-    dragged = pointers.size > 1 || event.button === 1 ? Infinity : 0;
+    dragged = pinches || event.button === 1 ? Infinity : 0;
     mode = dragged || of.pans() ? 'pan' : 'draw';
     if (mode === 'draw') of.down(pointOf(event), event);
   });
   front.addEventListener('pointermove', event => {
     const before = pointers.get(event.pointerId);
-    of.hover?.(pointOf(event));
+    if (event.pointerType === 'pen') penAt = event.timeStamp;
+    if (before || !(pointers.size || isPalm(event))) of.hover?.(pointOf(event));
     if (!before) return;
     pointers.set(event.pointerId, event);
+    dragged += distance(before, event);
     if (mode === 'draw') {
       const all = event.getCoalescedEvents?.();
       for (const each of all?.length ? all : [event]) of.move(pointOf(each), each);
       return;
     }
-    const distance = (a, b) => Math.hypot(a.clientX - b.clientX, a.clientY - b.clientY) || 1;
     const other = [...pointers.values()].find(each => each !== event), share = view.scale * pointers.size;
-    dragged += distance(before, event);
     pan((before.clientX - event.clientX) / share, (before.clientY - event.clientY) / share);
     if (!other) return;
     const between = { clientX: (event.clientX + other.clientX) / 2, clientY: (event.clientY + other.clientY) / 2 };
     zoom(distance(event, other) / distance(before, other), pointOf(between));
   });
-  for (const name of ['pointerup', 'pointercancel']) {
+  for (const name of ['pointerup', 'pointercancel', 'lostpointercapture']) {
     front.addEventListener(name, event => {
       if (!pointers.delete(event.pointerId) || pointers.size) return;
-      if (mode === 'draw') name === 'pointerup' ? of.up(pointOf(event), event) : of.cancel();
-      else if (dragged < 6 && name === 'pointerup') of.click(pointOf(event));
+      if (event.pointerType === 'pen') penAt = event.timeStamp;
+      const ended = mode;
       mode = undefined;
+      // Browsers also cancel a touch that they recognize as a palm.
+      if (name !== 'pointerup') ended === 'draw' && of.cancel(event.pointerType !== 'touch' || dragged >= shortDrag);
+      else if (ended === 'draw') of.up(pointOf(event), event);
+      else if (dragged < 6) of.click(pointOf(event));
     });
   }
+  // Otherwise Chrome takes a quick stroke for scrolling, and ignores the next tap.
+  front.addEventListener('touchmove', event => event.cancelable && event.preventDefault(), { passive: false });
   // The wheel scrolls the page until somebody uses the drawing.
   front.addEventListener('wheel', event => {
     if (!event.ctrlKey && document.activeElement !== front) return;
