@@ -15,6 +15,7 @@ var root = new RootCommand(
     FalseBridgesVerb.Create(),
     LiveVerb.Create(),
     DrawingsVerb.Create(),
+    QueriesVerb.Create(),
     PoolsVerb.Create(),
     AbuseVerb.Create(),
     AbuseVerb.CreateAttacker(),

@@ -116,7 +116,7 @@ internal static class MachineWipe
         }
     }
 
-    /// <summary>The search index with SQLite's own files, wherever the settings have put it.</summary>
+    /// <summary>The search index and the indexes of documents with SQLite's own files, wherever the settings have put them.</summary>
     private static string[] SearchFiles()
     {
         try
@@ -127,7 +127,7 @@ internal static class MachineWipe
             var file = settings.Resolve(settings.Web.SearchFile);
             return file.StartsWith("/var/cache/connect-board/", StringComparison.Ordinal)
                 ? []
-                : [file, $"{file}-wal", $"{file}-shm", $"{file}-journal"];
+                : [.. new[] { file, $"{file}.documents" }.SelectMany(f => new[] { f, $"{f}-wal", $"{f}-shm", $"{f}-journal" })];
         }
         catch (SettingsException)
         {

@@ -2,6 +2,7 @@ using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Features.Documents.Indexes;
 using Connect.Node.Settings;
 using static Connect.BoardWeb.Api.ApiResponses;
 
@@ -45,13 +46,14 @@ internal static class CollectionEndpoints
             .WithSummary("Create a collection, or replace its settings, such as who can read and write it");
 
         var one = all.MapGroup("/{name}").ProducesProblem(404).AddEndpointFilter(MustExistAsync);
-        one.MapDelete("", DeleteAsync).Produces<RevisionSaved>().WithSummary("Delete a collection with its documents and tokens");
+        one.MapDelete("", DeleteAsync).Produces<RevisionSaved>().WithSummary("Delete a collection with its documents, tokens and indexes");
         one.MapGet("/tokens", ListTokensAsync).Produces<Listing<CollectionTokenItem>>().WithSummary("List the tokens of a collection");
         one.MapPost("/tokens", CreateTokenAsync)
             .Produces<CollectionTokenItem>(201)
             .ProducesValidationProblem(422)
             .WithSummary("Create a token that works only for this collection");
         one.MapDelete("/tokens/{id}", RevokeAsync).Produces<RevisionSaved>().WithSummary("Revoke a token of a collection");
+        one.MapIndexes();
     }
 
     internal static IResult NoCollection() =>

@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Features.Documents.Indexes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 
@@ -77,13 +78,20 @@ public sealed class Collections(DocumentStore store)
         return (result!, before is null);
     }
 
-    /// <summary>Deletes a collection with its documents and tokens.</summary>
-    public Task<WriteResult> DeleteAsync(string name, Guid by, CancellationToken cancel) =>
-        store.ClearAsync(
+    /// <summary>Deletes a collection with its documents, tokens and indexes.</summary>
+    public async Task<WriteResult> DeleteAsync(string name, Guid by, CancellationToken cancel)
+    {
+        var indexes = await new IndexDeclarations(store).ListAsync(name, cancel);
+        return await store.ClearAsync(
             name,
             by,
             next =>
-                [new NewDocument(next(), CollectionTokens.Prefix + name, "", by, null), new NewDocument(next(), Catalog, name, by, null)],
+                [
+                    new NewDocument(next(), CollectionTokens.Prefix + name, "", by, null),
+                    new NewDocument(next(), Catalog, name, by, null),
+                    .. indexes.Select(index => IndexDeclarations.Dropping(next(), index, by)),
+                ],
             cancel
         );
+    }
 }

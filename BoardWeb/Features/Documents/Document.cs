@@ -32,25 +32,17 @@ public sealed record Document(string Key, Guid Revision, Guid Author, JsonElemen
 /// <param name="After">Only keys after this one.</param>
 /// <param name="Prefix">Only keys that start so.</param>
 /// <param name="Field">Only documents whose field has <paramref name="Value"/>. Dots lead into nested objects.</param>
-/// <param name="Value">A string, or a number, <c>true</c>, <c>false</c> or <c>null</c> as it was written. An array matches if one of its
-/// elements does.</param>
+/// <param name="Value">A string, a number, <c>true</c>, <c>false</c> or <c>null</c>. Numbers match by value. An array matches if one of
+/// its elements does.</param>
 public sealed record DocumentQuery(int Limit, string After = "", string Prefix = "", string? Field = null, string Value = "")
 {
-    public bool Matches(JsonElement body)
-    {
-        foreach (var name in Field?.Split('.') ?? [])
-            if (body.ValueKind != JsonValueKind.Object || !body.TryGetProperty(name, out body))
-                return false;
-        return Field is null || (body.ValueKind == JsonValueKind.Array ? body.EnumerateArray().Any(HasValue) : HasValue(body));
-    }
+    /// <summary>Further conditions. All must hold.</summary>
+    internal IReadOnlyList<FieldCondition> Conditions { get; init; } = [];
 
-    private bool HasValue(JsonElement value) =>
-        value.ValueKind switch
-        {
-            JsonValueKind.String => value.ValueEquals(Value),
-            JsonValueKind.Object or JsonValueKind.Array => false,
-            _ => value.GetRawText() == Value,
-        };
+    public bool Matches(JsonElement body) => AllConditions().All(condition => condition.Matches(body));
+
+    internal IReadOnlyList<FieldCondition> AllConditions() =>
+        Field is null ? Conditions : [FieldCondition.Equal(Field, Value), .. Conditions];
 }
 
 /// <summary>Some documents of a collection.</summary>

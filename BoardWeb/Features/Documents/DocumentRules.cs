@@ -17,8 +17,7 @@ public static class DocumentRules
     /// <summary>In characters.</summary>
     public const int MaxKey = 200;
 
-    /// <summary>Documents are stored without spaces and with as few escapes as possible, so that a query can search for a value as
-    /// text.</summary>
+    /// <summary>Documents are stored without spaces and with few escapes, so that a query can search for a value as text.</summary>
     public static JsonSerializerOptions Json { get; } =
         new(JsonSerializerDefaults.Web)
         {

@@ -1,3 +1,5 @@
+using Connect.BoardWeb.Features.Documents.Indexes;
+
 namespace Connect.BoardWeb.Features.Documents;
 
 /// <summary>The data service (docs/data-service.md).</summary>
@@ -7,6 +9,8 @@ internal sealed class DocumentsFeature : Feature
     {
         services.AddSingleton<DocumentStore>().AddSingleton<Collections>().AddSingleton<CollectionTokens>();
         services.AddSingleton<ContributionRules>();
+        services.AddSingleton<IndexDeclarations>().AddSingleton<IndexedQueries>();
+        services.AddSingleton<DocumentIndexer>().AddHostedService(p => p.GetRequiredService<DocumentIndexer>());
     }
 
     public override void Use(WebApplication app) => CollectionTokens.Use(app);

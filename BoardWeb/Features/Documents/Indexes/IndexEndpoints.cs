@@ -1,0 +1,67 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Api;
+using Connect.Node.Settings;
+using static Connect.BoardWeb.Api.ApiResponses;
+
+namespace Connect.BoardWeb.Features.Documents.Indexes;
+
+/// <param name="Ready">The node that answered has built the index.</param>
+/// <param name="Fault">Why that node cannot keep its indexes; normally null.</param>
+public sealed record IndexItem(string Field, bool Ready, string? Fault);
+
+/// <summary>The calls with which administrators declare and drop the indexes of a collection.</summary>
+internal static class IndexEndpoints
+{
+    public static void MapIndexes(this RouteGroupBuilder collection)
+    {
+        collection.MapGet("/indexes", ListAsync).Produces<Listing<IndexItem>>().WithSummary("List the indexes of a collection");
+        collection
+            .MapPut("/indexes/{field}", DeclareAsync)
+            .Produces<IndexItem>(201)
+            .Changes<IndexItem>(409, 422)
+            .WithSummary("Declare an index on a field; each node builds it in the background");
+        collection.MapDelete("/indexes/{field}", DropAsync).Changes<RevisionSaved>().WithSummary("Drop an index");
+    }
+
+    private static async Task<IResult> ListAsync(
+        string name,
+        IndexDeclarations declarations,
+        DocumentIndexer indexer,
+        CancellationToken cancel
+    ) => Results.Ok(new Listing<IndexItem>((await declarations.ListAsync(name, cancel)).ConvertAll(index => ItemOf(index, indexer)), null));
+
+    private static async Task<IResult> DeclareAsync(
+        string name,
+        string field,
+        ClaimsPrincipal user,
+        IndexDeclarations declarations,
+        DocumentIndexer indexer,
+        CancellationToken cancel
+    )
+    {
+        if (Invalid(("field", IndexDeclarations.FieldFault(field))) is { } invalid)
+            return invalid;
+        var (result, isNew) = await declarations.DeclareAsync(new(name, field), Identity.AccountOf(user)!.Value, cancel);
+        if (result is null)
+            return Problem(409, $"A collection can have at most {IndexDeclarations.MaxIndexes} indexes. Drop one first.");
+        indexer.Wake();
+        var item = ItemOf(new(name, field), indexer);
+        return isNew ? Created(null, item, result) : Done(null, item, result);
+    }
+
+    private static async Task<IResult> DropAsync(
+        string name,
+        string field,
+        ClaimsPrincipal user,
+        IndexDeclarations declarations,
+        NodeSettings settings,
+        CancellationToken cancel
+    ) =>
+        IndexDeclarations.FieldFault(field) is null
+        && await declarations.DropAsync(new(name, field), Identity.AccountOf(user)!.Value, cancel) is { } result
+            ? DocumentEndpoints.Saved(result, settings)
+            : Problem(404, "This collection has no index on this field.");
+
+    private static IndexItem ItemOf(IndexName index, DocumentIndexer indexer) => new(index.Field, indexer.IsBuilt(index), indexer.Fault);
+}
