@@ -154,7 +154,7 @@ public sealed class ConditionalWriteTests(MariaDbStage ring, MySqlStage mysql)
         await JsonAsync(member.DeleteAsync($"{Counter}/conflicts/{a2}"), 403);
 
         foreach (var other in new[] { a1, b2, created })
-            await JsonAsync(a.DeleteAsync($"{Counter}/conflicts/{other}"), 404);
+            await JsonAsync(a.DeleteAsync($"{Counter}/conflicts/{other}"), 409);
         await JsonAsync(a.DeleteAsync($"{Counter}/conflicts/{a2}"));
         Assert.Equal([created], await ConflictsAsync(b, ""));
         await JsonAsync(a.DeleteAsync($"{Collection}/documents"));

@@ -35,7 +35,7 @@ internal static class ConflictEndpoints
         collection
             .MapDelete("/documents/{key}/conflicts/{id:guid}", ResolveAsync)
             .WithMetadata(new FrequentWritesAttribute())
-            .Changes<RevisionSaved>()
+            .Changes<RevisionSaved>(409)
             .WithSummary("Mark the conflict of a revision as resolved; the document does not change");
     }
 
@@ -75,5 +75,5 @@ internal static class ConflictEndpoints
     ) =>
         await conflicts.ResolveAsync(collection, key, id, cancel) is { } result
             ? Done(null, new RevisionSaved(id, settings.Name, result.Copies), result)
-            : Problem(404, "This revision of the document is in no conflict. It may have been resolved already.");
+            : Problem(409, "This revision of the document is in no conflict. It may have been resolved already.");
 }
