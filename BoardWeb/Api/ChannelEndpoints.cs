@@ -46,7 +46,15 @@ internal static class ChannelEndpoints
     )
     {
         var access = new AccessChoice(new(body.Audience, body.People, body.Groups), body.Start, body.Reply, body.Parent);
-        var (result, refusal) = await creation.CreateAsync(context.User, body.Slug, body.Title, access, body.Kind, context.RequestAborted);
+        var (result, refusal) = await creation.CreateAsync(
+            context.User,
+            body.Slug,
+            body.Title,
+            access,
+            body.Kind,
+            context.RequestAborted,
+            body.TimeZone
+        );
         return refusal is null
             ? Created($"/c/{body.Slug}", new ChannelCreated(result!.Ids[0], body.Slug!, settings.Name, result.Copies), result)
             : Refused(refusal, context);
@@ -66,7 +74,7 @@ internal static class ChannelEndpoints
         if (await channels.FindAsync(slug, context.User, cancel) is not { } channel)
             return NoChannel();
         var access = new AccessChoice(new(body.Audience, body.People, body.Groups), body.Start, body.Reply, body.Parent);
-        var wanted = new ChannelChanges(access, body.Title, body.Description, body.Place, body.Archived, body.Deleted);
+        var wanted = new ChannelChanges(access, body.Title, body.Description, body.Place, body.Archived, body.Deleted, body.TimeZone);
         var plan = await editing.PlanAsync(context.User, channel, wanted, body.Reason, cancel);
         if (plan.Refusal is { } refusal)
             return Refused(refusal, context);
@@ -78,6 +86,7 @@ internal static class ChannelEndpoints
         string[] FieldsOf(Change change) =>
             change.Property switch
             {
+                DecisionProperty.TimeZone => ["timeZone"],
                 ChannelRules.Openers => ["start"],
                 ChannelRules.Writers => ["reply"],
                 var named when NamedPeople.IsProperty(named) => ["people"],

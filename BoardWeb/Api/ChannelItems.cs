@@ -15,6 +15,7 @@ namespace Connect.BoardWeb.Api;
 /// <param name="Parent">The slug or id of the channel whose subchannel it is.</param>
 /// <param name="Start">Who of its readers can start topics; null for all.</param>
 /// <param name="Reply">Who of its readers can reply; null for all.</param>
+/// <param name="TimeZone">The time zone of its rides, like <c>Europe/Berlin</c>.</param>
 public sealed record NewChannelBody(
     string? Slug,
     string? Title,
@@ -24,7 +25,8 @@ public sealed record NewChannelBody(
     IReadOnlyList<string?>? Groups = null,
     string? Parent = null,
     RightChoice? Start = null,
-    RightChoice? Reply = null
+    RightChoice? Reply = null,
+    string? TimeZone = null
 );
 
 public sealed record ChannelCreated(Guid Id, string Slug, string Node, int Copies);
@@ -37,6 +39,7 @@ public sealed record ChannelCreated(Guid Id, string Slug, string Node, int Copie
 /// <param name="Parent">The slug or id of the channel whose subchannel it is; empty for none.</param>
 /// <param name="Start">Who of its readers can start topics.</param>
 /// <param name="Reply">Who of its readers can reply.</param>
+/// <param name="TimeZone">The time zone of its rides, like <c>Europe/Berlin</c>; empty for none.</param>
 public sealed record ChannelChangesBody(
     string? Title,
     string? Description,
@@ -49,7 +52,8 @@ public sealed record ChannelChangesBody(
     IReadOnlyList<string?>? Groups = null,
     string? Parent = null,
     RightChoice? Start = null,
-    RightChoice? Reply = null
+    RightChoice? Reply = null,
+    string? TimeZone = null
 );
 
 /// <summary>Who of the readers of a channel can start topics, or reply.</summary>
@@ -68,6 +72,7 @@ public sealed record RightItem(string Audience, IReadOnlyList<Guid> People, IRea
 /// <param name="Groups">As <paramref name="People"/>, the named groups that the user can see.</param>
 /// <param name="Parent">The id of the channel whose subchannel it is; null if there is none.</param>
 /// <param name="OwnAudience">The audience that was chosen for this channel.</param>
+/// <param name="TimeZone">The time zone of its rides; null if none was chosen.</param>
 public sealed record ChannelItem(
     Guid Id,
     string Slug,
@@ -84,7 +89,8 @@ public sealed record ChannelItem(
     Guid? Parent,
     string OwnAudience,
     RightItem Start,
-    RightItem Reply
+    RightItem Reply,
+    string? TimeZone
 )
 {
     public static ChannelItem Of(ChannelView c, ClaimsPrincipal user, GroupTable groups, NodeNames names)
@@ -106,7 +112,8 @@ public sealed record ChannelItem(
             c.Parent?.Id,
             Audiences.NameOf(c.Rules.Read.Audience),
             ItemOf(c.Rules.Start, TopicRules.ClosedReason(c, user)),
-            ItemOf(c.Rules.Reply, TopicRules.WhyNoReplies(c, user))
+            ItemOf(c.Rules.Reply, TopicRules.WhyNoReplies(c, user)),
+            c.TimeZone
         );
 
         RightItem ItemOf(ChannelRight right, string? whyNot) =>

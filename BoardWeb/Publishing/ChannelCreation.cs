@@ -18,6 +18,7 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
         || (settings.Current.MembersCreateChannels && Identity.AccountOf(user) is not null && Identity.ReadOnlyReason(user) is null);
 
     /// <param name="kind">The name of a <see cref="ChannelKind"/>; null or empty for only topics.</param>
+    /// <param name="timeZone">Null or empty for none.</param>
     /// <returns>The result of the write, or why the channel was not created.</returns>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<(WriteResult? Result, Refusal? Refusal)> CreateAsync(
@@ -26,7 +27,8 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
         string? title,
         AccessChoice wanted,
         string? kind,
-        CancellationToken cancel
+        CancellationToken cancel,
+        string? timeZone = null
     )
     {
         if (!MayCreate(user))
@@ -34,7 +36,15 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
         var extra = kinds.FirstOrDefault(k => k.Name == kind);
         var (rules, faults) = await access.RulesAsync(user, null, wanted, cancel);
         var unknown = (extra?.Name ?? "") == (kind ?? "") ? null : T["ChannelKindUnknown", string.Join(", ", kinds.Select(k => k.Name))];
-        (string, string?)[] fields = [("slug", PostRules.Slug(slug)), ("title", PostRules.Title(title)), .. faults, ("kind", unknown)];
+        var (zone, zoneFault) = TimeZones.Read(timeZone);
+        (string, string?)[] fields =
+        [
+            ("slug", PostRules.Slug(slug)),
+            ("title", PostRules.Title(title)),
+            .. faults,
+            ("kind", unknown),
+            ("timeZone", zoneFault),
+        ];
         if (Refusal.OfFields(StatusCodes.Status422UnprocessableEntity, fields) is { } refusal)
             return (null, refusal);
         if (rules.Read.Audience != Audience.Everybody && !writes.HidesPrivatePlaces)
@@ -49,6 +59,8 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
                 return (null, new(StatusCodes.Status503ServiceUnavailable, why));
             decisions.Add((DecisionProperty.Kind, extra.Name));
         }
+        if (zone.Length > 0)
+            decisions.Add((DecisionProperty.TimeZone, zone));
         var result = await writes.WriteAsync(
             new(
                 next =>

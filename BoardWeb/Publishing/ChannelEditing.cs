@@ -17,7 +17,8 @@ public sealed record ChannelChanges(
     string? Description = null,
     int? Place = null,
     bool? Archived = null,
-    bool? Deleted = null
+    bool? Deleted = null,
+    string? TimeZone = null
 );
 
 /// <param name="Changes">What to save; empty if the channel is like this already.</param>
@@ -40,11 +41,15 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
         if (!Identity.MayAdminister(user))
             return new([], false, new(StatusCodes.Status403Forbidden, T["OnlyAdministratorsDoThis"]));
         var (rules, faults) = await access.RulesAsync(user, channel, wanted.Access, cancel);
+        // This machine can lack the data of a zone that was chosen through another node.
+        var oldZone = channel.TimeZone ?? "";
+        var (zone, zoneFault) = (wanted.TimeZone ?? oldZone) == oldZone ? (oldZone, null) : TimeZones.Read(wanted.TimeZone);
         var refusal = Refusal.OfFields(
             StatusCodes.Status422UnprocessableEntity,
             [
                 ("title", wanted.Title is null ? null : PostRules.Title(wanted.Title)),
                 ("description", PostRules.Description(wanted.Description)),
+                ("timeZone", zoneFault),
                 ("reason", PostRules.Reason(reason)),
                 .. faults,
             ]
@@ -70,6 +75,7 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
                 .. DecisionWriter.Text(channel.Id, DecisionProperty.Title, channel.Title, wanted.Title),
                 .. DecisionWriter.Text(channel.Id, DecisionProperty.Description, channel.Description, wanted.Description),
                 .. DecisionWriter.Text(channel.Id, DecisionProperty.Place, channel.State.Text(DecisionProperty.Place) ?? "", place),
+                .. DecisionWriter.Text(channel.Id, DecisionProperty.TimeZone, oldZone, zone),
                 .. DecisionWriter.Flag(channel.Id, channel.State, DecisionProperty.Archived, wanted.Archived),
                 .. rules
                     .ChangesFrom(channel.Rules)

@@ -76,6 +76,9 @@ public static class DecisionProperty
     /// <summary>Channel: the name of a <c>ChannelKind</c>. It is written with the channel, and never changes.</summary>
     public const string Kind = "kind";
 
+    /// <summary>Channel: the name of its time zone, like <c>Europe/Berlin</c>; empty for none.</summary>
+    public const string TimeZone = "time-zone";
+
     /// <summary>Channel: the key of an item of somebody else that was deleted or replaced. Only for the log.</summary>
     public const string Removed = "removed";
 

@@ -35,6 +35,9 @@ public sealed record ChannelView(Guid Id, string Slug, string Title, long Origin
     /// <summary>The page of its kind; null if it has only topics.</summary>
     public string? KindAddress => Extra is null ? null : $"/c/{Slug}/{Extra.Page}";
 
+    /// <summary>A name for <see cref="TimeZones.Find"/>; null if none was chosen.</summary>
+    public string? TimeZone => State.Text(DecisionProperty.TimeZone);
+
     /// <summary>The channel is read-only.</summary>
     public bool IsArchived => State.Is(DecisionProperty.Archived);
 

@@ -27,6 +27,9 @@ public sealed class ChannelSettingsModel(
     public int? Place { get; set; }
 
     [BindProperty]
+    public string? TimeZone { get; set; }
+
+    [BindProperty]
     public bool Archived { get; set; }
 
     [BindProperty]
@@ -43,6 +46,7 @@ public sealed class ChannelSettingsModel(
         if (!await LoadAsync(slug, cancel))
             return NotFound();
         (Title, Description, Place, Archived) = (Channel.Title, Channel.Description, Channel.Place, Channel.IsArchived);
+        TimeZone = Channel.TimeZone;
         await ShowAsync(Channel.Rules, channelPeople, cancel);
         return Page();
     }
@@ -51,7 +55,9 @@ public sealed class ChannelSettingsModel(
     {
         if (!await LoadAsync(slug, cancel))
             return NotFound();
-        var plan = await editing.PlanAsync(User, Channel, new(Entered(), Title ?? "", Description ?? "", Place, Archived), Reason, cancel);
+        var zone = Request.HasFormContentType && Request.Form.ContainsKey(nameof(TimeZone)) ? TimeZone ?? "" : null;
+        var wanted = new ChannelChanges(Entered(), Title ?? "", Description ?? "", Place, Archived, TimeZone: zone);
+        var plan = await editing.PlanAsync(User, Channel, wanted, Reason, cancel);
         if (plan.Refusal is { } refusal)
             return Refused(refusal);
         AsksAboutReaders = plan.AddsReaders && !AllowMoreReaders;

@@ -18,6 +18,9 @@ public sealed class NewChannelModel(ChannelCreation creation, ChannelReader chan
     [BindProperty]
     public string? Kind { get; set; }
 
+    [BindProperty]
+    public string? TimeZone { get; set; }
+
     public async Task<IActionResult> OnGetAsync(CancellationToken cancel)
     {
         await LoadParentsAsync(null, cancel);
@@ -26,7 +29,7 @@ public sealed class NewChannelModel(ChannelCreation creation, ChannelReader chan
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
-        var (result, refusal) = await creation.CreateAsync(User, Slug, Title, Entered(), Kind, cancel);
+        var (result, refusal) = await creation.CreateAsync(User, Slug, Title, Entered(), Kind, cancel, TimeZone);
         if (refusal is null)
             return Written($"/c/{Slug}", result!);
         await LoadParentsAsync(null, cancel);
