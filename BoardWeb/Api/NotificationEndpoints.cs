@@ -45,7 +45,7 @@ public sealed record UnreadItem(Guid Topic, string Title, Guid FirstUnread);
 /// <param name="Posts">The number of new posts, at most 100; 1 for other kinds.</param>
 /// <param name="New">The user has neither seen it in the list nor read it in the topic.</param>
 /// <param name="Text">What happened, with the moderator's reason.</param>
-/// <param name="Ride">For the kinds <c>seat-lost</c> and <c>ride-off</c>: the id of the ride. Their topic is the id of its channel.</param>
+/// <param name="Ride">For the kinds <c>seat-*</c> and <c>ride-*</c>: the id of the ride. Their topic is the id of its channel.</param>
 public sealed record NotificationItem(
     Guid Id,
     string Kind,

@@ -69,6 +69,12 @@ public sealed record Notification(
     /// <summary>What a <see cref="Notice"/> is about.</summary>
     public string? Item { get; init; }
 
+    /// <summary>The account that caused a <see cref="Notice"/>.</summary>
+    public Guid Author { get; init; }
+
+    /// <summary>What <see cref="INoticeDetails"/> shows instead of the text of the <see cref="Notice"/>.</summary>
+    public string? Details { get; init; }
+
     /// <summary>For the mention of a group: <c>@</c> and the key of its name in the text.</summary>
     public string? MentionedGroup { get; init; }
 
@@ -95,7 +101,7 @@ public sealed record Notification(
         {
             NotificationKind.Reply => T["NotifiedReply", By],
             NotificationKind.Account => AccountNotices.TextOf(Decision!.Property, By),
-            _ when Notice is not null => Notice.Text(),
+            _ when Notice is not null => Details ?? Notice.Text(),
             NotificationKind.Mention when MentionedGroup is not null => T["NotifiedGroupMention", By, MentionedGroup],
             NotificationKind.Mention => T["NotifiedMention", By],
             NotificationKind.Decision => Decision!.Reason.Length > 0 ? T["NotifiedBecause", Decided, Decision.Reason] : Decided,

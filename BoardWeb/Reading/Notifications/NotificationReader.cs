@@ -22,6 +22,7 @@ namespace Connect.BoardWeb.Reading.Notifications;
 public sealed class NotificationReader(
     IEnumerable<NoticeKind> notices,
     IEnumerable<GroupedNotice> grouped,
+    IEnumerable<INoticeDetails> details,
     BoardDatabase database,
     NotificationScopes scopes,
     TopicReader topics,
@@ -140,6 +141,7 @@ public sealed class NotificationReader(
                     {
                         Notice = kind,
                         Item = found.Item,
+                        Author = found.By,
                     }
                 );
             else if (found.Kind == NotificationKind.Account)
@@ -194,6 +196,8 @@ public sealed class NotificationReader(
                 );
             }
         }
+        foreach (var detail in details)
+            items = await detail.AddAsync(items, user, cancel);
         return new(items, next, latest);
     }
 
