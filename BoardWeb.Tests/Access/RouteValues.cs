@@ -1,6 +1,8 @@
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Features.Documents;
+using Connect.BoardWeb.Features.Rides;
 using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
@@ -12,7 +14,7 @@ namespace Connect.BoardWeb.Tests.Access;
 /// <param name="Slug">Null for a conversation.</param>
 internal sealed record Place(string Right, string Word, string? Slug, Guid Topic, Guid Post);
 
-/// <summary>Creates what the requests of <c>routes.txt</c> name. It belongs to the first administrator, except <c>$own</c>. Values that
+/// <summary>Creates what the requests of <c>routes.txt</c> name. It belongs to the first administrator, except <c>$own*</c>. Values that
 /// start with <c>new</c> are replaced after a request has changed them.</summary>
 internal sealed partial class RouteValues(AccessBoard board, Person person, Person other)
 {
@@ -104,6 +106,7 @@ internal sealed partial class RouteValues(AccessBoard board, Person person, Pers
             "nothing" or "unique" => Guid.CreateVersion7(),
             "month" => $"{DateTime.UtcNow:yyyy-MM}",
             "own" => await OwnPostAsync(),
+            "ownRide" => await OwnRideAsync(),
             "newConversation" => (await board.ConversationAsync(person, "Hello")).Topic,
             "newChannel" => await board.ChannelAsync("everybody"),
             "gallery" or "rides" => await board.ChannelAsync("members", kind: name),
@@ -192,6 +195,15 @@ internal sealed partial class RouteValues(AccessBoard board, Person person, Pers
         var (topic, post) = await board.TopicAsync("general", "Hello");
         await board.WriteAsync(id => new NewRow(post = id, Node.Tables.CoreTables.Post, [topic, person.Id, null, "Mine", null]));
         return post;
+    }
+
+    private async Task<string> OwnRideAsync()
+    {
+        const string Offer = """{"from":"Bonn","to":"Ulm","seats":3}""";
+        var (slug, id) = (await ValueAsync("rides"), $"{Ride.KeyOf(DateTime.UtcNow.AddDays(3))}-0123456789ab");
+        var channel = (await board.CallAsync("GET channels"))["items"]!.AsArray().Single(c => (string?)c!["slug"] == slug)!;
+        await board.WriteAsync(row => new NewDocument(row, Ride.CollectionOf((Guid)channel["id"]!), id, person.Id, Offer));
+        return id;
     }
 
     private async Task<string> PictureAsync()

@@ -13,7 +13,7 @@ using static Connect.BoardWeb.Tests.Applications.TestChannel;
 namespace Connect.BoardWeb.Tests.Applications;
 
 /// <summary>Rides through their API.</summary>
-public sealed class RideTests(MariaDbStage ring, MySqlStage mysql)
+public sealed partial class RideTests(MariaDbStage ring, MySqlStage mysql)
 {
     private static readonly string Day = $"{DateTime.UtcNow.AddDays(3):yyyy-MM-dd}",
         NextDay = $"{DateTime.UtcNow.AddDays(4):yyyy-MM-dd}";
@@ -89,7 +89,7 @@ public sealed class RideTests(MariaDbStage ring, MySqlStage mysql)
         using var admin = new PlainBrowser(ring.A.Url);
         await admin.SignInAsync("administrator", ring.Token);
         await admin.GoAsync(other.Replace("/api/v1/channels", "/c"));
-        Assert.NotNull((await admin.SendAsync("#erase", ("reason", "a law"))).QuerySelector("#find-rides + .empty"));
+        Assert.NotNull((await admin.SendAsync("#erase", ("reason", "a law"))).QuerySelector("#rides .empty"));
         Assert.Contains("erased a ride", (await admin.GoAsync("/moderation/log")).Body!.TextContent);
     }
 
@@ -198,7 +198,7 @@ public sealed class RideTests(MariaDbStage ring, MySqlStage mysql)
             },
             valid with
             {
-                Departure = $"{Day}T08:00+02:00",
+                Departure = $"{Day}T08:00+22:00",
             },
             valid with
             {

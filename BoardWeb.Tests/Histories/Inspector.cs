@@ -22,6 +22,8 @@ internal sealed class Inspector(Scene scene, HistoryBoard running, Random random
         "/messages",
         "/bookmarks",
         "/api/v1/bookmarks",
+        "/rides",
+        "/api/v1/rides",
         "/people",
         "/groups",
         "/people?q=re",

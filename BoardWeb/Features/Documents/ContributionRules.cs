@@ -18,10 +18,12 @@ public sealed class ContributionRules(WordList words, NewMembers members, TextQu
     public static Refusal? WhyFrozen(ClaimsPrincipal user, ChannelView channel) => Refused(user, TopicRules.WhyFrozen(channel, user));
 
     /// <summary>Why the user cannot publish this text; null if they can. It then counts for their daily limit.</summary>
-    public async Task<Refusal?> WhyNotAsync(ClaimsPrincipal user, ChannelView channel, string text, CancellationToken cancel)
+    public async Task<Refusal?> WhyNotAsync(ClaimsPrincipal user, ChannelView channel, string text, CancellationToken cancel) =>
+        WhyClosed(user, channel) ?? await WhyNotTextAsync(user, text, cancel);
+
+    /// <summary>As <see cref="WhyNotAsync"/>, for an edit. That does not need the right to add something.</summary>
+    public async Task<Refusal?> WhyNotTextAsync(ClaimsPrincipal user, string text, CancellationToken cancel)
     {
-        if (WhyClosed(user, channel) is { } closed)
-            return closed;
         if (await members.IsHeldAsync(user, cancel))
             return new(StatusCodes.Status403Forbidden, T["NeedsApprovedPosts"]);
         return !Identity.MayModerate(user) && await words.InAsync(cancel, text) is [var word, ..]

@@ -2,16 +2,23 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
-using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.Rides;
 
-/// <summary>One ride with its passengers. Its forms join, leave, cancel and erase it.</summary>
-public sealed class RideModel(ChannelReader channels, RideReader rides, RideWriter writer, AccountReader accounts, LastWrite lastWrite)
-    : BoardPage(lastWrite)
+/// <summary>One ride with its passengers. Its forms join, leave, cancel and erase it, and write to the people in it.</summary>
+public sealed class RideModel(
+    ChannelReader channels,
+    RideReader rides,
+    RideWriter writer,
+    RideEditor editor,
+    RideMessages messages,
+    AccountReader accounts,
+    TimeProvider time,
+    LastWrite lastWrite
+) : BoardPage(lastWrite)
 {
     private Dictionary<Guid, string> _names = [];
     private string? _refusal;
@@ -19,6 +26,19 @@ public sealed class RideModel(ChannelReader channels, RideReader rides, RideWrit
     public ChannelView Channel { get; private set; } = null!;
 
     public Ride Ride { get; private set; } = null!;
+
+    public RideClock Clock { get; private set; } = null!;
+
+    /// <inheritdoc cref="RideReader.CountChangesAsync"/>
+    public long Changes { get; private set; }
+
+    /// <summary>The message to everybody in the car.</summary>
+    [BindProperty]
+    public string? Body { get; set; }
+
+    public bool MayEdit => editor.WhyNot(User, Channel, Ride) is null;
+
+    public bool MayWrite => Ride.Passengers.Count > 0 && RideMessages.WhyNot(User, Ride) is null;
 
     public bool IsOpen => ContributionRules.WhyFrozen(User, Channel) is null;
 
@@ -28,13 +48,14 @@ public sealed class RideModel(ChannelReader channels, RideReader rides, RideWrit
         {
             _ when _refusal is not null => _refusal,
             { IsCancelled: true } => T["Ride.IsCancelled"],
+            _ when Clock.HasDeparted(Ride) => T["Ride.HasDeparted"],
             _ when Ride.Refused.Any(request => request.Account == Me) => T["Ride.SeatLost"],
             _ when Ride.HasPassenger(Me) => T["Ride.HasSeat"],
             _ => null,
         };
 
     /// <summary>It is no time element, because the script of the page would convert that to the reader's time zone.</summary>
-    public static string DepartureOf(Ride ride) => Times.Format(new(ride.Departure, TimeSpan.Zero));
+    public static string DepartureOf(Ride ride) => RideClock.Format(ride.Departure);
 
     public static string SeatsOf(Ride ride) =>
         ride.IsCancelled ? T["Ride.Cancelled"] : T["Ride.FreeSeats", ride.FreeSeats, ride.Offer.Seats];
@@ -59,6 +80,18 @@ public sealed class RideModel(ChannelReader channels, RideReader rides, RideWrit
         return await LoadAsync(slug, ride, cancel) ? FormWithErrors(refusal.Status) : NotFound();
     }
 
+    public async Task<IActionResult> OnPostMessageAsync(string slug, string ride, CancellationToken cancel)
+    {
+        if (Me is null)
+            return Challenge();
+        if (!await LoadAsync(slug, ride, cancel))
+            return NotFound();
+        var result = await messages.SendAsync(User, Channel, ride, Body, KeyOf(Body), cancel);
+        if (result.Refusal is not { } refusal)
+            return Written($"/t/{result.Posted.Topic}", result.Posted.Write);
+        return Refused(refusal with { Errors = [("", refusal.Reason)] });
+    }
+
     public async Task<IActionResult> OnPostEraseAsync(string slug, string ride, string? reason, CancellationToken cancel)
     {
         if (!await LoadAsync(slug, ride, cancel))
@@ -69,12 +102,12 @@ public sealed class RideModel(ChannelReader channels, RideReader rides, RideWrit
 
     private async Task<bool> LoadAsync(string slug, string id, CancellationToken cancel)
     {
-        if (
-            await channels.FindAsync(RidesFeature.Kind, slug, User, cancel) is not { } channel
-            || await rides.FindAsync(channel.Id, id, cancel) is not { } ride
-        )
+        if (Ride.DepartureOf(id) is null || await channels.FindAsync(RidesFeature.Kind, slug, User, cancel) is not { } channel)
             return false;
-        (Channel, Ride) = (channel, ride);
+        Changes = await rides.CountChangesAsync(channel.Id, id, cancel);
+        if (await rides.FindAsync(channel.Id, id, cancel) is not { } ride)
+            return false;
+        (Channel, Ride, Clock) = (channel, ride, RideClock.Of(channel, time));
         _names = (await accounts.FindAsync([ride.Driver, .. ride.Passengers.Select(p => p.Account)], cancel)).ToDictionary(
             a => a.Id,
             a => a.Name

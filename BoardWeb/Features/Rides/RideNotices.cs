@@ -5,15 +5,14 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
-using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Features.Rides;
 
-/// <summary>Notifies people who have lost their seats, or whose rides were cancelled. Every node that notices it writes the notification,
-/// so it does not depend on one of them. Readers show only the first one.</summary>
+/// <summary>Writes each <see cref="RideNotice"/> that is missing. Every node does this, so it does not depend on one of them, and it
+/// includes what follows only when both sides of a partition have merged.</summary>
 public sealed class RideNotices(
     ChangeFeed feed,
     RideReader rides,
@@ -24,23 +23,12 @@ public sealed class RideNotices(
     ILogger<RideNotices> log
 ) : BackgroundService
 {
-    public static readonly NoticeKind SeatLost = new(
-        "seat-lost",
-        () => T["ChannelTab.rides"],
-        () => T["NotifiedSeatLost"],
-        (channel, ride) => $"/c/{channel:N}/rides/{Uri.EscapeDataString(ride)}"
-    );
-
-    public static readonly NoticeKind Cancelled = SeatLost with { Name = "ride-off", Text = () => T["NotifiedRideCancelled"] };
-
     /// <summary>The least time between two checks, because each reads all coming rides of the changed channels. 2 s.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
-    /// <summary>The notifications that a ride needs, also those that were written already. Each gets its id later.</summary>
-    public static IEnumerable<(Guid Request, Func<Guid, NewRow> Row)> Of(Guid channel, Ride ride) =>
-        from r in ride.Refused.Concat(ride.IsCancelled ? ride.Passengers : [])
-        let kind = ride.Refused.Contains(r) ? SeatLost : Cancelled
-        select (r.Id, new Func<Guid, NewRow>(id => new NewMention(id, r.Id, r.Id, channel, r.Account, ride.Driver, kind.Name, ride.Id)));
+    /// <summary>The number of notifications that one query looks for, and that one transaction writes.</summary>
+    private const int AskedAtOnce = 1000,
+        WrittenAtOnce = 50;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -74,11 +62,13 @@ public sealed class RideNotices(
         string? after = null;
         do
         {
-            (var page, after) = await rides.FindAsync(channel, new(After: after) { WithRemoved = true }, DocumentStore.MaxPage, cancel);
-            var due = page.SelectMany(ride => Of(channel, ride)).ToDictionary();
-            var told = await database.ReadAsync(c => c.Query<byte[]>(Told, new { ids = due.Keys.Select(Ids.Bytes) }), cancel);
-            foreach (var some in due.Keys.Except(told.Select(Ids.Of)).Chunk(RideWriter.MaxSeats))
-                await writes.WriteAsync(new(next => [.. some.Select(request => due[request](next()))]));
+            (var page, after) = await rides.RecentAsync(channel, after, _ => true, DocumentStore.MaxPage, cancel);
+            foreach (var due in page.SelectMany(RideNotice.Of).OrderBy(notice => notice.Cause).Chunk(AskedAtOnce))
+            {
+                var told = await database.ReadAsync(c => c.Query<byte[]>(Told, new { ids = due.Select(n => Ids.Bytes(n.Cause)) }), cancel);
+                foreach (var some in due.ExceptBy(told.Select(Ids.Of), notice => notice.Cause).Chunk(WrittenAtOnce))
+                    await writes.WriteAsync(new(next => [.. some.Select(notice => notice.Row(next(), channel))]));
+            }
         } while (after is not null);
     }
 }

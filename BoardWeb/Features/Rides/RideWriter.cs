@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Text;
@@ -15,7 +14,8 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Features.Rides;
 
 /// <summary>A ride that somebody offers.</summary>
-/// <param name="Departure">The local time at the start, like <c>2026-12-30T14:30</c>.</param>
+/// <param name="Departure">The local time, like <c>2026-12-30T14:30</c>. One with <c>Z</c> or an offset is converted to the time zone of
+/// the channel.</param>
 /// <param name="Seats">The number of seats for passengers.</param>
 public sealed record NewRide(string? From, string? To, string? Departure, int? Seats, string? Note = null);
 
@@ -57,37 +57,26 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
         CancellationToken cancel
     )
     {
-        var offer = new RideOffer(ride.From?.Trim() ?? "", ride.To?.Trim() ?? "", ride.Seats ?? 0, ride.Note?.Trim() ?? "");
-        var isTime = DateTime.TryParseExact(
-            ride.Departure,
-            [TimeFormat, TimeFormat + ":00"],
-            CultureInfo.InvariantCulture,
-            default,
-            out var departure
-        );
-        var earliest = Ride.Earliest(time);
-        var refusal = Refusal.OfFields(
-            StatusCodes.Status422UnprocessableEntity,
-            ("from", PlaceFault(offer.From)),
-            ("to", PlaceFault(offer.To)),
-            ("departure", isTime && departure > earliest && departure < earliest.AddYears(1) ? null : T["Ride.DepartureInvalid"]),
-            ("seats", offer.Seats is >= 1 and <= MaxSeats ? null : T["Ride.SeatsInvalid", MaxSeats]),
-            ("note", offer.Note.Length <= MaxNote && offer.Note == UserText.ForXml(offer.Note) ? null : T["Ride.NoteInvalid", MaxNote])
-        ) ?? await rules.WhyNotAsync(user, channel, $"{offer.From}\n{offer.To}\n{offer.Note}", cancel);
+        var (departure, isSecond, fault) = RideClock.Of(channel, time).ReadDeparture(ride.Departure);
+        var offer = new RideOffer(ride.From?.Trim() ?? "", ride.To?.Trim() ?? "", ride.Seats ?? 0, ride.Note?.Trim() ?? "")
+        {
+            IsSecondTime = isSecond ? true : null,
+        };
+        var refusal = WhyInvalid(offer, fault) ?? await rules.WhyNotAsync(user, channel, TextOf(offer), cancel);
         if (refusal is not null)
             return RideResult.Of(refusal);
         var driver = Identity.AccountOf(user)!.Value;
         var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{driver}{requestKey ?? Guid.NewGuid().ToString()}"));
-        var id = $"{departure.ToString(Ride.TimeFormat, CultureInfo.InvariantCulture)}-{Convert.ToHexStringLower(hash, 0, 6)}";
+        var id = $"{Ride.KeyOf(departure)}-{Convert.ToHexStringLower(hash, 0, 6)}";
         var (result, _) = await store.WriteAsync(new(Ride.CollectionOf(channel.Id), id, driver, offer) { If = old => old is null }, cancel);
         return await rides.FindAsync(channel.Id, id, cancel) is { } saved ? new(saved, result ?? WriteResult.Unchanged, null) : NotFound;
     }
 
     /// <param name="action">One of <see cref="RideEvent"/>.</param>
     public Task<RideResult> ActAsync(ClaimsPrincipal user, ChannelView channel, string id, string action, CancellationToken cancel) =>
-        _locks.RunAsync(Ride.CollectionOf(channel.Id), id, () => ActInTurnAsync(user, channel, id, action, cancel), cancel);
+        InTurnAsync(channel, id, () => ActInTurnAsync(user, channel, id, action, cancel), cancel);
 
-    /// <summary>The event hides the ride, and the decision makes the daemons remove its offer. Passengers are notified.</summary>
+    /// <summary>The event hides the ride, and the decision makes the daemons remove its offer. People in it are notified.</summary>
     public async Task<RideResult> EraseAsync(ClaimsPrincipal user, ChannelView channel, string id, string? reason, CancellationToken cancel)
     {
         if (!Identity.MayAdminister(user))
@@ -103,15 +92,34 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
         var all = Ride.CollectionOf(channel);
         if (await rides.FindAsync(channel, id, cancel) is not { } ride || await store.FindAsync(all, id, cancel) is not { } offer)
             return NotFound;
-        var due = ride.Departure < Ride.Earliest(time) ? [] : RideNotices.Of(channel, ride with { IsCancelled = true });
+        var ended = ride with { IsCancelled = true, IsRemoved = me != ride.Driver };
+        var due = ride.Departure < rides.RecentSince ? [] : RideNotice.Of(ended);
         var change = new DocumentChange(all, $"{id}:{Guid.NewGuid():N}", me, new RideEvent(RideEvent.Erase))
         {
-            With = (next, _) => [.. PostErasure.Of(next, Erasure.Document, offer.Revision, me, reason), .. due.Select(d => d.Row(next()))],
+            With = (next, _) =>
+                [.. PostErasure.Of(next, Erasure.Document, offer.Revision, me, reason), .. due.Select(d => d.Row(next(), channel))],
         };
         return new(null, (await store.WriteAsync(change, cancel)).Result, null);
     }
 
-    private static RideResult NotFound => RideResult.Of(new(StatusCodes.Status404NotFound, T["Ride.NotFound"]));
+    internal static RideResult NotFound => RideResult.Of(new(StatusCodes.Status404NotFound, T["Ride.NotFound"]));
+
+    /// <summary>Lets one request at a time on this node read and then change a ride.</summary>
+    internal Task<RideResult> InTurnAsync(ChannelView channel, string id, Func<Task<RideResult>> change, CancellationToken cancel) =>
+        _locks.RunAsync(Ride.CollectionOf(channel.Id), id, change, cancel);
+
+    /// <summary>All texts of an offer, for the word list.</summary>
+    internal static string TextOf(RideOffer offer) => $"{offer.From}\n{offer.To}\n{offer.Note}";
+
+    internal static Refusal? WhyInvalid(RideOffer offer, string? departureFault) =>
+        Refusal.OfFields(
+            StatusCodes.Status422UnprocessableEntity,
+            ("from", PlaceFault(offer.From)),
+            ("to", PlaceFault(offer.To)),
+            ("departure", departureFault),
+            ("seats", offer.Seats is >= 1 and <= MaxSeats ? null : T["Ride.SeatsInvalid", MaxSeats]),
+            ("note", offer.Note.Length <= MaxNote && offer.Note == UserText.ForXml(offer.Note) ? null : T["Ride.NoteInvalid", MaxNote])
+        );
 
     private static string? PlaceFault(string place) =>
         place.Length <= MaxPlace && !UserText.IsInvisible(place) && place == UserText.OneLine(UserText.ForXml(place))
@@ -129,13 +137,14 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
         var me = Identity.AccountOf(user)!.Value;
         if (await rides.FindAsync(channel.Id, id, cancel) is not { } ride)
             return NotFound;
-        if ((ContributionRules.WhyFrozen(user, channel) ?? WhyNot(ride, user, action)) is { } refusal)
+        if ((ContributionRules.WhyFrozen(user, channel) ?? WhyNot(ride, channel, user, action)) is { } refusal)
             return RideResult.Of(refusal);
         if (action == RideEvent.Cancel ? !CancelHasEffect(ride, user) : ride.HasPassenger(me) == (action == RideEvent.Join))
             return new(ride, WriteResult.Unchanged, null);
 
         var isLogged = action == RideEvent.Cancel && me != ride.Driver;
-        var change = new DocumentChange(Ride.CollectionOf(channel.Id), $"{id}:{Guid.NewGuid():N}", me, new RideEvent(action))
+        var what = new RideEvent(action) { Seen = action == RideEvent.Join ? ride.Version : null };
+        var change = new DocumentChange(Ride.CollectionOf(channel.Id), $"{id}:{Guid.NewGuid():N}", me, what)
         {
             With = (next, _) => isLogged ? [new NewDecision(next(), channel.Id, DecisionProperty.Removed, id, me, "")] : [],
         };
@@ -147,7 +156,7 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
             : new(after, result, null);
     }
 
-    private Refusal? WhyNot(Ride ride, ClaimsPrincipal user, string action)
+    private Refusal? WhyNot(Ride ride, ChannelView channel, ClaimsPrincipal user, string action)
     {
         var me = Identity.AccountOf(user)!.Value;
         if (action == RideEvent.Cancel && me != ride.Driver && !Identity.MayModerate(user))
@@ -158,7 +167,7 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
             { IsCancelled: true } => T["Ride.IsCancelled"],
             _ when ride.HasPassenger(me) => null,
             _ when ride.Driver == me => T["Ride.OwnRide"],
-            _ when ride.Departure < Ride.Earliest(time) => T["Ride.HasDeparted"],
+            _ when RideClock.Of(channel, time).HasDeparted(ride) => T["Ride.HasDeparted"],
             { FreeSeats: 0 } => T["Ride.Full"],
             _ when ride.Requests.GetValueOrDefault(me) >= MaxOwnRequests || ride.Requests.Values.Sum() >= MaxRequests => T[
                 "Ride.TooManyRequests"

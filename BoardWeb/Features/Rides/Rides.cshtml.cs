@@ -8,11 +8,19 @@ using Microsoft.AspNetCore.Mvc;
 namespace Connect.BoardWeb.Features.Rides;
 
 /// <summary>Finds the rides of a channel by route and date.</summary>
-public sealed class RidesModel(ChannelReader channels, RideReader rides, LastWrite lastWrite) : BoardPage(lastWrite)
+public sealed class RidesModel(ChannelReader channels, RideReader rides, TimeProvider time, LastWrite lastWrite) : BoardPage(lastWrite)
 {
     private const int PageSize = 50;
 
     public ChannelView Channel { get; private set; } = null!;
+
+    public RideClock Clock { get; private set; } = null!;
+
+    /// <summary>Why the date cannot be read; null if it can.</summary>
+    public string? DayFault { get; private set; }
+
+    /// <inheritdoc cref="RideReader.CountChangesAsync"/>
+    public long Changes { get; private set; }
 
     public RideSearch Search { get; private set; } = new();
 
@@ -31,15 +39,20 @@ public sealed class RidesModel(ChannelReader channels, RideReader rides, LastWri
         string slug,
         string? from,
         string? to,
-        DateOnly? date,
+        string? date,
         string? after,
         CancellationToken cancel
     )
     {
         if (await channels.FindAsync(RidesFeature.Kind, slug, User, cancel) is not { } channel)
             return NotFound();
-        (Channel, Search) = (channel, new(from, to, date, after));
-        (Rides, var next) = await rides.FindAsync(channel.Id, Search, PageSize, cancel);
+        (Channel, Clock) = (channel, RideClock.Of(channel, time));
+        (var day, DayFault) = Clock.ReadDay(date);
+        Search = new(from, to, day, after);
+        if (DayFault is not null)
+            return FormWithErrors();
+        Changes = await rides.CountChangesAsync(channel.Id, null, cancel);
+        (Rides, var next) = await rides.FindAsync(channel, Search, PageSize, cancel);
         var query = new Dictionary<string, string?>
         {
             ["from"] = from,

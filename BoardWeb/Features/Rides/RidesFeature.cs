@@ -1,6 +1,8 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Pages.Moderation;
+using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Rides;
@@ -13,11 +15,19 @@ internal sealed class RidesFeature : Feature
     public override void AddServices(IServiceCollection services)
     {
         services.AddSingleton<RideReader>().AddSingleton<RideWriter>().AddHostedService<RideNotices>();
+        services.AddSingleton<RideEditor>().AddSingleton<RideMessages>().AddSingleton<OwnRides>().AddSingleton<LiveRides>();
+        services.AddSearched<RidesInSearch>();
         services.AddSingleton<IClosingStep, RideClosing>();
-        services.AddSingleton(new ChannelKind(Kind, "rides", CoreTables.Document.Step));
-        services.AddSingleton(RideNotices.SeatLost).AddSingleton(RideNotices.Cancelled);
+        services.AddSingleton(new ChannelKind(Kind, "rides", CoreTables.Document.Step) { UsesTimeZone = true });
+        services.AddSingleton<INoticeDetails, RideNoticeDetails>();
+        foreach (var kind in RideNotice.Kinds)
+            services.AddSingleton(kind);
         services.AddSingleton(new LogText(Erasure.Property, Erasure.Document, _ => T.Html("Log.RideErased")));
     }
 
-    public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => api.MapRides();
+    public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write)
+    {
+        api.MapRides();
+        LiveRides.Map(app);
+    }
 }

@@ -260,7 +260,7 @@ else if (here && 'EventSource' in window) {
     close();
     startLiveUpdates(posts);
   });
-} else if (isMember && !document.getElementById('topics')?.dataset.live) {
+} else if (isMember && !document.getElementById('topics')?.dataset.live && !document.querySelector('[data-stream]')) {
   // Pages without another stream get only the numbers in the header.
   openStream(() => '/header/live', { reload: (_, stream) => stream.close() });
 }

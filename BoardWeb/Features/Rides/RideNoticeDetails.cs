@@ -1,0 +1,46 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Reading.Notifications;
+
+namespace Connect.BoardWeb.Features.Rides;
+
+/// <summary>Names the route and the departure in notifications. If the reader cannot see the ride any more, they get only the time for
+/// which it was offered, which is part of its id.</summary>
+internal sealed class RideNoticeDetails(ChangeFeed feed, ChannelReader channels, RideReader rides, AccountReader accounts) : INoticeDetails
+{
+    public async Task<List<Notification>> AddAsync(List<Notification> items, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        if (items.FindAll(IsAboutRide) is not { Count: > 0 } own)
+            return items;
+        await feed.CurrentAsync(cancel);
+        var open = (await channels.OfKindAsync(RidesFeature.Kind, user, cancel)).ToDictionary(channel => channel.Id);
+        var names = (await accounts.FindAsync([.. own.Select(n => n.Author).Distinct()], cancel)).ToDictionary(a => a.Id, a => a.Name);
+        var described = new List<Notification>();
+        foreach (var item in items)
+            described.Add(IsAboutRide(item) ? await DescribeAsync(item) : item);
+        return described;
+
+        async Task<Notification> DescribeAsync(Notification item)
+        {
+            var (channel, id) = (open.GetValueOrDefault(item.Topic), item.Item ?? "");
+            var ride = channel is null ? null : await rides.KnownAsync(channel.Id, id, cancel);
+            var name = channel is null
+                ? T["Ride.Somebody"]
+                : names.GetValueOrDefault(item.Author) ?? AccountName.DisplayName(null, item.Author);
+            var isAboutPassenger = RideNotice.AboutPassenger.Contains(item.Notice!);
+            var what = isAboutPassenger ? T["Ride.Who", name, item.Notice!.Text()] : item.Notice!.Text();
+            var which = ride switch
+            {
+                { IsRemoved: false } => $"{T["Ride.Route", ride.Offer.From, ride.Offer.To]}, {RideClock.Format(ride.Departure)}",
+                not null => RideClock.Format(ride.Departure),
+                _ => Ride.DepartureOf(id) is { } offered ? T["Ride.OfferedFor", RideClock.Format(offered)] : null,
+            };
+            return item with { Title = channel?.Title ?? item.Title, Details = which is null ? what : $"{what}: {which}" };
+        }
+    }
+
+    private static bool IsAboutRide(Notification item) => item.Notice is { } kind && RideNotice.Kinds.Contains(kind);
+}
