@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Data;
 
@@ -9,12 +10,7 @@ namespace Connect.BoardWeb.Data;
 /// </summary>
 public static class AccountName
 {
-    public const int MaxLength = 40;
-
-    private const string Greek = "αβεικμνορτυχγ",
-        AsGreek = "abeikmvoptuxy";
-    private const string Cyrillic = "авсенһіјкмоԛрѕтухԝь",
-        AsCyrillic = "abcehhijkmoqpstyxwb";
+    public const int MaxLength = BoardLimits.MaxName;
 
     /// <summary>The error in a name, or null.</summary>
     public static string? Fault(string? name)
@@ -66,23 +62,8 @@ public static class AccountName
     /// <summary>A letter, a digit, or a vowel sign on the last letter.</summary>
     public static bool CanEndWith(char c) => char.IsLetterOrDigit(c) || Scripts.IsMark(c);
 
-    /// <summary>Names with equal keys are the same name.</summary>
-    public static string KeyOf(string name)
-    {
-        var key = new StringBuilder();
-        foreach (var c in name.ToLowerInvariant())
-        {
-            if (c is ' ' or '_' or '.' or 'ー')
-                key.Append('-');
-            else if (Greek.IndexOf(c) is >= 0 and var g)
-                key.Append(AsGreek[g]);
-            else if (Cyrillic.IndexOf(c) is >= 0 and var k)
-                key.Append(AsCyrillic[k]);
-            else
-                key.Append(c);
-        }
-        return key.ToString();
-    }
+    /// <inheritdoc cref="NameKeys.Of"/>
+    public static string KeyOf(string name) => NameKeys.Of(name);
 
     /// <summary>True if no valid name has this key. Mixed alphabets do not count, because keys of valid names mix them too.</summary>
     public static bool IsOnlyImported(string key) =>

@@ -9,6 +9,7 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Messages;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Publishing;
 
@@ -24,7 +25,7 @@ public sealed partial class Participants(
 )
 {
     /// <summary>The maximum number of people in a conversation.</summary>
-    public const int MaxPeople = 20;
+    public const int MaxPeople = BoardLimits.MaxParticipants;
 
     /// <summary>Asks somebody back into a conversation. It shows nothing of it, because they cannot read it yet.</summary>
     public static readonly NoticeKind Invitation = new(

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Connect.Node.Tables;
 
 namespace Connect.Cli.Archive;
 
@@ -7,7 +8,7 @@ namespace Connect.Cli.Archive;
 internal sealed partial class MailAuthors(MailingList list)
 {
     /// <summary>The maximum length of a name on the board.</summary>
-    private const int MaxName = 40;
+    private const int MaxName = BoardLimits.MaxName;
 
     /// <summary>Added to authors of emails. Users cannot choose names with brackets, so neither can imitate the other.</summary>
     private const string NameSuffix = " (mail)";

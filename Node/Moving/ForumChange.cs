@@ -25,7 +25,7 @@ public sealed record ForumChange(string Change)
     /// <summary><see cref="Item"/> is a row of <c>old_forum</c>.</summary>
     public const string Dump = "dump";
 
-    /// <summary>The most changes in one request. Each needs up to three rows, and all must fit into one batch of an import.</summary>
+    /// <summary>The most changes in one request. The board decides on each with several queries, so more would take too long.</summary>
     public const int MaxInRequest = 80;
 
     public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)

@@ -9,7 +9,7 @@ public static partial class CoreTables
     {
         Name = "account",
         Step = 1,
-        Columns = [Text("name", 40, TextForm.Name), Text("name_key", 160).NotExported()],
+        Columns = [Text("name", BoardLimits.MaxName, TextForm.Name), Text("name_key", 160).NotExported()],
         Owner = "id",
         Place = Place.Board,
         Export = new("account"),

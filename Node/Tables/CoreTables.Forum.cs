@@ -14,9 +14,9 @@ public static partial class CoreTables
         [
             Id("subject_id"),
             Text("property", 20, TextForm.Word),
-            Text("value", 400, TextForm.Line),
+            Text("value", BoardLimits.MaxValue, TextForm.Line),
             Id("author_id"),
-            Text("reason", 200, TextForm.Line),
+            Text("reason", BoardLimits.MaxReason, TextForm.Line),
         ],
         Owner = "author_id",
         Place = Place.Subject("subject_id"),
@@ -43,7 +43,7 @@ public static partial class CoreTables
     {
         Name = "channel",
         Step = 1,
-        Columns = [Id("author_id"), Text("slug", 64, TextForm.Slug), Text("title", 200, TextForm.Title)],
+        Columns = [Id("author_id"), Text("slug", BoardLimits.MaxSlug, TextForm.Slug), Text("title", BoardLimits.MaxTitle, TextForm.Title)],
         Owner = "author_id",
         Place = Place.Channel("id"),
         Export = new("channel"),
@@ -60,7 +60,7 @@ public static partial class CoreTables
         [
             Id("channel_id"),
             Id("author_id"),
-            Text("title", 200, TextForm.Title),
+            Text("title", BoardLimits.MaxTitle, TextForm.Title),
             Bytes("request_key", HashBytes).OrNull().NotExported(),
         ],
         Owner = "author_id",
@@ -112,7 +112,7 @@ public static partial class CoreTables
             Id("author_id"),
             Text("kind", 10, TextForm.Word),
             Text("body", MaxBody, TextForm.Post).OrNull(),
-            Text("reason", 200, TextForm.Line),
+            Text("reason", BoardLimits.MaxReason, TextForm.Line),
         ],
         Owner = "author_id",
         Place = Place.Post("post_id"),
@@ -152,7 +152,7 @@ public static partial class CoreTables
     {
         Name = "report",
         Step = 1,
-        Columns = [Id("post_id"), Id("author_id"), Text("reason", 200, TextForm.Line)],
+        Columns = [Id("post_id"), Id("author_id"), Text("reason", BoardLimits.MaxReason, TextForm.Line)],
         Owner = "author_id",
         Place = Place.Post("post_id"),
         Export = new("report"),

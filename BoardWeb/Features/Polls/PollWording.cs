@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Polls;
 
@@ -27,10 +28,10 @@ public sealed record PollBody(
 internal sealed record PollWording(string Question, IReadOnlyList<string> Choices, bool IsMultiple, int Limit, bool IsSecret)
 {
     /// <summary>Each vote sends the whole poll to all open pages, and the ids of all choices must fit into a vote.</summary>
-    public const int MaxChoices = 50;
+    public const int MaxChoices = BoardLimits.MaxChoices;
 
     /// <summary>The length of the question and of each choice. They are single lines, a little longer than titles.</summary>
-    public const int MaxText = 255;
+    public const int MaxText = BoardLimits.MaxPollText;
 
     /// <summary>A later closing time is probably a typing error.</summary>
     private const int MaxYearsOpen = 100;

@@ -27,7 +27,7 @@ public sealed class ProfileWriter(
 )
 {
     /// <summary>In characters. The value of a decision has 400.</summary>
-    public const int MaxAbout = 400;
+    public const int MaxAbout = BoardLimits.MaxValue;
 
     /// <summary>How often people can change their own name in <see cref="RenameDays"/>. Each name stays theirs.</summary>
     public const int MaxRenames = 3,

@@ -20,7 +20,7 @@ public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPo
     public const string Field = "tags";
 
     /// <summary>For one topic, so that its row in a list stays readable. Other boards allow five by default.</summary>
-    public const int MaxTags = 10;
+    public const int MaxTags = BoardLimits.MaxTags;
 
     public string Name => Field;
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Forum.Access;
 
@@ -12,7 +13,7 @@ namespace Connect.BoardWeb.Forum.Access;
 public static class NamedPeople
 {
     /// <summary>The maximum number of people that can be entered for a channel. Each name needs a query. Groups have no limit.</summary>
-    public const int Max = 100;
+    public const int Max = BoardLimits.MaxNamedPeople;
 
     /// <summary>The beginnings of the properties: of those who can read, start topics, and reply.</summary>
     public const string Prefix = "reader-",

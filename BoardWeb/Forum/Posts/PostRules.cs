@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Web;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Forum.Posts;
 
@@ -11,13 +12,13 @@ public static partial class PostRules
     /// <summary>The maximum length of a post in bytes (UTF-8).</summary>
     public const int MaxBodyBytes = RequestLimits.PostBytes;
 
-    public const int MaxTitle = 200;
+    public const int MaxTitle = BoardLimits.MaxTitle;
 
     public const int MaxKey = 200;
 
-    public const int MaxReason = 200;
+    public const int MaxReason = BoardLimits.MaxReason;
 
-    public const int MaxDescription = 400;
+    public const int MaxDescription = BoardLimits.MaxValue;
 
     public const int MaxQuoted = 2000;
 

@@ -1,13 +1,12 @@
 using System.Text;
 using Connect.Cli.Archive.Forums;
+using static Connect.Node.Tables.BoardLimits;
 
 namespace Connect.Cli.Archive.Moving;
 
 /// <summary>The address of an imported channel. The board allows only a-z, 0-9 and '-'.</summary>
 internal static class ChannelSlug
 {
-    public const int MaxLength = 64;
-
     private const string Accented =
         // Each letter has the position of its replacement in Plain.
         "àáâãåāăąçćčďđèéêëēėęěğìíîïīįıłľñńňòóôõøōőřśşšșťţțùúûūůűýÿźżž";
@@ -36,6 +35,6 @@ internal static class ChannelSlug
             };
             slug.Append(letters);
         }
-        return OldText.Cut(slug.ToString(), MaxLength).TrimEnd('-');
+        return OldText.Cut(slug.ToString(), MaxSlug).TrimEnd('-');
     }
 }

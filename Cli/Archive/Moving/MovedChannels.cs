@@ -1,5 +1,6 @@
 using Connect.Cli.Archive.Forums;
 using Connect.Node.Moving;
+using static Connect.Node.Tables.BoardLimits;
 
 namespace Connect.Cli.Archive.Moving;
 
@@ -7,15 +8,8 @@ namespace Connect.Cli.Archive.Moving;
 /// the parent. So a channel goes below its highest ancestor that takes no reader away, or stands alone.</summary>
 internal sealed class MovedChannels
 {
-    /// <summary>The limits of the board, in characters.</summary>
-    private const int MaxTitle = 200,
-        MaxDescription = 400;
-
     /// <summary>The ancestors of a channel that are looked at. No forum has more, but a damaged one can have a circle.</summary>
     private const int MaxDepth = 32;
-
-    /// <summary>The number of channels that the board lists.</summary>
-    private const int MaxListed = 500;
 
     private readonly ForumIds _ids;
     private readonly bool _isClosed;
@@ -76,9 +70,9 @@ internal sealed class MovedChannels
                     ? null
                     : Right(audience, who);
         }
-        if (present.Union(_channels.Values.Select(c => c.Id)).Count() > MaxListed)
+        if (present.Union(_channels.Values.Select(c => c.Id)).Count() > MaxListedChannels)
             tally.Warnings.Add(
-                $"The board will have more than {MaxListed} channels. It lists only so many; the others open by their address."
+                $"The board will have more than {MaxListedChannels} channels. It lists only so many; the others open by their address."
             );
         Nest();
         Name(board, tally);
@@ -151,7 +145,7 @@ internal sealed class MovedChannels
                 Guard = Audience(channel),
             };
             yield return MovedObject.Decision(channel.Id, "place", $"{place + 1}", _ids.Forum);
-            if (OldText.Line(channel.Old.Description, MaxDescription) is { Length: > 0 } description)
+            if (OldText.Line(channel.Old.Description, MaxValue) is { Length: > 0 } description)
                 yield return MovedObject.Decision(channel.Id, "description", description, _ids.Forum);
         }
     }
@@ -192,7 +186,7 @@ internal sealed class MovedChannels
         foreach (var channel in _channels.Values.OrderByDescending(c => c.Read.Level))
         {
             var wanted = ChannelSlug.Of(channel.Old);
-            channel.Slug = present.GetValueOrDefault(channel.Id) ?? OldText.Unique(wanted, '-', ChannelSlug.MaxLength, taken);
+            channel.Slug = present.GetValueOrDefault(channel.Id) ?? OldText.Unique(wanted, '-', MaxSlug, taken);
             if (channel.Slug != wanted)
                 tally.Renamed.Add((OldKind.Channel, $"/c/{wanted}", $"/c/{channel.Slug}", "the address is in use"));
             if (channel.Title != channel.Old.Title)

@@ -1,5 +1,7 @@
 using System.Text.RegularExpressions;
 using Connect.Cli.Archive.Forums;
+using Connect.Node.Tables;
+using static Connect.Node.Tables.BoardLimits;
 
 namespace Connect.Cli.Archive.Moving;
 
@@ -11,10 +13,6 @@ internal sealed record MovedGroup(Guid Id, string Name, string About, string Vis
 /// <summary>The groups of a forum, and those that the import adds for rights that need one.</summary>
 internal sealed partial class MovedGroups
 {
-    /// <summary>The limits of the board, in characters.</summary>
-    private const int MaxName = 40,
-        MaxAbout = 400;
-
     private readonly ForumIds _ids;
     private readonly Dictionary<string, MovedGroup> _old = [];
     private readonly List<MovedGroup> _all = [];
@@ -29,7 +27,7 @@ internal sealed partial class MovedGroups
         var own = groups.Select(g => ids.Group(g.Key)).ToHashSet();
         _present = board.Groups.DistinctBy(g => g.Id).ToDictionary(g => g.Id, g => g.Name);
         foreach (var (_, name) in board.Groups.Where(g => !own.Contains(g.Id)))
-            _names.TryAdd(OldText.NameKey(name), 1);
+            _names.TryAdd(NameKeys.Of(name), 1);
         foreach (var group in groups)
         {
             var name = OldText.Unique(NameOf(group.Name), ' ', MaxName, _names);
@@ -42,7 +40,7 @@ internal sealed partial class MovedGroups
                 _old[group.Key] = new(
                     ids.Group(group.Key),
                     name,
-                    OldText.Line(group.About, MaxAbout),
+                    OldText.Line(group.About, MaxValue),
                     group.IsHidden ? "group" : "members",
                     members
                 )

@@ -4,17 +4,13 @@ using Connect.Node.Mail;
 using Connect.Node.Moving;
 using Connect.Node.Security;
 using Connect.Node.Tables;
+using static Connect.Node.Tables.BoardLimits;
 
 namespace Connect.Cli.Archive.Moving;
 
 /// <summary>The accounts of a forum, with their standing, sign-in and profile.</summary>
 internal sealed class MovedPeople
 {
-    /// <summary>The limits of the board, in characters.</summary>
-    private const int MaxName = 40,
-        MaxAbout = 400,
-        MaxReason = 200;
-
     private const string GuestSuffix = " (guest)";
 
     private readonly IOldForum _forum;
@@ -124,7 +120,7 @@ internal sealed class MovedPeople
                 else
                     badAddresses++;
             }
-            if (OldText.Line(person.About, MaxAbout) is { Length: > 0 } about)
+            if (OldText.Line(person.About, MaxValue) is { Length: > 0 } about)
                 yield return MovedObject.Decision(id, "about", about, id);
             foreach (var item in person.Avatar is { } avatar ? files.Avatar(id, avatar) : [])
                 yield return item;
@@ -164,14 +160,14 @@ internal sealed class MovedPeople
     {
         var name = OldText.Line(person.Name, MaxName, OldText.Line($"Member {person.Key}", MaxName));
         var why = "not possible as a name here";
-        if (names.TryGetValue(OldText.NameKey(name), out var other))
+        if (names.TryGetValue(NameKeys.Of(name), out var other))
         {
             if (IsOnlyName(person))
                 (name, why) = (OldText.Cut(name, MaxName - GuestSuffix.Length) + GuestSuffix, "somebody else has this name");
             else
                 _tally.Note($"The names \"{other}\" and \"{name}\" count as one here. The later account is shown with a suffix.");
         }
-        names.TryAdd(OldText.NameKey(name), name);
+        names.TryAdd(NameKeys.Of(name), name);
         if (name != person.Name)
             _tally.Renamed.Add((OldKind.Person, person.Name, name, why));
         _ids.Add(person, _now);

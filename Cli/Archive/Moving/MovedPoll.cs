@@ -1,28 +1,26 @@
 using System.Text.Json.Nodes;
 using Connect.Cli.Archive.Forums;
 using Connect.Node.Database;
+using static Connect.Node.Tables.BoardLimits;
 
 namespace Connect.Cli.Archive.Moving;
 
 /// <summary>A poll of a forum within the limits of the board (docs/polls.md).</summary>
 internal sealed class MovedPoll
 {
-    private const int MaxChoices = 50,
-        MaxText = 255;
-
     private readonly OldPoll _old;
     private readonly List<(string Text, int Votes, IReadOnlyList<string> Voters)> _choices;
 
     /// <param name="title">The question of a poll that has none.</param>
     public MovedPoll(OldPoll old, string title)
     {
-        (_old, Question) = (old, OldText.Line(old.Question, MaxText, title));
+        (_old, Question) = (old, OldText.Line(old.Question, MaxPollText, title));
         // The board knows a choice by its words.
         var seen = new HashSet<string>();
         _choices =
         [
             .. old.Choices.Select(
-                (choice, i) => (Distinct(OldText.Line(choice.Text, MaxText, $"{i + 1}"), i), VotesOf(choice), choice.Voters)
+                (choice, i) => (Distinct(OldText.Line(choice.Text, MaxPollText, $"{i + 1}"), i), VotesOf(choice), choice.Voters)
             ),
         ];
 
@@ -30,7 +28,7 @@ internal sealed class MovedPoll
         {
             var free = text;
             for (var number = index + 1; !seen.Add(free); number++)
-                free = $"{OldText.Cut(text, MaxText - 15)} ({number})";
+                free = $"{OldText.Cut(text, MaxPollText - 15)} ({number})";
             return free;
         }
     }

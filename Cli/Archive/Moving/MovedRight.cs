@@ -1,4 +1,5 @@
 using Connect.Cli.Archive.Forums;
+using static Connect.Node.Tables.BoardLimits;
 
 namespace Connect.Cli.Archive.Moving;
 
@@ -6,9 +7,6 @@ namespace Connect.Cli.Archive.Moving;
 /// <param name="People">The keys of those who are named directly.</param>
 internal sealed record MovedRight(OldLevel Level, IReadOnlyList<MovedGroup> Groups, IReadOnlySet<string> People)
 {
-    /// <summary>The number of people that the board lets a right name.</summary>
-    private const int MaxPeople = 100;
-
     /// <summary>The forum gave the right to guests or to all members, with exceptions. Here only the present members get it.</summary>
     public bool IsNarrower { get; private init; }
 
@@ -37,7 +35,7 @@ internal sealed record MovedRight(OldLevel Level, IReadOnlyList<MovedGroup> Grou
         // The board cannot deny a right. So a group with an exception is replaced by its other people.
         var hasException = old.Groups.Distinct().Select(groups.Find).OfType<MovedGroup>().ToLookup(g => old.Except.Any(g.Members.Contains));
         HashSet<string> named = [.. old.People.Concat(hasException[true].SelectMany(g => g.Members)).Where(people.CanRead).Except(except)];
-        return named.Count <= MaxPeople
+        return named.Count <= MaxNamedPeople
             ? new(OldLevel.Named, [.. hasException[false]], named)
             : new(OldLevel.Named, [.. hasException[false], groups.AddHidden(key, name, named)], new HashSet<string>());
     }

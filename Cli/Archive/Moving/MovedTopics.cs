@@ -2,6 +2,7 @@ using System.Text;
 using Connect.Cli.Archive.Forums;
 using Connect.Node.Moving;
 using Connect.Node.Tables;
+using static Connect.Node.Tables.BoardLimits;
 
 namespace Connect.Cli.Archive.Moving;
 
@@ -9,11 +10,6 @@ namespace Connect.Cli.Archive.Moving;
 /// <param name="channels">The keys of the forum's channels.</param>
 internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, MoveTally tally)
 {
-    /// <summary>The limits of the board.</summary>
-    private const int MaxTitle = 200,
-        MaxTags = 10,
-        MaxParticipants = 20;
-
     /// <summary>The channel of all private conversations.</summary>
     private static readonly Guid Conversations = new("00000000-0000-7000-8000-6d6573736167");
 
@@ -149,6 +145,8 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, M
             ? name
             : null;
 
+    private static string TagKey(string tag) => tag.ToLowerInvariant().Replace('_', '-').Replace('.', '-');
+
     private string? WhyNot(OldTopic topic) =>
         WhyNot(topic.State, topic)
         ?? topic.Channel switch
@@ -214,7 +212,7 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, M
             yield return MovedObject.Decision(id, "pinned", "1", ids.Forum);
         if (topic.Tags.Count == 0)
             yield break;
-        List<string> tags = [.. topic.Tags.Select(TagOf).OfType<string>().DistinctBy(OldText.NameKey)];
+        List<string> tags = [.. topic.Tags.Select(TagOf).OfType<string>().DistinctBy(TagKey)];
         tally.LeaveOut(OldKind.Tag, "repeated, or not possible as a tag here", topic.Tags.Count - tags.Count);
         tally.LeaveOut(OldKind.Tag, $"more than {MaxTags} in a topic", tags.Count - MaxTags);
         tally.Import(OldKind.Tag, Math.Min(tags.Count, MaxTags));

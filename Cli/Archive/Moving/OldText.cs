@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
+using Connect.Node.Tables;
 
 namespace Connect.Cli.Archive.Moving;
 
@@ -39,15 +40,12 @@ internal static partial class OldText
     /// <summary>Markdown that shows a line as it is, also as the text of a link.</summary>
     public static string Escaped(string line) => Sign().Replace(line, @"\$0");
 
-    /// <summary>Names with equal keys are one name on the board.</summary>
-    public static string NameKey(string name) => name.ToLowerInvariant().Replace(' ', '-').Replace('_', '-').Replace('.', '-');
-
     /// <summary>The first of <paramref name="name"/>, and the same with the numbers from 2, that is free. It is then taken.</summary>
     /// <param name="taken">By the keys of names, the last number that was tried with them.</param>
     public static string Unique(string name, char separator, int max, Dictionary<string, int> taken)
     {
-        var (key, free) = (NameKey(name), name);
-        while (!taken.TryAdd(NameKey(free), 1))
+        var (key, free) = (NameKeys.Of(name), name);
+        while (!taken.TryAdd(NameKeys.Of(free), 1))
         {
             var suffix = $"{separator}{++taken[key]}";
             free = Cut(name, max - suffix.Length).TrimEnd(separator) + suffix;
