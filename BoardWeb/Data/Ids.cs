@@ -1,4 +1,5 @@
 using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Data;
 
@@ -6,7 +7,7 @@ namespace Connect.BoardWeb.Data;
 public static class Ids
 {
     /// <summary>The last four digits. They distinguish accounts or channels with the same name.</summary>
-    public static string SuffixOf(Guid id) => id.ToString("N")[^4..];
+    public static string SuffixOf(Guid id) => NameKeys.SuffixOf(id);
 
     public static Guid Of(byte[] bytes) => Uuid7.FromBytes(bytes);
 

@@ -27,7 +27,7 @@ internal sealed record ImportedFile(Guid Id, string Name, string Markdown, IRead
 
     /// <param name="id">The ids of its parts depend only on this id and the content, so repeated imports create the same objects.</param>
     /// <param name="kind">From <see cref="Check"/>.</param>
-    /// <param name="square">As in <see cref="Pictures.DrawAsync"/>.</param>
+    /// <param name="drawn">The result of <see cref="Pictures.DrawAsync"/>; null to call it here.</param>
     /// <returns>The file, or why a picture is refused.</returns>
     public static (ImportedFile? File, string? Fault) Of(
         Guid id,
@@ -35,10 +35,10 @@ internal sealed record ImportedFile(Guid Id, string Name, string Markdown, IRead
         string? name,
         byte[] bytes,
         FileKind kind,
-        int? square = null
+        PictureResult? drawn = null
     )
     {
-        var result = kind.IsPicture ? Pictures.DrawAsync(bytes, kind, square).GetAwaiter().GetResult() : null;
+        var result = kind.IsPicture ? drawn ?? Pictures.DrawAsync(bytes, kind).GetAwaiter().GetResult() : null;
         if (result is { Picture: null })
             return (null, FaultOf(result));
         var (picture, time) = (result?.Picture, Uuid7.TimeOf(id));
@@ -65,7 +65,7 @@ internal sealed record ImportedFile(Guid Id, string Name, string Markdown, IRead
         return (new(id, stored, FileAddress.Markdown(id, stored, sized), objects), null);
 
         // Another release encodes other bytes. A repeated import must not add them to the parts of the stored picture.
-        Guid Encoded(Drawn drawn) => Content(Convert.ToHexString(SHA256.HashData(drawn.Bytes)), drawn.Bytes);
+        Guid Encoded(Drawn version) => Content(Convert.ToHexString(SHA256.HashData(version.Bytes)), version.Bytes);
 
         Guid Content(string which, byte[] whole)
         {

@@ -31,12 +31,16 @@ internal sealed class ForumImport
         Description = "Forums: keep all channels for moderators until you open them",
     };
     private readonly Option<bool> _noStaff = new("--no-staff") { Description = "Forums: import administrators and moderators as members" };
+    private readonly Option<bool> _keepStaff = new("--keep-staff")
+    {
+        Description = "Forums: give the staff their roles, although they can then read the board's private channels",
+    };
     private readonly Option<bool> _newest = new("--newest")
     {
         Description = "Forums: apply the dump even if it seems older than the last one, or incomplete",
     };
 
-    private Option[] Options => [_files, _oldUrl, _prefix, _closed, _noStaff, _newest];
+    private Option[] Options => [_files, _oldUrl, _prefix, _closed, _noStaff, _keepStaff, _newest];
 
     public static ForumImport AddTo(Command command)
     {
@@ -64,6 +68,8 @@ internal sealed class ForumImport
     )
     {
         var (output, error, oldUrl) = (parse.InvocationConfiguration.Output, parse.InvocationConfiguration.Error, OldUrl(parse));
+        if (parse.GetValue(_noStaff) && parse.GetValue(_keepStaff))
+            throw new UsageException("--no-staff and --keep-staff contradict each other. Leave one out.");
         using var board = new BoardClient(url, token);
         await ForumMove.CheckAsync(board, cancel);
         using var dump = await OpenAsync(parse, path, cancel);
@@ -73,6 +79,7 @@ internal sealed class ForumImport
             IsDryRun = dryRun,
             IsClosed = parse.GetValue(_closed),
             WithoutStaff = parse.GetValue(_noStaff),
+            KeepsStaff = parse.GetValue(_keepStaff),
             IsNewest = parse.GetValue(_newest),
             OldUrl = oldUrl,
         };

@@ -75,7 +75,7 @@ public sealed record ChangeResult(string Outcome, string? Why = null)
 /// alone tell which facts a newer dump has changed.</summary>
 public static class FactId
 {
-    private const long DigestBits = (1L << 62) - 1;
+    public const long DigestBits = (1L << 62) - 1;
 
     public static Guid Of(DateTimeOffset time, int tag, long digest)
     {

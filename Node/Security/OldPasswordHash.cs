@@ -36,6 +36,10 @@ public static class OldPasswordHash
     /// <summary>False if no password can match, because the form is unknown or a check would need too much time or memory.</summary>
     public static bool IsSupported(string stored) => CheckOf(stored) is not null;
 
+    /// <summary>True for a supported hash that nobody can compute from its password alone.</summary>
+    public static bool IsSalted(string stored) =>
+        IsSupported(stored) && !(stored.Split(':', 2) is [Phpbb, var hash] && PhpbbPassword.IsUnsalted(hash));
+
     /// <summary>It can take some seconds of processor time, and 128 MiB.</summary>
     public static bool Matches(string stored, string password) =>
         password.Length > 0 && CheckOf(stored)?.Invoke(string.Concat(password.EnumerateRunes())) == true; // half a character would throw

@@ -35,7 +35,7 @@ internal static class PhpbbPassword
     /// <inheritdoc cref="HashForms"/>
     public static Predicate<string>? CheckOf(string stored)
     {
-        var hash = stored.StartsWith(Converted, StringComparison.Ordinal) ? stored[Converted.Length..] : stored;
+        var hash = Unmarked(stored);
         if ((HashForms.Argon2(hash) ?? HashForms.Bcrypt(hash)) is { } modern)
             return typed => modern(Prepared(typed));
         // Combining a hash removes the mark, so each of these can come from version 2.
@@ -44,8 +44,13 @@ internal static class PhpbbPassword
         return HashForms.Unsalted(hash) is { } plain ? typed => plain(Prepared(typed)) || plain(WithSlashes(typed)) : null;
     }
 
+    public static bool IsUnsalted(string stored) => HashForms.Unsalted(Unmarked(stored)) is not null;
+
     /// <summary>Without the white space of PHP at its ends.</summary>
     public static string Trimmed(string typed) => typed.Trim(' ', '\t', '\n', '\r', '\0', '\v');
+
+    private static string Unmarked(string stored) =>
+        stored.StartsWith(Converted, StringComparison.Ordinal) ? stored[Converted.Length..] : stored;
 
     private static string Prepared(string typed)
     {

@@ -10,6 +10,9 @@ public static class NameKeys
     private const string Cyrillic = "авсенһіјкмоԛрѕтухԝь",
         AsCyrillic = "abcehhijkmoqpstyxwb";
 
+    /// <summary>Follows a name after a tilde, if somebody else has the same name.</summary>
+    public static string SuffixOf(Guid id) => id.ToString("N")[^4..];
+
     /// <summary>Names with equal keys are the same name.</summary>
     public static string Of(string name)
     {

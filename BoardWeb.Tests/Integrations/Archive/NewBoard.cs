@@ -5,6 +5,7 @@ using Connect.Cli;
 using Connect.Cli.Output;
 using Connect.Node.Database;
 using Connect.Node.Settings;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Integrations.Archive;
@@ -14,11 +15,11 @@ internal sealed record NewBoard(Server Server, BoardNode Node, string Token) : I
 {
     public string TokenFile => Path.Combine(Server.Folder, "token");
 
-    public static async Task<NewBoard> StartAsync(Engine engine = Engine.MariaDB)
+    public static async Task<NewBoard> StartAsync(Engine engine = Engine.MariaDB, Action<IServiceCollection>? services = null)
     {
         var server = await Server.StartAsync(engine);
         var token = await BoardNode.CreateRingAsync(server, "m1");
-        var node = await BoardNode.StartAsync(server, "m1");
+        var node = await BoardNode.StartAsync(server, "m1", services: services);
         await node.ReadyAsync();
         return new(server, node, token);
     }

@@ -13,7 +13,7 @@ internal sealed class OldAddressesFeature : Feature
         foreach (var rule in OldTables.Rules)
             services.AddSingleton<IImportRule>(rule).AddSingleton(rule.Table);
         services.AddProjection<OldForums>().AddSingleton<OldTargets>().AddSingleton<OldRedirects>();
-        services.AddSingleton<FactKinds>().AddSingleton<EarlierRows>().AddSingleton<ChangeImport>();
+        services.AddSingleton<FactKinds>().AddSingleton<EarlierRows>().AddSingleton<PresentRows>().AddSingleton<ChangeImport>();
     }
 
     public override void Use(WebApplication app) => app.Use(app.Services.GetRequiredService<OldRedirects>().RunAsync);

@@ -13,8 +13,11 @@ internal interface IOldForum
     /// <summary>For people: the program, its version and the name of the forum.</summary>
     string Description { get; }
 
-    /// <summary>A text that is the same in all dumps of this forum, and differs between forums.</summary>
+    /// <summary>A text that is the same in all dumps of this forum, and differs between forums. Some can be guessed.</summary>
     string Identity { get; }
+
+    /// <summary>A random value that seldom changes, and that the forum shows to nobody; null if there is none.</summary>
+    string? Secret => null;
 
     /// <summary>Where the forum was; null if the dump does not say.</summary>
     Uri? Address { get; }

@@ -1,7 +1,7 @@
 using Connect.Cli.Archive.Forums;
 using Connect.Cli.Archive.Moving.Newer;
-using Connect.Cli.Daemons;
 using Connect.Cli.Output;
+using Connect.Node.Moving;
 
 namespace Connect.Cli.Archive.Moving;
 
@@ -27,46 +27,21 @@ internal sealed class ForumMove(BoardClient board, IOldForum forum, MoveOptions 
 
     /// <summary>Asks the board whether it can take a forum. Nothing is written.</summary>
     /// <exception cref="UsageException">A node has an earlier release.</exception>
-    public static async Task CheckAsync(BoardClient board, CancellationToken cancel)
-    {
-        var id = DerivedId.Of(ForumIds.Beginning, "forum check", "");
-        // The object that needs the latest release.
-        MovedObject[] samples =
-        [
-            new(
-                "old-address",
-                id,
-                "",
-                new()
-                {
-                    ["forum"] = id,
-                    ["kind"] = "post",
-                    ["target"] = id,
-                    ["present"] = true,
-                }
-            ),
-        ];
-        var report = new ImportReport();
-        const string Advice = "A forum can be imported when all nodes have this release. Run `connect upgrade` first.";
-        try
-        {
-            await new ImportRun(board) { AsksInDryRun = true }.RunAsync(new ObjectLines(samples), report, send: false, cancel);
-        }
-        catch (DaemonRefusedException e) when (e.Status is 404 or 405)
-        {
-            throw new UsageException(Advice);
-        }
-        if (report.Bad > 0)
-            throw new UsageException($"{Advice} The board says: {report.BadOnes[0].Why}");
-    }
+    public static Task CheckAsync(BoardClient board, CancellationToken cancel) =>
+        PresentBoard.PageAsync<EarlierPage>(board, "earlier", Guid.Empty, null, cancel);
 
     /// <summary>Reads the forum and the board, and plans the import. Nothing is written.</summary>
     public async Task PrepareAsync(CancellationToken cancel)
     {
-        var present = await PresentBoard.ReadAsync(board, cancel);
+        var present = await PresentBoard.ReadAsync(board, ForumIds.Of(forum), cancel);
         var import = _import = new(board, forum, options, await EarlierImports.ReadAsync(board, ForumIds.Of(forum), cancel), Report);
         await Task.Run(() => import.Prepare(cancel), cancel);
-        await Task.Run(() => (_source = new(forum, options, Tally, import.Known)).Prepare(present, cancel), cancel);
+        await Task.Run(() => (_source = new(forum, options, Tally, import.Known, import.Files)).Prepare(present, cancel), cancel);
+        if (!import.HasKey && _source!.HasConversations)
+            Tally.Warnings.Add(
+                "This dump has no password hash with a salt, so there is no secret key for the digests of its conversations. "
+                    + "Administrators of this board could test guesses about their texts and people. Use a dump with the passwords."
+            );
     }
 
     /// <exception cref="UsageException">The dump seems to be older than an earlier one, or incomplete. Nothing was written.</exception>

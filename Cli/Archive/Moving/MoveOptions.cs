@@ -14,6 +14,9 @@ internal sealed record MoveOptions
     /// <summary>Nobody becomes a moderator or an administrator.</summary>
     public bool WithoutStaff { get; init; }
 
+    /// <summary>Staff keep their roles although they can then read private places that the board has.</summary>
+    public bool KeepsStaff { get; init; }
+
     /// <summary>The dump counts as newer than all earlier ones, and as complete.</summary>
     public bool IsNewest { get; init; }
 

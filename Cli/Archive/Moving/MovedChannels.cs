@@ -91,6 +91,9 @@ internal sealed class MovedChannels
         );
     }
 
+    /// <summary>Not all members can read one of the channels.</summary>
+    public bool HasPrivate => _isClosed || _channels.Values.Any(c => c.Read.Level == OldLevel.Named);
+
     /// <param name="slug">The key of an <see cref="OldPlace.ChannelSlug"/>.</param>
     public string? KeyOfSlug(string slug) => _bySlug.GetValueOrDefault(slug);
 

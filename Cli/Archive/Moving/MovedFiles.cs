@@ -1,18 +1,14 @@
-using System.Security.Cryptography;
 using Connect.Cli.Archive.Forums;
 using Connect.Cli.Archive.Markup;
-using Connect.Node.Database;
+using Connect.Cli.Archive.Moving.Newer;
 using Connect.Node.Files;
 
 namespace Connect.Cli.Archive.Moving;
 
 /// <summary>The attachments and avatars of a forum. Each post gets a file of its own, because the board shows a file to the readers of the
 /// posts of its owner, and erases it with them.</summary>
-internal sealed class MovedFiles(MoveOptions options, MoveTally tally)
+internal sealed class MovedFiles(FileQueue queue, MoveTally tally)
 {
-    /// <summary>The side of an avatar on the board, in pixels.</summary>
-    private const int AvatarSide = 160;
-
     /// <summary>The length of the name of a file that is left out, in characters.</summary>
     private const int MaxName = 200;
 
@@ -21,54 +17,62 @@ internal sealed class MovedFiles(MoveOptions options, MoveTally tally)
 
     public bool IsAnyFound { get; private set; }
 
-    public void LookFor(OldFile file)
+    /// <summary>The decision that makes a file the avatar of an account.</summary>
+    public static MovedObject Choice(Guid account, ImportedFile file) =>
+        MovedObject.Decision(account, "avatar", FileAddress.To(file.Id, file.Name), account);
+
+    /// <summary>Call it in the order in which the files will be converted.</summary>
+    public void LookFor(OwnedFile file)
     {
-        if (file.Url is not null)
+        queue.Plan(file);
+        if (file.Old.Url is not null)
             return;
         Wanted++;
-        using var stream = IsAnyFound ? null : Open(file);
+        using var stream = IsAnyFound ? null : queue.Open(file.Old);
         IsAnyFound |= stream is not null;
     }
 
     /// <returns>The Markdown for the post, and the objects that must come before it; none if the file is only named.</returns>
     public (string Markdown, IEnumerable<MovedObject> Objects) Attachment(Guid post, Guid topic, Guid author, OldFile old)
     {
-        if (Store(post, author, old, old.Name, null) is { Id: var id } file)
+        if (Store(new(post, old, IsAvatar: false), author) is not ({ } file, var shape))
         {
-            var use = MovedObject.About(
-                id,
-                "file-use",
-                null,
-                new()
-                {
-                    ["file"] = id,
-                    ["topic"] = topic,
-                    ["author"] = author,
-                }
-            );
-            return (file.Markdown, Objects(file, post, old, isLinked: true).Prepend(use));
+            var name = OldText.Escaped(OldText.Line(old.Name, MaxName, "file"));
+            return (LinkOf(old) is { } link ? $"[{name}]({LinkTargets.Encoded(link)})" : $@"\[attachment: {name}\]", []);
         }
-        var name = OldText.Escaped(OldText.Line(old.Name, MaxName, "file"));
-        return (LinkOf(old) is { } link ? $"[{name}]({LinkTargets.Encoded(link)})" : $@"\[attachment: {name}\]", []);
+        var own = new MovedObject("file", file.Id, $"{post:N}/{old.Key}", new() { ["author"] = author }) { Old = old, Shape = shape };
+        // The board has it. The comparison only needs to see that the dump has it too.
+        if (file.Objects is not [.., var (_, _, fields)])
+            return (file.Markdown, [own]);
+        var use = MovedObject.About(
+            file.Id,
+            "file-use",
+            null,
+            new()
+            {
+                ["file"] = file.Id,
+                ["topic"] = topic,
+                ["author"] = author,
+            }
+        );
+        return (file.Markdown, [use, .. Parts(file), own with { Fields = fields }]);
     }
 
     public IEnumerable<MovedObject> Avatar(Guid account, OldFile old) =>
-        Store(account, account, old, "avatar", AvatarSide) is { } file
-            ? Objects(file, account, old, isLinked: false)
-                .Append(MovedObject.Decision(account, "avatar", FileAddress.To(file.Id, file.Name), account))
-            : [];
+        Store(new(account, old, IsAvatar: true), account).File switch
+        {
+            null => [],
+            { Objects: [.., var (_, id, fields)] } file =>
+            [
+                .. Parts(file),
+                new("file", id, $"{account:N}/{old.Key}", fields),
+                Choice(account, file),
+            ],
+            var stored => [Choice(account, stored)],
+        };
 
-    /// <param name="isLinked">Its old address leads to it.</param>
-    private static IEnumerable<MovedObject> Objects(ImportedFile file, Guid owner, OldFile old, bool isLinked) =>
-        file.Objects.Select(o =>
-            o.Id == file.Id
-                ? new(o.Type, o.Id, $"{owner:N}/{old.Key}", o.Fields) { Old = isLinked ? old : null }
-                : new MovedObject(o.Type, o.Id, $"{o.Id:N}", o.Fields)
-        );
-
-    /// <summary>It has the time of its post, because the board looks for the post near that time.</summary>
-    private static Guid IdOf(Guid owner, OldFile file, byte[] bytes) =>
-        DerivedId.Of(Uuid7.TimeOf(owner), "forum file", $"{owner:N}/{file.Key}/{Convert.ToHexString(SHA256.HashData(bytes))}");
+    private static IEnumerable<MovedObject> Parts(ImportedFile file) =>
+        file.Objects.SkipLast(1).Select(part => new MovedObject(part.Type, part.Id, $"{part.Id:N}", part.Fields));
 
     private static string? LinkOf(OldFile file) =>
         file.Url is { } url
@@ -77,43 +81,21 @@ internal sealed class MovedFiles(MoveOptions options, MoveTally tally)
             ? uri.AbsoluteUri
             : null;
 
-    private Stream? Open(OldFile file) => file.Places.Select(options.OpenFile).FirstOrDefault(stream => stream is not null);
-
-    /// <summary>Counts the file. Null if it is left out, and in a dry run.</summary>
-    /// <param name="owner">Its post or account.</param>
-    private ImportedFile? Store(Guid owner, Guid author, OldFile old, string name, int? square)
+    /// <summary>Counts the file. Null if it is left out, and in the dry run of a first import.</summary>
+    private (ImportedFile? File, long Shape) Store(OwnedFile owned, Guid author)
     {
-        var (bytes, fault) = Read(old);
-        var (kind, file) = ((FileKind?)null, (ImportedFile?)null);
-        if (bytes is not null)
-            (kind, fault) = ImportedFile.Check(bytes);
-        if (kind is { IsPicture: false } && square is not null)
-            fault = "avatars that are not pictures";
-        else if (kind is not null && !options.IsDryRun)
-            (file, fault) = ImportedFile.Of(IdOf(owner, old, bytes!), author, name, bytes!, kind, square);
+        var loaded = queue.Take(owned);
+        var (file, fault, shape) = (loaded.Stored, loaded.Fault, 0L);
+        if (loaded.Content is var (id, bytes, hash, kind))
+        {
+            var drawn = loaded.Encoding?.GetAwaiter().GetResult();
+            (file, fault) = ImportedFile.Of(id, author, owned.Name, bytes, kind, drawn);
+            shape = drawn?.Picture is { } picture ? StoredFiles.ShapeOf(picture, hash) : 0;
+        }
         if (fault is null)
             tally.Import(OldKind.File);
         else
             tally.LeaveOut(OldKind.File, fault);
-        return file;
-    }
-
-    private (byte[]? Bytes, string? Fault) Read(OldFile old)
-    {
-        try
-        {
-            using var stream = Open(old);
-            if (stream is null)
-                return (null, old.Url is null ? "not found" : "kept on another site");
-            if (stream.Length > FileRules.MaxPictureBytes)
-                return (null, "too large");
-            var bytes = new byte[stream.Length];
-            stream.ReadExactly(bytes);
-            return (bytes, null);
-        }
-        catch (IOException)
-        {
-            return (null, "cannot be read");
-        }
+        return (file, shape);
     }
 }

@@ -49,9 +49,28 @@ internal sealed class MovedPeople
     /// <summary>The same for the key of an <see cref="OldPlace.PersonName"/>.</summary>
     public string? KeyOfSlug(string slug) => _bySlug.GetValueOrDefault(slug);
 
+    public bool IsBanned(OldPerson person) => person.Ban is { } ban && !(ban.Until <= _now);
+
+    /// <summary>Reports the accounts that the board shows with a suffix, because one of its own has or had their name.</summary>
+    public void FindSuffixes(PresentBoard board)
+    {
+        var own = _people.Keys.Select(key => _ids.Account(key)!.Value).ToHashSet();
+        var taken = board.Accounts.Where(a => !own.Contains(a.Id)).SelectMany(a => a.Keys).ToHashSet();
+        // They were here first, or have another name by now.
+        var plain = board.Accounts.Where(a => !a.IsHomonym || a.Keys.Count > 1).Select(a => a.Id).ToHashSet();
+        _tally.Renamed.InsertRange(
+            0,
+            from person in _people
+            let id = _ids.Account(person.Key)!.Value
+            let name = person.Value.Name
+            where taken.Contains(NameKeys.Of(name)) && !plain.Contains(id)
+            select (OldKind.Person, name, $"{name}~{NameKeys.SuffixOf(id)}", "somebody on this board has the name")
+        );
+    }
+
     /// <summary>The accounts, with their roles and bans. Nobody can sign in to them yet.</summary>
     /// <param name="whyNoStaff">Why a person cannot be a moderator here; null if they can.</param>
-    public IEnumerable<MovedObject> Accounts(Func<string, string?> whyNoStaff)
+    public IEnumerable<MovedObject> Accounts(Func<OldPerson, string?> whyNoStaff)
     {
         // Of two accounts with one name, the first that the board gets keeps it. So the older one comes first.
         foreach (var person in _forum.People().OrderBy(p => (IsOnlyName(p), _ids.Account(p.Key))))
@@ -68,7 +87,7 @@ internal sealed class MovedPeople
             if (person.Role is OldRole.Moderator or OldRole.Administrator)
             {
                 var role = person.Role.ToString().ToLowerInvariant();
-                var why = IsBanned(person) ? "is banned" : whyNoStaff(person.Key);
+                var why = whyNoStaff(person);
                 _tally.Staff.Add(new(NameOf(person.Key)!, role, why is null ? role : "member", why));
                 if (why is null)
                     yield return MovedObject.Decision(id, "role", role, _ids.Forum);
@@ -138,8 +157,6 @@ internal sealed class MovedPeople
     /// <summary>The name of a guest or of a deleted account. Only a code from an administrator lets somebody in.</summary>
     private static bool IsOnlyName(OldPerson person) =>
         person.Role == OldRole.Inactive && string.IsNullOrEmpty(person.Password) && string.IsNullOrWhiteSpace(person.Mail);
-
-    private bool IsBanned(OldPerson person) => person.Ban is { } ban && !(ban.Until <= _now);
 
     /// <summary>What a person had read is not known. Without this, all posts since they joined would be unread.</summary>
     private MovedObject ReadMark(Guid account) =>

@@ -25,6 +25,10 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, M
 
     public bool HasUnknownAuthors { get; private set; }
 
+    public bool HasConversations { get; private set; }
+
+    public bool HasStaffTopics => _forModerators.Count > 0;
+
     /// <summary>The number of posts that the first pass has found, and that the second has done. Any thread can read them.</summary>
     public (long Found, long Done) Posts => (Volatile.Read(ref _found), Volatile.Read(ref _done));
 
@@ -32,14 +36,17 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, M
     public void Find(OldTopic topic, MovedFiles files, DateTimeOffset now)
     {
         var isLeftOut = WhyNot(topic) is not null;
-        var withPaths = new List<OldPost>();
+        var (withPaths, attached) = (new List<OldPost>(), new List<(string Post, OldFile File)>());
         ids.Add(topic, TopicOf, now);
         var (own, staff) = (ids.Topic(topic.Key), ids.Topic(topic.Key + ForumIds.OfStaff));
         _forModerators.AddRange(new[] { topic.State == OldState.StaffOnly ? own : null, staff }.OfType<Guid>());
+        HasConversations |= topic.Channel is null && own is not null;
         if (topic.Channel is { } channel && (own ?? staff) is not null)
             InChannels[channel] = InChannels.GetValueOrDefault(channel) + 1;
         foreach (var path in own is null ? [] : topic.Paths)
             Paths[OldAddress.Fold(OldPlace.Path, path)] = $"/t/{own}";
+        foreach (var (post, file) in attached)
+            files.LookFor(new(ids.Post(post)!.Value, file, IsAvatar: false));
         foreach (var post in withPaths)
         foreach (var path in post.Paths)
             Paths[OldAddress.Fold(OldPlace.Path, path)] = $"/p/{ids.Post(post.Key)}";
@@ -52,8 +59,8 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, M
             HasUnknownAuthors |= ids.Account(post.Author) is null;
             if (post.Paths.Count > 0)
                 withPaths.Add(post);
-            foreach (var file in post.Files)
-                files.LookFor(file);
+            if (post.Files.Count > 0)
+                attached.AddRange(post.Files.DistinctBy(file => file.Key).Select(file => (post.Key, file)));
             return IsApart(topic, post) ? topic.Key + ForumIds.OfStaff : topic.Key;
         }
     }
@@ -62,7 +69,10 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, M
     public IEnumerable<MovedObject> Audiences() => _forModerators.Select(ForModerators);
 
     /// <summary>The second pass.</summary>
-    public IEnumerable<MovedObject> Objects(OldTopic topic, MovedPosts posts)
+    public IEnumerable<MovedObject> Objects(OldTopic topic, MovedPosts posts) =>
+        topic.Channel is null ? Converted(topic, posts).Select(item => item with { IsPrivate = true }) : Converted(topic, posts);
+
+    private IEnumerable<MovedObject> Converted(OldTopic topic, MovedPosts posts)
     {
         var (kind, postKind) = topic.Channel is null ? (OldKind.Conversation, OldKind.Message) : (OldKind.Topic, OldKind.Post);
         var (own, staff, whyNot) = (ids.Topic(topic.Key), ids.Topic(topic.Key + ForumIds.OfStaff), WhyNot(topic));

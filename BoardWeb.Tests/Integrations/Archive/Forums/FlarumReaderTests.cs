@@ -26,6 +26,16 @@ public sealed class FlarumReaderTests
     }
 
     [Theory]
+    [InlineData("1", 0)]
+    [InlineData("0", 1)]
+    public void The_operator_is_told_if_not_everybody_could_sign_up(string value, int notes)
+    {
+        _forum.Add("settings", new { key = "allow_sign_up", value });
+        using var dump = _forum.Open();
+        Assert.Equal(notes, dump.Forum.Notes().Count(note => note.Contains("sign up", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Readers_need_every_tag_and_its_parent_and_no_restricted_name_becomes_a_tag(bool isPostgres)

@@ -23,6 +23,17 @@ public sealed class PhpbbRightsTests
     }
 
     [Theory]
+    [InlineData("1", 0)]
+    [InlineData("2", 1)]
+    [InlineData("3", 1)]
+    public void The_operator_is_told_if_not_everybody_could_sign_up(string activation, int notes)
+    {
+        _board.Set("require_activation", activation);
+        using var dump = _board.Open();
+        Assert.Equal(notes, dump.Forum.Notes().Count(note => note.Contains("sign up", StringComparison.Ordinal)));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Groups_people_and_roles_give_permissions_and_never_wins(bool isPostgres)

@@ -125,7 +125,7 @@ public sealed class ForumMoveTests
     {
         await using var board = await NewBoard.StartAsync();
         var forum = Club();
-        var objects = new ForumLedger(forum).WithAddresses(forum.Convert().Objects).ToList();
+        var objects = new ForumLedger(forum, new()).WithAddresses(forum.Convert().Objects).ToList();
         foreach (var (i, item) in objects.Index())
         {
             Assert.Empty((await SendAsync(board, item with { Guard = null })).BadOnes);

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Forum.Access;
 using Connect.Cli.Archive.Forums;
 using Connect.Cli.Archive.Moving;
+using Connect.Node.Moving;
 using Xunit;
 using static Connect.BoardWeb.Tests.Integrations.Archive.Moving.MemoryForum;
 
@@ -83,22 +84,18 @@ public sealed class MovedChannelTests
             tally.Channels.Select(c => $"{c.Title},{c.Slug},{c.Parent}")
         );
         Assert.Equal((6, 4), (tally.Read(OldKind.Channel), tally.Imported(OldKind.Channel)));
-        Assert.Equal(5, forum.Convert(board: new([(ids.Channel("1"), "boats", false)], [])).Tally.Imported(OldKind.Channel));
+        Assert.Equal(5, forum.Convert(board: new([(ids.Channel("1"), "boats")], [])).Tally.Imported(OldKind.Channel));
     }
 
     [Fact]
     public void Addresses_and_names_of_the_board_stay_and_a_repetition_chooses_the_same()
     {
         var forum = new MemoryForum { Channels = { new("1", "News", Everybody) }, Groups = { new("1", "The crew!", []) } };
-        var board = new PresentBoard([(Guid.NewGuid(), "news", true)], [(Guid.NewGuid(), "the_crew")]);
+        var board = new PresentBoard([(Guid.NewGuid(), "news")], [(Guid.NewGuid(), "the_crew")]);
         var (objects, tally, ids) = forum.Convert(board: board);
         Assert.Equal(["The crew 2", "/c/news-2"], tally.Renamed.Select(r => r.New));
-        Assert.Contains("--no-staff", Assert.Single(tally.Warnings));
 
-        var later = new PresentBoard(
-            [.. board.Channels, (ids.Channel("1"), "news-2", false)],
-            [.. board.Groups, (ids.Group("1"), "The crew 2")]
-        );
+        var later = new PresentBoard([.. board.Channels, (ids.Channel("1"), "news-2")], [.. board.Groups, (ids.Group("1"), "The crew 2")]);
         Assert.Equal(objects.Select(o => $"{o.Id}{o.Fields}"), forum.Convert(board: later).Objects.Select(o => $"{o.Id}{o.Fields}"));
     }
 
@@ -131,6 +128,27 @@ public sealed class MovedChannelTests
         Assert.DoesNotContain(forum.Convert(new() { WithoutStaff = true }).Objects, IsRole);
 
         static bool IsRole(MovedObject item) => item.Key.EndsWith("/role", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Nobody_becomes_staff_of_a_board_with_other_private_places_unless_the_operator_says_so()
+    {
+        var forum = new MemoryForum { Channels = { new("1", "Board", Named("Ann", "Ben")) } };
+        forum.People.AddRange("Ann Ben".Split(' ').Select(name => Person(name) with { Role = OldRole.Moderator }));
+        var board = new PresentBoard([], []) { PrivatePlaces = 1, Accounts = [Staff(forum.Convert().Ids.Account("Ann")!.Value, "Ann")] };
+        Assert.Equal("Ann moderator, Ben member", Roles(new()));
+        Assert.Equal("Ann moderator, Ben moderator", Roles(new() { KeepsStaff = true }));
+        Assert.Equal("Ann member, Ben member", Roles(new() { WithoutStaff = true }));
+        Assert.Contains("add --keep-staff", Assert.Single(forum.Convert(board: board).Tally.Warnings));
+
+        board = board with { PrivatePlaces = 0, Accounts = [Staff(Guid.NewGuid(), "root"), Staff(Guid.NewGuid(), "Mo")] };
+        Assert.Equal("Ann moderator, Ben moderator", Roles(new()));
+        Assert.Contains("this forum: root, Mo.", Assert.Single(forum.Convert(board: board).Tally.Warnings));
+
+        string Roles(MoveOptions options) =>
+            string.Join(", ", forum.Convert(options, board).Tally.Staff.Select(s => $"{s.Name} {s.Role}").Order());
+
+        static PresentAccount Staff(Guid id, string name) => new(id, name, [name], IsHomonym: false, IsStaff: true);
     }
 
     [Fact]

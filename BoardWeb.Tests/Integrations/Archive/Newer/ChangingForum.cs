@@ -12,9 +12,9 @@ using static Connect.BoardWeb.Tests.Integrations.Archive.Moving.MemoryForum;
 namespace Connect.BoardWeb.Tests.Integrations.Archive.Newer;
 
 /// <summary>Two dumps of one forum. The first word of each post tells it from the others.</summary>
-internal sealed class ChangingForum(NewBoard board)
+internal sealed class ChangingForum(NewBoard board, string? identity = null)
 {
-    private readonly string _identity = Guid.NewGuid().ToString();
+    private readonly string _identity = identity ?? Guid.NewGuid().ToString();
 
     public ForumIds Ids => field ??= First().Convert().Ids;
 
@@ -51,6 +51,9 @@ internal sealed class ChangingForum(NewBoard board)
                 Posts = [.. topic.Posts.Select(p => p.Number == number ? change(p) : p).OfType<OldPost>()],
             }
         );
+
+    /// <summary>The same forum, as another board shows it.</summary>
+    public ChangingForum On(NewBoard other) => new(other, _identity);
 
     public MemoryForum First()
     {

@@ -227,7 +227,7 @@ public sealed class NewerDumpTests
             var (first, report) = (forum.First(), new ImportReport());
             var import = new DumpImport(client, first, first.Options, new(), report);
             var source = new ForumSource(first, first.Options, new(), import.Known);
-            source.Prepare(await PresentBoard.ReadAsync(client, Cancel), Cancel);
+            source.Prepare(await PresentBoard.ReadAsync(client, source.Ids.Forum, Cancel), Cancel);
             left = limit;
             await import.RunAsync(source, SendAsync, Cancel);
 
@@ -260,7 +260,7 @@ public sealed class NewerDumpTests
         var forum = new ChangingForum(board);
         await forum.First().ImportAsync(board, new());
         Assert.Equal(
-            [new ChangeCount("files added", 2, null), new ChangeCount("posts edited", 1, null)],
+            [new ChangeCount("files added", 2, null), new ChangeCount("posts edited to show their files", 1, null)],
             (await forum.First().ImportAsync(board)).Changes!
         );
         Assert.Contains("/stays.txt", await admin.GetStringAsync($"/api/v1/posts/{forum.Ids.Post("7")}"));

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Data;
 using Connect.Node.Database;
@@ -40,8 +39,8 @@ internal sealed record ChangeContext(DbConnection Connection, Guid Forum, Guid B
         var (at, tag) = (time ?? Now, FactId.TagOf(Forum));
         if (after is { } earlier && Uuid7.TimeOf(earlier) >= at)
             at = Uuid7.TimeOf(earlier).AddMilliseconds(1);
-        item.Remove("id");
-        var own = BitConverter.ToInt64(SHA256.HashData(Encoding.UTF8.GetBytes(item.ToJsonString())));
+        // Administrators can ask whether an id exists. One made from the content would confirm their guess of it.
+        var own = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
         item["id"] = FactId.Of(at, digest is null ? tag + 1 : tag, digest ?? own).ToString();
         return item;
     }

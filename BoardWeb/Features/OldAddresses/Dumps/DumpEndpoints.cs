@@ -23,6 +23,9 @@ internal static class DumpEndpoints
         api.MapGet("/import/earlier", Earlier)
             .Returns<EarlierPage>(403, 409, 422)
             .WithSummary("List the ids and digests that earlier imports of a forum have written (administrators)");
+        api.MapGet("/import/present", Present)
+            .Returns<PresentPage>(403, 409, 422)
+            .WithSummary("List the names and staff that the import of a forum meets, and count private places (administrators)");
         api.MapPost("/import/changes", Apply)
             .WithMetadata(new RequestSizeLimitAttribute(BoardImport.MaxBytes))
             .Accepts<string>("application/jsonl", "application/json")
@@ -46,6 +49,9 @@ internal static class DumpEndpoints
             ? Results.Ok(page)
             : Invalid(("after", "This is not a valid cursor. Use the value of 'next' from the previous page."))!;
     }
+
+    private static async Task<IResult> Present(Guid? forum, Guid? after, HttpContext context, PresentRows rows, WriteBatcher writes) =>
+        WhyNot(context, forum, writes) ?? Results.Ok(await rows.ReadAsync(forum!.Value, after, context.RequestAborted));
 
     /// <param name="widen">Also apply what gives more rights or brings something back.</param>
     /// <param name="check">Write nothing.</param>

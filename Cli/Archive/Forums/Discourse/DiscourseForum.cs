@@ -62,6 +62,9 @@ internal sealed class DiscourseForum : IOldForum
 
     public string Identity { get; }
 
+    /// <summary>A site with single sign-on can have no password at all.</summary>
+    public string? Secret => _site.Setting("vapid_private_key") is { Length: > 0 } key ? key : null;
+
     public Uri? Address { get; }
 
     public DateTimeOffset? LastActivity =>

@@ -95,6 +95,8 @@ internal sealed partial class FlarumForum : IOldForum
             yield return note;
         if (_otherwisePrivate > 0)
             yield return $"Discussions that wait for approval, or that an extension made private, are left out: {_otherwisePrivate}.";
+        if (_settings.GetValueOrDefault("allow_sign_up") is "0" or "")
+            yield return "Not everybody could sign up in Flarum. Check who can sign up on this board, because members read more.";
         if (Address is not null)
             yield return $"Flarum's database does not have its address. The links in posts suggest {Address}.";
         var extensions = _settings.GetValueOrDefault("extensions_enabled", "").Split('"').Where((_, index) => index % 2 == 1);

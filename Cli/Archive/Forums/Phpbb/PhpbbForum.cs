@@ -90,6 +90,9 @@ internal sealed class PhpbbForum : IOldForum
             yield return "The dump has no table of bans, so nobody is banned.";
         foreach (var note in _channels.Notes)
             yield return note;
+        // Administrators activate new accounts, or nobody can register.
+        if (Setting("require_activation") is "2" or "3")
+            yield return "Not everybody could sign up in phpBB. Check who can sign up on this board, because members read more.";
         // phpBB installs VigLink itself, and it only changes links.
         var extensions = _dump.Rows("ext").Where(row => row.Flag("ext_active")).Select(row => row.Key("ext_name"));
         if (string.Join(", ", extensions.Where(name => name != "phpbb/viglink")) is { Length: > 0 } names)

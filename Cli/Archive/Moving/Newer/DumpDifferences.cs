@@ -19,6 +19,9 @@ internal enum ChangeStep
     /// <summary>After all restrictions, because a move depends on the readers of both channels.</summary>
     Move,
     Restore,
+
+    /// <summary>After the new content, which has the picture.</summary>
+    Avatar,
 }
 
 /// <param name="What">Its line in the report; null if it has none.</param>
@@ -217,7 +220,12 @@ internal sealed class DumpDifferences(ForumLedger ledger, EarlierImports earlier
         if (fact.Type is "decision" or "poll" or "password" or "mail-address" or "accepted-answer")
             _staying.Add((fact.Type, subject, name));
         Add(
-            name is "audience" or "openers" or "writers" ? ChangeStep.Audience : ChangeStep.Set,
+            name switch
+            {
+                "audience" or "openers" or "writers" => ChangeStep.Audience,
+                "avatar" => ChangeStep.Avatar,
+                _ => ChangeStep.Set,
+            },
             ChangeCounts.Of(fact.Type, name, "added or changed"),
             new(ForumChange.Set) { Item = item, IsLast = Uuid7.TimeOf(fact.Id) > Uuid7.TimeOf(subject) }
         );
@@ -234,10 +242,12 @@ internal sealed class DumpDifferences(ForumLedger ledger, EarlierImports earlier
             Number = now.Number,
         };
         // A run that finds fewer files takes none out of a text.
-        var onlyLacksFiles = item.LacksFiles && (now.Source ^ before.Source) <= ForumLedger.FileCountBits && now.Source <= before.Source;
+        var hasSameSource = (now.Source ^ before.Source) <= ForumLedger.FileCountBits;
+        var onlyLacksFiles = item.LacksFiles && hasSameSource && now.Source <= before.Source;
+        var ofPost = hasSameSource && now.Source > before.Source ? "edited to show their files" : "edited";
         if (now.Digest != before.Digest && !onlyLacksFiles)
             (earlier.Replaced.Contains(now.Digest) && now.Source == 0 ? Reversals : this[ChangeStep.Content]).Add(
-                new(ChangeCounts.Of(kind, item.Type == "post" ? "edited" : "renamed"), edit with { Text = ForumLedger.TextOf(item) })
+                new(ChangeCounts.Of(kind, item.Type == "post" ? ofPost : "renamed"), edit with { Text = ForumLedger.TextOf(item) })
             );
         else if (now.Number != before.Number)
             Add(ChangeStep.Content, null, edit with { Digest = before.Digest, Source = before.Source });

@@ -24,12 +24,18 @@ internal sealed class DumpImport
 
     public DumpImport(BoardClient board, IOldForum forum, MoveOptions options, EarlierImports earlier, ImportReport report)
     {
-        (_forum, _options, _earlier, _report, _ledger) = (forum, options, earlier, report, new(forum));
+        (_forum, _options, _earlier, _report, _ledger) = (forum, options, earlier, report, new(forum, earlier));
         (_survey, _sender) = (new(forum, _ledger, earlier), new(board, _ledger.Forum, options.IsDryRun, report, _counts));
     }
 
     /// <summary>What a repeated import changes; null for a first one.</summary>
     public IReadOnlyList<ChangeCount>? Changes => _earlier.Dumps.Count > 0 ? _counts.All : null;
+
+    /// <summary>False if the dump has no secret for <see cref="ForumKeys"/>.</summary>
+    public bool HasKey => _ledger.Keys.All.Count > 0;
+
+    /// <summary>Null for a first import.</summary>
+    public StoredFiles? Files => _earlier.Dumps.Count > 0 ? new(_earlier, _ledger) : null;
 
     /// <inheritdoc cref="DumpSurvey.Known"/>
     public Guid? Known(string type, string key) => _survey.Known(type, key);
@@ -69,7 +75,7 @@ internal sealed class DumpImport
     )
     {
         await _sender.RecordAsync(_forum.Program, dump, cancel);
-        if (!await send(_ledger.WithAddresses(source.Protections())))
+        if (!await send(_ledger.KeyObjects.Concat(_ledger.WithAddresses(source.Protections()))))
             return false;
         await send(_ledger.WithAddresses(source.Content()));
         await _sender.RecordAsync(_forum.Program, dump with { Fingerprint = _ledger.Fingerprint }, cancel);
@@ -103,7 +109,7 @@ internal sealed class DumpImport
         if (dump != last)
             await _sender.RecordAsync(_forum.Program, dump, cancel);
         _report.Known += differences.Unchanged;
-        return await ApplyAsync(differences, isNewer, send, cancel);
+        return await send(_ledger.KeyObjects) && await ApplyAsync(differences, isNewer, send, cancel);
     }
 
     /// <summary>All that allows less comes first.</summary>
@@ -126,6 +132,7 @@ internal sealed class DumpImport
         foreach (var changes in new[] { isNewer ? differences.Reversals.Read() : [], differences[ChangeStep.Restore].Read(), wider.Read() })
             await _sender.SendAsync(changes, isNewer, null, cancel);
         await send(differences.Content.Read());
+        await _sender.SendAsync(differences[ChangeStep.Avatar].Read(), isNewer, null, cancel);
         return true;
     }
 

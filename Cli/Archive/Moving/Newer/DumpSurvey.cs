@@ -20,6 +20,7 @@ internal sealed class DumpSurvey(IOldForum forum, ForumLedger ledger, EarlierImp
     private readonly ForumIds _ids = new(forum, (_, _) => null);
     private readonly Dictionary<(OldPlace Kind, long Key), Guid> _chosen = [];
     private readonly Dictionary<string, long> _found = [];
+    private int _withoutKey;
 
     /// <summary>The ids of moved posts that are not imported, because this board has limited them at their old place.</summary>
     public HashSet<Guid> Withheld { get; } = [];
@@ -55,7 +56,7 @@ internal sealed class DumpSurvey(IOldForum forum, ForumLedger ledger, EarlierImp
         }
     }
 
-    /// <exception cref="UsageException">The dump lacks most of what was imported.</exception>
+    /// <exception cref="UsageException">The dump lacks most of what was imported, or the key of its conversations.</exception>
     public void CheckComplete()
     {
         foreach (var (what, count) in earlier.Targets.Select(CountedAs).OfType<string>().CountBy(what => what))
@@ -67,6 +68,12 @@ internal sealed class DumpSurvey(IOldForum forum, ForumLedger ledger, EarlierImp
                         + "so it seems to be incomplete. Nothing was changed. To delete them here too, add --newest."
                 );
         }
+        if (_withoutKey > 0)
+            throw new UsageException(
+                $"This dump cannot be compared with the conversations that were imported from this forum ({_withoutKey:N0}). "
+                    + "That needs one of the first accounts to have the same password as in an earlier dump. Nothing was changed. "
+                    + "To hide these conversations, also replies written on this board, and import them again, add --newest."
+            );
     }
 
     /// <summary>Another id that sorts like this one.</summary>
@@ -77,18 +84,24 @@ internal sealed class DumpSurvey(IOldForum forum, ForumLedger ledger, EarlierImp
         return Uuid7.FromBytes(bytes);
     }
 
-    /// <summary>A topic cannot become a conversation, nor the reverse. Then it gets a new id, and so do its posts.</summary>
+    /// <summary>A topic cannot become a conversation, nor the reverse. Then it gets a new id, and so do its posts. So does a
+    /// conversation whose key is lost, because nobody can tell who has left it.</summary>
     private Guid? TopicOf(OldTopic topic, string key)
     {
         var stored = ledger.KeyOf(OldPlace.Topic, key);
         if (earlier.Of(OldPlace.Topic, stored).ToList() is not [var any, ..] all)
             return null;
-        var same = all.Find(target => (target.Row.Place == Conversations) == (topic.Channel is null));
-        var id = same?.Row.Target ?? Other(any.Row.Target, key);
+        var alike = all.FindAll(target => (target.Row.Place == Conversations) == (topic.Channel is null));
+        var same = alike.Where(target => ledger.Keys.Has(target.Row.Number)).MaxBy(target => target.Row.Present);
+        if (same is null && alike.Exists(target => target.Row is { Present: true, Exists: true }))
+            _withoutKey++;
+        var id = same?.Row.Target ?? Other(any.Row.Target, key + KeyOf(topic));
         if (same != any)
             _chosen[(OldPlace.Topic, stored)] = id;
         return id;
     }
+
+    private string KeyOf(OldTopic topic) => topic.Channel is null ? $"\n{ledger.Keys.Number}" : "";
 
     /// <summary>The row of a post names its topic for good. So a post in another topic gets a new id, and the old one is deleted.</summary>
     /// <param name="place">The id of its topic; null if that is new.</param>
@@ -99,7 +112,8 @@ internal sealed class DumpSurvey(IOldForum forum, ForumLedger ledger, EarlierImp
             return;
         CountFound(all);
         var same = all.Find(target => target.Row.Place == place);
-        var id = same?.Row.Target ?? Other(all.Min(target => target.Row.Target), $"{topic.Key}\n{topic.Channel is null}\n{isApart}");
+        var id = same?.Row.Target
+            ?? Other(all.Min(target => target.Row.Target), $"{topic.Key}\n{topic.Channel is null}\n{isApart}{KeyOf(topic)}");
         if (same != any)
             _chosen[(OldPlace.Post, stored)] = id;
         var channel = topic.Channel is { } key ? _ids.Channel(key) : Conversations;

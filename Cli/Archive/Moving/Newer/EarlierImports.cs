@@ -1,5 +1,3 @@
-using System.Text.Json;
-using Connect.Cli.Output;
 using Connect.Node.Moving;
 
 namespace Connect.Cli.Archive.Moving.Newer;
@@ -28,6 +26,9 @@ internal sealed class EarlierImports
     /// <summary>The oldest first.</summary>
     public List<EarlierDump> Dumps { get; } = [];
 
+    /// <summary>The rows of <see cref="ForumKeys"/>.</summary>
+    public List<EarlierAddress> Keys { get; } = [];
+
     public IEnumerable<EarlierTarget> Targets => _byTarget.Values.Concat(_names.Values);
 
     /// <summary>By the digests in their ids.</summary>
@@ -42,21 +43,18 @@ internal sealed class EarlierImports
     /// <summary>The same, and the posts, topics and channels that were changed or hidden there.</summary>
     public HashSet<Guid> Limited { get; } = [];
 
-    /// <exception cref="UsageException">A node has an earlier release.</exception>
     public static async Task<EarlierImports> ReadAsync(BoardClient board, Guid forum, CancellationToken cancel)
     {
-        var (earlier, query) = (new EarlierImports(), "");
+        var (earlier, after) = (new EarlierImports(), (string?)null);
         while (true)
         {
-            var page = (await board.FindAsync($"/api/v1/import/earlier?forum={forum}{query}", cancel))?.Deserialize<EarlierPage>(
-                ForumChange.Json
-            ) ?? throw new UsageException("A forum can be imported when all nodes have this release. Run `connect upgrade` first.");
+            var page = await PresentBoard.PageAsync<EarlierPage>(board, "earlier", forum, after, cancel);
             earlier.Add(page);
             // The account of the forum is the author of all rights. Closing it must not keep them out.
             earlier.Erased.Remove(forum);
             if (page.Next is null)
                 return earlier;
-            query = $"&after={Uri.EscapeDataString(page.Next)}";
+            after = page.Next;
         }
     }
 
@@ -83,6 +81,7 @@ internal sealed class EarlierImports
     private void Add(EarlierPage page)
     {
         Dumps.AddRange(page.Dumps);
+        Keys.AddRange(page.Addresses.Where(address => address.Kind == ForumKeys.Kind));
         foreach (var address in page.Addresses.Where(address => KindOf(address) != OldPlace.Home))
             Add(KindOf(address), address with { Kind = string.Intern(address.Kind) });
         foreach (var fact in page.Facts)

@@ -9,20 +9,26 @@ using Connect.Node.Moving;
 namespace Connect.Cli.Archive.Moving.Newer;
 
 /// <summary>Adds to the objects of a forum what the board needs for old addresses, and a later import for its comparison: a row for each
-/// account, group, channel, topic, post and file, and a digest in the id of each fact. The key of all digests is only in the dump. Give it
-/// each object once, in their order.</summary>
-internal sealed class ForumLedger(IOldForum forum)
+/// account, group, channel, topic, post and file, and a digest in the id of each fact. Conversations, passwords and email addresses have
+/// digests with the <see cref="Keys"/>. Give it each object once, in their order.</summary>
+internal sealed class ForumLedger(IOldForum forum, EarlierImports earlier)
 {
     /// <summary>The lowest bits of <see cref="EarlierAddress.Source"/> count the files that a text shows.</summary>
     public const long FileCountBits = 0xFF;
 
-    private readonly string _secret = $"ledger\n{forum.Program}\n{forum.Identity}";
+    /// <summary>The key of all other digests. That of some forums can be guessed.</summary>
+    private readonly string _plainKey = $"ledger\n{forum.Program}\n{forum.Identity}";
     private long _sum,
         _files,
         _source,
         _wording;
 
     public Guid Forum { get; } = ForumIds.Of(forum);
+
+    public ForumKeys Keys { get; } = new(forum, earlier.Keys);
+
+    /// <summary>The rows of the keys. They must be written first.</summary>
+    public IEnumerable<MovedObject> KeyObjects => Keys.NewRows.Select(row => ObjectOf(row, null));
 
     /// <summary>A digest of all objects so far. It does not depend on whether files were found, and is never 0.</summary>
     public long Fingerprint => (_sum & long.MaxValue) | 1;
@@ -45,13 +51,16 @@ internal sealed class ForumLedger(IOldForum forum)
             ? (string?)(item.Fields["body"] ?? item.Fields["title"] ?? item.Fields["name"])
             : null;
 
-    /// <summary>A key as the board stores it. Those that no address has can name people, so their hash needs the dump.</summary>
+    /// <summary>A key as the board stores it. Those that no address has can name people, so their hash needs the identity.</summary>
     public long KeyOf(OldPlace kind, string key) =>
         OldAddress.Stored(
             kind,
             OldAddress.Fold(kind, key),
-            kind is OldPlace.PersonName or OldPlace.ChannelSlug or OldPlace.Path or OldPlace.File ? $"{Forum:N}" : _secret
+            kind is OldPlace.PersonName or OldPlace.ChannelSlug or OldPlace.Path or OldPlace.File ? $"{Forum:N}" : _plainKey
         );
+
+    /// <summary>True if an earlier import has written this fact. Ask before the comparison reaches it.</summary>
+    public bool IsStored(MovedObject fact) => earlier.Facts.ContainsKey(FactId.DigestOf(WithDigest(fact).Id));
 
     /// <summary>The objects of a first import. A row precedes what it names, so later imports find all after a crash.</summary>
     public IEnumerable<MovedObject> WithAddresses(IEnumerable<MovedObject> objects)
@@ -119,9 +128,12 @@ internal sealed class ForumLedger(IOldForum forum)
         var kind = item.Type == "poll" ? (string?)item.Fields["kind"] : null;
         // Their author is that of the first post, which can change.
         var content = item.Type is "participant" or "topic-tag" ? item.Key : item.Fields.ToJsonString();
-        var digest = Digest($"{item.Type}\n{content}\n{(kind == "totals" ? _wording : 0)}");
+        var text = $"{item.Type}\n{content}\n{(kind == "totals" ? _wording : 0)}";
+        var digest = item.IsPrivate || item.Type is "password" or "mail-address" ? PrivateDigest(text, IsFact) : Digest(text);
         _wording = kind is "open" or "secret" ? digest : _wording;
         return item with { Id = FactId.Of(Uuid7.TimeOf(item.Id), FactId.TagOf(Forum), digest) };
+
+        bool IsFact(long known) => earlier.Facts.ContainsKey(known & FactId.DigestBits);
     }
 
     private List<EarlierAddress> AddressesOf(MovedObject item)
@@ -135,15 +147,19 @@ internal sealed class ForumLedger(IOldForum forum)
             case ("channel", OldChannel channel):
                 return channel.Slug is { } slug ? [Own(OldPlace.Channel), Row(OldPlace.ChannelSlug, slug)] : [Own(OldPlace.Channel)];
             case ("topic", _):
-                return [Own(OldPlace.Topic, "channel"), .. Paths((item.Old as OldTopic)?.Paths ?? [])];
+                var key = item.IsPrivate ? KeyNumberOf(item.Id) : 0;
+                return [Own(OldPlace.Topic, "channel") with { Number = key }, .. Paths((item.Old as OldTopic)?.Paths ?? [])];
             case ("post", OldPost post):
-                (_source, _files) = (post.Files.Count == 0 ? 0 : (SourceOf(post) & ~FileCountBits) | Math.Min(_files, FileCountBits), 0);
+                (_source, _files) = (
+                    post.Files.Count == 0 ? 0 : (SourceOf(item, post) & ~FileCountBits) | Math.Min(_files, FileCountBits),
+                    0
+                );
                 return [Own(OldPlace.Post, "topic") with { Number = Math.Max(0, post.Number), Source = _source }, .. Paths(post.Paths)];
             case ("post", _):
                 return [Own(OldPlace.PostPart, "topic") with { Source = _source }];
             case ("file", OldFile file):
                 _files++;
-                return [Row(OldPlace.File, file.Key)];
+                return [Row(OldPlace.File, file.Key) with { Source = item.Shape }];
             default:
                 return [];
         }
@@ -155,28 +171,44 @@ internal sealed class ForumLedger(IOldForum forum)
             Row(kind, item.Key) with
             {
                 Place = place is null ? null : (Guid)item.Fields[place]!,
-                Digest = Digest($"{item.Key}\n{TextOf(item)}"),
+                Digest = item.IsPrivate ? PrivateTextDigest(item) : Digest($"{item.Key}\n{TextOf(item)}"),
             };
 
         IEnumerable<EarlierAddress> Paths(IEnumerable<string> paths) => paths.Select(path => Row(OldPlace.Path, path)).Distinct();
     }
 
+    private int KeyNumberOf(Guid conversation) => earlier.Find(conversation)?.Row is { Exists: true } row ? row.Number : Keys.Number;
+
     /// <summary>It tells an edit from a run that does not find the files.</summary>
-    private long SourceOf(OldPost post)
+    private long SourceOf(MovedObject item, OldPost post)
     {
-        var files = string.Join('\n', post.Files.Select(file => file.Key));
+        var text = string.Join('\n', post.Files.Select(file => file.Key));
         try
         {
-            return Digest($"{post.Text(new KeysAsLinks())}\n{files}");
+            text = $"{post.Text(new KeysAsLinks())}\n{text}";
         }
         catch (Exception e) when (e is not (OperationCanceledException or OutOfMemoryException))
         {
-            return Digest(files); // its conversion has reported the same fault
+            // Its conversion has reported the same fault.
         }
+        return item.IsPrivate ? PrivateDigest(text, known => (earlier.Find(item.Id)?.Row.Source ^ known) <= FileCountBits) : Digest(text);
     }
 
-    private long Digest(string text) =>
-        BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{_secret}\n{text}"))) & long.MaxValue;
+    private long PrivateTextDigest(MovedObject item) =>
+        PrivateDigest($"{item.Key}\n{TextOf(item)}", known => earlier.Find(item.Id)?.Row.Digest == known, earlier.Replaced);
+
+    /// <summary>A digest that the board has stays, whichever key made it. Otherwise the same content would look changed.</summary>
+    /// <param name="replaced">Digests that the board had before. They count only if it has no present one.</param>
+    private long PrivateDigest(string text, Func<long, bool> isPresent, HashSet<long>? replaced = null)
+    {
+        if (earlier.Dumps.Count == 0)
+            return Digest(text, Keys.All is [var key, ..] ? key : null);
+        long[] digests = [.. Keys.All.Select(other => Digest(text, other)), Digest(text)];
+        return digests.Where(isPresent).Concat(digests.Where(digest => replaced?.Contains(digest) == true)).FirstOrDefault(digests[0]);
+    }
+
+    private long Digest(string text, string? key = null) =>
+        BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{key ?? _plainKey}\n{text}"))) & long.MaxValue;
 
     private sealed class KeysAsLinks : IOldLinks
     {

@@ -1,0 +1,72 @@
+using System.Data.Common;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Database;
+using Connect.Node.Moving;
+using Connect.Node.Tables;
+using Dapper;
+
+namespace Connect.BoardWeb.Features.OldAddresses.Dumps;
+
+/// <summary>Tells an import which names are in use, and what a staff role would show.</summary>
+internal sealed class PresentRows(BoardDatabase database)
+{
+    /// <summary>MariaDB turns a list of 1,000 ids into a table without an index.</summary>
+    private const int AccountsInPage = 900;
+
+    /// <param name="after">The id of the last account of the previous page; null for the first page.</param>
+    public Task<PresentPage> ReadAsync(Guid forum, Guid? after, CancellationToken cancel) =>
+        database.ReadAsync(c => Read(c, forum, after), cancel);
+
+    private static PresentPage Read(DbConnection connection, Guid forum, Guid? after)
+    {
+        var rows = connection
+            .Query<(byte[] Id, string Name, string Key)>(
+                $"SELECT id, name, name_key FROM account WHERE id > @after AND {ValidId.Is("id")} ORDER BY id LIMIT {AccountsInPage}",
+                new { after = Ids.Bytes(after ?? Guid.Empty) }
+            )
+            .AsList();
+        var decisions = connection
+            .Query<(byte[] Subject, string Property, string Value)>(
+                $"""
+                SELECT subject_id, property, value FROM decision FORCE INDEX (by_subject) WHERE subject_id IN @ids AND {ValidId.Is("id")}
+                  AND property IN ('{DecisionProperty.Name}', '{DecisionProperty.Role}', '{AccountProperty.Homonym}', '{Erasure.Property}')
+                ORDER BY id
+                """,
+                new { ids = rows.ConvertAll(row => row.Id) }
+            )
+            .ToLookup(d => (Ids.Of(d.Subject), d.Property), d => d.Value);
+        var accounts =
+            from row in rows
+            let id = Ids.Of(row.Id)
+            let later = decisions[(id, DecisionProperty.Name)].Select(NameQueries.NameIn).ToList()
+            where !decisions.Contains((id, Erasure.Property))
+            select new PresentAccount(
+                id,
+                later.LastOrDefault(row.Name),
+                [row.Key, .. later.Select(AccountName.KeyOf)],
+                decisions.Contains((id, AccountProperty.Homonym)),
+                decisions[(id, DecisionProperty.Role)].LastOrDefault() is Roles.Moderator or Roles.Administrator
+            );
+        return new(
+            after is null ? PrivatePlaces(connection, forum) : 0,
+            [.. accounts],
+            rows.Count == AccountsInPage ? Ids.Of(rows[^1].Id).ToString() : null
+        );
+    }
+
+    /// <summary>A deleted channel is for moderators. It counts if it has had a topic.</summary>
+    private static int PrivatePlaces(DbConnection connection, Guid forum) =>
+        connection.ExecuteScalar<int>(
+            $"""
+            SELECT COUNT(*) FROM decision x WHERE x.property IN ('{DecisionProperty.ChannelAudience}', '{DecisionProperty.TopicAudience}')
+              AND x.value <> '' AND x.value NOT LIKE 'everybody%' AND x.value NOT LIKE 'members%' AND x.author_id <> @forum
+              AND {Folding.IsLatest("decision", "x", "subject_id", "property")}
+              AND (EXISTS (SELECT 1 FROM topic t WHERE t.channel_id = x.subject_id) OR NOT EXISTS (SELECT 1 FROM decision d
+                WHERE d.subject_id = x.subject_id AND d.property = '{DecisionProperty.Deleted}' AND d.value <> ''
+                  AND {Folding.IsLatest("decision", "d", "subject_id", "property")}))
+            """,
+            new { forum = Ids.Bytes(forum) }
+        );
+}
