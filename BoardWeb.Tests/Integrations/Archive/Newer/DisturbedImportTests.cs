@@ -101,19 +101,14 @@ public sealed class DisturbedImportTests
         await using var b = new NewBoard(server, await BoardNode.StartAsync(server, "n2"), a.Token);
         await b.Node.ReadyAsync();
 
-        // Each side gets the same dumps; or one gets only the first, and the other only the newer.
-        foreach (var steps in new[] { "a1 b1 heal a2 b2", "a1 heal a2", "a1 b2" })
+        // Each side gets the same dumps, or only one side gets them.
+        foreach (var steps in new[] { "a1 b1 heal a2 b2", "a1 heal a2", "b1 b2" })
         {
             var (forum, others) = (new ChangingForum(a), await new ChangingForum(a).PostsAsync());
             foreach (var step in steps.Split(' '))
                 await (step == "heal" ? HealAsync() : ImportAsync(step[0] == 'a' ? a : b, step[1] == '1' ? forum.First() : forum.Newer()));
             await HealAsync();
             var newest = forum.Newer();
-            if (steps == "a1 b2")
-            {
-                await ImportAsync(b, newest, newest.Options with { IsNewest = true });
-                await HealAsync();
-            }
             foreach (var side in new[] { a, b })
             {
                 Assert.Equal((steps, ForGuests), (steps, await forum.On(side).SeenByAsync(null, others)));

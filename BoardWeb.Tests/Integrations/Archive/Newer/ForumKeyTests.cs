@@ -5,7 +5,6 @@ using Connect.BoardWeb.Tests.Integrations.Archive.Moving;
 using Connect.BoardWeb.Tests.Integrations.Archive.PostgresForums;
 using Connect.Cli.Archive;
 using Connect.Cli.Archive.Forums;
-using Connect.Cli.Archive.Moving;
 using Connect.Cli.Archive.Moving.Newer;
 using Connect.Cli.Output;
 using Connect.Node.Moving;
