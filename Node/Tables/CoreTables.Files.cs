@@ -46,7 +46,7 @@ public static partial class CoreTables
         Erasure =
         [
             new(Erasure.File, "content_id", ("bytes", "''")) { Through = FileContents },
-            new(Erasure.File, "content_id", ("bytes", "''")) { Through = GalleryContents },
+            new(Erasure.File, "content_id", ("bytes", "''")) { Through = GalleryContents, Scans = true },
         ],
         Move = Move.Stays,
         Followed = null,
@@ -68,14 +68,18 @@ public static partial class CoreTables
     private const string FileContents =
         "SELECT content_id FROM file WHERE id IN @subjects UNION SELECT shown_id FROM file WHERE id IN @subjects";
 
-    /// <summary>The thumbnails and originals of pictures. Only the documents of their galleries name them.</summary>
+    /// <summary>The thumbnails and originals of pictures. Only the documents of their galleries name them. The condition is no join, so
+    /// that the server reads each document once, and not once for each file.</summary>
     private static string GalleryContents =>
         $"""
             SELECT DISTINCT {IdInDocument("v.path")}
-            FROM (SELECT DISTINCT file_id, topic_id FROM file_use WHERE file_id IN @subjects) u
-              JOIN document d ON d.collection = CONVERT(CONCAT('gallery:', LOWER(HEX(u.topic_id))) USING utf8mb4) COLLATE utf8mb4_bin
+            FROM (SELECT DISTINCT topic_id FROM file_use WHERE file_id IN @subjects) p
+              STRAIGHT_JOIN document d
+                ON d.collection = CONVERT(CONCAT('gallery:', LOWER(HEX(p.topic_id))) USING utf8mb4) COLLATE utf8mb4_bin
               CROSS JOIN (SELECT '$.thumbnail.id' AS path UNION SELECT '$.original.id') v
-            WHERE {IdInDocument("'$.file'")} = u.file_id
+            WHERE COALESCE((
+              SELECT u.file_id FROM file_use u WHERE u.file_id = {IdInDocument("'$.file'")} AND u.topic_id = p.topic_id LIMIT 1
+            ) IN @subjects, 0)
             """;
 
     private static string IdInDocument(string path) =>

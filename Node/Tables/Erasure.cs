@@ -26,6 +26,9 @@ public sealed record Erasure(string Of, string Column, params (string Column, st
     /// <c>@subjects</c>.</summary>
     public string? Through { get; init; }
 
+    /// <summary><see cref="Through"/> reads many rows even for few subjects. So daemons run it once, for all erased subjects.</summary>
+    public bool Scans { get; init; }
+
     /// <summary>The schema step that all members need before such a subject is erased. Otherwise their rows would differ.</summary>
     public static int StepOf(string kind) =>
         kind switch

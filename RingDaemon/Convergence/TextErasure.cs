@@ -60,11 +60,20 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
                 foreach (var some in erased[kind.Key].Chunk(MaxIdsPerStatement))
                 {
                     byte[][] posts = kind.Key == Erasure.Post ? [.. some, .. Repeated(connection, some)] : [];
-                    foreach (var (table, erasure) in kind)
-                        if (Find(connection, table, erasure, erasure.Of == Erasure.Post ? posts : some) is { Count: > 0 } rows)
-                            changed[table] = changed.GetValueOrDefault(table) + Erase(connection, table, erasure, rows);
+                    foreach (var (table, erasure) in kind.Where(e => !e.Rule.Scans))
+                        EraseOf(table, erasure, erasure.Of == Erasure.Post ? posts : some);
                 }
+                foreach (var table in CoreTables.All)
+                foreach (var erasure in table.Erasure.Where(e => e.Scans && erased.Contains(GroupOf(e.Of))))
+                foreach (var some in Scan(connection, erasure).Chunk(MaxIdsPerStatement))
+                    EraseOf(table.Name, erasure with { Through = null }, some);
                 return changed;
+
+                void EraseOf(string table, Erasure erasure, byte[][] subjects)
+                {
+                    if (Find(connection, table, erasure, subjects) is { Count: > 0 } rows)
+                        changed[table] = changed.GetValueOrDefault(table) + Erase(connection, table, erasure, rows);
+                }
             },
             Deadline,
             cancel
@@ -89,6 +98,23 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
             """,
             new { subjects }
         );
+
+    /// <summary>The results of <see cref="Erasure.Through"/> for all erased subjects.</summary>
+    private List<byte[]> Scan(DbConnection connection, Erasure erasure)
+    {
+        var subjects = $"(SELECT g.subject_id FROM {Table("decision")} g WHERE g.property = '{Erasure.Property}')";
+        try
+        {
+            return
+            [
+                .. connection.Query<byte[]?>(erasure.Through!.Replace("@subjects", subjects, StringComparison.Ordinal)).OfType<byte[]>(),
+            ];
+        }
+        catch (DbException e) when (Database.ErrorNumber(e) == NoSuchTableError)
+        {
+            return []; // the server has not run that schema step yet
+        }
+    }
 
     /// <summary>The rows that still have content. An UPDATE alone would lock every row that it reads and delay replication.</summary>
     private List<byte[]> Find(DbConnection connection, string table, Erasure erasure, byte[][] subjects)
