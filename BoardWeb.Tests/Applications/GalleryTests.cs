@@ -134,16 +134,18 @@ public sealed class GalleryTests(MariaDbStage ring, MySqlStage mysql)
             Assert.Equal(HttpStatusCode.Forbidden, browser.Status);
         }
 
-        using var admin = new PlainBrowser(ring.A.Url);
-        await admin.SignInAsync("administrator", ring.Token);
+        var (cat, dog) = (await gallery.FileAsync("cat"), await gallery.FileAsync("dog"));
+        using var admin = await gallery.AdministratorAsync();
         await admin.GoAsync($"/c/{gallery.Slug}/pictures/cat");
         Assert.Single((await admin.SendAsync("#delete")).QuerySelectorAll(".pictures li"));
         Assert.Contains("removed “cat”", (await admin.GoAsync("/moderation/log")).Body!.TextContent, StringComparison.Ordinal);
+        await gallery.AssertErasedAsync(true, cat);
         await admin.GoAsync("/ops/delete-pictures");
         Assert.Equal("Are you sure?", (await admin.SendAsync("#confirm")).QuerySelector(".verdict h2")!.TextContent);
         await gallery.ContentAsync(gallery.Member, "dog");
         Assert.NotNull((await admin.SendAsync("#confirm")).QuerySelector("#done"));
         await FailsAsync(404, gallery.CallAsync(gallery.Member, "key/dog"));
+        await gallery.AssertErasedAsync(true, dog);
         await JsonAsync(gallery.UploadAsync(gallery.Admin, "dog", Photo()));
     }
 

@@ -66,6 +66,22 @@ public sealed class FileCacheTests(MariaDbStage ring) : IAsyncLifetime
         }
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task A_replaced_picture_leaves_the_cache_nodes()
+    {
+        using var gallery = await CreateAsync(ring, "gallery");
+        await JsonAsync(gallery.UploadAsync(gallery.Admin, "cat", Photo()));
+        var (content, cache) = ((await gallery.FileAsync("cat")).Whole, ring.B.Service<FileCache>());
+        var key = Assert.Single(FileServing.CacheKeysOf(content));
+        await CachedAsync(() => gallery.ContentAsync(gallery.Member, "cat"));
+        await Wait.UntilAsync(
+            async () => await ring.A.Service<FileCache>().FindAsync(key, content.Size) is not null,
+            "both boards have it"
+        );
+        await JsonAsync(gallery.UploadAsync(gallery.Admin, "cat", Photo()));
+        await Wait.UntilAsync(async () => await cache.FindAsync(key, content.Size) is null, "the item is gone");
+    }
+
     [Fact]
     public async Task A_cached_file_that_is_deleted_or_loses_its_post_is_refused_at_once()
     {

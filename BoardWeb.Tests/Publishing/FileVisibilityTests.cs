@@ -182,7 +182,7 @@ public sealed class FileVisibilityTests(MariaDbStage mariaDb, MySqlStage mysql)
         file = (string)(await JsonAsync(people.Owner.GetAsync("/api/v1/files")))["items"]![0]!["address"]!;
         await people.AssertReadersAsync(Everybody, file);
         await JsonAsync(gallery.UploadAsync(people.Owner, "cat", Photo()));
-        await people.AssertReadersAsync(OwnerAndModerator, file);
+        Assert.Equal(HttpStatusCode.NotFound, (await people.Owner.GetAsync(file)).StatusCode); // it is erased
     }
 
     [Theory]

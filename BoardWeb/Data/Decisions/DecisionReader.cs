@@ -17,6 +17,16 @@ public sealed class DecisionReader(BoardDatabase database, ChangeFeed feed, Uuid
 {
     public const int PageSize = 50;
 
+    /// <summary>The reason for erasing a file that has left its last place. The log does not list these decisions, which can be
+    /// thousands.</summary>
+    public const string UnusedFile = "no longer used";
+
+    /// <summary>An SQL condition: the <c>decision</c> is part of such an erasure. Moderators can also type the reason.</summary>
+    private const string IsAboutUnusedFile = $"""
+        (reason = '{UnusedFile}' AND EXISTS (SELECT 1 FROM decision u WHERE u.subject_id = decision.subject_id
+          AND u.property = '{Erasure.Property}' AND u.value = '{Erasure.File}' AND u.reason = '{UnusedFile}'))
+        """;
+
     private static readonly string Columns = $"""
         SELECT d.id, d.subject_id, d.property, d.value, d.author_id, d.reason,
           {NameQueries.Shown("a")} AS name
@@ -127,6 +137,7 @@ public sealed class DecisionReader(BoardDatabase database, ChangeFeed feed, Uuid
                         )}
                             AND NOT (property = '{DecisionProperty.Version}' AND {Conversations.Contain("decision.subject_id")})
                             AND (reason <> '{DecisionProperty.AccountClosed}' OR {NameQueries.IsOpen("decision.author_id")})
+                            AND NOT {IsAboutUnusedFile}
                             {(feed.Has(CoreTables.FileUse) ? $"AND NOT {IsAboutOwnPrivateFile}" : "")}
                           ORDER BY id DESC LIMIT {limit}
                         ) d

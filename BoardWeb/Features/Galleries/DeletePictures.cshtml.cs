@@ -12,13 +12,20 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.Galleries;
 
-/// <summary>Deletes the pictures of all galleries after two questions, and clears the cache.</summary>
+/// <summary>Deletes the pictures of all galleries after two questions, erases their files, and clears the cache.</summary>
 [Authorize(Roles = Roles.Administrator)]
 [RequiresRecentSignIn]
-public sealed class DeletePicturesModel(ChannelReader channels, GalleryWriter writer, ConsoleClient daemon, LastWrite lastWrite)
-    : BoardPage(lastWrite)
+public sealed class DeletePicturesModel(
+    ChannelReader channels,
+    GalleryWriter writer,
+    PictureErasure erasure,
+    ConsoleClient daemon,
+    LastWrite lastWrite
+) : BoardPage(lastWrite)
 {
     public IReadOnlyList<ChannelView> Galleries { get; private set; } = [];
+
+    public bool Erases => erasure.IsOn;
 
     public bool IsSecondQuestion => HttpMethods.IsPost(Request.Method);
 

@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Moderation;
@@ -15,6 +16,8 @@ internal sealed class GalleriesFeature : Feature
     public override void AddServices(IServiceCollection services)
     {
         services.AddSingleton<GalleryReader>().AddSingleton<GalleryWriter>().AddSingleton<IFileDisplay, GalleryDisplay>();
+        services.AddSingleton<GalleryTable>().AddSingleton<GalleryOrder>().AddSingleton<GalleryUploads>().AddSingleton<PictureErasure>();
+        services.AddProjection<DisplacedPictures>();
         services.AddSingleton(new ChannelKind(Kind, "pictures", CoreTables.Document.Step));
         services.AddSingleton(new ErrorFormat(["/api/upload", "/api/list_keys", "/api/key"], GalleryEndpoints.Failure));
         services.AddSingleton(new PagePart(PageSlot.Pools, "/Features/Galleries/_DeleteLink.cshtml"));

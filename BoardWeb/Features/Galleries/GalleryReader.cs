@@ -25,19 +25,29 @@ public sealed class GalleryReader(DocumentStore store, ChangeFeed feed, FileRead
         SizeOf = entry => entry is null ? long.MaxValue : 1, // the writer of a new key does not wait
     };
 
-    /// <summary>The picture with this key; null if there is none. While there is a cache, only the first call needs queries.</summary>
+    /// <summary>The picture with this key in any of its <see cref="PictureKeys.Spellings"/>; null if there is none. While there is a cache,
+    /// only the first call with the stored spelling needs queries.</summary>
     public async Task<Picture?> FindAsync(ChannelView gallery, string key, CancellationToken cancel)
     {
-        if (DocumentRules.KeyFault(key) is not null)
-            return null;
         await feed.RecentAsync(Lease, cancel);
-        var entry = await _entries.GetAsync((gallery.Id, key), () => ReadAsync(gallery, key), cancel);
-        return entry is not null && await known.FindAsync(entry.File, cancel) is { IsHidden: false, IsPicture: true } file
-            ? new(gallery, key, entry, file)
-            : null;
+        foreach (var spelled in PictureKeys.Spellings(key))
+            if (await _entries.GetAsync((gallery.Id, spelled), () => ReadAsync(gallery, spelled), cancel) is { } entry)
+                return await known.FindAsync(entry.File, cancel) is { IsHidden: false, IsPicture: true } file
+                    ? new(gallery, spelled, entry, file)
+                    : null;
+        return null;
     }
 
-    /// <summary>Pictures in the order of their keys, and the <paramref name="after"/> of the next page. A page can be short.</summary>
+    /// <summary>The current revision of a key in any of its spellings, for a writer; null if the key is free or not valid.</summary>
+    public async Task<Document?> DocumentAsync(ChannelView gallery, string key, CancellationToken cancel)
+    {
+        foreach (var spelled in PictureKeys.Spellings(key))
+            if (await store.FindAsync(PictureEntry.CollectionOf(gallery), spelled, cancel) is { } document)
+                return document;
+        return null;
+    }
+
+    /// <summary>Pictures by the bytes of their keys, and the <paramref name="after"/> of the next page. A page can be short.</summary>
     public async Task<(List<Picture> Pictures, string? Next)> ListAsync(
         ChannelView gallery,
         string after,
@@ -46,24 +56,42 @@ public sealed class GalleryReader(DocumentStore store, ChangeFeed feed, FileRead
     )
     {
         var page = await store.ListAsync(PictureEntry.CollectionOf(gallery), new(limit, after), cancel);
-        var entries = await EntriesAsync(page.Items, cancel);
+        return (await ShownAsync(gallery, EntriesOf(page.Items), cancel), page.Next);
+    }
+
+    /// <summary>The picture of a revision; null if there is none, or if its file is deleted.</summary>
+    public async Task<Picture?> ShownAsync(ChannelView gallery, Document? document, CancellationToken cancel) =>
+        document is null ? null : (await ShownAsync(gallery, EntriesOf([document]), cancel)).FirstOrDefault();
+
+    /// <summary>The pictures of those entries whose files are not deleted, in the same order.</summary>
+    public async Task<List<Picture>> ShownAsync(
+        ChannelView gallery,
+        List<(string Key, PictureEntry Entry)> entries,
+        CancellationToken cancel
+    )
+    {
         var found = (await files.FindAsync([.. entries.Select(e => e.Entry.File).Distinct()], cancel)).ToDictionary(file => file.Id);
         var pictures =
-            from e in entries
+            from e in await CompleteAsync(entries, cancel)
             where found.GetValueOrDefault(e.Entry.File) is { IsHidden: false, IsPicture: true }
             select new Picture(gallery, e.Key, e.Entry, found[e.Entry.File]);
-        return ([.. pictures], page.Next);
+        return [.. pictures];
     }
+
+    private static List<(string Key, PictureEntry Entry)> EntriesOf(IReadOnlyList<Document> documents) =>
+        [.. documents.Select(d => (d.Key, Entry: d.As<PictureEntry>()!)).Where(e => e.Entry is not null)];
 
     private async Task<PictureEntry?> ReadAsync(ChannelView gallery, string key) =>
         await store.FindAsync(PictureEntry.CollectionOf(gallery), key, CancellationToken.None) is { } document
-            ? (await EntriesAsync([document], CancellationToken.None)).FirstOrDefault().Entry
+            ? (await CompleteAsync(EntriesOf([document]), CancellationToken.None)).FirstOrDefault().Entry
             : null;
 
     /// <summary>Exports contain neither thumbnails nor originals, so an imported gallery does without them.</summary>
-    private async Task<List<(string Key, PictureEntry Entry)>> EntriesAsync(IReadOnlyList<Document> documents, CancellationToken cancel)
+    private async Task<List<(string Key, PictureEntry Entry)>> CompleteAsync(
+        List<(string Key, PictureEntry Entry)> entries,
+        CancellationToken cancel
+    )
     {
-        var entries = documents.Select(d => (d.Key, Entry: d.As<PictureEntry>()!)).Where(e => e.Entry is not null).ToList();
         var complete = await files.CompleteAsync(
             [.. entries.SelectMany(e => new[] { e.Entry.Thumbnail, e.Entry.Original }).OfType<Content>()],
             cancel

@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Documents;
@@ -16,14 +17,27 @@ namespace Connect.BoardWeb.Features.Galleries;
 /// <param name="KeepsOriginal">The sender can read these exact bytes again.</param>
 public sealed record PictureUpload(string? Key, string? Name, byte[] Bytes, bool KeepsOriginal = false);
 
-/// <summary>Adds, replaces and deletes the pictures of galleries. It checks everything itself. When a method returns, all nodes that are
-/// alive show the result.</summary>
+/// <summary>A stored file that gets a key.</summary>
+/// <param name="Taken">The revision that the key has now; null if it is free.</param>
+public sealed record PicturePlacement(ChannelView Gallery, string Key, Document? Taken, StoredFile File)
+{
+    /// <summary>The uploaded bytes, if they are kept.</summary>
+    public byte[]? Original { get; init; }
+
+    /// <summary>Only <see cref="Taken"/> may be replaced, and no picture that came after it.</summary>
+    public bool IsFromForm { get; init; }
+}
+
+/// <summary>Adds, replaces and deletes the pictures of galleries. Its public methods check everything themselves. When one returns, all
+/// nodes that are alive show the result.</summary>
 public sealed class GalleryWriter(
     DocumentStore store,
     GalleryReader pictures,
     FileStorage storage,
     ContributionRules rules,
     ChannelReader channels,
+    PictureErasure erasure,
+    WriteBatcher writes,
     TimeProvider time
 )
 {
@@ -36,7 +50,9 @@ public sealed class GalleryWriter(
     /// <summary>Only the person who added a picture and moderators can replace or delete it.</summary>
     public static bool MayChange(Guid author, ClaimsPrincipal user) => Identity.AccountOf(user) == author || Identity.MayModerate(user);
 
-    /// <summary>Adds a picture, or replaces the one with this key.</summary>
+    internal static Refusal Taken => new(StatusCodes.Status409Conflict, [("key", T["Gallery.KeyTaken"])]);
+
+    /// <summary>Adds a picture, or replaces the one with this key without a question.</summary>
     public async Task<(WriteResult? Result, Refusal? Refusal)> SaveAsync(
         ClaimsPrincipal user,
         ChannelView gallery,
@@ -44,38 +60,26 @@ public sealed class GalleryWriter(
         CancellationToken cancel
     )
     {
-        var (key, collection, author) = (upload.Key!, PictureEntry.CollectionOf(gallery), Identity.AccountOf(user)!.Value);
-        var kind = FileKind.Of(upload.Bytes);
-        var refusal = Refusal.OfFields(
-            StatusCodes.Status422UnprocessableEntity,
-            ("key", DocumentRules.KeyFault(key)),
-            ("file", kind is { IsPicture: true } ? null : T["Gallery.NoPicture"])
-        ) ?? await rules.WhyNotAsync(user, gallery, key, cancel);
-        if (refusal is not null)
+        var taken = await pictures.DocumentAsync(gallery, upload.Key ?? "", cancel);
+        upload = upload with { Key = taken?.Key ?? NewKey(upload.Key ?? "") };
+        if (await WhyNotAsync(user, gallery, upload, cancel) is { } refusal)
             return (null, refusal);
-        var taken = await store.FindAsync(collection, key, cancel);
         if (taken is not null && !MayChange(taken.Author, user))
             return (null, Taken);
-        var stored = await storage.StoreAsync(upload.Name, upload.Bytes, user, cancel);
-        if (stored.File is not { } file)
-            return (null, new(stored.Status, [("file", stored.Fault ?? T["DatabaseSlow"])]));
-
-        // Equal bytes are the same file. So a repeated upload stores no content again.
-        var current = taken is null ? null : (await pictures.FindAsync(gallery, key, cancel))?.Entry;
-        var entry = current?.File == file.Id ? current : new(file.Id);
-        if (upload.KeepsOriginal && entry.Original is null)
-            entry = entry with { Original = await storage.StoreContentAsync(upload.Bytes, 0, 0) };
-        if (
-            entry.Thumbnail is null
-            && Math.Min(file.Whole.Width, file.Whole.Height) > ThumbnailSide
-            && await storage.SquareOfAsync(file, ThumbnailSide, cancel) is { Whole: var small, Kind.Type: var type }
-        )
-            entry = entry with
-            {
-                Thumbnail = await storage.StoreContentAsync(small.Bytes, small.Width, small.Height),
-                ThumbnailType = type,
-            };
-        var result = await ChangeAsync(user, gallery, key, entry, next => [new NewFileUse(next(), file.Id, gallery.Id, author)], cancel);
+        var (file, fault) = await StoreAsync(
+            user,
+            gallery,
+            upload,
+            same => Task.FromResult(same == taken?.As<PictureEntry>()?.File),
+            cancel
+        );
+        if (file is null)
+            return (null, fault);
+        var result = await PutAsync(
+            user,
+            new(gallery, upload.Key!, taken, file) { Original = upload.KeepsOriginal ? upload.Bytes : null },
+            cancel
+        );
         return (result, result is null ? Taken : null);
     }
 
@@ -89,23 +93,35 @@ public sealed class GalleryWriter(
     {
         if (ContributionRules.WhyFrozen(user, gallery) is { } closed)
             return (null, closed);
-        if (DocumentRules.KeyFault(key) is not null || await store.FindAsync(PictureEntry.CollectionOf(gallery), key, cancel) is null)
+        if (await pictures.DocumentAsync(gallery, key, cancel) is not { } taken)
             return (WriteResult.Unchanged, null);
-        var result = await ChangeAsync(user, gallery, key, null, _ => [], cancel);
+        var erased =
+            MayChange(taken.Author, user)
+            && await pictures.ShownAsync(gallery, taken, cancel) is { } old
+            && await erasure.IsLastUseAsync(old, cancel)
+                ? old
+                : null;
+        var change = ChangeOf(user, gallery, taken.Key, null);
+        var result = await WriteAsync(
+            change,
+            gallery,
+            erased,
+            next => erased is null ? [] : PictureErasure.Rows(next, erased.File.Id, change.Author),
+            cancel
+        );
         return (result, result is null ? new(StatusCodes.Status403Forbidden, T["OnlyAuthorAndModerators"]) : null);
     }
 
-    /// <summary>Deletes a picture, and makes the daemons erase all versions of its file. The caller has checked that the user is an
-    /// administrator.</summary>
+    /// <summary>Deletes a picture, and makes the daemons erase all versions of its file, also if it is used elsewhere. The caller has
+    /// checked that the user is an administrator.</summary>
     public async Task<WriteResult> EraseAsync(ClaimsPrincipal administrator, Picture picture, string reason, CancellationToken cancel)
     {
-        var by = Identity.AccountOf(administrator)!.Value;
-        var result = await ChangeAsync(
-            administrator,
+        var change = ChangeOf(administrator, picture.Gallery, picture.Key, null);
+        var result = await WriteAsync(
+            change,
             picture.Gallery,
-            picture.Key,
-            null,
-            next => PostErasure.OfFile(next, picture.File.Id, by, reason),
+            picture,
+            next => PostErasure.OfFile(next, picture.File.Id, change.Author, reason),
             cancel
         );
         return result!;
@@ -115,7 +131,8 @@ public sealed class GalleryWriter(
     public async Task ClearAsync(ClaimsPrincipal administrator, CancellationToken cancel)
     {
         var by = Identity.AccountOf(administrator)!.Value;
-        foreach (var gallery in (await channels.AllAsync(administrator, cancel)).Where(c => c.Kind == GalleriesFeature.Kind))
+        var galleries = (await channels.AllAsync(administrator, cancel)).FindAll(c => c.Kind == GalleriesFeature.Kind);
+        foreach (var gallery in galleries)
             await store.ClearAsync(
                 PictureEntry.CollectionOf(gallery),
                 by,
@@ -123,32 +140,127 @@ public sealed class GalleryWriter(
                 CancellationToken.None
             );
         await Task.Delay(GalleryReader.Lease, time, CancellationToken.None);
+        await erasure.EraseClearedAsync([.. galleries.Select(gallery => gallery.Id)], by);
     }
 
-    private static Refusal Taken => new(StatusCodes.Status409Conflict, [("key", T["Gallery.KeyTaken"])]);
+    /// <summary>The spelling of a key that is free. Nodes of earlier releases find only the exact one.</summary>
+    internal string NewKey(string key) => writes.AllHave(PictureErasure.Step) ? PictureKeys.Composed(key) : key;
 
-    /// <summary>Null if the key belongs to somebody else.</summary>
-    private async Task<WriteResult?> ChangeAsync(
+    internal Task<Refusal?> WhyNotAsync(ClaimsPrincipal user, ChannelView gallery, PictureUpload upload, CancellationToken cancel) =>
+        WhyNotAsync(user, gallery, upload.Key!, FileKind.Of(upload.Bytes) is { IsPicture: true }, cancel);
+
+    internal async Task<Refusal?> WhyNotAsync(
         ClaimsPrincipal user,
         ChannelView gallery,
         string key,
-        PictureEntry? entry,
+        bool isPicture,
+        CancellationToken cancel
+    ) =>
+        Refusal.OfFields(
+            StatusCodes.Status422UnprocessableEntity,
+            ("key", DocumentRules.KeyFault(key)),
+            ("file", isPicture ? null : T["Gallery.NoPicture"])
+        ) ?? await rules.WhyNotAsync(user, gallery, key, cancel);
+
+    /// <summary>Stores a file for this gallery and key alone. Otherwise its erasure could hit an upload of the same bytes for a post that
+    /// is not sent yet, or that is on the other side of a partition.</summary>
+    /// <param name="mayReuse">As in <see cref="FilePurpose"/>.</param>
+    internal async Task<(StoredFile? File, Refusal? Refusal)> StoreAsync(
+        ClaimsPrincipal user,
+        ChannelView gallery,
+        PictureUpload upload,
+        Func<Guid, Task<bool>> mayReuse,
+        CancellationToken cancel
+    )
+    {
+        var purpose = new FilePurpose($"{PictureEntry.CollectionOf(gallery)}/{upload.Key}", mayReuse);
+        var name = upload.Name is null ? null : PictureKeys.Composed(upload.Name);
+        var stored = await storage.StoreAsync(name, upload.Bytes, purpose, user, cancel);
+        return (stored.File, stored.File is null ? new(stored.Status, [("file", stored.Fault ?? T["DatabaseSlow"])]) : null);
+    }
+
+    /// <summary>Null if the key has got a picture meanwhile that may not be replaced.</summary>
+    internal async Task<WriteResult?> PutAsync(ClaimsPrincipal user, PicturePlacement placement, CancellationToken cancel)
+    {
+        var (gallery, key, taken, file) = placement;
+        var old = await pictures.ShownAsync(gallery, taken, cancel);
+        var entry =
+            old?.File.Id == file.Id
+                ? old.Entry
+                : new(file.Id) { Replaces = taken?.As<PictureEntry>()?.File ?? Guid.Empty, FromForm = placement.IsFromForm };
+        entry = await WithVersionsAsync(entry, placement, cancel);
+        NewRow Use(Func<Guid> next) => new NewFileUse(next(), file.Id, gallery.Id, file.AuthorId);
+        // A repeated upload only waits for the copies. A new revision could undo a replacement that has erased the file on another node.
+        if (entry == old?.Entry)
+            return await writes.WriteAsync(new(next => [Use(next)]) { Everywhere = true });
+        var erased = old is not null && old.File.Id != file.Id && await IsLastUseAsync(old, cancel) ? old : null;
+        var change = ChangeOf(user, gallery, key, entry);
+        return await WriteAsync(
+            placement.IsFromForm ? change with { If = current => current?.Revision == taken?.Revision } : change,
+            gallery,
+            erased,
+            next => [Use(next), .. erased is null ? [] : PictureErasure.Rows(next, erased.File.Id, change.Author)],
+            cancel
+        );
+    }
+
+    private static DocumentChange ChangeOf(ClaimsPrincipal user, ChannelView gallery, string key, PictureEntry? entry) =>
+        new(PictureEntry.CollectionOf(gallery), key, Identity.AccountOf(user)!.Value, entry)
+        {
+            If = current => current is null || MayChange(current.Author, user),
+        };
+
+    /// <summary>An upload does not fail because the first search for other uses is still running. The old file then stays.</summary>
+    private async Task<bool> IsLastUseAsync(Picture old, CancellationToken cancel)
+    {
+        try
+        {
+            return await erasure.IsLastUseAsync(old, cancel);
+        }
+        catch (NodeBusyException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<PictureEntry> WithVersionsAsync(PictureEntry entry, PicturePlacement placement, CancellationToken cancel)
+    {
+        if (placement.Original is { } original && entry.Original is null)
+            entry = entry with { Original = await storage.StoreContentAsync(original, 0, 0) };
+        return
+            entry.Thumbnail is null
+            && Math.Min(placement.File.Whole.Width, placement.File.Whole.Height) > ThumbnailSide
+            && await storage.SquareOfAsync(placement.File, ThumbnailSide, cancel) is { Whole: var small, Kind.Type: var type }
+            ? entry with
+            {
+                Thumbnail = await storage.StoreContentAsync(small.Bytes, small.Width, small.Height),
+                ThumbnailType = type,
+            }
+            : entry;
+    }
+
+    /// <summary>Null if the condition of the change refuses it.</summary>
+    /// <param name="erased">The picture whose file <paramref name="rows"/> erase; null for none.</param>
+    private async Task<WriteResult?> WriteAsync(
+        DocumentChange change,
+        ChannelView gallery,
+        Picture? erased,
         Func<Func<Guid>, NewRow[]> rows,
         CancellationToken cancel
     )
     {
-        var author = Identity.AccountOf(user)!.Value;
-        var change = new DocumentChange(PictureEntry.CollectionOf(gallery), key, author, entry)
+        var logged = change with
         {
-            If = current => current is null || MayChange(current.Author, user),
             With = (next, current) =>
-                current is null || current.Author == author
+                current is null || current.Author == change.Author
                     ? rows(next)
-                    : [.. rows(next), new NewDecision(next(), gallery.Id, DecisionProperty.Removed, key, author, "")],
+                    : [.. rows(next), new NewDecision(next(), gallery.Id, DecisionProperty.Removed, change.Key, change.Author, "")],
         };
-        var (result, before) = await store.WriteAsync(change, cancel);
+        var (result, before) = await store.WriteAsync(logged, cancel);
         if (result is not null && before is not null)
             await Task.Delay(GalleryReader.Lease, time, CancellationToken.None); // boards may remember the old picture
+        if (result is not null && erased is not null)
+            await erasure.UncacheAsync([erased.File], [erased.Entry]);
         return result;
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Files;
@@ -11,8 +12,25 @@ namespace Connect.BoardWeb.Features.Galleries;
 /// <param name="Original">The uploaded bytes, if a program uploaded them. Only the same account gets them back.</param>
 public sealed record PictureEntry(Guid File, Content? Thumbnail = null, string? ThumbnailType = null, Content? Original = null)
 {
+    /// <summary>How the names of the collections of galleries start.</summary>
+    public const string Collections = "gallery:";
+
+    /// <summary>The file that its writer found under the key; the empty id if there was none. Null from earlier releases.</summary>
+    public Guid? Replaces { get; init; }
+
+    /// <summary>It is from the form, which promises that no picture is replaced without a question.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool FromForm { get; init; }
+
     /// <summary>The collection with the pictures of a gallery.</summary>
-    public static string CollectionOf(ChannelView gallery) => $"gallery:{gallery.Id:N}";
+    public static string CollectionOf(ChannelView gallery) => CollectionOf(gallery.Id);
+
+    /// <inheritdoc cref="CollectionOf(ChannelView)"/>
+    public static string CollectionOf(Guid gallery) => $"{Collections}{gallery:N}";
+
+    /// <summary>True if this entry takes the key from a picture that must stay (<see cref="DisplacedPictures"/>).</summary>
+    public bool Displaces(PictureEntry earlier) =>
+        (FromForm || earlier.FromForm) && Replaces is { } replaced && earlier.File != replaced && earlier.File != File;
 }
 
 /// <summary>A picture of a gallery.</summary>

@@ -9,13 +9,24 @@ using Microsoft.AspNetCore.Mvc;
 namespace Connect.BoardWeb.Features.Galleries;
 
 /// <summary>One picture of a gallery. Its forms delete and erase it.</summary>
-public sealed class PictureModel(ChannelReader channels, GalleryReader pictures, GalleryWriter writer, LastWrite lastWrite)
-    : BoardPage(lastWrite)
+public sealed class PictureModel(
+    ChannelReader channels,
+    GalleryReader pictures,
+    GalleryOrder order,
+    GalleryWriter writer,
+    PictureErasure erasure,
+    LastWrite lastWrite
+) : BoardPage(lastWrite)
 {
     public Picture Picture { get; private set; } = null!;
 
-    /// <summary>The picture with the next key; null for the last one.</summary>
-    public Picture? Next { get; private set; }
+    public Neighbours Neighbours { get; private set; } = null!;
+
+    /// <summary>The page of the gallery that shows the picture.</summary>
+    public string GridAddress =>
+        Picture.Gallery.KindAddress + (Neighbours.PageAfter is { } after ? QueryString.Create("after", after) : QueryString.Empty);
+
+    public bool Erases => erasure.IsOn;
 
     public bool MayDelete =>
         GalleryWriter.MayChange(Picture.File.AuthorId, User) && ContributionRules.WhyFrozen(User, Picture.Gallery) is null;
@@ -27,9 +38,7 @@ public sealed class PictureModel(ChannelReader channels, GalleryReader pictures,
             || await pictures.FindAsync(gallery, key, cancel) is not { } picture
         )
             return NotFound();
-        Picture = picture;
-        // More than one, because the files of some may be deleted.
-        Next = (await pictures.ListAsync(gallery, key, 5, cancel)).Pictures.FirstOrDefault();
+        (Picture, Neighbours) = (picture, await order.NeighboursAsync(picture, cancel));
         return Page();
     }
 

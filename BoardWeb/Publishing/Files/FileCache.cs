@@ -69,6 +69,10 @@ public sealed class FileCache(ChangeFeed feed, IClusterKeys keys, BoardMetrics m
     /// <summary>Stores an item in the background.</summary>
     public void Add(string key, byte[] bytes) => _ = AddAsync(key, bytes);
 
+    /// <summary>Removes items from all nodes, because an item can be moving between two. A node that does not answer keeps them until
+    /// they expire.</summary>
+    public Task RemoveAsync(IEnumerable<string> items) => IsOn ? RemoveEverywhereAsync(items) : Task.CompletedTask;
+
     public void Dispose() => _connections.Dispose();
 
     /// <summary>Removes an item if it can be older than the version of the rows, and says whether it can.</summary>
@@ -83,6 +87,21 @@ public sealed class FileCache(ChangeFeed feed, IClusterKeys keys, BoardMetrics m
         await items.KeyDeleteAsync(key).WaitAsync(Deadline, time);
         _dropped.Put((key, rows.Number), true);
         return true;
+    }
+
+    private async Task RemoveEverywhereAsync(IEnumerable<string> items)
+    {
+        RedisKey[] all = [.. items.Select(key => (RedisKey)key)];
+        foreach (var node in _layout.Nodes.Distinct())
+            try
+            {
+                if (ItemsOf(node) is { } stored)
+                    await stored.KeyDeleteAsync(all).WaitAsync(Deadline, time);
+            }
+            catch (Exception e) when (CacheConnections.IsFailure(e))
+            {
+                // No board asks for these items again.
+            }
     }
 
     private async Task AddAsync(string key, byte[] bytes)

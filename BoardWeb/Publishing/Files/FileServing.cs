@@ -40,6 +40,13 @@ public sealed class FileServing(FileReader files, VisibleFiles visible, FileCach
             .WithMetadata(new UsesAttribute(SharedResource.Downloads))
             .ExcludeFromDescription();
 
+    /// <summary>The keys of all items that the <see cref="FileCache"/> can have for a content.</summary>
+    public static IEnumerable<string> CacheKeysOf(Content content) =>
+        Enumerable
+            .Range(0, FileRules.PartsOf(Math.Clamp(content.Size, 0, FileRules.MaxPictureBytes)))
+            .Where(part => part % PartsAtATime == 0)
+            .Select(first => CacheKeyOf(content, first));
+
     /// <summary>Answers a request for a content that the user can see.</summary>
     /// <param name="file">Gives the name, and says who can keep a copy.</param>
     /// <param name="type">The media type of the content.</param>
@@ -125,7 +132,7 @@ public sealed class FileServing(FileReader files, VisibleFiles visible, FileCach
     {
         for (var first = 0; first < FileRules.PartsOf(content.Size); first += PartsAtATime)
         {
-            var key = $"{content.Id:N}:{first}";
+            var key = CacheKeyOf(content, first);
             var length = Math.Min(PartsAtATime * FileRules.PartBytes, content.Size - (first * FileRules.PartBytes));
             if (cache.IsOn && await cache.FindAsync(key, length) is { } cached)
             {
@@ -139,6 +146,8 @@ public sealed class FileServing(FileReader files, VisibleFiles visible, FileCach
                 yield return part;
         }
     }
+
+    private static string CacheKeyOf(Content content, int firstPart) => $"{content.Id:N}:{firstPart}";
 
     private static byte[] Joined(List<byte[]> parts, int length)
     {

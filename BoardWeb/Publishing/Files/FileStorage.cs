@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using System.Security.Cryptography;
+using System.Text;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
@@ -15,6 +16,11 @@ namespace Connect.BoardWeb.Publishing.Files;
 /// <param name="Fault">Why it was refused and what to do, as a message for the user.</param>
 /// <param name="Status">The HTTP status of a refusal.</param>
 public sealed record UploadResult(StoredFile? File, WriteResult? Result, string? Fault, int Status = StatusCodes.Status200OK);
+
+/// <summary>What a file is stored for. The same bytes for another purpose are another file, which is erased separately.</summary>
+/// <param name="Name">Any text that differs between purposes.</param>
+/// <param name="MayReuse">Gets the id of the same file from an earlier upload, and says whether to use it.</param>
+public sealed record FilePurpose(string Name, Func<Guid, Task<bool>> MayReuse);
 
 /// <summary>
 /// Saves files. All parts are written first, then the row of the file. So an interrupted upload leaves no visible file. If the same user
@@ -35,6 +41,9 @@ public sealed class FileStorage(
     /// <summary>The number of concurrent writes for one file.</summary>
     private const int ConcurrentWrites = 4;
 
+    private static readonly FilePurpose FileOfPost = new("", _ => Task.FromResult(true)),
+        FileOfAvatar = FileOfPost with { Name = "s" };
+
     private static readonly TimeSpan Day = TimeSpan.FromDays(1),
         MaxWait = TimeSpan.FromSeconds(20);
 
@@ -51,7 +60,7 @@ public sealed class FileStorage(
     /// <param name="cancel">Cancels the upload, until the first part is written.</param>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time, or this node is overloaded.</exception>
     public Task<UploadResult> StoreAsync(string? name, byte[] bytes, ClaimsPrincipal user, CancellationToken cancel) =>
-        StoreAsync(name, bytes, null, user, cancel);
+        StoreAsync(name, bytes, null, FileOfPost, user, cancel);
 
     /// <inheritdoc cref="StoreAsync(string?, byte[], ClaimsPrincipal, CancellationToken)"/>
     /// <param name="name">The name from the client; can be any text.</param>
@@ -59,30 +68,13 @@ public sealed class FileStorage(
     /// <param name="square">Keeps only a square of this many pixels from the middle of a picture; null keeps all of it.</param>
     /// <param name="user">The owner.</param>
     /// <param name="cancel">Cancels the upload, until the first part is written.</param>
-    public async Task<UploadResult> StoreAsync(string? name, byte[] bytes, int? square, ClaimsPrincipal user, CancellationToken cancel)
-    {
-        if (await members.WhyNoFilesAsync(user, cancel) is { } why)
-            return Refused(403, why);
-        if (bytes.Length == 0)
-            return Refused(422, T["FileEmpty"]);
-        if (FileKind.Of(bytes) is not { } kind)
-            return Refused(415, FileKind.IsTextInOtherEncoding(bytes) ? T["FileEncoding"] : T["FileKindRefused", LimitsInWords]);
-        var limit = kind.IsPicture ? FileRules.MaxPictureBytes : FileRules.MaxBytes;
-        if (bytes.Length > limit)
-            return Refused(413, TooLarge(kind));
-        var author = Identity.AccountOf(user)!.Value;
-        var semaphore = _locks[(author.GetHashCode() & int.MaxValue) % _locks.Length];
-        if (!await semaphore.WaitAsync(MaxWait, cancel))
-            throw new NodeBusyException(T["BusyOwnFiles"]);
-        try
-        {
-            return await StoreAsync(name, bytes, kind, square, author, user.HasClaim(Identity.Unlimited, "1"), cancel);
-        }
-        finally
-        {
-            semaphore.Release();
-        }
-    }
+    public Task<UploadResult> StoreAsync(string? name, byte[] bytes, int? square, ClaimsPrincipal user, CancellationToken cancel) =>
+        StoreAsync(name, bytes, square, square is null ? FileOfPost : FileOfAvatar, user, cancel);
+
+    /// <summary>Checks and saves a file that no other purpose shares.</summary>
+    /// <inheritdoc cref="StoreAsync(string?, byte[], ClaimsPrincipal, CancellationToken)" path="/exception"/>
+    public Task<UploadResult> StoreAsync(string? name, byte[] bytes, FilePurpose purpose, ClaimsPrincipal user, CancellationToken cancel) =>
+        StoreAsync(name, bytes, null, purpose, user, cancel);
 
     /// <summary>Saves a content that belongs to no file, so it has no address. The caller has checked it, and keeps the result.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
@@ -120,14 +112,47 @@ public sealed class FileStorage(
     private async Task<UploadResult> StoreAsync(
         string? name,
         byte[] bytes,
+        int? square,
+        FilePurpose purpose,
+        ClaimsPrincipal user,
+        CancellationToken cancel
+    )
+    {
+        if (await members.WhyNoFilesAsync(user, cancel) is { } why)
+            return Refused(403, why);
+        if (bytes.Length == 0)
+            return Refused(422, T["FileEmpty"]);
+        if (FileKind.Of(bytes) is not { } kind)
+            return Refused(415, FileKind.IsTextInOtherEncoding(bytes) ? T["FileEncoding"] : T["FileKindRefused", LimitsInWords]);
+        var limit = kind.IsPicture ? FileRules.MaxPictureBytes : FileRules.MaxBytes;
+        if (bytes.Length > limit)
+            return Refused(413, TooLarge(kind));
+        var author = Identity.AccountOf(user)!.Value;
+        var semaphore = _locks[(author.GetHashCode() & int.MaxValue) % _locks.Length];
+        if (!await semaphore.WaitAsync(MaxWait, cancel))
+            throw new NodeBusyException(T["BusyOwnFiles"]);
+        try
+        {
+            return await StoreAsync(name, bytes, kind, square, purpose, author, user.HasClaim(Identity.Unlimited, "1"), cancel);
+        }
+        finally
+        {
+            semaphore.Release();
+        }
+    }
+
+    private async Task<UploadResult> StoreAsync(
+        string? name,
+        byte[] bytes,
         FileKind kind,
         int? square,
+        FilePurpose purpose,
         Guid author,
         bool unlimited,
         CancellationToken cancel
     )
     {
-        var hash = HashOf(bytes, square is not null);
+        var hash = HashOf(bytes, purpose);
         // Check the daily limit before converting an image. The size after the conversion is not known yet.
         if (!unlimited && await files.BytesAsync(author, time.GetUtcNow() - Day, cancel) >= FileRules.MaxBytesPerDay)
             return Refused(429, T["FilesOfDay", FileRules.MaxBytesPerDay >> 20]);
@@ -136,7 +161,7 @@ public sealed class FileStorage(
             return Refused(422, fault);
         var kept = picture?.Kind ?? kind;
         var clean = FileRules.Name(name, kept);
-        if (await files.SameAsync(author, clean, hash, cancel) is { IsHidden: false } same)
+        if (await files.SameAsync(author, clean, hash, cancel) is { IsHidden: false } same && await purpose.MayReuse(same.Id))
             return new(same, new([], same.Id, "", 0, true), null);
         var whole = new Content(
             ids.Next(),
@@ -160,12 +185,11 @@ public sealed class FileStorage(
         return new((await files.FindAsync([result.Ids[0]], CancellationToken.None)).FirstOrDefault(), result, null);
     }
 
-    /// <summary>The square is another file than the whole picture.</summary>
-    private static byte[] HashOf(byte[] bytes, bool isSquare)
+    private static byte[] HashOf(byte[] bytes, FilePurpose purpose)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         hash.AppendData(bytes);
-        hash.AppendData(isSquare ? "s"u8 : []);
+        hash.AppendData(Encoding.UTF8.GetBytes(purpose.Name));
         return hash.GetHashAndReset();
     }
 
