@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Moderation;
@@ -18,6 +19,7 @@ internal sealed class GalleriesFeature : Feature
         services.AddSingleton<GalleryReader>().AddSingleton<GalleryWriter>().AddSingleton<IFileDisplay, GalleryDisplay>();
         services.AddSingleton<GalleryTable>().AddSingleton<GalleryOrder>().AddSingleton<GalleryUploads>().AddSingleton<PictureErasure>();
         services.AddProjection<DisplacedPictures>();
+        services.AddSearched<PicturesInSearch>();
         services.AddSingleton(new ChannelKind(Kind, "pictures", CoreTables.Document.Step));
         services.AddSingleton(new ErrorFormat(["/api/upload", "/api/list_keys", "/api/key"], GalleryEndpoints.Failure));
         services.AddSingleton(new PagePart(PageSlot.Pools, "/Features/Galleries/_DeleteLink.cshtml"));
