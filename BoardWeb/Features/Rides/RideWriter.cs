@@ -26,7 +26,7 @@ public sealed record RideResult(Ride? Ride, WriteResult? Write, Refusal? Refusal
 }
 
 /// <summary>Offers, joins, leaves, cancels and erases rides. It checks everything itself. Repeating a request changes nothing.</summary>
-public sealed class RideWriter(DocumentStore store, RideReader rides, ContributionRules rules, TimeProvider time)
+public sealed class RideWriter(DocumentStore store, RideReader rides, ContributionRules rules, RingLocks locks, TimeProvider time)
 {
     /// <summary>The seats of a coach.</summary>
     public const int MaxSeats = 50;
@@ -41,8 +41,6 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
     /// <summary>How often one person, and all together, can ask for a seat of one ride. Each request is read with the ride.</summary>
     private const int MaxOwnRequests = 5,
         MaxRequests = 500;
-
-    private readonly KeyLocks _locks = new();
 
     /// <summary>A moderator can also remove a ride that its driver has cancelled.</summary>
     public static bool CancelHasEffect(Ride ride, ClaimsPrincipal user) =>
@@ -104,9 +102,9 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
 
     internal static RideResult NotFound => RideResult.Of(new(StatusCodes.Status404NotFound, T["Ride.NotFound"]));
 
-    /// <summary>Lets one request at a time on this node read and then change a ride.</summary>
+    /// <summary>Lets one request at a time in a healthy ring read and then change a ride.</summary>
     internal Task<RideResult> InTurnAsync(ChannelView channel, string id, Func<Task<RideResult>> change, CancellationToken cancel) =>
-        _locks.RunAsync(Ride.CollectionOf(channel.Id), id, change, cancel);
+        locks.RunAsync(Ride.CollectionOf(channel.Id), id, change, cancel);
 
     /// <summary>All texts of an offer, for the word list.</summary>
     internal static string TextOf(RideOffer offer) => $"{offer.From}\n{offer.To}\n{offer.Note}";
