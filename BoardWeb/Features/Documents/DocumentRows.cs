@@ -18,6 +18,9 @@ internal sealed class DocumentRows(BoardDatabase database, ChangeFeed feed, Uuid
         $"SELECT d.doc_key, d.id, d.author_id, IF({Removal.Spares("d")}, LEFT(d.body, @longest), NULL) FROM document d";
     public const string OfCollection = "collection = @collection AND id <= @last";
 
+    /// <summary>For a range of keys. Otherwise MariaDB reads a large collection from its first key for each page.</summary>
+    public const string ByKey = "document FORCE INDEX (by_key)";
+
     /// <summary>The empty string is lower than all binary ids.</summary>
     public const string Cleared = $"COALESCE((SELECT MAX(id) FROM document WHERE {OfCollection} AND doc_key = ''), '')";
 

@@ -38,7 +38,7 @@ internal static class DocumentScan
         var keys = connection
             .Query<(string Key, byte[] Id)>(
                 $"""
-                SELECT doc_key, MAX(id) FROM document WHERE {OfCollection}
+                SELECT doc_key, MAX(id) FROM {ByKey} WHERE {OfCollection}
                 AND {(among is null ? "doc_key > @after AND doc_key LIKE @prefix ESCAPE '!'" : "doc_key IN @among")}
                 AND id > {Cleared} GROUP BY doc_key ORDER BY doc_key LIMIT {MaxSearched}
                 """,

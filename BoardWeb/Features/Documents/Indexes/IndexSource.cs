@@ -77,7 +77,7 @@ internal sealed class IndexSource(BoardDatabase database, string stamp, HashSet<
         // Cleared keys count for the limit, or one statement would pass all of them.
         var sql = $"""
             SELECT d.doc_key, IF(d.id > {Cleared}, LEFT(d.body, @longest), NULL) FROM (
-              SELECT MAX(id) AS id FROM document WHERE {OfCollection} AND {keys} GROUP BY doc_key ORDER BY doc_key LIMIT {AtOnce}
+              SELECT MAX(id) AS id FROM {ByKey} WHERE {OfCollection} AND {keys} GROUP BY doc_key ORDER BY doc_key LIMIT {AtOnce}
             ) latest STRAIGHT_JOIN document d ON d.id = latest.id
             """;
         var rows = await database.ReadAsync(c => c.Query<(string Key, string? Body)>(sql, Parameters(collection, parameters)), cancel);
