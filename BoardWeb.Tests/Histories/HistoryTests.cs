@@ -82,6 +82,8 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
         var used = scene.Routes.Concat(writers.Tables);
 
         // An action is repeated until it has used all its routes. One that is refused again and again gets new places.
+        // An action that switches something on and off offers other routes each time, so it runs at least twice.
+        var offered = new Dictionary<string, HashSet<string>>();
         List<UserAction> open = [.. UserAction.All.Where(action => action.Needs != Needs.TwoSides)];
         for (var round = 0; round < 30 && wanted.Except(used).Any(); round++)
         {
@@ -92,7 +94,10 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
                 if (round > 4)
                     foreach (var name in new[] { nameof(BoardActions.CreateChannel), nameof(PostActions.OpenTopic), action.After })
                         await ActAsync(name);
-                if (await ActAsync(action.Name) && scene.Offered.IsSubsetOf(scene.Routes))
+                if (!await ActAsync(action.Name) || offered.TryAdd(action.Name, [.. scene.Offered]))
+                    continue;
+                offered[action.Name].UnionWith(scene.Offered);
+                if (offered[action.Name].IsSubsetOf(scene.Routes))
                     open.Remove(action);
             }
         }
