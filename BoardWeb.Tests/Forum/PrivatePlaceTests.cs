@@ -23,7 +23,14 @@ namespace Connect.BoardWeb.Tests.Forum;
 public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysql)
 {
     /// <summary>Endpoints that do not end. Other tests of this class and DrawingTests read them. A new one needs such a test too.</summary>
-    private static readonly string[] Streams = ["/header/live", "/live", "/t/{id:guid}/drawing/live", "/t/{topic:guid}/live"];
+    private static readonly string[] Streams =
+    [
+        "/c/{slug}/rides/live",
+        "/header/live",
+        "/live",
+        "/t/{id:guid}/drawing/live",
+        "/t/{topic:guid}/live",
+    ];
 
     /// <summary>Endpoints where the audience must see the content. Otherwise the search for it elsewhere proves nothing.</summary>
     private static readonly string[] Shown =
