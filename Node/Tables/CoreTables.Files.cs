@@ -68,18 +68,18 @@ public static partial class CoreTables
     private const string FileContents =
         "SELECT content_id FROM file WHERE id IN @subjects UNION SELECT shown_id FROM file WHERE id IN @subjects";
 
-    /// <summary>The thumbnails and originals of pictures. Only the documents of their galleries name them. The condition is no join, so
-    /// that the server reads each document once, and not once for each file.</summary>
+    /// <summary>The thumbnails and originals of pictures. Only the documents of their galleries name them. The inner <c>DISTINCT</c> makes
+    /// the server read each document once, and not once for each file. <c>LEFT</c> keeps that result short enough for an index.</summary>
     private static string GalleryContents =>
         $"""
-            SELECT DISTINCT {IdInDocument("v.path")}
-            FROM (SELECT DISTINCT topic_id FROM file_use WHERE file_id IN @subjects) p
-              STRAIGHT_JOIN document d
-                ON d.collection = CONVERT(CONCAT('gallery:', LOWER(HEX(p.topic_id))) USING utf8mb4) COLLATE utf8mb4_bin
-              CROSS JOIN (SELECT '$.thumbnail.id' AS path UNION SELECT '$.original.id') v
-            WHERE COALESCE((
-              SELECT u.file_id FROM file_use u WHERE u.file_id = {IdInDocument("'$.file'")} AND u.topic_id = p.topic_id LIMIT 1
-            ) IN @subjects, 0)
+            SELECT e.content_id FROM (
+              SELECT DISTINCT p.topic_id, LEFT({IdInDocument("'$.file'")}, 17) AS file_id, LEFT({IdInDocument("v.path")}, 17) AS content_id
+              FROM (SELECT DISTINCT topic_id FROM file_use WHERE file_id IN @subjects) p
+                STRAIGHT_JOIN document d
+                  ON d.collection = CONVERT(CONCAT('gallery:', LOWER(HEX(p.topic_id))) USING utf8mb4) COLLATE utf8mb4_bin
+                CROSS JOIN (SELECT '$.thumbnail.id' AS path UNION SELECT '$.original.id') v
+            ) e STRAIGHT_JOIN file_use u ON u.file_id = e.file_id AND u.topic_id = e.topic_id
+            WHERE e.file_id IN @subjects AND e.content_id IS NOT NULL
             """;
 
     private static string IdInDocument(string path) =>

@@ -105,6 +105,35 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
             server.Dispose();
     }
 
+    /// <summary>Work that grew with the square of the pictures would miss the deadline of a run.</summary>
+    [Fact, Trait("Run", "all")]
+    public async Task The_thumbnails_of_a_large_gallery_are_erased_except_those_of_files_that_stay()
+    {
+        var server = (await servers.StartManyAsync(engine, 1))[0];
+        using var replica = new ReplicaOf(server);
+        const string Digit =
+            "(SELECT 0 n UNION SELECT 1 UNION SELECT 2 UNION SELECT 3 UNION SELECT 4 UNION SELECT 5 UNION SELECT 6 UNION "
+            + "SELECT 7 UNION SELECT 8 UNION SELECT 9)";
+        await WriteAsync(
+            server,
+            $"""
+            INSERT INTO file_use (id, node, file_id, topic_id, author_id)
+            SELECT id, 1, id, @post, @post FROM (
+              SELECT CONCAT(LEFT(@post, 12), a.n, b.n, c.n, d.n) id FROM {Digit} a, {Digit} b, {Digit} c, {Digit} d) numbers;
+            INSERT INTO file_part (id, node, content_id, number, bytes) SELECT id, 1, REVERSE(id), 0, @secret FROM file_use;
+            INSERT INTO document (id, node, collection, doc_key, author_id, body)
+            SELECT REVERSE(id), 1, CONCAT('gallery:', LOWER(HEX(@post))), HEX(id), @post,
+              JSON_OBJECT('file', HEX(id), 'thumbnail', JSON_OBJECT('id', HEX(REVERSE(id)))) FROM file_use;
+            INSERT INTO decision (id, node, subject_id, property, value, author_id, reason)
+            SELECT id, 1, id, 'erased', 'file', @post, '' FROM file_use WHERE RIGHT(id, 1) <> '0'
+            """.Replace("@post", $"0x{_ids.Next():N}", StringComparison.Ordinal),
+            []
+        );
+        Assert.Equal(9000, (await replica.TextErasure.RunAsync(Cancel))["file_part"]);
+        Assert.Empty(await replica.TextErasure.RunAsync(Cancel));
+        server.Dispose();
+    }
+
     [Fact]
     public async Task An_erased_drawing_and_all_revisions_of_an_erased_document_lose_their_content_on_both_nodes()
     {
