@@ -92,7 +92,7 @@ public sealed class ChannelReader(
 )
 {
     /// <summary>The maximum number of listed channels.</summary>
-    public const int MaxShown = 500;
+    public const int MaxShown = BoardLimits.MaxListedChannels;
 
     private static readonly string Columns = $"""
         SELECT c.id, c.slug, c.title, c.node,
