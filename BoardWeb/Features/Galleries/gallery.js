@@ -31,6 +31,7 @@ function enhance(form) {
     const request = new XMLHttpRequest();
     request.open('POST', form.action);
     request.responseType = 'document';
+    request.overrideMimeType('text/html'); // an empty answer would be parsed as XML
     request.timeout = deadline;
     request.upload.onprogress = sent => report(sent.loaded / sent.total);
     request.onloadend = () => done(request);
