@@ -79,6 +79,9 @@ public sealed class DocumentTests(MariaDbStage ring, MySqlStage mysql)
             Enumerable.Range(0, 6).Select(i => PutAsync(http, "counter", $"{{\"n\":{i}}}", ("If-Match", $"\"{revision}\"")))
         );
         Assert.Equal([200, 412, 412, 412, 412, 412], answers.Select(a => (int)a.StatusCode).Order());
+        var weak = $"W/{answers.Single(a => a.IsSuccessStatusCode).Headers.ETag}";
+        await JsonAsync(PutAsync(http, "counter", "{}", ("If-Match", weak)));
+        await JsonAsync(PutAsync(http, "counter", "{}", ("If-Match", weak)), 412);
     }
 
     [Fact]

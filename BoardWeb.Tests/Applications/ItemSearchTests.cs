@@ -122,6 +122,8 @@ public sealed class ItemSearchTests(MariaDbStage ring, MySqlStage mysql)
         await ExpectAsync(gallery, "cat");
         await JsonAsync(gallery.UploadAsync(gallery.Member, "new cat", Photo()));
         await ExpectAsync(gallery, "cat", "new cat");
+        await JsonAsync(gallery.UploadAsync(gallery.Member, "Köln harbour", Photo()));
+        await ExpectAsync(gallery, "koeln", "Köln harbour");
     }
 
     private static async Task<string> OfferAsync(TestChannel channel, string from, string note = "")

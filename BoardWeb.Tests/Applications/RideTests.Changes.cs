@@ -85,6 +85,23 @@ public sealed partial class RideTests
     }
 
     [Fact]
+    public async Task An_outdated_form_keeps_its_own_changes_and_takes_those_of_another_edit()
+    {
+        using var channel = await CreateAsync(ring, "rides");
+        using var driver = await Reader.NewAsync(ring);
+        var id = (await driver.CallAsync($"POST channels/{channel.Slug}/rides", new NewRide("Bonn", "Ulm", $"{Day}T08:00", 3)))["id"];
+        await ring.StepAsync();
+        await driver.Browser.GoAsync($"/c/{channel.Slug}/rides/{id}/edit");
+        var address = $"{RidesOf(channel)}/{id}";
+        await JsonAsync(driver.Api.PatchAsJsonAsync(address, new RideChanges(Departure: $"{Day}T09:00", Seats: 4, Note: "no dogs")));
+        var warned = await driver.Browser.SendAsync("#edit", ("Seats", "2"));
+        Assert.Contains("changed after you opened it", warned.QuerySelector("#edit .fault")!.TextContent);
+        await driver.Browser.SendAsync("#edit", ("Note", warned.QuerySelector("#note")!.TextContent));
+        var ride = await JsonAsync(driver.Api.GetAsync(address));
+        Assert.Equal(($"{Day}T09:00", 2, "no dogs"), ((string?)ride["departure"], (int)ride["seats"]!, (string?)ride["note"]));
+    }
+
+    [Fact]
     public async Task A_message_reaches_everybody_in_the_car_who_has_not_blocked_its_author()
     {
         using var channel = await CreateAsync(ring, "rides");
@@ -144,7 +161,8 @@ public sealed partial class RideTests
             $"{ann.Name} took a seat on your ride: {which}",
         ];
         Assert.Equal(booked.Order(), (await TextsAsync(driver.Api, 3)).Order());
-        Assert.Equal([$"A ride on which you have a seat was changed: {which}"], await TextsAsync(ann.Api, 1));
+        var moved = $"A ride on which you have a seat was changed: {which} (first offered for {Shown(Day, 8)})";
+        Assert.Equal([moved], await TextsAsync(ann.Api, 1));
         await JsonAsync(driver.Api.DeleteAsync(ride));
         Assert.Equal($"A ride on which you had a seat was cancelled: {which}", (await TextsAsync(ann.Api, 2))[0]);
         Assert.Empty(await TextsAsync(bob.Api, 0));

@@ -98,6 +98,14 @@ public abstract class SearchedDocuments(string channelKind, ChannelReader channe
         return Task.CompletedTask;
     }
 
+    /// <summary>Names, also with "oe" for "ö". The search tries that only for long words, but "Koeln" must find Köln.</summary>
+    protected static IReadOnlyList<string> WithSpelledOut(params string[] names)
+    {
+        // The search removes the dots itself.
+        static string SpelledOut(char letter) => "äöüÄÖÜ\u0308".Contains(letter, StringComparison.Ordinal) ? $"{letter}e" : $"{letter}";
+        return [.. names.Union(names.Select(name => string.Concat(name.Select(SpelledOut))))];
+    }
+
     protected abstract string CollectionOf(ChannelView channel);
 
     /// <summary>The texts by which a document is found; none if it is no item. They must depend only on this revision.</summary>

@@ -15,7 +15,7 @@ internal sealed class PicturesInSearch(GalleryReader pictures, ChannelReader cha
 
     protected override string CollectionOf(ChannelView channel) => PictureEntry.CollectionOf(channel);
 
-    protected override IReadOnlyList<string> TextsOf(Document document) => [document.Key];
+    protected override IReadOnlyList<string> TextsOf(Document document) => WithSpelledOut(document.Key);
 
     protected override async Task<ShownDocument?> ShowAsync(ChannelView channel, string key, CancellationToken cancel) =>
         await pictures.FindAsync(channel, key, cancel) is { } picture

@@ -35,10 +35,25 @@ public sealed class EditRideModel(ChannelReader channels, RideReader rides, Ride
         var (_, write, refusal) = await editor.EditAsync(User, Channel, ride, new(from, to, departure, seats, note, Version), cancel);
         if (refusal is null)
             return Written(Address, write!);
-        // After the warning about another edit, the same form replaces it.
-        if (refusal.Status == StatusCodes.Status409Conflict)
+        if (refusal.Status == StatusCodes.Status409Conflict && Version is { } read && read != found.Version)
+        {
+            if (await rides.OfferAsync(Channel.Id, ride, read, cancel) is { } old)
+                TakeOtherEdits(old, found);
             Version = found.Version;
+        }
         return Refused(refusal);
+    }
+
+    /// <summary>Fields that the driver has not changed in this form get their current values, so saving it again undoes nothing.</summary>
+    private void TakeOtherEdits(RideOffer old, Ride current)
+    {
+        var before = current with { Departure = old.Departure ?? Ride.DepartureOf(current.Id)!.Value };
+        var entered = Entered();
+        From = entered.From == old.From ? current.Offer.From : From;
+        To = entered.To == old.To ? current.Offer.To : To;
+        Note = entered.Note == old.Note.ReplaceLineEndings("\n") ? current.Offer.Note : Note;
+        Departure = entered.Departure == RideEditor.DepartureOf(before) ? RideEditor.DepartureOf(current) : Departure;
+        Seats = entered.Seats == old.Seats ? current.Offer.Seats.ToString(CultureInfo.InvariantCulture) : Seats;
     }
 
     private async Task<Ride?> LoadAsync(string slug, string id, CancellationToken cancel)

@@ -38,6 +38,8 @@ internal sealed class RideNoticeDetails(ChangeFeed feed, ChannelReader channels,
                 not null => RideClock.Format(ride.Departure),
                 _ => Ride.DepartureOf(id) is { } offered ? T["Ride.OfferedFor", RideClock.Format(offered)] : null,
             };
+            if (item.Notice == RideNotice.Edited && ride is not null && Ride.DepartureOf(id) is { } first && first != ride.Departure)
+                which += $" ({T["Ride.OfferedFor", RideClock.Format(first)]})";
             return item with { Title = channel?.Title ?? item.Title, Details = which is null ? what : $"{what}: {which}" };
         }
     }

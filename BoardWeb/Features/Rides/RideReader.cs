@@ -53,6 +53,12 @@ public sealed class RideReader(DocumentStore store, BoardDatabase database, Chan
         return Ride.Of(id, documents);
     }
 
+    /// <summary>The offer of a ride in one of its versions; null if there is no such version.</summary>
+    public async Task<RideOffer?> OfferAsync(Guid channel, string id, Guid version, CancellationToken cancel) =>
+        (await store.RevisionsAsync(Ride.CollectionOf(channel), id, null, RideEditor.MaxEdits + 1, cancel))
+            .Find(revision => revision.Revision == version)
+            ?.As<RideOffer>();
+
     /// <summary>A ride as of the last step of the feed, mostly without a query.</summary>
     public ValueTask<Ride?> KnownAsync(Guid channel, string id, CancellationToken cancel) =>
         _known.GetAsync((channel, id), () => FindAsync(channel, id, CancellationToken.None), cancel);

@@ -17,7 +17,7 @@ internal sealed class RidesInSearch(RideReader rides, ChannelReader channels, Ch
 
     protected override IReadOnlyList<string> TextsOf(Document document) =>
         Ride.DepartureOf(document.Key) is not null && document.As<RideOffer>() is { } offer
-            ? [.. new[] { offer.From, offer.To, offer.Note, SpelledOut(offer.From), SpelledOut(offer.To) }.Distinct()]
+            ? [.. WithSpelledOut(offer.From, offer.To), offer.Note]
             : [];
 
     protected override async Task<ShownDocument?> ShowAsync(ChannelView channel, string key, CancellationToken cancel) =>
@@ -29,8 +29,4 @@ internal sealed class RidesInSearch(RideReader rides, ChannelReader channels, Ch
                 ride.Offer.Note
             )
             : null;
-
-    /// <summary>The search takes "oe" for "ö" only in long words, but "Koeln" must find Köln. It removes the dots itself.</summary>
-    private static string SpelledOut(string place) =>
-        string.Concat(place.Select(letter => "äöüÄÖÜ\u0308".Contains(letter, StringComparison.Ordinal) ? $"{letter}e" : $"{letter}"));
 }

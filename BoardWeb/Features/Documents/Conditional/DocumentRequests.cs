@@ -14,8 +14,8 @@ public sealed class DocumentRequests(DocumentStore store, RingLocks locks, Condi
     public async Task<(WriteResult? Result, Document? Before)> WriteAsync(DocumentChange change, HttpContext context)
     {
         var (headers, cancel, deletes) = (context.Request.Headers, context.RequestAborted, change.Body is null);
-        var match = headers.IfMatch.Count == 0 ? null : headers.GetCommaSeparatedValues(HeaderNames.IfMatch);
-        var noneMatch = headers.GetCommaSeparatedValues(HeaderNames.IfNoneMatch);
+        var match = headers.IfMatch.Count == 0 ? null : TagsIn(headers, HeaderNames.IfMatch);
+        var noneMatch = TagsIn(headers, HeaderNames.IfNoneMatch);
         change = change with
         {
             If = current => (current is not null || !deletes) && (match is null || Names(match, current)) && !Names(noneMatch, current),
@@ -34,6 +34,10 @@ public sealed class DocumentRequests(DocumentStore store, RingLocks locks, Condi
 
     public Task<WriteResult> ClearAsync(string collection, Guid author, CancellationToken cancel) =>
         locks.RunAsync(collection, "", () => store.ClearAsync(collection, author, null, cancel), cancel);
+
+    /// <summary>A proxy that compresses answers makes their tags weak. They still name one revision.</summary>
+    private static string[] TagsIn(IHeaderDictionary headers, string name) =>
+        [.. headers.GetCommaSeparatedValues(name).Select(tag => tag is ['W', '/', '"', .. var weak, '"'] ? weak : tag)];
 
     private static bool Names(string[] tags, Document? current) =>
         current is not null && tags.Any(tag => tag == "*" || tag == current.Revision.ToString());
