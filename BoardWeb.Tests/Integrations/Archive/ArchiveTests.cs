@@ -758,7 +758,7 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
     private static async Task<JsonNode> ImportAsync(BoardNode node, string tokenFile, string file, params string[] options)
     {
         var (code, output, error) = await RunAsync(["import", file, "--board", node.Url, "--token-file", tokenFile, "--json", .. options]);
-        Assert.True(code == ExitCodes.Done, error);
+        Assert.True(code == ExitCodes.Done, error + output);
         return JsonNode.Parse(output)!;
     }
 
