@@ -322,7 +322,9 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
     [Fact]
     public async Task An_interrupted_import_can_be_repeated_without_duplicates_or_gaps()
     {
-        var (file, channel) = (At("list.mbox"), Guid.CreateVersion7(DateTimeOffset.UtcNow.AddDays(-1)));
+        using var admin = mariaDb.A.Client(mariaDb.Token);
+        var created = admin.PostAsJsonAsync("/api/v1/channels", new { slug = $"list-{Guid.NewGuid():N}", title = "Interrupted" });
+        var (file, channel) = (At("list.mbox"), (Guid)(await TestChannel.JsonAsync(created, 201))["id"]!);
         var (good, _) = MboxMaker.Write(file, 1500, seed: 2);
         using var client = new BoardClient(mariaDb.A.Url, mariaDb.Token);
         using var stop = new CancellationTokenSource();
