@@ -80,7 +80,7 @@ public sealed class GalleryFormTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal((10, 10), (files.Length, files.DistinctBy(file => file.Id).Count()));
     }
 
-    [Theory]
+    [Theory, Trait("Run", "all")]
     [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
     public async Task A_picture_whose_key_the_other_side_of_a_partition_took_gets_another_one(string engine)
     {

@@ -42,7 +42,7 @@ public sealed class GroupTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Empty(await ann.NewsAsync());
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task An_administrator_manages_a_group_with_forms_and_a_member_leaves_it()
     {
         using var admin = await Reader.NewAsync(ring, Roles.Administrator);
@@ -86,7 +86,7 @@ public sealed class GroupTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Contains($"left the group New {name}", (await browser.GoAsync("/moderation/log")).QuerySelector(".log li")!.TextContent);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_mention_of_a_group_notifies_once_and_only_those_who_were_in_it_and_can_read_the_post()
     {
         using var ann = await Reader.NewAsync(ring);
