@@ -14,7 +14,7 @@ public sealed partial class BrowserTests
     private const string Connected = ":is(#posts, #topics)[data-connected=yes]";
 
     /// <summary>Six tabs have seven streams, which is more than the browser has connections. All tabs are visible.</summary>
-    [Theory, Trait("Run", "all")]
+    [Theory]
     [InlineData(6)]
     [InlineData(30, Traits = ["Run", "all"])]
     public async Task Many_tabs_stay_current_and_can_post_over_plain_HTTP(int count)
