@@ -102,7 +102,8 @@ public abstract class SearchedDocuments(string channelKind, ChannelReader channe
     protected static IReadOnlyList<string> WithSpelledOut(params string[] names)
     {
         // The search removes the dots itself.
-        static string SpelledOut(char letter) => "äöüÄÖÜ\u0308".Contains(letter, StringComparison.Ordinal) ? $"{letter}e" : $"{letter}";
+        const string Umlauts = "äöüÄÖÜ\u0308";
+        static string SpelledOut(char letter) => Umlauts.Contains(letter, StringComparison.Ordinal) ? $"{letter}e" : $"{letter}";
         return [.. names.Union(names.Select(name => string.Concat(name.Select(SpelledOut))))];
     }
 
