@@ -87,7 +87,7 @@ internal static class LoadVerb
             ("./connect load mixed", "people read and post in the local ring for a minute"),
             ("./connect load post --inject 50 --ramp-to 500 --during 120", "find out how many posts per second the ring accepts"),
             ("./connect load read --target https://board.example --max-p99 200", "fail if 1 in 100 pages takes longer than 200 ms"),
-            ($"./connect load {Figure.Everything}", "repeat the evaluation of 2012, a minute of load for all figures"),
+            ($"./connect load {Figure.Everything}", "repeat the evaluation of 2012, in about five minutes"),
             ($"./connect load {Figure.Everything} --during 1200", "the same with more exact values")
         );
         command.SetAction(

@@ -24,6 +24,9 @@ public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
     /// <summary>The pause between the requests of a post doubles up to this limit. The default of 500 ms suits short outages.</summary>
     public TimeSpan LongestPause { get; init; } = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>False if a failed request is not repeated. Its result then has the board's reason.</summary>
+    public bool Repeats { get; init; } = true;
+
     /// <summary>A client without proxy, cookies or redirects. Without the load balancer's cookie, each request may go to any
     /// node.</summary>
     /// <param name="from">An address of this machine; null for any.</param>
@@ -60,10 +63,10 @@ public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
             if (response.Outcome is Outcome.Ok or Outcome.Pending)
                 return response;
             ledger.Add(new FailedAttempt(token, began, Clock.Now, response.Detail, node) { Reason = reason });
-            if (response.Outcome == Outcome.Wrong || Clock.Now > deadline)
+            if (!Repeats || response.Outcome == Outcome.Wrong || Clock.Now > deadline)
             {
                 ledger.GiveUp(token);
-                return response;
+                return Repeats || reason is null ? response : response with { Detail = $"{response.Detail}: {reason}" };
             }
             await Task.Delay(pause);
             pause = pause * 2 > LongestPause ? LongestPause : pause * 2;

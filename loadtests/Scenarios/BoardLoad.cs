@@ -75,10 +75,12 @@ public static class BoardLoad
             await daemons.HealthyAsync(RingTimeout, stop);
         }
         using var http = PostingClient.Connect(target.Url, target.Token ?? "");
+        if (scenario.PostsOnce)
+            http.Timeout = PostingClient.Timeout;
         var (topic, readers) = await PrepareAsync(http, target, scenario, stop);
         using var _ = readers;
         var ledger = new Ledger();
-        var posts = new PostingClient(http, topic, ledger);
+        var posts = new PostingClient(http, topic, ledger) { Repeats = !scenario.PostsOnce };
         var progress = new LoadProgress(output, terminal);
         var run = LoadRunner.RunAsync(
             load(

@@ -18,6 +18,9 @@ public sealed record BoardScenario(string Name, string Description, double Rate,
         new("mixed", "Members read, and every tenth request is a post.", Rate: 50, PostEvery: 10, SignedIn: true),
     ];
 
+    /// <summary>True if a post is sent only once, and gets <see cref="Posting.PostingClient.Timeout"/> for its answer.</summary>
+    public bool PostsOnce { get; init; }
+
     public bool HasPosts => PostEvery > 0;
 
     public bool HasReaders => PostEvery != 1;

@@ -41,7 +41,9 @@ public sealed record LoadReport(string Name, Provenance Provenance, BoardLoadRes
         }
     }
 
-    public bool Passed => Result.Void.Count == 0 && Result.Verdicts.All(v => v.Passed);
+    public Conclusion Conclusion => new(Result.Verdicts, Result.Void);
+
+    public bool Passed => Conclusion.Passed;
 
     /// <summary>Writes NAME.html, NAME.json and NAME.csv.</summary>
     /// <param name="folder">Created if it is missing.</param>
