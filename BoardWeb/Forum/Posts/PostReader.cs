@@ -4,11 +4,9 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Forum.Posts;
@@ -259,21 +257,10 @@ public sealed class PostReader(
     /// </summary>
     public async Task<List<ArrivedPost>> BeyondAsync(Guid topic, Watermarks marks, CancellationToken cancel)
     {
-        var unseen = string.Concat(marks.Origins.Select(mark => $" AND NOT (x.node = {mark.Key} AND x.id <= 0x{mark.Value:N})"));
-        var ofTables =
-            from table in feed.Followed.Where(feed.Has)
-            let post = ChangedPosts.ColumnOf(table)
-            where post is not null
-            select $"""
-                (SELECT x.node, x.id, p.id AS post_id FROM post p JOIN {table} x ON x.{post} = p.id
-                  {(table == CoreTables.Decision ? $"AND x.property = '{DecisionProperty.Review}'" : "")}
-                WHERE p.topic_id = 0x{topic:N} AND x.node <> {ImportedRow.Origin} AND {ValidId.Is("x.id")}
-                  AND COALESCE(x.id) <= 0x{Ids.Of(ValidId.LastArrived):N} {unseen} ORDER BY x.node, x.id LIMIT {MaxMissed + 1})
-                """;
-        var sql = $"{string.Join(" UNION ALL ", ofTables)} ORDER BY node, id LIMIT {MaxMissed + 1}";
-        var rows = await database.ReadAsync(c => c.QueryOnce<(long Origin, byte[] Id, byte[] Post)>(sql), cancel);
-        var posts = await UncheckedAsync([.. rows.Select(r => Ids.Of(r.Post)).Distinct()], cancel);
-        return [.. rows.Join(posts.Values, r => Ids.Of(r.Post), p => p.Id, (r, post) => new ArrivedPost(r.Origin, Ids.Of(r.Id), post))];
+        var missed = new MissedRows(feed.Followed.Where(feed.Has), topic, marks);
+        var rows = await database.ReadAsync(c => missed.Read(c, MaxMissed + 1), cancel);
+        var posts = await UncheckedAsync([.. rows.Select(r => r.Post).Distinct()], cancel);
+        return [.. rows.Join(posts.Values, r => r.Post, p => p.Id, (r, post) => new ArrivedPost(r.Origin, r.Id, post))];
     }
 
     /// <summary>The original text of a post, to compare a repeated request with it; null if it does not exist.</summary>
