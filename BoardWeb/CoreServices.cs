@@ -3,6 +3,7 @@ using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Code;
@@ -45,6 +46,7 @@ internal static class CoreServices
             .AddSingleton<DecisionWriter>()
             .AddSingleton<DecisionNotices>()
             .AddSingleton<Reports>()
+            .AddProjection<ModerationBacklog>()
             .AddSingleton<BoardRules>()
             .AddSingleton<PostErasure>()
             .AddSingleton<PostReview>();

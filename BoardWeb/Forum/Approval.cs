@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 
 namespace Connect.BoardWeb.Forum;
@@ -30,6 +31,11 @@ public sealed record Approval(Guid Id, string Value, string Reason)
     public const string OfNewMember = Waiting + "new";
 
     private const string BeforeWord = Waiting + "word:";
+
+    /// <summary>An SQL condition: the decision <c>d</c> holds its subject for review, and no later one has replaced it.</summary>
+    internal static readonly string IsWaiting =
+        $"d.property = '{DecisionProperty.Review}' AND d.value LIKE '{Waiting}%' "
+        + $"AND {Folding.IsLatest("decision", "d", "subject_id", "property")}";
 
     /// <summary>Held because it contains this word of the word list.</summary>
     public static string OfWord(string word) => BeforeWord + word;

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
 using Dapper;
@@ -18,7 +19,7 @@ public sealed record Report(Guid Id, Guid Post, string By, string Reason)
 /// Reads and saves reports. A report is open until a decision closes it. Reports that arrive later from another side of a partition are
 /// open.
 /// </summary>
-public sealed class Reports(BoardDatabase database, WriteBatcher writes)
+public sealed class Reports(BoardDatabase database, ModerationBacklog backlog, WriteBatcher writes)
 {
     /// <summary>The maximum number of listed open reports.</summary>
     public const int MaxShown = ModerationCount.MaxCounted;
@@ -32,8 +33,12 @@ public sealed class Reports(BoardDatabase database, WriteBatcher writes)
     private static readonly string IsOpen = OpenReports.Condition;
 
     /// <summary>The open reports, oldest first.</summary>
-    public Task<List<Report>> OpenAsync(CancellationToken cancel) =>
-        database.ReadAsync(c => c.Query($"{Columns} WHERE {IsOpen} ORDER BY r.id LIMIT {MaxShown}").Select(View).ToList(), cancel);
+    public async Task<List<Report>> OpenAsync(CancellationToken cancel)
+    {
+        var among = (await backlog.CurrentAsync(cancel)).Reports.MayInclude("r.id");
+        var sql = $"{Columns} WHERE {among} AND {IsOpen} ORDER BY r.id LIMIT {MaxShown}";
+        return await database.ReadAsync(c => c.QueryOnce<dynamic>(sql).ConvertAll<Report>(View), cancel);
+    }
 
     public Task<List<Report>> OpenOfAsync(Guid post, CancellationToken cancel) =>
         database.ReadAsync(

@@ -28,6 +28,7 @@ public sealed record HeldPost(Guid Subject, string Value, PostView Post, string 
 /// <summary>The posts that are held for review, and the decisions on them.</summary>
 public sealed class PostReview(
     BoardDatabase database,
+    ModerationBacklog backlog,
     DecisionReader decisions,
     PostReader posts,
     TopicReader topics,
@@ -41,9 +42,10 @@ public sealed class PostReview(
     /// <summary>The held posts, oldest first, at most <see cref="MaxShown"/>.</summary>
     public async Task<List<HeldPost>> ListAsync(ClaimsPrincipal moderator, CancellationToken cancel)
     {
+        var sql = ModerationCount.HeldPosts(await backlog.CurrentAsync(cancel));
         var waiting = await database.ReadAsync(
             c =>
-                c.Query<(byte[] Subject, string Value, byte[] Post)>(ModerationCount.HeldPosts)
+                c.QueryOnce<(byte[] Subject, string Value, byte[] Post)>(sql)
                     .Select(w => (Subject: Ids.Of(w.Subject), w.Value, Post: Ids.Of(w.Post)))
                     .ToList(),
             cancel

@@ -112,8 +112,11 @@ public sealed class DecisionReader(BoardDatabase database, ChangeFeed feed, Uuid
     }
 
     /// <summary>The decisions of new people to only read until a moderator approves them, oldest first.</summary>
-    public List<Decision> ReadersByChoice(DbConnection connection, int limit) =>
-        [.. connection.Query($"{Columns} WHERE {IsReaderByChoice} ORDER BY d.id LIMIT {limit}").Select(View)];
+    /// <param name="among">An SQL condition on <c>d.subject_id</c> that is true for all of them.</param>
+    public List<Decision> ReadersByChoice(DbConnection connection, string among, int limit) =>
+        connection
+            .QueryOnce<dynamic>($"{Columns} WHERE {among} AND {IsReaderByChoice} ORDER BY d.id LIMIT {limit}")
+            .ConvertAll<Decision>(View);
 
     /// <summary>All decisions, latest first. <paramref name="before"/> is the id of the last one on the previous page.</summary>
     public async Task<List<LoggedDecision>> LogAsync(Guid? before, int limit, CancellationToken cancel)

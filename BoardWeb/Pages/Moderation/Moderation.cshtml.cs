@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
@@ -20,6 +21,7 @@ public sealed class ModerationModel(
     PostDeletion deletion,
     DecisionWriter decisionWriter,
     DecisionReader decisions,
+    ModerationBacklog backlog,
     BoardDatabase database,
     LastWrite lastWrite
 ) : SelectionPage(lastWrite)
@@ -46,7 +48,8 @@ public sealed class ModerationModel(
 
     protected override async Task<bool> LoadAsync(CancellationToken cancel)
     {
-        NewPeople = await database.ReadAsync(c => decisions.ReadersByChoice(c, MaxNewPeople), cancel);
+        var applicants = (await backlog.CurrentAsync(cancel)).Applicants.MayInclude("d.subject_id");
+        NewPeople = await database.ReadAsync(c => decisions.ReadersByChoice(c, applicants, MaxNewPeople), cancel);
         Waiting = await approvals.ListAsync(User, cancel);
         var open = (await reports.OpenAsync(cancel)).GroupBy(r => r.Post).ToList();
         var found = await posts.FindAsync([.. open.Select(g => g.Key)], User, cancel);

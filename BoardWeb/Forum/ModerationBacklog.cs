@@ -1,0 +1,130 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Forum;
+
+/// <summary>The subjects that may wait for a moderator. Queries still check each of them.</summary>
+/// <param name="Held">Posts and topics that are held for review.</param>
+/// <param name="Reports">Reports that are not closed.</param>
+/// <param name="Applicants">Accounts that wait for approval.</param>
+public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, UndecidedIds Applicants);
+
+/// <summary>The subjects of one kind.</summary>
+public sealed record UndecidedIds(ImmutableHashSet<Guid> All)
+{
+    /// <summary>With more, a query is faster without their list.</summary>
+    private const int MaxListed = 2000;
+
+    /// <summary>An SQL condition that is true for all of them.</summary>
+    /// <param name="column">A constant, never input.</param>
+    public string MayInclude(string column) =>
+        All.Count switch
+        {
+            0 => "FALSE",
+            > MaxListed => "TRUE",
+            _ => $"{column} IN ({string.Join(',', All.Select(id => $"0x{id:N}"))})",
+        };
+}
+
+/// <summary>
+/// Knows what is <see cref="Undecided"/>. Rows never change, so no index separates it from all that was ever decided. The feed only notes
+/// which subjects have new rows, and the next moderator's request reads them (docs/adr/0068).
+/// </summary>
+public sealed class ModerationBacklog(BoardDatabase database, ChangeFeed feed) : IProjection
+{
+    /// <summary>With more new rows, everything is read again.</summary>
+    private const int MaxChanged = 1000;
+
+    private readonly ConcurrentQueue<Guid> _changed = new();
+
+    private readonly Cache<int, State> _known = new(1, feed.Versions, (_, _) => feed.Versions.Of(CoreTables.Decision, CoreTables.Report));
+
+    /// <summary>Counts how often subjects with new rows were not noted, or could not be read.</summary>
+    private long _losses;
+
+    /// <summary>As of the feed's last step, and with the writes of this node.</summary>
+    public async ValueTask<Undecided> RecentAsync(CancellationToken cancel)
+    {
+        await feed.IncludeAsync(feed.Own.Of(CoreTables.Decision, CoreTables.Report), cancel);
+        return (await _known.GetAsync(0, LoadAsync, cancel)).Undecided;
+    }
+
+    /// <summary>After <see cref="ChangeFeed.CurrentAsync"/>.</summary>
+    public async Task<Undecided> CurrentAsync(CancellationToken cancel)
+    {
+        await feed.CurrentAsync(cancel);
+        return await RecentAsync(cancel);
+    }
+
+    public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
+    {
+        foreach (var change in changes)
+        {
+            if (SubjectOf(change) is not { } subject)
+                continue;
+            if (_changed.Count < MaxChanged)
+                _changed.Enqueue(subject);
+            else
+                Interlocked.Increment(ref _losses);
+        }
+        return Task.CompletedTask;
+    }
+
+    public Task ResetAsync(CancellationToken cancel)
+    {
+        Interlocked.Increment(ref _losses);
+        return Task.CompletedTask;
+    }
+
+    private static Guid? SubjectOf(RowChange change)
+    {
+        if (change.Table != CoreTables.Decision)
+            return change.Table == CoreTables.Report ? change.Id : null;
+        var property = change.TextIn("property");
+        return property is DecisionProperty.Review or DecisionProperty.Handled or DecisionProperty.Role or DecisionProperty.Refused
+            ? change.IdIn("subject_id")
+            : null;
+    }
+
+    /// <param name="among">Gets a column, and returns the condition for the subjects that are read.</param>
+    private static string Sql(Func<string, string> among) =>
+        $"""
+            SELECT 0, d.subject_id FROM decision d WHERE {among("d.subject_id")} AND {Approval.IsWaiting}
+            UNION ALL SELECT 1, r.id FROM report r WHERE {among("r.id")} AND {PublicContent.Without("r.id", DecisionProperty.Handled)}
+            UNION ALL SELECT 2, d.subject_id FROM decision d WHERE {among("d.subject_id")} AND {DecisionReader.IsReaderByChoice}
+            """;
+
+    /// <summary>The cache runs one load at a time.</summary>
+    private async Task<State> LoadAsync()
+    {
+        // The version without a table changes when any row may have changed, as after an import.
+        var epoch = (All: feed.Versions.Of(), Losses: Interlocked.Read(ref _losses));
+        var before = _known.Last(0) is { } last && last.Epoch == epoch ? last.Undecided : null;
+        var subjects = ImmutableHashSet.CreateBuilder<Guid>();
+        while (_changed.TryDequeue(out var subject))
+            subjects.Add(subject);
+        if (before is not null && subjects.Count == 0)
+            return new(before, epoch);
+        var changed = new UndecidedIds(subjects.ToImmutable());
+        var sql = Sql(column => before is null ? "TRUE" : changed.MayInclude(column));
+        try
+        {
+            var rows = await database.ReadAsync(c => c.QueryOnce<(int Kind, byte[] Subject)>(sql));
+            var found = rows.ToLookup(row => row.Kind, row => Ids.Of(row.Subject));
+            return new(new(With(before?.Held, found[0]), With(before?.Reports, found[1]), With(before?.Applicants, found[2])), epoch);
+        }
+        catch
+        {
+            Interlocked.Increment(ref _losses);
+            throw;
+        }
+
+        UndecidedIds With(UndecidedIds? known, IEnumerable<Guid> found) => new((known?.All.Except(changed.All) ?? []).Union(found));
+    }
+
+    private sealed record State(Undecided Undecided, (long All, long Losses) Epoch);
+}
