@@ -15,20 +15,29 @@ public sealed record TagsOfTopic(SequenceKey<TagName> Names) : TopicDetail
 }
 
 /// <summary>The projection of all tags (<see cref="TagTable"/>), so that no page needs a query for them.</summary>
-public sealed class TagDirectory(BoardDatabase database, ChangeFeed feed, TopicDirectory topics) : IProjection, ITopicPart
+public sealed class TagDirectory : IProjection, ITopicPart
 {
-    private volatile TagTable _table = new([]);
+    private readonly BoardDatabase _database;
+    private readonly ChangeFeed _feed;
+    private readonly TopicTable _topics;
+    private volatile TagGroups _groups;
+
+    public TagDirectory(BoardDatabase database, ChangeFeed feed, TopicDirectory topics)
+    {
+        (_database, _feed, _topics, _groups) = (database, feed, topics.Known, new(new([]), topics.Known));
+        _topics.ReadersChanged += topic => _groups.Forget(topic);
+    }
 
     /// <summary>As of the feed's last step.</summary>
-    public TagTable Known => _table;
+    public TagTable Known => _groups.Table;
 
     /// <summary>As of the feed's last step.</summary>
-    public VisibleTags KnownTo(Viewer viewer) => VisibleTags.Of(_table, topics.Known, viewer);
+    public VisibleTags KnownTo(Viewer viewer) => VisibleTags.Of(_groups, _topics, viewer);
 
     /// <summary>After <see cref="ChangeFeed.CurrentAsync"/>.</summary>
     public async Task<VisibleTags> VisibleAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
-        await feed.CurrentAsync(cancel);
+        await _feed.CurrentAsync(cancel);
         return KnownTo(Viewer.Of(user));
     }
 
@@ -37,62 +46,64 @@ public sealed class TagDirectory(BoardDatabase database, ChangeFeed feed, TopicD
     /// <returns>The topics of the page, and the cursor of the next one.</returns>
     public (List<Guid> Topics, Guid? Next) PageOf(TagView tag, ClaimsPrincipal user, Guid? before, int limit)
     {
-        var places = topics
-            .Known.Places(tag.Topics, Viewer.Of(user))
-            .Where(place => before is null || place.Latest < before)
-            .OrderByDescending(place => place.Latest)
-            .Take(limit + 1)
-            .ToList();
+        var places = RecentOf(tag, Viewer.Of(user), before, limit + 1);
         return ([.. places.Take(limit).Select(place => place.Topic)], places.Count > limit ? places[limit - 1].Latest : null);
+    }
+
+    /// <inheritdoc cref="PageOf" path="/summary"/>
+    public List<TopicPlace> RecentOf(TagView tag, Viewer viewer, Guid? before, int limit)
+    {
+        var table = Known;
+        return _topics.RecentAmong(tag.Topics, topic => table.Has(topic, tag.Name.Id), viewer, before, limit);
     }
 
     ValueTask<IEnumerable<(Guid Topic, TopicDetail Detail)>> ITopicPart.ReadAsync(IReadOnlyList<Guid> topics, CancellationToken cancel)
     {
-        var table = _table;
+        var table = Known;
         return new(topics.Where(t => table.Of(t).Count > 0).Select(t => (t, (TopicDetail)new TagsOfTopic(new([.. table.NamesOf(t)])))));
     }
 
     public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
-        if (!feed.Has(CoreTables.TopicTag))
+        if (!_feed.Has(CoreTables.TopicTag))
             return;
         var rows = changes.ToLookup(change => change.Table);
         var decided = rows[CoreTables.Decision].ToLookup(row => row.TextIn("property"), row => row.IdIn("subject_id"));
         var mayDiffer =
             rows.Contains(CoreTables.ImportNote)
             || decided.Any(d => d.Key is TagQueries.Renamed or TagQueries.Removed or TagQueries.Undone);
-        if (mayDiffer && await database.ReadAsync(TagQueries.Changes, cancel) is var latest && !latest.SequenceEqual(_table.Changes))
+        if (mayDiffer && await _database.ReadAsync(TagQueries.Changes, cancel) is var latest && !latest.SequenceEqual(Known.Changes))
         {
-            _table = _table.With(latest);
-            feed.Versions.AddAll();
+            _groups = new(Known.With(latest), _topics);
+            _feed.Versions.AddAll();
         }
         HashSet<Guid> changed =
         [
             .. rows[CoreTables.TopicTag].Concat(rows[CoreTables.ImportNote]).Select(row => row.IdIn("topic_id")),
-            .. decided[DecisionProperty.Title].Where(topic => _table.RowsOf(topic).Count > 0), // it can be erased
+            .. decided[DecisionProperty.Title].Where(topic => Known.RowsOf(topic).Count > 0), // it can be erased
         ];
         if (changed.Count == 0)
             return;
-        var found = (await database.ReadAsync(c => TagQueries.OfTopics(c, changed), cancel)).ToLookup(row => row.Topic);
+        var found = (await _database.ReadAsync(c => TagQueries.OfTopics(c, changed), cancel)).ToLookup(row => row.Topic);
         foreach (var topic in changed)
         {
-            _table.Set(topic, found[topic]);
-            feed.Versions.Add(CoreTables.Topic, topic);
+            _groups.Set(topic, found[topic]);
+            _feed.Versions.Add(CoreTables.Topic, topic);
         }
     }
 
     public async Task ResetAsync(CancellationToken cancel)
     {
-        if (!feed.Has(CoreTables.TopicTag))
+        if (!_feed.Has(CoreTables.TopicTag))
             return;
-        var (table, all) = (new TagTable(await database.ReadAsync(TagQueries.Changes, cancel)), new List<Tagging>());
+        var (table, all) = (new TagTable(await _database.ReadAsync(TagQueries.Changes, cancel)), new List<Tagging>());
         for (Guid? last = Guid.Empty; last is { } after; )
         {
-            (var some, last) = await database.ReadAsync(c => TagQueries.After(c, after), cancel);
+            (var some, last) = await _database.ReadAsync(c => TagQueries.After(c, after), cancel);
             all.AddRange(some);
         }
         foreach (var topic in all.GroupBy(row => row.Topic))
             table.Set(topic.Key, topic);
-        _table = table;
+        _groups = new(table, _topics);
     }
 }

@@ -51,8 +51,12 @@ public sealed class TagFollowing(BoardDatabase database, ChangeFeed feed, TagDir
         );
     }
 
+    /// <remarks>Only the latest topics can cause notifications. The samples name the channels in which a post can change these.</remarks>
     public async ValueTask<IEnumerable<(Guid Topic, Guid Since)>> OfAsync(Viewer viewer, CancellationToken cancel) =>
-        (await ResolveAsync(viewer.Account, tags.KnownTo(viewer), cancel)).SelectMany(f => f.Tag.Topics, (f, topic) => (topic, f.Since));
+        from followed in await ResolveAsync(viewer.Account, tags.KnownTo(viewer), cancel)
+        let latest = tags.RecentOf(followed.Tag, viewer, null, NotificationScopes.MaxInChannels)
+        from topic in latest.Select(place => place.Topic).Union(followed.Tag.Topics.Samples)
+        select (topic, followed.Since);
 
     public long VersionOf(Guid reader) =>
         _choices.Last(reader) is [] ? feed.Versions.Of(reader, CoreTables.TopicTag) : feed.Versions.Of(CoreTables.TopicTag);

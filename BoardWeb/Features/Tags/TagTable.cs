@@ -34,14 +34,20 @@ public sealed class TagTable(IReadOnlyList<TagChange> changes)
 
     public bool IsEmpty => _topics.IsEmpty;
 
-    /// <summary>The topics that have tags.</summary>
-    public IEnumerable<Guid> Topics => _topics.Where(topic => topic.Value.Tags.Length > 0).Select(topic => topic.Key);
+    /// <summary>The ids of the present and former names. Some may have no topic any more.</summary>
+    public IEnumerable<Guid> Names => _named.Select(named => named.Key);
+
+    /// <summary>True for the <see cref="Names"/>.</summary>
+    public bool Knows(Guid name) => _named.ContainsKey(name);
 
     /// <summary>The latest row of each tag of a topic, also of those that were taken off.</summary>
     public IReadOnlyList<Tagging> RowsOf(Guid topic) => _topics.GetValueOrDefault(topic).Rows ?? [];
 
     /// <summary>In the order in which they were given. After a merge, several can be the same tag.</summary>
     public IReadOnlyList<PlacedTag> Of(Guid topic) => _topics.GetValueOrDefault(topic).Tags ?? [];
+
+    /// <summary>True if the topic has a tag with this present name.</summary>
+    public bool Has(Guid topic, Guid name) => _topics.TryGetValue(topic, out var known) && known.Tags.Any(tag => tag.Name.Id == name);
 
     /// <summary>Each tag of a topic once.</summary>
     public IEnumerable<TagName> NamesOf(Guid topic) => Of(topic).Select(tag => tag.Name).DistinctBy(name => name.Id);

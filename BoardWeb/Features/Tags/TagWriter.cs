@@ -127,6 +127,6 @@ public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPo
     {
         var table = await topics.CurrentAsync(cancel);
         return tags.KnownTo(Viewer.Of(user) with { IsModerator = false })
-            .Where(topic => table.ChannelOf(topic) == channel || table.IsSeenBy(Viewer.Guest, topic));
+            .Where(topic => topic.Channel == channel || table.Shows(Viewer.Guest, topic));
     }
 }

@@ -6,35 +6,33 @@ namespace Connect.BoardWeb.Features.Tags;
 /// <summary>A tag as one reader knows it.</summary>
 /// <param name="Name">The spelling on the topic that got it first.</param>
 /// <param name="Topics">At least one, in no order.</param>
-public sealed record TagView(TagName Name, IReadOnlyList<Guid> Topics);
+public sealed record TagView(TagName Name, TagTopicCollection Topics);
 
 /// <summary>
 /// The tags of the topics in one reader's lists. Names, spellings, counts and former names all come from these topics alone, so a tag of
 /// other topics cannot be told from one that never existed.
 /// </summary>
-public sealed class VisibleTags(TagTable table, Func<Guid, bool> isVisible)
+/// <param name="isVisible">It may use only the <see cref="TopicEntry.Readers"/> of a topic.</param>
+public sealed class VisibleTags(TagGroups groups, Func<TopicEntry, bool> isVisible)
 {
-    public TagTable Table => table;
+    public TagTable Table => groups.Table;
 
-    public bool HasAny => table.Topics.Any(isVisible);
+    public bool HasAny => Table.Names.Any(name => Named(name).Any(group => group.First is not null));
 
-    public static VisibleTags Of(TagTable tags, TopicTable topics, Viewer viewer) =>
-        new(tags, topic => topics.IsListed(topic) && topics.Places([topic], viewer).Count > 0);
+    public static VisibleTags Of(TagGroups tags, TopicTable topics, Viewer viewer) => new(tags, topic => topics.Shows(viewer, topic));
 
-    /// <summary>The tags of those topics that also meet this condition.</summary>
-    public VisibleTags Where(Func<Guid, bool> condition) => new(table, topic => isVisible(topic) && condition(topic));
+    /// <summary>The tags of those topics that also meet this condition on their readers.</summary>
+    public VisibleTags Where(Func<TopicEntry, bool> condition) => new(groups, topic => isVisible(topic) && condition(topic));
 
     /// <summary>The most used ones first.</summary>
     /// <param name="containing">A part of the name; null or empty for all tags.</param>
     public IEnumerable<TagView> All(string? containing = null)
     {
         var part = TagName.Of(containing)?.Key ?? "";
-        return table
-            .Topics.Where(isVisible)
-            .SelectMany(table.Of)
+        return Table
+            .Names.Select(FindPresent)
+            .OfType<TagView>()
             .Where(tag => tag.Name.Key.Contains(part, StringComparison.Ordinal))
-            .GroupBy(tag => tag.Name.Id)
-            .Select(ViewOf)
             .OrderByDescending(tag => tag.Topics.Count)
             .ThenBy(tag => tag.Name.Key, StringComparer.Ordinal);
     }
@@ -44,13 +42,13 @@ public sealed class VisibleTags(TagTable table, Func<Guid, bool> isVisible)
 
     /// <summary>The tag with this name, or else the one that had it last; null if there is none.</summary>
     public TagView? Find(Guid name) =>
-        FindPresent(name) ?? (Named(name).MaxBy(tag => tag.Row.Id) is { } renamed ? FindPresent(renamed.Name.Id) : null);
+        FindPresent(name) ?? (Named(name).MaxBy(group => group.Latest.Row.Id) is { } renamed ? FindPresent(renamed.Latest.Name.Id) : null);
 
     /// <summary>The tag that has this name now; null if there is none.</summary>
-    public TagView? FindPresent(Guid name) => Named(name).Where(tag => tag.Name.Id == name).ToList() is [_, ..] tags ? ViewOf(tags) : null;
+    public TagView? FindPresent(Guid name) =>
+        Named(name).Where(group => group.First is not null).ToList() is [_, ..] present
+            ? new(present.MinBy(group => group.First!.Row.Id)!.First!.Name, new(present))
+            : null;
 
-    private static TagView ViewOf(IEnumerable<PlacedTag> same) =>
-        new(same.MinBy(tag => tag.Row.Id)!.Name, [.. same.Select(tag => tag.Row.Topic).Distinct()]);
-
-    private IEnumerable<PlacedTag> Named(Guid name) => table.Named(name).Where(tag => isVisible(tag.Row.Topic));
+    private IEnumerable<TagGroup> Named(Guid name) => groups.Of(name).Where(group => isVisible(group.Sample));
 }

@@ -42,6 +42,10 @@ public sealed record TopicEntry(
 
     /// <summary>It has something to read. Other topics are found only by their ids.</summary>
     public bool IsListed => Latest is not null && !IsEmpty && !IsRemoved;
+
+    /// <summary>All that decides in whose lists it is; null if it is in none. It must name whatever the rules of the table use.</summary>
+    public (Guid Channel, Audience Audience, bool Hidden, Guid? HeldFor, IReadOnlySet<Guid>? People)? Readers =>
+        IsListed && !IsDuplicate ? (Channel, Audience, Hidden, HeldFor, People) : null;
 }
 
 /// <summary>An entry in a list of topics.</summary>
@@ -49,7 +53,7 @@ public sealed record TopicEntry(
 public readonly record struct TopicPlace(Guid Topic, Guid Latest);
 
 /// <summary>
-/// The topics of the board and of each channel in memory, sorted by their newest posts, and who can see them. About 450 bytes per topic.
+/// The topics of the board and of each channel in memory, sorted by their newest posts, and who can see them. About 500 bytes per topic.
 /// Thread-safe, without I/O.
 /// </summary>
 public sealed class TopicTable
@@ -57,6 +61,8 @@ public sealed class TopicTable
     private static readonly Comparer<TopicPlace> NewestFirst = Comparer<TopicPlace>.Create(
         (a, b) => b.Latest.CompareTo(a.Latest) is not 0 and var order ? order : b.Topic.CompareTo(a.Topic)
     );
+
+    private static readonly Comparer<TopicPlace> NewestTopicFirst = Comparer<TopicPlace>.Create((a, b) => b.Topic.CompareTo(a.Topic));
 
     private static readonly FrozenSet<Guid> Nobody = FrozenSet<Guid>.Empty;
 
@@ -75,6 +81,9 @@ public sealed class TopicTable
 
     /// <summary>The pinned topics of all channels.</summary>
     private readonly SortedSet<TopicPlace> _pinned = new(NewestFirst);
+
+    /// <summary>Raised after the <see cref="TopicEntry.Readers"/> of a topic have changed. The table is locked meanwhile.</summary>
+    public event Action<Guid>? ReadersChanged;
 
     public int Count
     {
@@ -209,16 +218,12 @@ public sealed class TopicTable
     public List<TopicPlace> Newest(Guid channel, Viewer viewer, Guid? before, int limit)
     {
         lock (_gate)
-            return _channels.TryGetValue(channel, out var lists)
-                ?
-                [
-                    .. lists
-                        .Recent.Where(p => before is not { } last || p.Topic.CompareTo(last) < 0)
-                        .Where(p => IsSeenBy(viewer, p))
-                        .OrderByDescending(p => p.Topic)
-                        .Take(limit),
-                ]
-                : [];
+        {
+            if (!_channels.TryGetValue(channel, out var lists))
+                return [];
+            var rest = lists.Newest.GetViewBetween(new(before ?? Guid.AllBitsSet, Guid.Empty), Last);
+            return [.. rest.Where(p => p.Topic != before && IsSeenBy(viewer, p)).Take(limit)];
+        }
     }
 
     /// <summary>The private conversations of a reader, latest activity first. Moderators also get those that were reported to
@@ -252,6 +257,47 @@ public sealed class TopicTable
                     .Select(t => _topics.TryGetValue(t, out var known) && IsSeenBy(viewer, known) ? PlaceOf(known) : null)
                     .OfType<TopicPlace>(),
             ];
+    }
+
+    /// <summary>Those of some topics in channels that are in a reader's lists, latest activity first. Of many, few are read.</summary>
+    /// <param name="contains">True for the same topics.</param>
+    /// <param name="before">As in <see cref="Recent(Viewer, Guid?, int)"/>.</param>
+    public List<TopicPlace> RecentAmong(IReadOnlyCollection<Guid> topics, Func<Guid, bool> contains, Viewer viewer, Guid? before, int limit)
+    {
+        lock (_gate)
+        {
+            // If they are evenly spread, the list of the board has enough of them sooner than all of them are read.
+            if ((long)topics.Count * topics.Count > (long)limit * _everywhere.Count)
+            {
+                var latest = After(_everywhere, before).Take(topics.Count);
+                List<TopicPlace> found = [.. latest.Where(p => contains(p.Topic) && IsSeenBy(viewer, p)).Take(limit)];
+                if (found.Count == limit)
+                    return found;
+            }
+            return
+            [
+                .. topics
+                    .Select(topic => _topics.GetValueOrDefault(topic))
+                    .Where(t => t is { Readers: not null } && (before is null || t.Latest < before) && IsSeenBy(viewer, t))
+                    .Select(t => new TopicPlace(t!.Id, t.Latest!.Value))
+                    .Order(NewestFirst)
+                    .Take(limit),
+            ];
+        }
+    }
+
+    /// <summary>Null unless the topic is in the lists of some readers.</summary>
+    public TopicEntry? ListedEntryOf(Guid topic)
+    {
+        lock (_gate)
+            return _topics.GetValueOrDefault(topic) is { Readers: not null } entry ? entry : null;
+    }
+
+    /// <summary>True if a reader can see a topic in this state.</summary>
+    public bool Shows(Viewer viewer, TopicEntry topic)
+    {
+        lock (_gate)
+            return IsSeenBy(viewer, topic);
     }
 
     /// <summary>The current channel of a topic; the empty id if the topic is unknown.</summary>
@@ -333,6 +379,8 @@ public sealed class TopicTable
         if (PlaceOf(after) is { } place)
             foreach (var list in ListsOf(after))
                 list.Add(place);
+        if (before?.Readers != after.Readers)
+            ReadersChanged?.Invoke(after.Id);
     }
 
     /// <summary>Null for topics that are not shown: those without posts, and duplicates.</summary>
@@ -357,8 +405,7 @@ public sealed class TopicTable
             _channels[topic.Channel] = lists = new();
         yield return topic.Pinned ? lists.Pinned : lists.Recent;
         yield return _everywhere;
-        if (topic.Pinned)
-            yield return _pinned;
+        yield return topic.Pinned ? _pinned : lists.Newest;
     }
 
     private sealed class Lists
@@ -366,5 +413,8 @@ public sealed class TopicTable
         public SortedSet<TopicPlace> Recent { get; } = new(NewestFirst);
 
         public SortedSet<TopicPlace> Pinned { get; } = new(NewestFirst);
+
+        /// <summary>The topics of <see cref="Recent"/> by their creation.</summary>
+        public SortedSet<TopicPlace> Newest { get; } = new(NewestTopicFirst);
     }
 }

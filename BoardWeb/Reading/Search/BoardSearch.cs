@@ -50,9 +50,6 @@ public sealed class BoardSearch(
     /// <summary>The number of private conversations that a search covers: the latest ones of the user.</summary>
     private const int MaxConversations = 200;
 
-    /// <summary>The number of topics in one query of the index. Its work for each match grows with this number.</summary>
-    private const int TopicsAtOnce = 500;
-
     /// <summary>In filters, the name of the channel that stands for private conversations. Other searches do not cover them.</summary>
     private const string Messages = "messages";
 
@@ -145,7 +142,13 @@ public sealed class BoardSearch(
             List<Guid> found;
             try
             {
-                found = await MatchesAsync(index, query, scope, before, limit + 1, soon.Token);
+                found = await new MatchFinder(index, database, directory.Known, Viewer.Of(user)).FindAsync(
+                    query,
+                    scope,
+                    before,
+                    limit + 1,
+                    soon.Token
+                );
             }
             catch (Exception e) when (e is OperationCanceledException && !cancel.IsCancellationRequested || e is ObjectDisposedException)
             {
@@ -173,23 +176,6 @@ public sealed class BoardSearch(
     }
 
     private List<Guid> WithParts(Guid account) => [account, .. merged.PartsOf(account)];
-
-    private static async Task<List<Guid>> MatchesAsync(
-        SearchIndex index,
-        SearchQuery query,
-        SearchScope scope,
-        Guid? before,
-        int limit,
-        CancellationToken cancel
-    )
-    {
-        if (scope.Topics is not { Count: > TopicsAtOnce } topics)
-            return await index.FindAsync(query, scope, before, limit, cancel);
-        var found = new List<Guid>();
-        foreach (var some in topics.Chunk(TopicsAtOnce))
-            found.AddRange(await index.FindAsync(query, scope with { Topics = some }, before, limit, cancel));
-        return [.. found.OrderDescending().Take(limit)];
-    }
 
     /// <summary>A cursor at the same place. The last match can be a post that the user cannot see, so its id must not be
     /// shown.</summary>
