@@ -19,6 +19,9 @@ internal sealed record NodeOnDisk(NodeSettings Settings, LocalRing? Ring)
 
     public string Name => Settings.Name;
 
+    /// <summary>The loss of rows that its daemon has noticed; null if there is none.</summary>
+    public RowLoss? Loss => new StateFile<RowLoss>(Settings.Resolve(Settings.StateFolder), RowLoss.File).Current;
+
     private string Data => Ring?.Folder.Node(Name).Data ?? Installation.DataFolder;
 
     /// <exception cref="UsageException">The options name no such node.</exception>

@@ -58,6 +58,9 @@ internal static class RecoverVerb
                 var report = await ProgressDisplay.RunAsync(parse.InvocationConfiguration.Error, progress =>
                     node.RecoverAsync(progress, cancel)
                 );
+                var reported = status.Problems.FirstOrDefault(p => p.Problem == ProblemKind.RowsLost.Name);
+                if (reported is not null && WhyLogsLackRows(node, report) is { } why)
+                    report = report with { NotRead = [.. report.NotRead, $"the lost rows: {why}. Instead: {reported.Fix}"] };
                 if (report is { Rows: > 0, NotRead.Count: 0 })
                     await SettleAsync(ring, nodes, accepted: false, cancel);
                 var advice = status.Healthy
@@ -70,6 +73,14 @@ internal static class RecoverVerb
         );
         return command;
     }
+
+    private static string? WhyLogsLackRows(NodeOnDisk node, RescueReport report) =>
+        node.Loss switch
+        {
+            { LacksLogs: true } => $"a resync or rebuild of {node.Name} has discarded the binary logs that had them",
+            null when report.Rows == 0 => $"{node.Name} has not noticed the loss, so its binary logs probably begin after it",
+            _ => null,
+        };
 
     private static Task<JsonNode[]> SettleAsync(
         RingConnection ring,

@@ -37,6 +37,9 @@ public sealed record NodeReport
     /// asked.</summary>
     public string? Position { get; init; }
 
+    /// <summary>The number of executed transactions that are older than its binary logs; null if it is not known.</summary>
+    public long? Purged { get; init; }
+
     /// <summary>The node that it replicates from; null if there is none.</summary>
     public string? Source { get; init; }
 

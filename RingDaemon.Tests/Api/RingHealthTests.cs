@@ -166,6 +166,26 @@ public sealed class RingHealthTests
     }
 
     [Fact]
+    public void Lost_rows_are_recovered_from_the_serving_node_with_the_oldest_logs()
+    {
+        static NodeReport Finder(string name, NodePhase phase, long purged) =>
+            new()
+            {
+                Name = name,
+                Phase = phase,
+                Purged = purged,
+                Problems = [new("", ProblemKind.RowsLost, "", $"recover {name}")],
+            };
+        NodeReport[] answers =
+        [
+            Finder("n1", NodePhase.Resyncing, 0),
+            Finder("n2", NodePhase.Serving, 900),
+            Finder("n3", NodePhase.Serving, 20),
+        ];
+        Assert.Equal("recover n3", Assert.Single(RingObserver.ProblemsOf(answers)).Fix);
+    }
+
+    [Fact]
     public void If_no_node_is_alive_nothing_is_said_about_binary_logs()
     {
         var ring = With("logs");

@@ -130,11 +130,34 @@ public abstract class WrongDataStories(TestRing ring)
         await Eventually.IsTrueAsync(async () => await ExpiryAsync() == 0, () => "its logs expire");
         await ring.RunAsync("status", ExitCodes.Unhealthy);
 
-        await ring.FixAsync(problem);
-        await ring.WholeAsync();
-        await ring.FixAsync(await ring.FindingAsync(ProblemKind.RowsRecovered));
-        await ring.UntilAsync(s => s.Healthy && s.Warnings.All(w => w.Problem != ProblemKind.RowsRecovered.Name), "no finding is left");
+        await RecoverAndAcceptAsync(); // the restart can have caused a resync, so status may name another node now
         Assert.Equal(604_800, await ExpiryAsync());
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_node_whose_resync_has_discarded_the_lost_posts_is_not_named_for_the_recovery()
+    {
+        var dump = await DumpAndPostAsync();
+        await ring.LoadAsync("n3", dump);
+        await ring.FindingAsync(ProblemKind.RowsLost);
+        await ring.HealthyAsync();
+        var first = (await ring.FindingAsync(ProblemKind.RowsLost)).Fix.Split(' ')[2];
+        var retired = ring.Local.Description.Node(first).ServerId;
+
+        await ring.RunAsync($"maintenance on {first}");
+        await ring.RingOfAsync([.. ring.Names.Except([first])]);
+        await ring.LoadAsync(first, dump);
+        await ring.AskDaemonAsync<OperatorAnswer>(HttpMethod.Post, first, "/v1/maintenance", new { on = false });
+        await ring.HealthyAsync();
+        var own = await ring.AskDaemonAsync<NodeReport>(HttpMethod.Get, first, "/v1/node");
+        Assert.NotEqual(retired, own.ServerId);
+
+        Assert.Contains("cannot bring", own.Problems.Single(p => p.Problem == ProblemKind.RowsLost.Name).Reason, StringComparison.Ordinal);
+        var other = (await ring.FindingAsync(ProblemKind.RowsLost)).Fix.Split(' ')[2];
+        Assert.Contains(other, ring.Names.Except([first]));
+        var refusal = await ring.RunAsync($"recover {first}", ExitCodes.Failed);
+        Assert.Contains($"discarded the binary logs that had them. Instead: ./connect recover {other}", refusal, StringComparison.Ordinal);
+        await RecoverAndAcceptAsync();
     }
 
     [Fact, Trait("Run", "all")]
@@ -177,6 +200,14 @@ public abstract class WrongDataStories(TestRing ring)
         Assert.Contains("the board goes offline", await ring.RunAsync("maintenance on n3 --yes"), StringComparison.Ordinal);
         foreach (var node in ring.Names.Reverse())
             await ring.RunAsync($"maintenance off {node}");
+    }
+
+    private async Task RecoverAndAcceptAsync()
+    {
+        await ring.FixAsync(await ring.FindingAsync(ProblemKind.RowsLost));
+        await ring.WholeAsync();
+        await ring.FixAsync(await ring.FindingAsync(ProblemKind.RowsRecovered));
+        await ring.UntilAsync(s => s.Healthy && s.Warnings.All(w => w.Problem != ProblemKind.RowsRecovered.Name), "no finding is left");
     }
 
     private async Task<string> DumpAndPostAsync()

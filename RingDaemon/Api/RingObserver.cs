@@ -157,13 +157,17 @@ public sealed class RingObserver(
     }
 
     /// <summary>Several nodes can find the same problem. What a node says about itself is more exact. It can have several of the same name,
-    /// like two wrong settings.</summary>
+    /// like two wrong settings. For lost rows, each node names its own binary logs, so the one with the oldest logs counts.</summary>
     internal static IReadOnlyList<RingProblem> ProblemsOf(IEnumerable<NodeReport> answers) =>
         [
             .. answers
-                .SelectMany(a => a.Problems, (a, problem) => (Finder: a.Name, Problem: problem))
+                .SelectMany(a => a.Problems, (a, problem) => (Finder: a, Problem: problem))
                 .GroupBy(p => (p.Problem.Node, p.Problem.Problem))
-                .SelectMany(same => same.GroupBy(p => p.Finder).MaxBy(found => found.Key == same.Key.Node)!)
+                .SelectMany(same => 
+                    same.Key.Problem == ProblemKind.RowsLost.Name
+                        ? same.OrderBy(p => p.Finder.Phase != NodePhase.Serving).ThenBy(p => p.Finder.Purged).Take(1)
+                        : same.GroupBy(p => p.Finder.Name).MaxBy(found => found.Key == same.Key.Node)!
+                )
                 .Select(p => p.Problem),
         ];
 

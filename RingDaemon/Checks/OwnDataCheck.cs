@@ -20,6 +20,8 @@ public sealed class OwnDataCheck(
     /// <summary>The tables that a finding names. A dump drops all of them.</summary>
     private const int MaxTables = 3;
 
+    private const string WithoutLogs = "start a node that still has its binary logs; if there is none, restore a backup";
+
     /// <summary>One second, so that the board learns within two that old rows have arrived.</summary>
     public TimeSpan Every => TimeSpan.FromSeconds(1);
 
@@ -65,7 +67,12 @@ public sealed class OwnDataCheck(
         var more = loss.Tables.Count > MaxTables ? $" and {loss.Tables.Count - MaxTables} more" : "";
         var reason =
             $"at {loss.At.UtcDateTime:u}, a replicated statement dropped or emptied tables, as loading a dump does: "
-            + $"{string.Join(", ", loss.Tables.Take(MaxTables))}{more}. The binary logs have the latest rows, and are kept";
-        return CheckResult.Problem(new("", ProblemKind.RowsLost, reason, commands.Recover(settings.Name)));
+            + $"{string.Join(", ", loss.Tables.Take(MaxTables))}{more}";
+        // Damage starts a resync, which discards the logs.
+        var (logs, fix) =
+            loss.LacksLogs || data.Damage is not null
+                ? ($"The binary logs of {settings.Name} cannot bring the rows back", WithoutLogs)
+                : ("The binary logs have the latest rows, and are kept", commands.Recover(settings.Name));
+        return CheckResult.Problem(new("", ProblemKind.RowsLost, $"{reason}. {logs}", fix));
     }
 }

@@ -35,7 +35,7 @@ internal static class DataServices
             .AddSingleton(new RowsVersion(version.Current ?? "", SaveVersion))
             .AddSingleton(p => CreateInstance<RowGate>(p, TableDifferences? () => p.GetRequiredService<OwnServerWatch>().Tables))
             .AddSingleton(p => CreateInstance<CorruptionWatch>(p, Note<CorruptionNote>("corruption.json"), server.Schema))
-            .AddSingleton(p => CreateInstance<LostRows>(p, database, Note<RowLoss>("lost-rows.json")))
+            .AddSingleton(p => CreateInstance<LostRows>(p, database, Note<RowLoss>(RowLoss.File)))
             .AddSingleton(p => CreateInstance<DataWatch>(p, database, () => ViewOf(p).ServingExcept(settings.Name).Any()))
             .AddSingleton(p =>
             {

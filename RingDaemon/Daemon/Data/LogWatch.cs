@@ -76,6 +76,9 @@ public sealed class LogWatch(
     {
         if (!hadDonor && note.Current?.Emptied is { Count: > 0 } emptied)
             lost.Add(emptied);
+        // A resync keeps the log only after changes by hand, and only if there is no donor.
+        if (hadDonor || note.Current?.Harm is not { Kind: DamageKind.ChangedByHand })
+            lost.LogsDiscarded();
         note.Write(null);
     }
 

@@ -8,7 +8,14 @@ namespace Connect.RingDaemon.Daemon;
 /// <param name="At">When the first one was noticed.</param>
 /// <param name="KeptSeconds">How long the server kept its binary logs before; null until that was changed.</param>
 /// <param name="IsRecovered">The rows in the binary logs were inserted again.</param>
-public sealed record RowLoss(DateTimeOffset At, IReadOnlyList<string> Tables, uint? KeptSeconds = null, bool IsRecovered = false);
+public sealed record RowLoss(DateTimeOffset At, IReadOnlyList<string> Tables, uint? KeptSeconds = null, bool IsRecovered = false)
+{
+    /// <summary>The name of the file in the state folder.</summary>
+    public const string File = "lost-rows.json";
+
+    /// <summary>A resync or a new copy of the data has discarded the binary logs that had the rows.</summary>
+    public bool LacksLogs { get; init; }
+}
 
 /// <summary>Remembers a <see cref="RowLoss"/> and keeps the binary logs, which have the rows, until an operator has dealt with
 /// it.</summary>
@@ -20,7 +27,13 @@ public sealed class LostRows(Database database, StoredNote<RowLoss> note, IAudit
     public RowLoss? Current => note.Current;
 
     public void Add(IEnumerable<string> tables) =>
-        note.Change(known => new(known?.At ?? time.GetUtcNow(), [.. (known?.Tables ?? []).Union(tables)], known?.KeptSeconds));
+        note.Change(known => new(known?.At ?? time.GetUtcNow(), [.. (known?.Tables ?? []).Union(tables)], known?.KeptSeconds)
+        {
+            LacksLogs = known is { LacksLogs: true, IsRecovered: false },
+        });
+
+    /// <summary>Must be called when the server's binary logs have started again.</summary>
+    public void LogsDiscarded() => note.Change(known => known is null ? null : known with { LacksLogs = true });
 
     /// <summary>Must be called again and again, because a restart of the server ends it.</summary>
     public Task KeepLogsAsync(CancellationToken cancel) =>
