@@ -33,10 +33,15 @@ public abstract class RingStories(TestServers servers, Engine engine)
         Assert.All(positions, p => Assert.Equal(60, p.Count));
         Assert.All(positions, p => Assert.Equal(positions[0], p));
 
-        // The middle node fails. Its replica connects to the node before it.
+        // The middle node fails. Its replica connects to the node before it. The early first step leaves a working source alone.
+        await c.Own.PrepareChangeAsync(a);
+        Assert.True((await c.Replication.StatusAsync()).Running);
         await b.WriteAsync(5);
         b.Kill();
         await c.WriteAsync(5);
+        await Eventually.IsTrueAsync(async () => (await c.Replication.StatusAsync()).Connecting);
+        await c.Own.PrepareChangeAsync(a);
+        Assert.True(await c.Replication.StatusAsync() is { Connecting: false, Applying: true });
         await PointAsync(c, a);
         await RunningAsync(a, c);
         await a.WriteAsync(5);
@@ -60,6 +65,17 @@ public abstract class RingStories(TestServers servers, Engine engine)
         }
         await writing;
         await EqualAsync(ring);
+
+        // MySQL changes the source without a restart of its appliers.
+        if (engine == Engine.MySQL)
+        {
+            const string Threads = "FROM information_schema.PROCESSLIST WHERE user = 'system user'";
+            var newest = await c.AdminAsync<long>($"SELECT MAX(id) {Threads}");
+            await PointAsync(c, a);
+            await a.WriteAsync(1);
+            await EqualAsync(ring);
+            Assert.True(await c.AdminAsync<int>($"SELECT COUNT(*) {Threads} AND id <= {newest}") >= OptionFile.Appliers(engine));
+        }
 
         await c.Replication.StopAsync();
         Assert.Equal(ReplicaStatus.None, await c.Replication.StatusAsync());

@@ -163,7 +163,7 @@ public sealed class RingObserver(
             .. answers
                 .SelectMany(a => a.Problems, (a, problem) => (Finder: a, Problem: problem))
                 .GroupBy(p => (p.Problem.Node, p.Problem.Problem))
-                .SelectMany(same => 
+                .SelectMany(same =>
                     same.Key.Problem == ProblemKind.RowsLost.Name
                         ? same.OrderBy(p => p.Finder.Phase != NodePhase.Serving).ThenBy(p => p.Finder.Purged).Take(1)
                         : same.GroupBy(p => p.Finder.Name).MaxBy(found => found.Key == same.Key.Node)!

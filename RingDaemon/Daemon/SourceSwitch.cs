@@ -82,6 +82,8 @@ public sealed class SourceSwitch(
     {
         var action = $"replicate from {source.Name}";
         var started = time.GetTimestamp();
+        var address = new ServerAddress(source.Facts.MysqlHost, source.Facts.MysqlPort);
+        var preparing = PrepareAsync(address, cancel);
         try
         {
             var own = await server.PositionAsync(cancel);
@@ -104,7 +106,8 @@ public sealed class SourceSwitch(
             if (!judgement.IsFit)
                 return Refused(action, why, source, judgement.Why) with { LogsPurged = judgement.Fitness == SourceFitness.NeedsPurgedLogs };
 
-            var address = new ServerAddress(source.Facts.MysqlHost, source.Facts.MysqlPort);
+            var checks = time.GetElapsedTime(started).TotalMilliseconds;
+            await preparing;
             await server.PointAtAsync(
                 address,
                 await replication.AcceptedByAsync(address, tls, cancel),
@@ -113,6 +116,7 @@ public sealed class SourceSwitch(
                 theirs.Executed.Except(own).Count,
                 cancel
             );
+            var changed = time.GetElapsedTime(started).TotalMilliseconds;
             var status = await VerifyAsync(address, cancel);
             if (before.CannotApply is not null || status.CannotApply is not null)
             {
@@ -125,7 +129,11 @@ public sealed class SourceSwitch(
             counts.Count(changed: status.Running);
             if (status.Running)
             {
-                audit.Add(action, $"{why}; local GTID [{own}], source GTID [{theirs.Executed}]", $"replicating after {took:0} ms");
+                audit.Add(
+                    action,
+                    $"{why}; local GTID [{own}], source GTID [{theirs.Executed}]",
+                    $"replicating after {took:0} ms (checks {checks:0}, change {changed - checks:0}, start {took - changed:0})"
+                );
                 return new(source.Name, null, false);
             }
             var fault = status.LastError ?? $"replication did not start within {ReadBack.TotalSeconds:0} s";
@@ -140,6 +148,18 @@ public sealed class SourceSwitch(
         {
             audit.AddFailure(action, why, $"failed: this node's database server: {e.Message}");
             return new(source.Name, e.Message, BlamesMember: false);
+        }
+    }
+
+    private async Task PrepareAsync(ServerAddress next, CancellationToken cancel)
+    {
+        try
+        {
+            await server.PrepareChangeAsync(next, cancel);
+        }
+        catch (Exception e) when (e is DatabaseUnavailableException or DbException)
+        {
+            // The change repeats this step, and reports its error.
         }
     }
 

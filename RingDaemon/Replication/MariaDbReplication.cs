@@ -35,26 +35,32 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
         return NewestLog.Read(answers);
     }
 
-    private protected override void Drain(DbConnection connection, TimeSpan limit, CancellationToken cancel)
+    private protected override void StopReceiver(DbConnection connection) => connection.Execute("STOP SLAVE IO_THREAD");
+
+    private protected override bool Drain(DbConnection connection, TimeSpan limit, CancellationToken cancel)
     {
-        if (ReplicaRow.Read(connection, "SHOW SLAVE STATUS") is null)
-            return;
-        connection.Execute("STOP SLAVE IO_THREAD");
+        var row = ReplicaRow.Read(connection, "SHOW SLAVE STATUS");
+        if (row is not null && row["Slave_IO_Running"] != "No")
+        {
+            StopReceiver(connection);
+            row = ReplicaRow.Read(connection, "SHOW SLAVE STATUS");
+        }
         var since = Stopwatch.GetTimestamp();
         // Gtid_IO_Pos counts only complete transactions; a partial one is fetched again from the next source. It also counts own
         // transactions that returned through the ring. These are not applied again but are in the binary log.
-        while (ReplicaRow.Read(connection, "SHOW SLAVE STATUS") is { } row && row["Slave_SQL_Running"] == "Yes")
+        for (; row is not null && row["Slave_SQL_Running"] == "Yes"; row = ReplicaRow.Read(connection, "SHOW SLAVE STATUS"))
         {
             var received = GtidSet.Parse(Engine.MariaDB, row["Gtid_IO_Pos"]);
             var missing = received.Except(GtidSet.Parse(Engine.MariaDB, MariaDbDialect.ExecutedText(connection)));
             var left = limit - Stopwatch.GetElapsedTime(since);
             if (missing.IsEmpty || left <= TimeSpan.Zero || cancel.IsCancellationRequested)
-                break;
+                return true;
             connection.ExecuteScalar<int?>(
                 "SELECT MASTER_GTID_WAIT(@missing, @seconds)",
                 new { missing = missing.ToString(), seconds = Math.Clamp(left.TotalSeconds, 0.001, 0.1) }
             );
         }
+        return false;
     }
 
     private protected override void Point(DbConnection connection, ServerAddress source, Account replication, ServerTls tls, long lacking)

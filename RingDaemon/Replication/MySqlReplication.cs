@@ -28,16 +28,16 @@ public sealed partial class MySqlReplication(DatabaseSettings settings, Account 
     private protected override ReplicaStatus ReadSecondStatus(DbConnection connection) => ReadRow(connection, second: true);
 
     private static ReplicaStatus ReadRow(DbConnection connection, bool second) =>
-        ReplicaRow
-            .Read(connection, "SHOW REPLICA STATUS", second)
-            ?.ToStatus(
-                host: "Source_Host",
-                port: "Source_Port",
-                receiver: "Replica_IO_Running",
-                applier: "Replica_SQL_Running",
-                lag: "Seconds_Behind_Source"
-            )
-        ?? ReplicaStatus.None;
+        StatusOf(ReplicaRow.Read(connection, "SHOW REPLICA STATUS", second));
+
+    private static ReplicaStatus StatusOf(ReplicaRow? row) =>
+        row?.ToStatus(
+            host: "Source_Host",
+            port: "Source_Port",
+            receiver: "Replica_IO_Running",
+            applier: "Replica_SQL_Running",
+            lag: "Seconds_Behind_Source"
+        ) ?? ReplicaStatus.None;
 
     private protected override NewestLog ReadLog(DbConnection connection)
     {
@@ -45,33 +45,58 @@ public sealed partial class MySqlReplication(DatabaseSettings settings, Account 
         return NewestLog.Read(answers);
     }
 
-    private protected override void Drain(DbConnection connection, TimeSpan limit, CancellationToken cancel)
+    private protected override void StopReceiver(DbConnection connection) => connection.Execute("STOP REPLICA IO_THREAD FOR CHANNEL ''");
+
+    private protected override bool Drain(DbConnection connection, TimeSpan limit, CancellationToken cancel)
     {
-        if (ReplicaRow.Read(connection, "SHOW REPLICA STATUS") is null)
-            return;
-        connection.Execute("STOP REPLICA IO_THREAD FOR CHANNEL ''");
-        var since = Stopwatch.GetTimestamp();
-        while (ReplicaRow.Read(connection, "SHOW REPLICA STATUS") is { } row && row["Replica_SQL_Running"] == "Yes")
+        var row = ReplicaRow.Read(connection, "SHOW REPLICA STATUS");
+        if (row is not null && row["Replica_IO_Running"] != "No")
         {
-            var missing = GtidSet
-                .Parse(Engine.MySQL, row["Retrieved_Gtid_Set"])
-                .Except(GtidSet.Parse(Engine.MySQL, row["Executed_Gtid_Set"]));
+            StopReceiver(connection);
+            row = ReplicaRow.Read(connection, "SHOW REPLICA STATUS");
+        }
+        var since = Stopwatch.GetTimestamp();
+        for (; row is not null && row["Replica_SQL_Running"] == "Yes"; row = ReplicaRow.Read(connection, "SHOW REPLICA STATUS"))
+        {
+            var missing = NotApplied(row);
             var left = limit - Stopwatch.GetElapsedTime(since);
             if (missing.IsEmpty || left <= TimeSpan.Zero || cancel.IsCancellationRequested)
-                break;
+                return true;
             connection.ExecuteScalar<int?>(
                 "SELECT WAIT_FOR_EXECUTED_GTID_SET(@missing, @seconds)",
                 new { missing = missing.ToString(), seconds = Math.Clamp(left.TotalSeconds, 0.001, 0.1) }
             );
         }
+        return false;
     }
+
+    private static GtidSet NotApplied(ReplicaRow row) =>
+        GtidSet.Parse(Engine.MySQL, row["Retrieved_Gtid_Set"]).Except(GtidSet.Parse(Engine.MySQL, row["Executed_Gtid_Set"]));
 
     private protected override void Point(DbConnection connection, ServerAddress source, Account replication, ServerTls tls, long lacking)
     {
+        if (lacking < Much && CanKeepAppliers(connection, source))
+        {
+            ChangeSource(connection, channel: "", source, replication, tls, onlyReceiver: true);
+            connection.Execute("START REPLICA");
+            return;
+        }
         StopApplier(connection);
         ChangeSource(connection, channel: "", source, replication, tls);
         Start(connection, many: lacking >= Much && !_manyStartSlowly);
     }
+
+    /// <summary>Stopping and starting the appliers is most of the time of a change. They can go on if they have applied all complete
+    /// transactions; they roll a partial one back when the new source begins. A change to the same source is a repair, and restarts
+    /// everything.</summary>
+    private static bool CanKeepAppliers(DbConnection connection, ServerAddress source) =>
+        ReplicaRow.Read(connection, "SHOW REPLICA STATUS") is { } row
+        && StatusOf(row) is { Applying: true, Receiving: false, Connecting: false } status
+        && status.Source != source
+        && row["Auto_Position"] == "1"
+        && NotApplied(row).IsEmpty
+        && ReadRow(connection, second: true).Source is null
+        && connection.ExecuteScalar<int>("SELECT @@GLOBAL.replica_parallel_workers") != OptionFile.CatchUpAppliers;
 
     /// <remarks>The channel has one applier. With several, each channel could own a transaction for which the other one waits.</remarks>
     private protected override void PointSecond(DbConnection connection, ServerAddress source, Account replication, ServerTls tls)
@@ -100,11 +125,18 @@ public sealed partial class MySqlReplication(DatabaseSettings settings, Account 
     /// <remarks>GTID_ONLY turns off file positions, which each applier would write with every transaction and at every start. MySQL allows
     /// it only with REQUIRE_ROW_FORMAT: the applier then stops at a statement in the source's log, which might have a different result
     /// here.</remarks>
-    private static void ChangeSource(DbConnection connection, string channel, ServerAddress source, Account replication, ServerTls tls) =>
+    private static void ChangeSource(
+        DbConnection connection,
+        string channel,
+        ServerAddress source,
+        Account replication,
+        ServerTls tls,
+        bool onlyReceiver = false
+    ) =>
         connection.Execute(
             $"""
             CHANGE REPLICATION SOURCE TO SOURCE_HOST=@host, SOURCE_PORT={source.Port}, SOURCE_USER=@user, SOURCE_PASSWORD=@password,
-              SOURCE_AUTO_POSITION=1, REQUIRE_ROW_FORMAT=1, GTID_ONLY=1,
+              {(onlyReceiver ? "" : "SOURCE_AUTO_POSITION=1, REQUIRE_ROW_FORMAT=1, GTID_ONLY=1,")}
               SOURCE_CONNECT_RETRY=1, SOURCE_RETRY_COUNT=0, SOURCE_HEARTBEAT_PERIOD=0.5,
               SOURCE_SSL={(tls.On ? 1 : 0)}, SOURCE_SSL_CA=@ca, SOURCE_SSL_VERIFY_SERVER_CERT={(tls.CaFile is null ? 0 : 1)},
               GET_SOURCE_PUBLIC_KEY={(tls.On ? 0 : 1)} FOR CHANNEL '{channel}'

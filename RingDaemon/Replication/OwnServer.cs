@@ -68,6 +68,17 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
     public Task<IReadOnlyList<SettingFault>> CheckSettingsAsync(CancellationToken cancel = default) =>
         AskAsync(connection => RequiredSettings.Check(connection, _tls ? Wanted : [.. Wanted, RequiredSettings.WithoutTls]), cancel);
 
+    public Task PrepareChangeAsync(ServerAddress next, CancellationToken cancel = default) =>
+        ChangeAsync(
+            connection =>
+            {
+                if (ReadStatus(connection) is { Connecting: true } status && status.Source != next)
+                    StopReceiver(connection);
+            },
+            Deadline,
+            cancel
+        );
+
     /// <remarks>Steps: stop the receiver; let the applier finish for at most <paramref name="applyReceived"/>, because a change of source
     /// deletes the relay logs; stop the applier; change the source; start both. Ends within applyReceived + <see
     /// cref="ChangeDeadline"/>.</remarks>
@@ -82,8 +93,7 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
         ChangeAsync(
             connection =>
             {
-                Drain(connection, applyReceived, cancel);
-                if (!ReadStatus(connection).Applying) // so a normal failover does not wait for this
+                if (!Drain(connection, applyReceived, cancel)) // so a normal failover does not wait for this
                     ReplicationTables.Restore(connection, Schema);
                 HidePassword(replication, () => PointWithRetry(connection, source, replication, tls, lacking));
             },
@@ -291,8 +301,12 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
 
     private protected abstract NewestLog ReadLog(DbConnection connection);
 
+    /// <summary>Stops the receiver of the first channel.</summary>
+    private protected abstract void StopReceiver(DbConnection connection);
+
     /// <summary>Stops the receiver and lets the applier finish the received transactions.</summary>
-    private protected abstract void Drain(DbConnection connection, TimeSpan limit, CancellationToken cancel);
+    /// <returns>Whether the applier runs.</returns>
+    private protected abstract bool Drain(DbConnection connection, TimeSpan limit, CancellationToken cancel);
 
     private protected abstract void Point(DbConnection connection, ServerAddress source, Account replication, ServerTls tls, long lacking);
 

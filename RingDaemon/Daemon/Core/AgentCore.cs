@@ -213,8 +213,6 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
     private void OnPredecessor(Member member, Part part, Finding finding)
     {
         _watched.Found(member.Name, part, finding);
-        if (finding == Finding.Refused)
-            _effects.Add(new AgentEffect.RemoveFromTraffic(member.Name));
         if (part == Part.Mysql)
         {
             if (member.Name == _watched.Name)
@@ -228,6 +226,9 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
                 }
             );
         }
+        // After the change of the source has begun, because posts wait for that.
+        if (finding == Finding.Refused)
+            _effects.Add(new AgentEffect.RemoveFromTraffic(member.Name));
         if (_watched.IsGone)
             _effects.Add(
                 new AgentEffect.HardEvidence(

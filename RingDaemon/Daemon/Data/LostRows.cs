@@ -27,10 +27,12 @@ public sealed class LostRows(Database database, StoredNote<RowLoss> note, IAudit
     public RowLoss? Current => note.Current;
 
     public void Add(IEnumerable<string> tables) =>
-        note.Change(known => new(known?.At ?? time.GetUtcNow(), [.. (known?.Tables ?? []).Union(tables)], known?.KeptSeconds)
-        {
-            LacksLogs = known is { LacksLogs: true, IsRecovered: false },
-        });
+        note.Change(known =>
+            new(known?.At ?? time.GetUtcNow(), [.. (known?.Tables ?? []).Union(tables)], known?.KeptSeconds)
+            {
+                LacksLogs = known is { LacksLogs: true, IsRecovered: false },
+            }
+        );
 
     /// <summary>Must be called when the server's binary logs have started again.</summary>
     public void LogsDiscarded() => note.Change(known => known is null ? null : known with { LacksLogs = true });
