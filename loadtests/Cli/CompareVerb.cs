@@ -15,7 +15,7 @@ internal static class CompareVerb
         {
             Description = "Systems to measure.",
             AllowMultipleArgumentsPerToken = true,
-            DefaultValueFactory = _ => ["mariadb", "galera", "group-replication", "connect"],
+            DefaultValueFactory = _ => ["mariadb", "galera", "group-replication", "connect", ComparedSystem.SecondSourceName],
         }.AcceptOnly([.. ComparedSystem.All.Select(s => s.Name)]);
         var faults = new Option<string[]>("--faults")
         {
@@ -24,9 +24,9 @@ internal static class CompareVerb
             DefaultValueFactory = _ => [.. ComparisonOptions.Signals.Keys],
         }.AcceptOnly([.. ComparisonOptions.Signals.Keys, "none"]);
         var clients = Options.Number("--clients", "Clients while the throughput is measured.", 64, 1, Throughput.MaxClients);
-        var warmUp = Options.Number("--warm-up", "Seconds of load before the throughput is measured.", 10, 0, 120);
-        var connectWarmUp = Options.Number("--connect-warm-up", "Seconds of light load on each new ring of Connect.", 35, 1, 120);
-        var during = Options.Number("--during", "Seconds in which the throughput is measured.", 9, 1, 120);
+        var warmUp = Options.Number("--warm-up", "Seconds of full load before the throughput is measured.", 10, 0, 120);
+        var connectWarmUp = Options.Number("--connect-warm-up", "Seconds of light load on a ring of Connect before that.", 45, 1, 120);
+        var during = Options.Number("--during", "Seconds in which the throughput of a system is measured, in three turns.", 12, 1, 120);
         var after = Options.Number("--after", "Seconds that are measured after a fault.", 12, 2, 600);
         var verb = new Command(Name, "Measures a single server, Galera, Group Replication and Connect with the same load and faults.")
         {
@@ -56,11 +56,11 @@ internal static class CompareVerb
             );
             var series = new RunSeries(Console.Out);
             var run = new ComparisonRun(options, parse.GetValue(port), series, Console.Out);
-            var numbers = new List<SystemNumbers>();
-            foreach (var system in ComparedSystem.All.Where(s => parse.GetValue(systems)!.Contains(s.Name)))
-                numbers.Add(await run.RunAsync(system, cancel));
+            // Each further failure would double the time until a node is used again. That time is not measured here.
+            Environment.SetEnvironmentVariable("CONNECT__Daemon__LongestHoldDownSeconds", "2");
+            var numbers = await run.RunAsync(ComparedSystem.All.Where(s => parse.GetValue(systems)!.Contains(s.Name)), cancel);
 
-            var report = new ComparisonReport(options, RunSeries.FileSystem, numbers);
+            var report = new ComparisonReport(options, RunSeries.FileSystem, numbers) { BufferPoolBytes = run.BufferPool };
             var (folder, chart) = (Directory.CreateDirectory(parse.GetValue(results)!).FullName, report.Chart());
             if (chart is null)
                 File.Delete(Path.Combine(folder, Name + ".svg")); // that of an earlier run

@@ -93,10 +93,7 @@ internal static class MeasurementCommand
         foreach (var reason in result.Void)
             Console.WriteLine($"VOID  {reason}");
         foreach (var v in result.Verdicts)
-            Console.WriteLine(
-                $"{(v.Passed ? "pass" : "FAIL")}  {v.Target}: "
-                    + $"{(v.Measured is { } m ? m.ToString("0.##") : "none")} (at most {v.Limit:0.##})"
-            );
+            Console.WriteLine($"{result.WordFor(v, "pass", "FAIL")}  {v.Target}: {v.MeasuredText()} ({v.LimitText()})");
         Console.WriteLine($"Stored {Path.Combine(folder, result.Name)}.md and .json");
         return result.ExitCode;
     }

@@ -1,3 +1,4 @@
+using Connect.LoadTests.Peers;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Scenarios;
 
@@ -8,19 +9,50 @@ namespace Connect.LoadTests.Comparison;
 public sealed record ComparisonReport(ComparisonOptions Options, string FileSystem, IReadOnlyList<SystemNumbers> Systems)
 {
     /// <summary>Connect should accept at least this many posts for each row that Galera accepts.</summary>
-    private const double TargetRatio = 0.8;
+    private const double TargetRatio = 1.5;
+
+    /// <summary>Galera's pause of the data flow should be at least so many times that of this system.</summary>
+    private static readonly (string Fault, string System, string Name, double Times)[] PauseTargets =
+    [
+        (ComparisonOptions.Kill, ComparedSystem.ConnectName, "Connect's", 40),
+        (ComparisonOptions.Freeze, ComparedSystem.SecondSourceName, "Connect's with a second source", 8),
+    ];
+
+    /// <summary>A posting person should wait at most so many seconds.</summary>
+    private static readonly (string Fault, double Seconds)[] WaitTargets = [(ComparisonOptions.Kill, 0.5), (ComparisonOptions.Freeze, 2.1)];
+
+    /// <summary>Of each database server.</summary>
+    public long BufferPoolBytes { get; init; } = PlainServers.DefaultBufferPoolBytes;
 
     /// <summary>Connect's posts per second ÷ Galera's rows per second; null unless both were measured.</summary>
     public double? Ratio => RateOf(ComparedSystem.ConnectName) / RateOf(ComparedSystem.GaleraName);
 
-    /// <summary>The targets. They apply only to Connect.</summary>
-    public IReadOnlyList<Verdict> Verdicts() =>
-        [
-            .. Systems
-                .Where(s => s.Name.StartsWith(ComparedSystem.ConnectName, StringComparison.Ordinal) && s.Clusters.Count > 0)
-                .Select(s => new Verdict($"{s.Title}: acknowledged posts lost", 0, s.Clusters.Sum(c => c.Lost))),
-            .. Ratio is { } ratio ? [new("Galera's rows for each post of Connect", 1 / TargetRatio, 1 / ratio)] : (Verdict[])[],
-        ];
+    /// <summary>The targets for what was measured. They apply only to Connect.</summary>
+    public IReadOnlyList<Verdict> Verdicts()
+    {
+        var verdicts = new List<Verdict>();
+        if (Ratio is { } ratio)
+            verdicts.Add(new("Connect's posts per second ÷ Galera's rows", TargetRatio, ratio) { AtLeast = true });
+        foreach (var (fault, system, name, times) in PauseTargets)
+        {
+            if (
+                PauseOf(ClustersOf(ComparedSystem.GaleraName), fault) is not { } theirs
+                || PauseOf(ClustersOf(system), fault) is not { } ours
+            )
+                continue;
+            var target = $"{fault}: Galera's pause of the data flow ÷ {name}";
+            verdicts.Add(new(target, times, ours.Ended ? theirs.Seconds / ours.Seconds : null) { AtLeast = true });
+        }
+        foreach (var (fault, seconds) in WaitTargets)
+        {
+            if (PeopleOf(ClustersOf(ComparedSystem.ConnectName), fault) is not { } people)
+                continue;
+            verdicts.Add(new($"{fault}: longest wait of a posting person, s", seconds, people.LongestWait));
+            verdicts.Add(new($"{fault}: failed requests of posting people", 0, people.Failed));
+        }
+        var rings = Systems.Where(s => s.Name.StartsWith(ComparedSystem.ConnectName, StringComparison.Ordinal) && s.Clusters.Count > 0);
+        return [.. verdicts, .. rings.Select(s => new Verdict($"{s.Title}: acknowledged posts lost", 0, s.Clusters.Sum(c => c.Lost)))];
+    }
 
     /// <summary>The chart as SVG; null if no node was broken.</summary>
     public string? Chart()
@@ -33,32 +65,44 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
             .. Options.Faults.Select(fault => new TimeChart(
                 $"Writes per second on the two other nodes, {fault} of one node at 0 s",
                 seconds,
-                [.. styles.Select(s => new ChartLine(s.First.Title, s.Second, OutageOf(s.First, fault)?.PerSecond ?? []))]
+                [
+                    .. styles
+                        .Where(s => OutageOf(s.First, fault) is not null)
+                        .Select(s => new ChartLine(s.First.Title, s.Second, OutageOf(s.First, fault)!.PerSecond)),
+                ]
             )),
         ]);
     }
 
     /// <param name="chart">The name of the chart's file; null if there is none.</param>
     public string Body(string? chart) =>
-        (Ratio is { } ratio ? $"**Connect ÷ Galera: {ratio:0.00}** at {Options.Clients} clients. The target is {TargetRatio}.\n\n" : "")
-        + $"{Table()}\n"
+        $"{Summary()}\n"
         + (chart is null ? "" : $"![Accepted writes per second while one node fails]({chart})\n\n")
         + $"""
+            ## Details
+
+            {Details()}
             ## Conditions
 
             - Each cluster has three nodes, and all accept writes. Time-outs have their default values.
-            - Every server flushes its redo log and its binary log at each commit, and has a buffer pool of 128 MB.
+            - Every server flushes its redo log and its binary log at each commit, and has a buffer pool of {BufferPoolBytes >> 20:N0} MB.
               Replicas have as many applier threads as those of Connect. The data is on {FileSystem}.
-            - Clients connect directly to the nodes. No system has a load balancer in between.
-            - The throughput is the median of three parts of {Options.During} s in all, after {Options.WarmUp} s of warm-up.
-            - Each ring of Connect first gets {Options.ConnectWarmUp} s of light load, because .NET optimizes code while it runs.
-            - Each fault was measured once, for {Options.After} s. One client on each node wrote every
-              {OutageRun.Pace.TotalMilliseconds:0} ms, so that much of a pause is normal.
+            - Clients connect directly to the nodes. Only the posting people use a load balancer.
+            - The throughput is the median of three turns of {Options.TurnSeconds:0.#} s, with wrk for Connect and sysbench for the others.
+              The systems take turns, and all but the measured one are suspended.
+            - Each system first gets {Options.WarmUp} s of full load. Before that, Connect gets {Options.ConnectWarmUp} s of light load,
+              because .NET optimizes code while it runs.
+            - Each fault was measured once, for {Options.After} s. Only Connect's pause after a kill is the median of
+              {ComparisonRun.ConnectKills} kills. One client on each node wrote every {OutageRun.Pace.TotalMilliseconds:0} ms, so that much
+              of a pause is normal.
+            - Posting people have faults of their own. One is on each node, and none repeats a request.
 
             ## What differs
 
             - **A write is not the same work.** Connect gets a post through HTTP. It checks the token, the topic and the text, and indexes
               the post for the search. The other systems get one INSERT of the same row, and run no application.
+            - **The search can fall behind under full load.** The second rate of Connect includes the time until it has all posts. That
+              rate is somewhat too low, because even an idle board needs about a second to index a post.
             - **Connect saves several posts in one transaction.** The other systems commit each row separately. An application that
               batches its rows would get more from them.
             - **An acknowledgement promises different things.** Connect answers when a second node has committed the post. Galera and
@@ -69,38 +113,71 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
             - **All nodes share one machine** with the clients: its processors and its disk. There is no network delay.
             """;
 
-    private MarkdownTable<SystemNumbers> Table()
+    private static Throughput? ThroughputOf(SystemNumbers system) => system.Clusters.Select(c => c.Throughput).FirstOrDefault();
+
+    private static List<Outage> OutagesOf(IEnumerable<ClusterNumbers> clusters, string fault) =>
+        [.. clusters.Where(c => c.Fault == fault).Select(c => c.Outage).OfType<Outage>()];
+
+    /// <summary>The first one, which was measured for the whole time.</summary>
+    private static Outage? OutageOf(SystemNumbers system, string fault) => OutagesOf(system.Clusters, fault).FirstOrDefault();
+
+    /// <summary>The median pause of the data flow. Of two, it is the longer one.</summary>
+    private static LongestPause? PauseOf(IEnumerable<ClusterNumbers> clusters, string fault)
+    {
+        var outages = OutagesOf(clusters, fault);
+        return outages.Select(o => o.DataFlow).OrderBy(p => p.Seconds).ElementAtOrDefault(outages.Count / 2);
+    }
+
+    private static PeopleNumbers? PeopleOf(IEnumerable<ClusterNumbers> clusters, string fault) =>
+        clusters.FirstOrDefault(c => c.Fault == fault && c.People is not null)?.People;
+
+    private static Func<SystemNumbers, string?> Load(Func<Throughput, string?> cell) => s => ThroughputOf(s) is { } t ? cell(t) : null;
+
+    private static Func<SystemNumbers, string?> Fault(string fault, Func<Outage, string> cell) =>
+        s => OutageOf(s, fault) is { } o ? cell(o) : null;
+
+    private MarkdownTable<SystemNumbers> Summary()
     {
         var table = new MarkdownTable<SystemNumbers>(Systems, s => s.Title);
-        table.Row("version of the server", s => s.Clusters.Select(c => c.Version.Split('-')[0]).FirstOrDefault());
-        Load($"**rows or posts per second**, {Options.Clients} clients", t => $"**{t.Rate:N0}**");
-        Load("slowest and fastest part", t => $"{t.Parts.Min():N0} to {t.Parts.Max():N0}");
-        Load("latency, median / p99, ms", t => $"{t.Latency.P50:0} / {t.Latency.P99:0}");
-        Load("writes that were not accepted", t => $"{t.NotAccepted:N0}");
-        Load("then all nodes had all rows after, s", t => $"{t.CatchUpSeconds:0.0}");
-        Load("processor time of the clients, % of the machine", t => $"{t.GeneratorPercent:0}");
+        table.Row($"**rows or posts per second**, {Options.Clients} clients", Load(t => $"**{t.Rate:N0}**"));
+        table.Row("slowest and fastest turn", Load(t => $"{t.Parts.Min():N0} to {t.Parts.Max():N0}"));
+        table.Row("per second, until the search has all posts", Load(t => t.RateWithSearch?.ToString("N0")));
+        table.Row("latency, median / p99, ms", Load(t => $"{t.Latency.P50:0} / {t.Latency.P99:0}"));
         foreach (var fault in Options.Faults)
         {
-            Fault(fault, "no node accepts writes, s", o => $"{o.BothNodes}");
-            Fault(fault, "one of the two others accepts none, s", o => $"{o.OneNode}");
-            Fault(fault, "pause of the data flow, s", o => $"{o.DataFlow}");
-            Fault(fault, "writes per second before / afterwards", o => $"{o.RateBefore:0} / {o.RateAfterwards:0}");
-            Fault(fault, "writes that were not accepted", o => $"{o.NotAccepted}");
+            table.Row($"**{fault}**: pause of the data flow, s", s => PauseOf(s.Clusters, fault)?.ToString());
+            table.Row("light load before and afterwards, writes per second", Fault(fault, o => $"{o.RateBefore:0}, {o.RateAfterwards:0}"));
         }
         table.Row("**acknowledged writes lost**", s =>
             s.Clusters.Count == 0 ? null : $"**{s.Clusters.Sum(c => c.Lost):N0}** of {s.Clusters.Sum(c => c.Acknowledged):N0}"
         );
         return table;
-
-        void Load(string name, Func<Throughput, string> cell) => table.Row(name, s => ThroughputOf(s) is { } t ? cell(t) : null);
-
-        void Fault(string fault, string name, Func<Outage, string> cell) =>
-            table.Row($"**{fault}**: {name}", s => OutageOf(s, fault) is { } o ? cell(o) : null);
     }
 
-    private double? RateOf(string name) => Systems.Where(s => s.Name == name).Select(s => ThroughputOf(s)?.Rate).FirstOrDefault();
+    private MarkdownTable<SystemNumbers> Details()
+    {
+        var table = new MarkdownTable<SystemNumbers>(Systems, s => s.Title);
+        table.Row("version of the server", s => s.Clusters.Select(c => c.Version.Split('-')[0]).FirstOrDefault());
+        table.Row("**full load**: writes that were not accepted", Load(t => $"{t.NotAccepted:N0}"));
+        table.Row("then all nodes had all rows after, s", Load(t => $"{t.CatchUpSeconds:0.0}"));
+        table.Row("and the search had all posts after, s", Load(t => t.SearchSeconds?.ToString("0.0")));
+        table.Row("processor time of the clients, % of the machine", Load(t => $"{t.GeneratorPercent:0}"));
+        foreach (var fault in Options.Faults)
+        {
+            table.Row($"**{fault}**: no node accepts writes, s", Fault(fault, o => $"{o.BothNodes}"));
+            table.Row("one of the two others accepts none, s", Fault(fault, o => $"{o.OneNode}"));
+            table.Row("writes that were not accepted", Fault(fault, o => $"{o.NotAccepted}"));
+            table.Row("each pause of the data flow, s", s =>
+                OutagesOf(s.Clusters, fault) is { Count: > 0 } all ? string.Join(", ", all.Select(o => o.DataFlow)) : null
+            );
+            table.Row("posting people: longest wait, s; failed requests", s =>
+                PeopleOf(s.Clusters, fault) is { } p ? $"{p.LongestWait:0.00}; {p.Failed} of {p.Requests}" : null
+            );
+        }
+        return table;
+    }
 
-    private static Throughput? ThroughputOf(SystemNumbers system) => system.Clusters.Select(c => c.Throughput).FirstOrDefault();
+    private IEnumerable<ClusterNumbers> ClustersOf(string name) => Systems.Where(s => s.Name == name).SelectMany(s => s.Clusters);
 
-    private static Outage? OutageOf(SystemNumbers system, string fault) => system.Clusters.FirstOrDefault(c => c.Fault == fault)?.Outage;
+    private double? RateOf(string name) => ClustersOf(name).FirstOrDefault()?.Throughput?.Rate;
 }

@@ -1,3 +1,4 @@
+using Connect.LoadTests.Peers;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 
@@ -6,26 +7,35 @@ namespace Connect.LoadTests.Comparison;
 /// <summary>The load and the faults, which are the same for all systems. Times are in seconds.</summary>
 /// <param name="Clients">The number of clients while the throughput is measured.</param>
 /// <param name="WarmUp">The time of that load before it is measured.</param>
-/// <param name="ConnectWarmUp">The time of a light load on each new ring of Connect, whose programs optimize their code while they
-/// run.</param>
-/// <param name="During">The time in which the throughput is measured.</param>
-/// <param name="Faults">Keys of <see cref="Signals"/>. Each fault gets a new cluster.</param>
+/// <param name="ConnectWarmUp">The time of a light load on a ring of Connect before that, because its programs optimize their code while
+/// they run. A ring that is only broken gets half of it.</param>
+/// <param name="During">The time in which the throughput is measured: all turns of one system together.</param>
+/// <param name="Faults">Keys of <see cref="Signals"/>.</param>
 /// <param name="After">The measured time after a fault.</param>
 public sealed record ComparisonOptions(int Clients, int WarmUp, int ConnectWarmUp, int During, IReadOnlyList<string> Faults, int After)
 {
+    public const string Kill = "kill",
+        Freeze = "freeze";
+
     /// <summary>The names of the faults, and their signals.</summary>
     public static IReadOnlyDictionary<string, KillSignal> Signals { get; } =
-        new Dictionary<string, KillSignal> { ["kill"] = KillSignal.Kill, ["freeze"] = KillSignal.Stop };
+        new Dictionary<string, KillSignal> { [Kill] = KillSignal.Kill, [Freeze] = KillSignal.Stop };
+
+    public double TurnSeconds => (double)During / Throughput.Turns;
 }
 
-/// <summary>The results of one cluster.</summary>
+/// <summary>The results of one fault of a cluster, or of a cluster without faults.</summary>
 /// <param name="Version">Of its database servers.</param>
-/// <param name="Throughput">Null if it was measured on an earlier cluster of this system.</param>
+/// <param name="Throughput">Null except in the first entry of a system.</param>
 /// <param name="Fault">Null if no node was broken.</param>
-/// <param name="Outage">Null if no node was broken.</param>
+/// <param name="Outage">Null if no node was broken, or if <see cref="People"/> were measured.</param>
 /// <param name="Acknowledged">The number of acknowledged writes, also those of the broken node.</param>
 /// <param name="Lost">How many of them a working node lacks at the end.</param>
-public sealed record ClusterNumbers(string Version, Throughput? Throughput, string? Fault, Outage? Outage, int Acknowledged, int Lost);
+public sealed record ClusterNumbers(string Version, Throughput? Throughput, string? Fault, Outage? Outage, int Acknowledged, int Lost)
+{
+    /// <summary>Null unless people posted through the load balancer during this fault.</summary>
+    public PeopleNumbers? People { get; init; }
+}
 
 /// <summary>The results of one system.</summary>
 /// <param name="Name">Its name on the command line.</param>
@@ -33,50 +43,130 @@ public sealed record ClusterNumbers(string Version, Throughput? Throughput, stri
 /// <param name="Clusters">Without those that could not be measured.</param>
 public sealed record SystemNumbers(string Name, string Title, IReadOnlyList<ClusterNumbers> Clusters);
 
-/// <summary>Measures systems one after the other, so that each has the whole machine.</summary>
+/// <summary>Measures the throughput of all systems in turns, so that a drift of the machine's speed affects them alike, and then their
+/// faults. All systems but the measured one are suspended.</summary>
 /// <param name="options">The load and the faults.</param>
-/// <param name="port">All systems use the ports of a local ring with this port.</param>
+/// <param name="port">The first port. See <see cref="ComparedSystem.PortOffset"/>.</param>
 /// <param name="series">Collects the runs that failed.</param>
 /// <param name="progress">Gets each result.</param>
 public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries series, TextWriter progress)
 {
-    public async Task<SystemNumbers> RunAsync(ComparedSystem system, CancellationToken cancel)
+    /// <summary>The pause after a kill is so short in Connect that a single one depends on chance.</summary>
+    public const int ConnectKills = 3;
+
+    /// <summary>The measured seconds after each further kill. Only its pause is used.</summary>
+    private const int AfterFurtherKills = 2;
+
+    /// <summary>Of every database server, in bytes: what a ring of Connect has chosen, if one was measured.</summary>
+    public long BufferPool { get; private set; } = PlainServers.DefaultBufferPoolBytes;
+
+    /// <returns>In the order of the systems.</returns>
+    public async Task<IReadOnlyList<SystemNumbers>> RunAsync(IEnumerable<ComparedSystem> systems, CancellationToken cancel)
     {
-        var clusters = new List<ClusterNumbers>();
-        foreach (var fault in options.Faults.Where(_ => system.Replicated).DefaultIfEmpty())
+        List<Contestant> all = [.. systems.Select(system => new Contestant(system, options, port))];
+        try
         {
-            var name = fault is null ? system.Title : $"{system.Title}, {fault}";
-            if (await series.RunAsync(name, () => MeasureAsync(system, clusters.Count == 0, fault, cancel), cancel) is { } numbers)
-                clusters.Add(numbers);
+            await StartAsync(all.FindAll(c => !c.System.OnlyFrozen), cancel);
+            for (var turn = 1; turn <= Throughput.Turns; turn++)
+                foreach (var contestant in Running(all))
+                    await MeasureAsync(contestant, $"turn {turn}", () => contestant.TakeTurnAsync(cancel), cancel);
+            foreach (var contestant in all)
+            {
+                if (contestant.System.Replicated)
+                    await BreakAsync(contestant, cancel);
+                await contestant.DisposeAsync();
+            }
+            return [.. all.Select(c => c.Numbers)];
         }
-        return new(system.Name, system.Title, clusters);
+        finally
+        {
+            foreach (var contestant in all)
+                await contestant.DisposeAsync();
+        }
     }
 
-    private async Task<ClusterNumbers> MeasureAsync(ComparedSystem system, bool withThroughput, string? fault, CancellationToken cancel)
+    private static List<Contestant> Running(List<Contestant> all) => all.FindAll(c => c.Cluster is not null);
+
+    /// <summary>Nothing is measured yet, so the rings optimize their code while the other systems start and warm up.</summary>
+    private async Task StartAsync(List<Contestant> all, CancellationToken cancel)
     {
-        await using var cluster = system.Create(port);
-        await cluster.StartAsync(cancel);
-        var version = await cluster.VersionAsync(cancel);
-        if (cluster is ConnectCluster connect)
-            await connect.WarmUpAsync(TimeSpan.FromSeconds(options.ConnectWarmUp), cancel);
-        Throughput? throughput = null;
-        if (withThroughput)
+        var (rings, others) = (all.FindAll(c => c.System.IsConnect), all.FindAll(c => !c.System.IsConnect));
+        foreach (var ring in rings)
+            await PrepareAsync(ring, "start", () => StartRingAsync(ring), cancel);
+        var light = TimeSpan.FromSeconds(options.ConnectWarmUp);
+        await Task.WhenAll([
+            .. Running(rings)
+                .Select(c => PrepareAsync(c, "light load", () => ((ConnectCluster)c.Cluster!).WarmUpAsync(light, cancel), cancel)),
+            .. others.Select(c => PrepareAsync(c, "start", () => c.StartAsync(BufferPool, cancel), cancel)),
+        ]);
+        foreach (var c in Running([.. rings, .. others]).Where(_ => options.WarmUp > 0))
+            await PrepareAsync(c, "warm-up", () => WarmUpAsync(c.Cluster!), cancel);
+        foreach (var contestant in all)
+            contestant.Cluster?.Suspend();
+
+        async Task StartRingAsync(Contestant ring)
         {
-            await progress.WriteLineAsync($"  {options.Clients} clients write");
-            var warmUp = TimeSpan.FromSeconds(options.WarmUp);
-            var during = TimeSpan.FromSeconds(options.During);
-            throughput = await Throughput.MeasureAsync(cluster, options.Clients, warmUp, during, cancel);
-            await progress.WriteLineAsync($"  {throughput.Rate:0} writes per second");
+            await ring.StartAsync(BufferPool, cancel);
+            BufferPool = await ring.Cluster!.BufferPoolAsync(cancel);
         }
-        Outage? outage = null;
-        var working = cluster.Nodes;
-        if (fault is not null)
+
+        async Task WarmUpAsync(Cluster cluster)
         {
-            outage = await OutageRun.RunAsync(cluster, ComparisonOptions.Signals[fault], options.After, cancel);
-            working = [cluster.Nodes[0], cluster.Nodes[2]];
-            await progress.WriteLineAsync($"  no write for {outage.BothNodes} s, no data flow for {outage.DataFlow} s");
+            var turn = await cluster.LoadAsync(options.Clients, options.WarmUp, cancel);
+            if (turn.Lost > 0)
+                throw new MeasurementException($"A node lacks {turn.Lost} acknowledged writes.");
+            await progress.WriteLineAsync($"  {turn.Log.Accepted.Count() / turn.Log.Seconds:0} writes per second");
         }
-        var lost = await cluster.LostAsync(working, cancel);
-        return new(version, throughput, fault, outage, cluster.Ledger.Acknowledged.Count, lost);
+    }
+
+    /// <summary>Kills come last, because a node that is started again has lost its optimized code.</summary>
+    private async Task BreakAsync(Contestant c, CancellationToken cancel)
+    {
+        var hasTargets = c.System.Name == ComparedSystem.ConnectName;
+        var faults = options.Faults.Where(f => f == ComparisonOptions.Freeze || !c.System.OnlyFrozen);
+        foreach (var fault in faults.OrderBy(f => f == ComparisonOptions.Kill))
+        {
+            await RunAsync(fault, () => c.BreakAsync(fault, options.After, cancel));
+            for (var kill = 2; hasTargets && fault == ComparisonOptions.Kill && kill <= ConnectKills; kill++)
+                await RunAsync($"{fault} {kill}", () => c.BreakAsync(fault, AfterFurtherKills, cancel));
+            if (hasTargets)
+                await RunAsync($"{fault} while people post", () => c.BreakUnderPeopleAsync(fault, cancel));
+        }
+
+        Task RunAsync(string name, Func<Task<string>> measure) =>
+            MeasureAsync(
+                c,
+                name,
+                async () =>
+                {
+                    await c.PrepareAsync(BufferPool, cancel);
+                    return await measure();
+                },
+                cancel
+            );
+    }
+
+    /// <summary>A cluster that fails a step is removed, so that it does not disturb the others.</summary>
+    private async Task MeasureAsync(Contestant contestant, string step, Func<Task<string>> measure, CancellationToken cancel)
+    {
+        var name = $"{contestant.System.Title}, {step}";
+        // After a fault, the remaining nodes still run, and would count as other programs.
+        var result = await (contestant.IsBroken ? series.TryAsync(name, measure, cancel) : series.RunAsync(name, measure, cancel));
+        if (result is null)
+            await contestant.DisposeAsync();
+        else
+            await progress.WriteLineAsync($"  {result}");
+    }
+
+    private async Task PrepareAsync(Contestant contestant, string step, Func<Task> prepare, CancellationToken cancel)
+    {
+        if (await series.TryAsync($"{contestant.System.Title}, {step}", DoneAsync, cancel) is null)
+            await contestant.DisposeAsync();
+
+        async Task<string> DoneAsync()
+        {
+            await prepare();
+            return step;
+        }
     }
 }

@@ -1,3 +1,5 @@
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
@@ -16,13 +18,20 @@ public sealed class ConnectCluster(Engine engine, int port) : Cluster
 
     private readonly TemporaryRing _ring = new();
     private readonly List<HttpClient> _clients = [];
+    private RingProcess? _balancer;
 
     /// <summary>Valid after the start.</summary>
     public RingUnderTest Ring { get; private set; } = null!;
 
+    /// <summary>True if each node also replicates from the node before its predecessor.</summary>
+    public bool SecondSource { get; init; }
+
+    protected override IEnumerable<RingProcess> Processes => _balancer is null ? base.Processes : base.Processes.Append(_balancer);
+
     public override async Task StartAsync(CancellationToken cancel)
     {
-        var ring = Ring = await _ring.StartAsync(engine, 3, port, cancel);
+        var ring = Ring = await _ring.StartAsync(engine, 3, port, SecondSource ? ["--second-source"] : [], cancel);
+        _balancer = RingProcess.Find(Path.Combine(ring.Folder, "haproxy", "haproxy.pid"));
         using var daemons = new DaemonApi(ring);
         var nodes = new List<ClusterNode>();
         foreach (var node in ring.Nodes)
@@ -49,9 +58,53 @@ public sealed class ConnectCluster(Engine engine, int port) : Cluster
     public Task WarmUpAsync(TimeSpan during, CancellationToken cancel) =>
         LoadRunner.RunAsync(Writes.WithLoad(LoadSimulation.Inject(WarmUpRate, during)), cancel);
 
+    /// <summary>Starts or continues the second node after a fault, and waits until the ring is healthy.</summary>
+    public async Task RepairAsync(CancellationToken cancel)
+    {
+        await ConnectCommand.RunAsync(HealthyTimeout, cancel, "start", Nodes[1].Name, "--data", Ring.Folder);
+        await WorkingAsync(cancel);
+        Nodes = [.. Nodes.Select(node => node with { Processes = [.. Ring[node.Name].Processes] })];
+    }
+
     public override ValueTask DisposeAsync()
     {
         _clients.ForEach(http => http.Dispose());
+        if (_balancer is { IsAlive: true })
+            _balancer.Send(KillSignal.Continue); // it could not end while it is suspended
         return _ring.DisposeAsync();
+    }
+
+    protected override async Task WorkingAsync(CancellationToken cancel)
+    {
+        using var daemons = new DaemonApi(Ring);
+        await daemons.HealthyAsync(HealthyTimeout, cancel);
+    }
+
+    protected override async Task<Guid[]> NewTopicsAsync(CancellationToken cancel)
+    {
+        var topics = new List<Guid>();
+        foreach (var http in _clients)
+            topics.Add((await BoardTopic.CreateAsync(http, $"Full load {Guid.NewGuid():N}", cancel)).Id);
+        return [.. topics];
+    }
+
+    protected override Task<ClientLog> WriteFromOutsideAsync(Guid[] topics, int clients, int seconds, CancellationToken cancel) =>
+        OutsideClient.PostAsync(Ring, topics, clients, seconds, cancel);
+
+    /// <summary>The posts of a node are indexed in their order. So all nodes must find a last post of each, with a new word.</summary>
+    protected override async Task<bool> SearchedAsync(Guid[] topics, CancellationToken cancel)
+    {
+        var word = LedgerJudge.NewToken();
+        await Task.WhenAll(_clients.Zip(topics, (http, topic) => new PostingClient(http, topic, new Ledger()).PostAsync(word)));
+        foreach (var (node, http) in Nodes.Zip(_clients))
+            await Poll.UntilAsync($"the search of {node.Name} finds the last posts", () => FindsAsync(http), cancel);
+        return true;
+
+        async Task<bool> FindsAsync(HttpClient http)
+        {
+            using var answer = await http.GetAsync($"/api/v1/search?q={word}", cancel);
+            var found = answer.IsSuccessStatusCode ? await answer.Content.ReadFromJsonAsync<JsonObject>(cancel) : null;
+            return found?["items"]?.AsArray().Count == topics.Length;
+        }
     }
 }

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Peers;
 using Connect.LoadTests.Posting;
+using Connect.LoadTests.Ring;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Dapper;
@@ -34,6 +35,19 @@ public sealed class SqlCluster(Engine engine, int port, Func<PlainServers, Cance
         Servers.Dispose();
         return ValueTask.CompletedTask;
     }
+
+    /// <summary>A node outside of its group refuses writes.</summary>
+    protected override async Task WorkingAsync(CancellationToken cancel)
+    {
+        foreach (var node in Nodes)
+            await Poll.UntilAsync($"{node.Name} accepts writes", async () => (await node.WriteAsync()).Outcome == Outcome.Ok, cancel);
+    }
+
+    protected override Task<Guid[]> NewTopicsAsync(CancellationToken cancel) =>
+        Task.FromResult<Guid[]>([.. Nodes.Select(_ => Guid.CreateVersion7())]);
+
+    protected override Task<ClientLog> WriteFromOutsideAsync(Guid[] topics, int clients, int seconds, CancellationToken cancel) =>
+        OutsideClient.InsertAsync(Servers.All, topics, clients, seconds, cancel);
 
     private ClusterNode NodeOf(PlainServer server, int node)
     {

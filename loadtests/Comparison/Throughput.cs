@@ -2,11 +2,17 @@ using Connect.LoadTests.Load;
 
 namespace Connect.LoadTests.Comparison;
 
-/// <summary>The writes of clients that send one after the other, to the nodes in turn.</summary>
-/// <param name="Parts">Accepted writes per second in each third of the measured time.</param>
-/// <param name="Latency">Of all writes, in ms.</param>
+/// <summary>Some seconds of full load on one system, and what followed. Times are in seconds.</summary>
+/// <param name="CatchUpSeconds">From the end of the load until all nodes had all rows, including the time to read them.</param>
+/// <param name="SearchSeconds">From the end of the load until the search of all nodes found the last posts; null without a search.</param>
+/// <param name="Lost">Accepted writes that a node did not get.</param>
+public sealed record LoadTurn(ClientLog Log, double CatchUpSeconds, double? SearchSeconds, int Lost);
+
+/// <summary>The writes of clients that send one after the other, each to one node.</summary>
+/// <param name="Parts">Accepted writes per second in each turn.</param>
+/// <param name="Latency">Of all measured writes, in ms.</param>
 /// <param name="NotAccepted">Writes that failed, or whose copy was pending.</param>
-/// <param name="CatchUpSeconds">From the last answer until all nodes had all rows, including the time to count them.</param>
+/// <param name="CatchUpSeconds">The median of <see cref="LoadTurn.CatchUpSeconds"/>.</param>
 /// <param name="GeneratorPercent">The share of the machine's processor time that the clients used.</param>
 public sealed record Throughput(
     IReadOnlyList<double> Parts,
@@ -16,42 +22,41 @@ public sealed record Throughput(
     double GeneratorPercent
 )
 {
-    /// <summary>Each client can need a connection and a thread for each server.</summary>
+    /// <summary>Each client needs a connection and a thread.</summary>
     public const int MaxClients = 512;
 
-    private const int PartCount = 3;
+    public const int Turns = 3;
 
-    /// <summary>Accepted writes per second: the median of the parts.</summary>
+    /// <summary>The first second of a turn is not measured: clients connect, and the system has just been continued.</summary>
+    public const int LeadInSeconds = 1;
+
+    /// <summary>Accepted writes per second: the median of the turns.</summary>
     public double Rate => Summary.Of(Parts).P50;
 
-    public static async Task<Throughput> MeasureAsync(
-        Cluster cluster,
-        int clients,
-        TimeSpan warmUp,
-        TimeSpan during,
-        CancellationToken cancel
-    )
-    {
-        var (began, usedBefore) = (Clock.Now, Environment.CpuUsage.TotalTime);
-        var load = await LoadRunner.RunAsync(
-            cluster.Writes.WithWarmUp(warmUp).WithLoad(LoadSimulation.KeepConstant(clients, warmUp + during)),
-            cancel
-        );
-        cancel.ThrowIfCancellationRequested();
-        var (ended, used) = (Clock.Now, Environment.CpuUsage.TotalTime - usedBefore);
-        await cluster.CaughtUpAsync(cancel);
-        var catchUp = Clock.Milliseconds(ended, Clock.Now) / 1000;
+    /// <summary>The median of <see cref="LoadTurn.SearchSeconds"/>; null without a search.</summary>
+    public double? SearchSeconds { get; init; }
 
-        var part = during / PartCount;
-        var accepted = load
-            .Samples.Where(s => s.Outcome == Outcome.Ok)
-            .ToLookup(s => (int)(Clock.Milliseconds(Clock.After(began, warmUp), s.Completed) / part.TotalMilliseconds));
+    /// <summary>Accepted posts ÷ the time from the first post until the search had all of them; the median of the turns.</summary>
+    public double? RateWithSearch { get; init; }
+
+    /// <param name="turns">At least one.</param>
+    /// <param name="seconds">The measured time of each turn, after <see cref="LeadInSeconds"/>.</param>
+    public static Throughput Of(IReadOnlyList<LoadTurn> turns, double seconds)
+    {
+        var measured = turns.Select(t => t.Log.Writes.Where(w => w.Ended >= LeadInSeconds && w.Ended < LeadInSeconds + seconds)).ToList();
         return new(
-            [.. Enumerable.Range(0, PartCount).Select(i => accepted[i].Count() / part.TotalSeconds)],
-            load.Latency,
-            load.Samples.Count - load.Outcomes[Outcome.Ok],
-            catchUp,
-            100 * used.TotalMilliseconds / Clock.Milliseconds(began, ended) / Environment.ProcessorCount
-        );
+            [.. measured.Select(writes => writes.Count(w => w.Id is not null) / seconds)],
+            Summary.Of(measured.SelectMany(writes => writes).Select(w => (w.Ended - w.Began) * 1000)),
+            turns.Sum(t => t.Log.NotAccepted),
+            Median(t => t.CatchUpSeconds) ?? 0,
+            100 * turns.Sum(t => t.Log.ProcessorSeconds) / turns.Sum(t => t.Log.Seconds) / Environment.ProcessorCount
+        )
+        {
+            SearchSeconds = Median(t => t.SearchSeconds),
+            RateWithSearch = Median(t => t.Log.Accepted.Count() / (t.Log.Seconds + t.SearchSeconds)),
+        };
+
+        double? Median(Func<LoadTurn, double?> value) =>
+            Summary.Of(turns.Select(value).OfType<double>()) is { Count: > 0 } values ? values.P50 : null;
     }
 }

@@ -5,12 +5,15 @@ using Dapper;
 
 namespace Connect.LoadTests.Peers;
 
-/// <summary>New database servers in a temporary folder, with the durability, the memory and the table <c>post</c> of a Connect node.
+/// <summary>New database servers in a temporary folder, with the durability and the table <c>post</c> of a Connect node.
 /// Disposing kills them and deletes the folder.</summary>
 /// <param name="engine">The engine of all servers.</param>
 /// <param name="port">Server n, counted from 1, listens on this port + n.</param>
 public sealed class PlainServers(Engine engine, int port) : IDisposable
 {
+    /// <summary>The default of both engines. 128 MiB.</summary>
+    public const long DefaultBufferPoolBytes = 128 << 20;
+
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(4);
     private static readonly string[] AsRoot = Environment.IsPrivilegedProcess ? ["--user=root"] : [];
 
@@ -20,6 +23,9 @@ public sealed class PlainServers(Engine engine, int port) : IDisposable
     private readonly List<PlainServer> _servers = [];
 
     public Engine Engine => engine;
+
+    /// <summary>Of each server that is started from now on.</summary>
+    public long BufferPoolBytes { get; set; } = DefaultBufferPoolBytes;
 
     /// <summary>The port before that of the first server.</summary>
     public int Port => port;
@@ -96,7 +102,7 @@ public sealed class PlainServers(Engine engine, int port) : IDisposable
             "relay_log = relay",
             "sync_binlog = 1",
             "innodb_flush_log_at_trx_commit = 1",
-            "innodb_buffer_pool_size = 128M",
+            $"innodb_buffer_pool_size = {BufferPoolBytes}",
             "performance_schema = OFF",
         ];
 

@@ -11,6 +11,8 @@ namespace Connect.LoadTests.Results;
 /// running.</param>
 public sealed record Provenance(string Command, string Commit, DateTimeOffset At, Machine Machine, double LoadBefore)
 {
+    public const string Changed = "+changes";
+
     /// <summary>The checkout of this program; the current folder if there is none.</summary>
     public static string Repository { get; } = Above("Connect.sln") ?? Environment.CurrentDirectory;
 
@@ -19,7 +21,7 @@ public sealed record Provenance(string Command, string Commit, DateTimeOffset At
         var changes = Line("git", "-C", Repository, "status", "--porcelain", "--untracked-files=no", "--", ".", ":!docs").Length > 0;
         return new(
             command,
-            Line("git", "-C", Repository, "rev-parse", "HEAD") + (changes ? "+changes" : ""),
+            Line("git", "-C", Repository, "rev-parse", "HEAD") + (changes ? Changed : ""),
             DateTimeOffset.UtcNow,
             Machine.This(),
             double.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[0])

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Connect.LoadTests.Results;
 
 /// <summary>Several runs with one result. A run that fails makes the result void, but does not prevent the other runs.</summary>
@@ -8,14 +10,14 @@ public sealed class RunSeries(TextWriter progress)
 
     private static readonly TimeSpan Sample = TimeSpan.FromMilliseconds(500);
 
-    private readonly List<string> _failures = [];
+    private readonly ConcurrentQueue<string> _failures = [];
     private readonly List<double> _otherWork = [];
 
     /// <summary>Reasons why the result is not valid; empty if it is.</summary>
     public IReadOnlyList<string> Void =>
         _otherWork.DefaultIfEmpty(0).Average() is > MaxOtherWork and var share
             ? [$"the machine was busy: between the runs, other programs used {share * 100:0} % of the processor time", .. _failures]
-            : _failures;
+            : [.. _failures];
 
     /// <summary>The kind of file system that has the servers' data, like <c>ext4</c>. Flushes cost nothing on <c>tmpfs</c>.</summary>
     public static string FileSystem => Provenance.Line("findmnt", "--noheadings", "--output", "FSTYPE", "--target", Path.GetTempPath());
@@ -30,6 +32,14 @@ public sealed class RunSeries(TextWriter progress)
         await Task.Delay(Sample, cancel);
         var after = ProcessorTicks();
         _otherWork.Add((double)(after.Busy - before.Busy) / Math.Max(1, after.All - before.All));
+        return await TryAsync(name, run, cancel);
+    }
+
+    /// <summary>Like <see cref="RunAsync"/>, without the look at other programs: for a step before which servers of the measurement
+    /// run. Several can run at the same time.</summary>
+    public async Task<T?> TryAsync<T>(string name, Func<Task<T>> run, CancellationToken cancel)
+        where T : class
+    {
         await progress.WriteLineAsync($"{DateTime.Now:HH:mm:ss} {name}");
         try
         {
@@ -38,7 +48,7 @@ public sealed class RunSeries(TextWriter progress)
         catch (Exception e) when (!cancel.IsCancellationRequested)
         {
             await progress.WriteLineAsync($"  failed: {e}");
-            _failures.Add($"{name} failed: {e.Message.Split('\n')[0].TrimEnd('.', ':')}");
+            _failures.Enqueue($"{name} failed: {e.Message.Split('\n')[0].TrimEnd('.', ':')}");
             return null;
         }
     }

@@ -33,9 +33,12 @@ public sealed record StoredResult(
         : Verdicts.All(v => v.Passed) ? 0
         : 1;
 
+    /// <summary>Reads NAME.json. <see cref="Numbers"/> is a <see cref="JsonElement"/> then.</summary>
+    public static StoredResult Load(string file) => JsonSerializer.Deserialize<StoredResult>(File.ReadAllText(file), Json)!;
+
     /// <summary>Writes NAME.json and NAME.md.</summary>
     /// <param name="folder">Created if it is missing.</param>
-    /// <param name="body">The part of the page below the verdicts.</param>
+    /// <param name="body">The part of the page below the verdicts. The benchmarks show it up to its first heading.</param>
     public void Save(string folder, string body)
     {
         SaveJson(folder);
@@ -50,20 +53,34 @@ public sealed record StoredResult(
         File.WriteAllText(Path.Combine(folder, Name + ".json"), JsonSerializer.Serialize(this, Json) + "\n");
     }
 
-    public string Page(string body)
+    /// <summary>A result that is not valid meets and misses no target.</summary>
+    public string WordFor(Verdict verdict, string met, string missed)
     {
-        var p = Provenance;
+        if (Void.Count > 0)
+            return "not valid";
+        return verdict.Passed ? met : missed;
+    }
+
+    /// <summary>The part of the page above the body.</summary>
+    public string Head()
+    {
         var page = new StringBuilder($"# {Title}\n\n");
         foreach (var reason in Void)
             page.Append($"**Void:** {reason}.\n\n");
         if (Verdicts.Count > 0)
             page.Append("| target | limit | measured | |\n| --- | ---: | ---: | --- |\n");
         foreach (var v in Verdicts)
-            page.Append(
-                $"| {v.Target} | {v.Limit:0.##} | {(v.Measured is { } m ? m.ToString("0.##") : "none")} "
-                    + $"| {(v.Passed ? "pass" : "**fail**")} |\n"
-            );
-        page.Append($"\n{body.TrimEnd()}\n\n## Source\n\n");
+        {
+            var limit = v.AtLeast ? v.LimitText() : $"{v.Limit:0.##}";
+            page.Append($"| {v.Target} | {limit} | {v.MeasuredText()} | {WordFor(v, "pass", "**fail**")} |\n");
+        }
+        return page.ToString();
+    }
+
+    public string Page(string body)
+    {
+        var p = Provenance;
+        var page = new StringBuilder($"{Head()}\n{body.TrimEnd()}\n\n## Source\n\n");
         page.Append($"- `{p.Command}`\n- commit {p.Commit}\n- {p.At:yyyy-MM-dd HH:mm} UTC; load average before: {p.LoadBefore:0.00}\n");
         page.Append(
             $"- {p.Machine.Processor}, {p.Machine.Cores} cores, {p.Machine.MemoryMegabytes} MB, kernel {p.Machine.Kernel}; "

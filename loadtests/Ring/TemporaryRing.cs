@@ -12,7 +12,15 @@ public sealed class TemporaryRing : IAsyncDisposable
 
     /// <exception cref="MeasurementException">The ring did not start.</exception>
     public Task<RingUnderTest> StartAsync(Engine engine, int nodes, int port, CancellationToken cancel) =>
-        RunAsync(cancel, "up", "--engine", engine.ToString().ToLowerInvariant(), "--nodes", $"{nodes}", "--port", $"{port}", "--detach");
+        StartAsync(engine, nodes, port, [], cancel);
+
+    /// <param name="options">Further options of <c>connect up</c>.</param>
+    /// <exception cref="MeasurementException">The ring did not start.</exception>
+    public Task<RingUnderTest> StartAsync(Engine engine, int nodes, int port, string[] options, CancellationToken cancel) =>
+        RunAsync(
+            cancel,
+            ["up", "--engine", engine.ToString().ToLowerInvariant(), "--nodes", $"{nodes}", "--port", $"{port}", "--detach", .. options]
+        );
 
     /// <summary>Adds a node, and returns when it has the data and is alive.</summary>
     /// <exception cref="MeasurementException">The node did not join.</exception>

@@ -1,0 +1,106 @@
+namespace Connect.LoadTests.Comparison;
+
+/// <summary>One system during a comparison: its current cluster, and its results so far.</summary>
+/// <param name="port">The first port of the comparison.</param>
+internal sealed class Contestant(ComparedSystem system, ComparisonOptions options, int port) : IAsyncDisposable
+{
+    private readonly List<LoadTurn> _turns = [];
+    private readonly List<ClusterNumbers> _faults = [];
+    private string _version = "";
+    private (int Acknowledged, int Lost) _counted;
+
+    public ComparedSystem System => system;
+
+    /// <summary>Null before the start and after disposing.</summary>
+    public Cluster? Cluster { get; private set; }
+
+    /// <summary>True after a fault of the current cluster.</summary>
+    public bool IsBroken { get; private set; }
+
+    /// <summary>The first entry also has the throughput, and counts its writes.</summary>
+    public SystemNumbers Numbers
+    {
+        get
+        {
+            if (_turns.Count < Throughput.Turns)
+                return new(system.Name, system.Title, _faults);
+            var first = _faults.FirstOrDefault() ?? new(_version, null, null, null, 0, 0);
+            first = first with
+            {
+                Throughput = Throughput.Of(_turns, options.TurnSeconds),
+                Acknowledged = first.Acknowledged + _turns.Sum(t => t.Log.Accepted.Count()),
+                Lost = first.Lost + _turns.Sum(t => t.Lost),
+            };
+            return new(system.Name, system.Title, [first, .. _faults.Skip(1)]);
+        }
+    }
+
+    /// <summary>Starts a new cluster.</summary>
+    /// <param name="bufferPool">In bytes. A ring of Connect chooses its own.</param>
+    public async Task StartAsync(long bufferPool, CancellationToken cancel)
+    {
+        await DisposeAsync();
+        (Cluster, IsBroken, _counted) = (system.Create(port + system.PortOffset), false, default);
+        if (Cluster is SqlCluster plain)
+            plain.Servers.BufferPoolBytes = bufferPool;
+        await Cluster.StartAsync(cancel);
+        _version = await Cluster.VersionAsync(cancel);
+    }
+
+    /// <summary>Continues the suspended cluster for one turn of full load.</summary>
+    public async Task<string> TakeTurnAsync(CancellationToken cancel)
+    {
+        await Cluster!.ResumeAsync(cancel);
+        var turn = await Cluster.LoadAsync(options.Clients, Throughput.LeadInSeconds + (int)Math.Ceiling(options.TurnSeconds), cancel);
+        Cluster.Suspend();
+        _turns.Add(turn);
+        return $"{Throughput.Of([turn], options.TurnSeconds).Rate:0} writes per second";
+    }
+
+    /// <summary>Provides three working nodes. A ring is repaired, so that it keeps its optimized code. Other systems start anew.</summary>
+    public async Task PrepareAsync(long bufferPool, CancellationToken cancel)
+    {
+        if (Cluster is not null && !IsBroken)
+            await Cluster.ResumeAsync(cancel);
+        else if (Cluster is ConnectCluster broken)
+            await broken.RepairAsync(cancel);
+        else
+        {
+            await StartAsync(bufferPool, cancel);
+            if (Cluster is ConnectCluster ring)
+                await ring.WarmUpAsync(TimeSpan.FromSeconds(options.ConnectWarmUp / 2.0), cancel);
+        }
+    }
+
+    /// <param name="after">The measured seconds after the fault.</param>
+    public async Task<string> BreakAsync(string fault, int after, CancellationToken cancel)
+    {
+        var outage = await OutageRun.RunAsync(Cluster!, ComparisonOptions.Signals[fault], after, cancel);
+        _faults.Add(await CountAsync(fault, cancel) with { Outage = outage });
+        return $"no write for {outage.BothNodes} s, no data flow for {outage.DataFlow} s";
+    }
+
+    public async Task<string> BreakUnderPeopleAsync(string fault, CancellationToken cancel)
+    {
+        var people = await PostingPeople.RunAsync((ConnectCluster)Cluster!, ComparisonOptions.Signals[fault], cancel);
+        _faults.Add(await CountAsync(fault, cancel) with { People = people });
+        return $"the longest wait was {people.LongestWait:0.00} s, {people.Failed} of {people.Requests} requests failed";
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        var cluster = Cluster;
+        Cluster = null;
+        if (cluster is not null)
+            await cluster.DisposeAsync();
+    }
+
+    /// <summary>The ledger of a repaired ring also has the writes of earlier faults, which are not counted again.</summary>
+    private async Task<ClusterNumbers> CountAsync(string fault, CancellationToken cancel)
+    {
+        var (cluster, before) = (Cluster!, _counted);
+        var lost = await cluster.LostAsync([cluster.Nodes[0], cluster.Nodes[2]], cancel);
+        (IsBroken, _counted) = (true, (cluster.Ledger.Acknowledged.Count, Math.Max(lost, before.Lost)));
+        return new(_version, null, fault, null, _counted.Acknowledged - before.Acknowledged, _counted.Lost - before.Lost);
+    }
+}
