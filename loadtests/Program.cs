@@ -29,6 +29,7 @@ var root = new RootCommand(
     BurstVerb.Create(),
     ScaleVerb.Create(),
     SecondSourceVerb.Create(),
+    PublishVerb.Create(),
     SelfTestVerb.Create(),
 };
 var parsed = root.Parse(args);

@@ -62,7 +62,7 @@ public sealed record AbuseNumbers(IReadOnlyList<AbuseRound> Rounds, IReadOnlyLis
     {
         var page = new StringBuilder(
             $"One address attacks. People at other addresses read {Bystanders.ReadsPerSecond} times and post "
-                + $"{Bystanders.PostsPerSecond} times a second.\n\n{TableHead}\n"
+                + $"{Bystanders.PostsPerSecond} times a second.\n\n## Each attack\n\n{TableHead}\n"
         );
         page.AppendJoin("", Rounds.Select(r => r.Row() + "\n"));
         page.Append("\n| attack | what the attacker does |\n| --- | --- |\n");

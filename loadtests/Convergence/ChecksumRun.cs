@@ -50,7 +50,7 @@ public sealed record ChecksumNumbers(int Posts, double LoadSeconds, IReadOnlyLis
                 $"| {s.What} | {string.Join(", ", s.Milliseconds.Select(m => $"{m:0}"))} "
                     + $"| {(s.Equal is { } equal ? equal ? "yes" : "no" : "-")} | {s.Differences} |\n"
             );
-        page.Append("\n| daemon | private MB before the first checksum | at the end |\n| --- | ---: | ---: |\n");
+        page.Append("\n## Memory\n\n| daemon | private MB before the first checksum | at the end |\n| --- | ---: | ---: |\n");
         foreach (var d in Daemons)
             page.Append($"| {d.Node} | {d.Before:0.0} | {d.After:0.0} |\n");
         return page.ToString();

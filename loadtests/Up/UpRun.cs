@@ -38,7 +38,7 @@ public sealed record UpNumbers(string Engine, int RingSize, IReadOnlyList<UpRoun
         var up = Summary.Of(Rounds.Select(r => r.UpSeconds));
         var page = new StringBuilder(
             $"{RingSize} nodes on {Engine}, {Rounds.Count} times from an empty folder; the programs were already built. "
-                + $"Up: median {up.P50:0.0} s, longest {up.Max:0.0} s.\n\n"
+                + $"Up: median {up.P50:0.0} s, longest {up.Max:0.0} s.\n\n## Each start\n\n"
         );
         page.Append("| # | up, s | first page, ms | status | down --wipe, s | left over |\n| ---: | ---: | ---: | ---: | ---: | --- |\n");
         foreach (var r in Rounds)
