@@ -9,6 +9,7 @@ using Connect.Cli.Output;
 using Connect.Cli.Upgrades;
 using Connect.Cli.Verbs;
 using Connect.LoadTests.Ring;
+using Connect.LoadTests.ScenarioFiles.Syntax;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Replication;
 
@@ -63,7 +64,7 @@ public static partial class CommandLine
         catch (Exception e) when (Words(e) is { } words)
         {
             configuration.Error.WriteLine($"connect: {words}");
-            return e is UsageException ? ExitCodes.Usage : ExitCodes.Failed;
+            return e is UsageException or ScenarioFileException ? ExitCodes.Usage : ExitCodes.Failed;
         }
         catch (Exception e)
         {
@@ -99,7 +100,7 @@ public static partial class CommandLine
     private static string? Words(Exception e) =>
         e switch
         {
-            UsageException or SettingsException => e.Message,
+            UsageException or SettingsException or ScenarioFileException => e.Message,
             LocalRingException or ToolException or RefusedException or DaemonUnreachableException or DaemonRefusedException => e.Message,
             MeasurementException or BackupException or UpgradeException => e.Message,
             OperationCanceledException => "Interrupted.",

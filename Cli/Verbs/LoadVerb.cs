@@ -1,4 +1,7 @@
 using System.CommandLine;
+using System.Net;
+using System.Net.Sockets;
+using System.Text.RegularExpressions;
 using Connect.Cli.Local;
 using Connect.Cli.Output;
 using Connect.Cli.Targets;
@@ -6,14 +9,29 @@ using Connect.LoadTests.Evaluation;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
+using Connect.LoadTests.ScenarioFiles;
+using Connect.LoadTests.ScenarioFiles.Running;
 using Connect.LoadTests.Scenarios;
 using Connect.Node.Settings;
 
 namespace Connect.Cli.Verbs;
 
 /// <summary><c>load</c>: simulates many people on a board and writes a report.</summary>
-internal static class LoadVerb
+internal static partial class LoadVerb
 {
+    /// <summary>Of the name of a report. File systems allow 255 bytes.</summary>
+    private const int MaxNameLength = 60;
+
+    /// <summary>With one thread for each core, the work on a few answers would delay the next requests.</summary>
+    private const int Threads = 32;
+
+    private static readonly string[] Names =
+    [
+        .. BoardScenario.All.Select(s => s.Name),
+        Figure.Everything,
+        .. Figure.All.Select(f => f.Name),
+    ];
+
     public static Command Create()
     {
         var scenario = new Argument<string>("SCENARIO")
@@ -22,13 +40,14 @@ internal static class LoadVerb
             Description = string.Join(
                 '\n',
                 [
+                    "FILE: Your own scenario, in YAML or JSON (docs/load-scenarios.md).",
                     .. BoardScenario.All.Select(s => $"{s.Name}: {s.Description} {s.Rate} requests per second."),
                     $"{Figure.Everything}: All figures of the report of 2012, on new rings.",
                     .. Figure.All.Select(f => $"{f.Name}: {f.Description}"),
                 ]
             ),
         };
-        scenario.AcceptOnlyFromAmong([.. BoardScenario.All.Select(s => s.Name), Figure.Everything, .. Figure.All.Select(f => f.Name)]);
+        scenario.CompletionSources.Add(Names);
         var target = new Option<string?>("--target")
         {
             Description = "Address of a board or load balancer (default: the local ring)",
@@ -40,22 +59,13 @@ internal static class LoadVerb
             Description = "File with an administrator's token, for scenarios with posts (default: DIR/token)",
             HelpName = "FILE",
         };
-        var inject = Number("--inject", "RATE", "Requests per second. No request waits for another one");
-        var rampTo = Number("--ramp-to", "RATE", "Requests per second at the end; the rate changes evenly");
-        var keepConstant = new Option<int?>("--keep-constant")
+        var load = new LoadOptions();
+        var check = new Option<bool>("--check") { Description = "Only look for mistakes in a scenario file and its data" };
+        var from = new Option<string?>("--from")
         {
-            Description = "Number of people who each send a request as soon as the previous one is answered, instead of --inject",
-            HelpName = "PEOPLE",
+            Description = "The people of a scenario file connect from consecutive addresses of this machine, beginning with this one",
+            HelpName = "IPV4",
         };
-        keepConstant.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<int?>() is < 1 or > 10_000)
-                result.AddError("--keep-constant must be between 1 and 10000.");
-        });
-        var during = Number("--during", "SECONDS", "Length of the test without the warm-up", 60);
-        var warmUp = Number("--warm-up", "SECONDS", "Requests in the first seconds are sent, but not counted", 5);
-        var maxP99 = Number("--max-p99", "MS", "Fail if the 99th percentile of the latency is higher");
-        var maxFailed = Number("--max-failed", "PERCENT", "Fail if more requests fail", 0);
         var port = new Option<int?>("--port")
         {
             Description = $"Port of the new rings for the figures of 2012 (default: {FigureLoad.DefaultPort})",
@@ -72,81 +82,69 @@ internal static class LoadVerb
             target,
             data,
             tokenFile,
-            inject,
-            rampTo,
-            keepConstant,
-            during,
-            warmUp,
-            maxP99,
-            maxFailed,
-            port,
-            results,
         };
+        foreach (var option in load.All.Concat([check, from, port, results]))
+            command.Add(option);
         Examples.Add(
             command,
             ("./connect load mixed", "people read and post in the local ring for a minute"),
             ("./connect load post --inject 50 --ramp-to 500 --during 120", "find out how many posts per second the ring accepts"),
             ("./connect load read --target https://board.example --max-p99 200", "fail if 1 in 100 pages takes longer than 200 ms"),
+            ("./connect load loadtests/examples/forms.yaml", "run a scenario from a file"),
+            ("./connect load my-scenario.yaml --check", "only look for mistakes in a file"),
             ($"./connect load {Figure.Everything}", "repeat the evaluation of 2012, in about five minutes"),
             ($"./connect load {Figure.Everything} --during 1200", "the same with more exact values")
         );
         command.SetAction(
             async (parse, cancel) =>
             {
-                if (Figure.Find(parse.GetValue(scenario)!) is { Count: > 0 } figures)
+                var (name, folder, output) = (parse.GetValue(scenario)!, parse.GetValue(results)!, parse.InvocationConfiguration.Output);
+                if (Figure.Find(name) is { Count: > 0 } figures)
                 {
-                    FigureLoad.Refuse(parse, except: [during, port, results]);
+                    FigureLoad.Refuse(parse, except: [load.During, port, results]);
                     var first = parse.GetValue(port) ?? FigureLoad.DefaultPort;
-                    return await FigureLoad.RunAsync(parse, figures, Seconds(during), first, parse.GetValue(results)!, cancel);
+                    return await FigureLoad.RunAsync(parse, figures, LoadOptions.Seconds(parse, load.During), first, folder, cancel);
                 }
                 if (parse.GetValue(port) is not null)
                     throw new UsageException("--port is only for the figures of 2012. Use --data or --target to name the board.");
-                var chosen = BoardScenario.All.First(s => s.Name == parse.GetValue(scenario));
-                if (parse.GetValue(keepConstant) is not null && (parse.GetValue(inject) ?? parse.GetValue(rampTo)) is not null)
-                    throw new UsageException("--keep-constant cannot be used with --inject or --ramp-to.");
                 if (parse.GetValue(target) is not null && parse.GetValue(data) is not null)
                     throw new UsageException("--target and --data cannot be used together. Use one of them to name the board.");
-                var board = Target(parse.GetValue(target), parse.GetValue(data), parse.GetValue(tokenFile));
-                if (chosen.HasPosts && board.Token is null)
-                    throw new UsageException($"'{chosen.Name}' posts. Name a file with an administrator's token: --token-file FILE.");
-                var (before, length) = (Seconds(warmUp), Seconds(during));
-                var rate = parse.GetValue(inject) ?? chosen.Rate;
-                LoadSimulation[] load = (parse.GetValue(keepConstant), parse.GetValue(rampTo)) switch
+                if (BoardScenario.All.FirstOrDefault(s => s.Name == name) is { } chosen)
                 {
-                    ({ } people, _) => [LoadSimulation.KeepConstant(people, before + length)],
-                    (_, { } last) => [LoadSimulation.Inject(rate, before), LoadSimulation.RampingInject(rate, last, length)],
-                    _ => [LoadSimulation.Inject(rate, before + length)],
-                };
-                List<Threshold> thresholds = [Threshold.Failed(parse.GetValue(maxFailed)!.Value / 100), Threshold.Wrong()];
-                if (parse.GetValue(maxP99) is { } slowest)
-                    thresholds.Add(Threshold.Latency(99, TimeSpan.FromMilliseconds(slowest)));
-                if (length == TimeSpan.Zero || (rate == 0 && parse.GetValue(rampTo) is null or 0))
-                    throw new UsageException("With --during 0 or --inject 0, no request would be measured.");
-                RequireFolder(parse.GetValue(results)!);
-                var output = parse.InvocationConfiguration.Output;
-                var provenance = Provenance.Now(CommandOf(parse));
-                output.WriteLine($"{chosen.Description} Target: {board.Url}. Ctrl-C ends the test and writes the report.");
-                output.WriteLine("Waiting for the board, and preparing topics and accounts. This can take half a minute.");
-                var result = await BoardLoad.RunAsync(
-                    board,
-                    chosen,
-                    s => s.WithWarmUp(before).WithLoad(load).WithThresholds([.. thresholds]),
-                    output,
-                    IsTerminal(output),
-                    cancel
+                    if (parse.GetValue(check) || parse.GetValue(from) is not null)
+                        throw new UsageException("--check and --from are only for scenario files.");
+                    var (planned, board) = (load.For(chosen, parse), Board());
+                    if (chosen.HasPosts && board.Token is null)
+                        throw new UsageException($"'{name}' posts. Name a file with an administrator's token: --token-file FILE.");
+                    return await RunAsync(parse, $"{chosen.Description} Target: {board.Url}.", folder, () =>
+                        BoardLoad.RunAsync(board, chosen, planned, output, IsTerminal(output), cancel)
+                    );
+                }
+                var file = Path.Exists(name)
+                    ? ScenarioFile.Read(name)
+                    : throw new UsageException($"'{name}' is neither a file nor one of these scenarios: {string.Join(", ", Names)}.");
+                var (plan, address) = (load.For(file, parse), Address(parse.GetValue(from)));
+                if (parse.GetValue(check))
+                {
+                    output.WriteLine($"{name} has no mistakes. Its load takes {file.Length.TotalSeconds:0.###} s, and has these steps:");
+                    output.WriteLine(string.Join('\n', file.Requests.Select(request => "  " + request)));
+                    return ExitCodes.Done;
+                }
+                var tested = Board();
+                file.RequireToken(tested.Token);
+                return await RunAsync(parse, $"{file.Description} Target: {tested.Url}.", folder, () =>
+                    FileLoad.RunAsync(tested, file, plan, address, output, IsTerminal(output), cancel)
                 );
-                var report = new LoadReport($"{chosen.Name}-{provenance.At:yyyyMMdd-HHmmss}", provenance, result);
-                Write(output, report, await report.SaveAsync(parse.GetValue(results)!));
-                return report.Passed ? ExitCodes.Done : ExitCodes.Failed;
 
-                TimeSpan Seconds(Option<double?> option) => TimeSpan.FromSeconds(parse.GetValue(option)!.Value);
+                LoadTarget Board() => Target(parse.GetValue(target), parse.GetValue(data), parse.GetValue(tokenFile));
             }
         );
         return command;
     }
 
-    /// <summary>The command line that repeats this run.</summary>
-    public static string CommandOf(ParseResult parse) => "./connect " + string.Join(' ', parse.Tokens.Select(t => t.Value));
+    /// <summary>The command line that repeats this run, without a password in an address.</summary>
+    public static string CommandOf(ParseResult parse) =>
+        "./connect " + string.Join(' ', parse.Tokens.Select(t => UserInfo().Replace(t.Value, "://")));
 
     /// <summary>True if a line can be overwritten.</summary>
     public static bool IsTerminal(TextWriter output) => ReferenceEquals(output, Console.Out) && !Console.IsOutputRedirected;
@@ -164,17 +162,32 @@ internal static class LoadVerb
         }
     }
 
-    private static Option<double?> Number(string name, string unit, string description, double? usual = null)
+    /// <summary>Runs a load, and writes its report.</summary>
+    /// <returns>The exit code.</returns>
+    private static async Task<int> RunAsync(ParseResult parse, string heading, string folder, Func<Task<BoardLoadResult>> run)
     {
-        var option = new Option<double?>(name) { Description = description, HelpName = unit };
-        if (usual is not null)
-            option.DefaultValueFactory = _ => usual;
-        option.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<double?>() is < 0 or double.NaN or > 1e6)
-                result.AddError($"{name} must be between 0 and 1000000.");
-        });
-        return option;
+        RequireFolder(folder);
+        var output = parse.InvocationConfiguration.Output;
+        var provenance = Provenance.Now(CommandOf(parse));
+        output.WriteLine($"{heading} Ctrl-C ends the test and writes the report.");
+        output.WriteLine("Waiting for the board, and preparing topics and accounts. This can take half a minute.");
+        ThreadPool.GetMinThreads(out var workers, out var ports);
+        ThreadPool.SetMinThreads(Math.Max(workers, Threads), ports);
+        var result = await run();
+        var name = NotInFileNames().Replace(result.Scenario.Name, "-").Trim('-') is { Length: > 0 } words ? words : "scenario";
+        var report = new LoadReport($"{name[..Math.Min(name.Length, MaxNameLength)]}-{provenance.At:yyyyMMdd-HHmmss}", provenance, result);
+        Write(output, report, await report.SaveAsync(folder));
+        return report.Passed ? ExitCodes.Done : ExitCodes.Failed;
+    }
+
+    /// <exception cref="UsageException">The text is no IPv4 address.</exception>
+    private static IPAddress? Address(string? text)
+    {
+        if (text is null)
+            return null;
+        return IPAddress.TryParse(text, out var address) && address.AddressFamily == AddressFamily.InterNetwork && $"{address}" == text
+            ? address
+            : throw new UsageException($"--from must be an IPv4 address like 127.0.1.1, not '{text}'.");
     }
 
     /// <exception cref="UsageException">The address or the file of the token is wrong.</exception>
@@ -189,7 +202,7 @@ internal static class LoadVerb
             );
         if (!(Uri.TryCreate(url, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https"))
             throw new UsageException($"--target must be an address like http://127.0.0.1:8080, not '{url}'.");
-        return new(url.TrimEnd('/'), tokenFile is null ? null : SecretFile.Read(tokenFile).Trim(), null);
+        return new(UserInfo().Replace(url, "://").TrimEnd('/'), tokenFile is null ? null : SecretFile.Read(tokenFile).Trim(), null);
     }
 
     public static void WriteMissed(TextWriter output, IEnumerable<Verdict> verdicts)
@@ -203,8 +216,8 @@ internal static class LoadVerb
     private static void Write(TextWriter output, LoadReport report, string page)
     {
         output.Write(LoadText.Of(report.Result.Load));
-        foreach (var reason in report.Result.Void)
-            output.WriteLine($"The result is not valid: {reason}.");
+        foreach (var line in report.Conclusion.Lines)
+            output.WriteLine(line);
         WriteMissed(output, report.Result.Verdicts);
         if (report.Result.Ledger is { } ledger)
             output.WriteLine(
@@ -212,4 +225,10 @@ internal static class LoadVerb
             );
         output.WriteLine($"Report: {page}");
     }
+
+    [GeneratedRegex("://[^/]*@")]
+    private static partial Regex UserInfo();
+
+    [GeneratedRegex(@"[^\w-]+")]
+    private static partial Regex NotInFileNames();
 }

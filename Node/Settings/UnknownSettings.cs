@@ -38,7 +38,7 @@ public static class UnknownSettings
     }
 
     /// <summary>How many letters must be changed, added or removed (Levenshtein).</summary>
-    private static int Distance(string a, string b)
+    public static int Distance(string a, string b)
     {
         var row = Enumerable.Range(0, b.Length + 1).ToArray();
         for (var i = 1; i <= a.Length; i++)

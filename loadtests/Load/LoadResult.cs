@@ -26,8 +26,8 @@ public sealed record LoadResult
 {
     public required string Scenario { get; init; }
 
-    /// <summary><c>open</c> or <c>closed</c>. The latencies of a closed run leave out the requests that were delayed by slow
-    /// ones.</summary>
+    /// <summary><c>open</c>, <c>closed</c> or <c>mixed</c>. The latencies of a closed run leave out the requests that were delayed by
+    /// slow ones.</summary>
     public required string Model { get; init; }
 
     public required double WarmUpSeconds { get; init; }
@@ -54,6 +54,15 @@ public sealed record LoadResult
 
     /// <summary>The duration of each step, in ms.</summary>
     public required IReadOnlyDictionary<string, Summary> Steps { get; init; }
+
+    /// <summary>How often the scenario was run. It is the number of requests, unless each run sends several.</summary>
+    public int Iterations { get; init; }
+
+    /// <summary>In the order of their first requests.</summary>
+    public IReadOnlyList<GroupFigures> ByStep { get; init; } = [];
+
+    /// <summary>For each node that answered, and for <see cref="GroupFigures.NoNode"/>.</summary>
+    public IReadOnlyList<GroupFigures> ByNode { get; init; } = [];
 
     public required IReadOnlyList<SecondOfRun> PerSecond { get; init; }
 

@@ -19,7 +19,21 @@ public abstract record LoadSimulation(TimeSpan During)
     public static LoadSimulation Pause(TimeSpan during) => new PauseSimulation(during);
 
     /// <summary>Closed: a number of copies, each sending one request after the other.</summary>
-    public static LoadSimulation KeepConstant(int copies, TimeSpan during) => new KeepConstantSimulation(copies, during);
+    public static LoadSimulation KeepConstant(int copies, TimeSpan during) => RampingConstant(copies, copies, during);
+
+    /// <summary>Closed: the number of copies changes linearly from one value to another.</summary>
+    public static LoadSimulation RampingConstant(int fromCopies, int toCopies, TimeSpan during) =>
+        new ConstantSimulation(fromCopies, toCopies, during);
+
+    /// <summary>The highest number of copies; 0 for an open model.</summary>
+    public virtual int MostCopies => 0;
+
+    /// <summary>When a copy sends requests, from the start of this part.</summary>
+    /// <param name="copy">From 0, and less than <see cref="MostCopies"/>.</param>
+    public virtual (TimeSpan From, TimeSpan To) TimeOf(int copy) => (TimeSpan.Zero, During);
+
+    /// <summary>The beginning of this part. If it is too short, a ramp gets slower, and other parts go on.</summary>
+    public virtual LoadSimulation Beginning(TimeSpan length) => this with { During = length };
 
     /// <summary>When requests are due, from the start of this part and strictly before <see cref="During"/>. Empty for a closed
     /// model.</summary>
@@ -37,6 +51,9 @@ internal sealed record InjectSimulation(double Rate, TimeSpan During) : LoadSimu
 
 internal sealed record RampingInjectSimulation(double FromRate, double ToRate, TimeSpan During) : LoadSimulation(During)
 {
+    public override LoadSimulation Beginning(TimeSpan length) =>
+        RampingInject(FromRate, FromRate + (ToRate - FromRate) * Math.Min(1, length / During), length);
+
     /// <summary>N(t) = a t + k t²/2 requests have arrived at time t, where a is the first rate and k its growth per second. Request i is
     /// due when N(t) = i.</summary>
     public override IEnumerable<TimeSpan> Arrivals()
@@ -68,7 +85,21 @@ internal sealed record PauseSimulation(TimeSpan During) : LoadSimulation(During)
     public override IEnumerable<TimeSpan> Arrivals() => [];
 }
 
-internal sealed record KeepConstantSimulation(int Copies, TimeSpan During) : LoadSimulation(During)
+internal sealed record ConstantSimulation(int FromCopies, int ToCopies, TimeSpan During) : LoadSimulation(During)
 {
+    public override int MostCopies => Math.Max(FromCopies, ToCopies);
+
+    /// <summary>A copy runs while the ramp is above its number.</summary>
+    public override (TimeSpan From, TimeSpan To) TimeOf(int copy)
+    {
+        if (copy < Math.Min(FromCopies, ToCopies))
+            return (TimeSpan.Zero, During);
+        var crossing = During * (copy - FromCopies) / (ToCopies - FromCopies);
+        return ToCopies > FromCopies ? (crossing, During) : (TimeSpan.Zero, crossing);
+    }
+
+    public override LoadSimulation Beginning(TimeSpan length) =>
+        RampingConstant(FromCopies, (int)Math.Ceiling(FromCopies + (ToCopies - FromCopies) * Math.Min(1, length / During)), length);
+
     public override IEnumerable<TimeSpan> Arrivals() => [];
 }

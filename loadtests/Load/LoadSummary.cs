@@ -11,31 +11,45 @@ public static class LoadSummary
     public static LoadResult Of(Scenario scenario, IReadOnlyList<Sample> samples, long began, long ended, int overflow)
     {
         var from = Clock.After(began, scenario.WarmUp);
-        var counted = samples.Where(s => s.Due >= from).OrderBy(s => s.Due).ToArray();
-        var requests = counted.Where(s => s.Step is null).ToArray();
-        var lateness = Summary.Of(requests.Select(s => s.Lateness));
+        var seconds = Math.Max(0, Clock.Milliseconds(from, ended) / 1000);
+        var counted = samples.Where(s => (s.IterationDue ?? s.Due) >= from).OrderBy(s => s.Due).ToArray();
+        var requests = counted.Where(scenario.IsRequest).ToArray();
+        var steps = counted.Where(s => s.Step is not null).GroupBy(s => s.Step!).ToArray();
+        var isMixed = scenario.IsClosed && scenario.IsOpen;
+        var lateness = Summary.Of(counted.Where(s => s.Step is null && !(isMixed && s.IsOfCopy)).Select(s => s.Lateness));
         var result = new LoadResult
         {
             Scenario = scenario.Name,
-            Model = scenario.IsClosed ? "closed" : "open",
+            Model = (scenario.IsClosed, scenario.IsOpen) switch
+            {
+                (true, true) => "mixed",
+                (true, false) => "closed",
+                _ => "open",
+            },
             WarmUpSeconds = scenario.WarmUp.TotalSeconds,
-            Seconds = Math.Max(0, Clock.Milliseconds(from, ended) / 1000),
+            Seconds = seconds,
             Overflow = overflow,
             Outcomes = Enum.GetValues<Outcome>().ToDictionary(o => o, o => requests.Count(s => s.Outcome == o)),
             Latency = Summary.Of(requests.Select(s => s.Latency)),
             ServiceTime = Summary.Of(requests.Select(s => s.ServiceTime)),
             Lateness = lateness,
-            Failures = requests.Where(s => s.Detail.Length > 0).GroupBy(s => s.Detail).ToDictionary(g => g.Key, g => g.Count()),
-            Steps = counted
-                .Where(s => s.Step is not null)
-                .GroupBy(s => s.Step!)
-                .ToDictionary(g => g.Key, g => Summary.Of(g.Select(s => s.ServiceTime))),
+            Failures = requests
+                .Where(s => s.Detail.Length > 0)
+                .CountBy(s => s.Step is null ? s.Detail : $"{s.Step}: {s.Detail}")
+                .ToDictionary(),
+            Steps = steps.ToDictionary(g => g.Key, g => Summary.Of(g.Select(s => s.ServiceTime))),
+            Iterations = counted.Count(s => s.Step is null),
+            ByStep = GroupFigures.Of(steps, seconds),
+            ByNode = GroupFigures.Of(requests.Any(s => s.Node is not null) ? ByNode(requests) : [], seconds),
             PerSecond = [.. requests.GroupBy(s => (int)(Clock.Milliseconds(from, s.Due) / 1000)).Select(Second)],
             Void = [.. Faults(scenario, requests.Length, lateness, overflow)],
             Samples = requests,
         };
         return result with { Thresholds = [.. scenario.Thresholds.Select(t => ThresholdResult.Of(t, result))] };
     }
+
+    private static IEnumerable<IGrouping<string, Sample>> ByNode(Sample[] requests) =>
+        requests.GroupBy(s => s.Node ?? GroupFigures.NoNode).OrderBy(g => g.Key.Length).ThenBy(g => g.Key, StringComparer.Ordinal);
 
     private static SecondOfRun Second(IGrouping<int, Sample> due)
     {

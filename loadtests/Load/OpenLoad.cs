@@ -2,31 +2,31 @@ using System.Collections.Concurrent;
 
 namespace Connect.LoadTests.Load;
 
-/// <summary>An open load: the due time of every request is known before anything is sent, so no request delays another.</summary>
-internal sealed class OpenLoad(Scenario scenario, SampleLog samples)
+/// <summary>The open parts of a load: the due time of every request is known before anything is sent, so no request delays
+/// another.</summary>
+/// <param name="send">Gets the due time.</param>
+internal sealed class OpenLoad(Scenario scenario, SampleLog samples, Func<long, Task> send)
 {
     private readonly ConcurrentDictionary<long, long> _underWay = new();
-    private long _ended;
     private int _overflow;
 
-    /// <returns>The time stamp of the last due time, and the number of requests not sent.</returns>
-    public async Task<(long Ended, int Overflow)> RunAsync(long began, CancellationToken stop)
+    /// <summary>Ends with the last part of the load, also if that is closed.</summary>
+    /// <returns>The number of requests not sent.</returns>
+    public Task<int> GenerateAsync(long began, CancellationToken stop)
     {
         // The generator has its own thread, because a busy thread pool would delay it.
-        var generated = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var generated = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
         new Thread(() =>
         {
             Generate(began, stop);
-            generated.SetResult();
+            generated.SetResult(_overflow);
         })
         {
             IsBackground = true,
             Name = "load generator",
             Priority = ThreadPriority.AboveNormal,
         }.Start();
-        await generated.Task;
-        await DrainAsync();
-        return (_ended, _overflow);
+        return generated.Task;
     }
 
     private void Generate(long began, CancellationToken stop)
@@ -40,13 +40,11 @@ internal sealed class OpenLoad(Scenario scenario, SampleLog samples)
                 var due = Clock.After(part, arrival);
                 if (!WaitUntil(due, stop))
                     return;
-                _ended = due;
                 Send(number++, due);
             }
             part = Clock.After(part, simulation.During);
             if (!WaitUntil(part, stop))
                 return;
-            _ended = part;
         }
     }
 
@@ -61,21 +59,21 @@ internal sealed class OpenLoad(Scenario scenario, SampleLog samples)
         ThreadPool.UnsafeQueueUserWorkItem(
             async _ =>
             {
-                await LoadRunner.SendAsync(scenario, samples, number, due);
+                await send(due);
                 _underWay.TryRemove(number, out long _);
             },
             null
         );
     }
 
-    private async Task DrainAsync()
+    public async Task DrainAsync()
     {
         var deadline = Clock.After(Clock.Now, LoadRunner.Drain);
         while (!_underWay.IsEmpty && Clock.Now < deadline)
             await Task.Delay(10);
         // Requests that have not ended count with the time they have taken so far.
         foreach (var (_, due) in _underWay)
-            samples.Add(new(null, due, due, Clock.Now, Outcome.Failed, "never ended"));
+            samples.Add(new(scenario.CountsSteps ? scenario.Name : null, due, due, Clock.Now, Outcome.Failed, "never ended"));
     }
 
     /// <returns>False if the run was stopped.</returns>

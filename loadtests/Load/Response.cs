@@ -24,6 +24,9 @@ public enum Outcome
 /// <param name="Detail">A short text that equal failures share, like <c>503</c> or <c>timeout</c>; empty for a success.</param>
 public readonly record struct Response(Outcome Outcome, string Detail = "")
 {
+    /// <summary>The node that answered; null if none did.</summary>
+    public string? Node { get; init; }
+
     public static Response Ok() => new(Outcome.Ok);
 
     public static Response Pending() => new(Outcome.Pending);
@@ -33,4 +36,13 @@ public readonly record struct Response(Outcome Outcome, string Detail = "")
     public static Response Fail(string detail) => new(Outcome.Failed, detail);
 
     public static Response Wrong(string detail) => new(Outcome.Wrong, detail);
+
+    /// <summary>For an HTTP status that was not expected.</summary>
+    public static Response Unexpected(int status) =>
+        status switch
+        {
+            429 => Rejected(),
+            >= 500 => Fail($"{status}"),
+            _ => Wrong($"{status}"),
+        };
 }

@@ -11,6 +11,15 @@ public readonly record struct Sample(string? Step, long Due, long Sent, long Com
     /// <summary>In a closed model, the number of the copy that sent it, from 0.</summary>
     public int Copy { get; init; }
 
+    /// <summary>True for an iteration of a closed model. It is never late.</summary>
+    public bool IsOfCopy { get; init; }
+
+    /// <summary>The node that answered; null if none did.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>For a step, when its iteration was due. This decides whether it belongs to the warm-up.</summary>
+    public long? IterationDue { get; init; }
+
     /// <summary>Milliseconds from the due time to completion: what a user waits.</summary>
     public double Latency => Clock.Milliseconds(Due, Completed);
 
@@ -22,15 +31,20 @@ public readonly record struct Sample(string? Step, long Due, long Sent, long Com
 }
 
 /// <summary>All samples of a run.</summary>
-public sealed class SampleLog
+/// <param name="observer">Gets each new sample, on any thread.</param>
+public sealed class SampleLog(Action<Sample>? observer)
 {
     private readonly Lock _gate = new();
     private readonly List<Sample> _samples = [];
+
+    public SampleLog()
+        : this(null) { }
 
     public void Add(Sample sample)
     {
         lock (_gate)
             _samples.Add(sample);
+        observer?.Invoke(sample);
     }
 
     public IReadOnlyList<Sample> All()

@@ -13,7 +13,7 @@ public sealed record Scenario
     /// <summary>Requests due in this time are sent but not counted. None by default.</summary>
     public TimeSpan WarmUp { get; private init; }
 
-    /// <summary>Parts of the load, one after the other. All are open, or all are closed.</summary>
+    /// <summary>Parts of the load, one after the other.</summary>
     public IReadOnlyList<LoadSimulation> Simulations { get; private init; } = [];
 
     public IReadOnlyList<Threshold> Thresholds { get; private init; } = [];
@@ -26,40 +26,40 @@ public sealed record Scenario
     /// bottleneck. 20 ms.</summary>
     public TimeSpan MaxLateness { get; private init; } = TimeSpan.FromMilliseconds(20);
 
-    public bool IsClosed => Simulations.Any(s => s is KeepConstantSimulation);
+    /// <summary>True if an iteration sends several requests, and records each as a step. Otherwise, it is one request.</summary>
+    public bool CountsSteps { get; private init; }
+
+    /// <summary>Gets each sample during the run, on any thread.</summary>
+    public Action<Sample>? Observer { get; private init; }
+
+    /// <summary>True if a part of the load is closed.</summary>
+    public bool IsClosed => Simulations.Any(s => s.MostCopies > 0);
+
+    /// <summary>True if a part of the load is open, and no pause.</summary>
+    public bool IsOpen => Simulations.Any(s => s is not (PauseSimulation or ConstantSimulation));
+
+    public bool IsRequest(Sample sample) => CountsSteps == (sample.Step is not null);
 
     public static Scenario Create(string name, Func<ScenarioContext, Task<Response>> run) => new(name, run);
 
     public Scenario WithWarmUp(TimeSpan duration) => this with { WarmUp = duration };
 
     /// <exception cref="ArgumentException">Open and closed parts are mixed. Their latencies are not comparable.</exception>
-    public Scenario WithLoad(params LoadSimulation[] simulations)
-    {
-        var closed = simulations.Count(s => s is KeepConstantSimulation);
-        if (closed > 0 && closed < simulations.Length)
-            throw new ArgumentException("A scenario is either open or closed.", nameof(simulations));
-        return this with { Simulations = simulations };
-    }
+    public Scenario WithLoad(params LoadSimulation[] simulations) =>
+        WithAnyLoad(simulations) is { IsOpen: false } or { IsClosed: false }
+            ? WithAnyLoad(simulations)
+            : throw new ArgumentException("A scenario is either open or closed.", nameof(simulations));
+
+    /// <summary>Also accepts open and closed parts together. The result then says <c>mixed</c>.</summary>
+    public Scenario WithAnyLoad(IReadOnlyList<LoadSimulation> simulations) => this with { Simulations = simulations };
+
+    public Scenario WithStepsAsRequests() => this with { CountsSteps = true };
+
+    public Scenario WithObserver(Action<Sample> observer) => this with { Observer = observer };
 
     public Scenario WithThresholds(params Threshold[] thresholds) => this with { Thresholds = thresholds };
 
     public Scenario WithMaxInFlight(int requests) => this with { MaxInFlight = requests };
 
     public Scenario WithMaxLateness(TimeSpan p99) => this with { MaxLateness = p99 };
-}
-
-/// <summary>The data of one request for its scenario.</summary>
-/// <param name="Number">The number of the request, from 0; in a closed model counted over all copies.</param>
-/// <param name="Due">When it should have been sent: a <see cref="System.Diagnostics.Stopwatch"/> time stamp.</param>
-/// <param name="Samples">Records the steps.</param>
-public sealed record ScenarioContext(long Number, long Due, SampleLog Samples)
-{
-    /// <summary>Runs a part of the request and records its duration.</summary>
-    public async Task<Response> StepAsync(string name, Func<Task<Response>> step)
-    {
-        var sent = Clock.Now;
-        var response = await step();
-        Samples.Add(new(name, sent, sent, Clock.Now, response.Outcome, response.Detail));
-        return response;
-    }
 }

@@ -6,6 +6,9 @@ namespace Connect.LoadTests.Load;
 /// <param name="Measure">Computes the value from a result.</param>
 public sealed record Threshold(string Name, double Limit, Func<LoadResult, double> Measure)
 {
+    /// <summary>True if the limit is the smallest value that passes.</summary>
+    public bool AtLeast { get; init; }
+
     /// <summary>A percentile of the latency from the due time.</summary>
     public static Threshold Latency(double percent, TimeSpan limit) =>
         new($"p{percent:0.###} latency, ms", limit.TotalMilliseconds, r => new Percentiles(r.Samples.Select(s => s.Latency))[percent]);
@@ -20,9 +23,14 @@ public sealed record Threshold(string Name, double Limit, Func<LoadResult, doubl
 /// <summary>A threshold and the value measured for it.</summary>
 public sealed record ThresholdResult(string Name, double Limit, double Measured, bool Passed)
 {
+    /// <inheritdoc cref="Threshold.AtLeast"/>
+    public bool AtLeast { get; init; }
+
     // Written this way so that NaN, which means no samples, does not pass.
-    public static ThresholdResult Of(Threshold threshold, LoadResult result) =>
-        threshold.Measure(result) is var measured && measured <= threshold.Limit
-            ? new(threshold.Name, threshold.Limit, measured, true)
-            : new(threshold.Name, threshold.Limit, double.IsNaN(measured) ? -1 : measured, false);
+    public static ThresholdResult Of(Threshold threshold, LoadResult result)
+    {
+        var measured = threshold.Measure(result);
+        var passed = threshold.AtLeast ? measured >= threshold.Limit : measured <= threshold.Limit;
+        return new(threshold.Name, threshold.Limit, double.IsNaN(measured) ? -1 : measured, passed) { AtLeast = threshold.AtLeast };
+    }
 }

@@ -4,7 +4,11 @@ namespace Connect.LoadTests.Posting;
 
 /// <summary>A row of the table <c>post</c> on one node.</summary>
 /// <param name="RequestKey">In hexadecimal, or null.</param>
-public sealed record StoredPost(Guid Id, string Body, string? RequestKey);
+public sealed record StoredPost(Guid Id, string Body, string? RequestKey)
+{
+    /// <summary>True if it was read through the API, and was edited, deleted or moved. The API then shows another body.</summary>
+    public bool IsChanged { get; init; }
+}
 
 /// <summary>An acknowledged post that one node lacks or shows more than once.</summary>
 public sealed record LedgerFault(string Node, string Token, Guid Id, string What);

@@ -60,6 +60,7 @@ public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
         {
             var began = Clock.Now;
             var (response, node, reason) = await TryAsync(key, token, attempt);
+            response = response with { Node = node };
             if (response.Outcome is Outcome.Ok or Outcome.Pending)
                 return response;
             ledger.Add(new FailedAttempt(token, began, Clock.Now, response.Detail, node) { Reason = reason });
@@ -89,7 +90,7 @@ public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
             };
             request.Headers.Add("Idempotency-Key", key);
             using var answer = await http.SendAsync(request);
-            node = answer.Headers.TryGetValues("X-Connect-Node", out var names) ? names.First() : null;
+            node = NodeHeader.Of(answer);
             var status = (int)answer.StatusCode;
             if (answer.StatusCode is HttpStatusCode.Created or HttpStatusCode.Accepted)
             {
@@ -104,9 +105,7 @@ public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
                 );
                 return (status == 201 ? Response.Ok() : Response.Pending(), node, null);
             }
-            if (status == 429)
-                return (Response.Rejected(), node, null);
-            return (status >= 500 ? Response.Fail($"{status}") : Response.Wrong($"{status}"), node, await ReasonOfAsync(answer));
+            return (Response.Unexpected(status), node, status == 429 ? null : await ReasonOfAsync(answer));
         }
         catch (OperationCanceledException)
         {

@@ -32,7 +32,7 @@ public sealed record BoardLoadResult(
     /// <summary>The thresholds, and that no acknowledged post is missing.</summary>
     public IReadOnlyList<Verdict> Verdicts =>
         [
-            .. Load.Thresholds.Select(t => new Verdict(t.Name, t.Limit, t.Measured < 0 ? null : t.Measured)),
+            .. Load.Thresholds.Select(t => new Verdict(t.Name, t.Limit, t.Measured < 0 ? null : t.Measured) { AtLeast = t.AtLeast }),
             .. Ledger is null
                 ? (Verdict[])[]
                 :
@@ -46,8 +46,10 @@ public sealed record BoardLoadResult(
 /// <summary>Runs a scenario against a board.</summary>
 public static class BoardLoad
 {
-    private static readonly TimeSpan RingTimeout = TimeSpan.FromSeconds(60),
-        MaxLateness = TimeSpan.FromMilliseconds(50);
+    /// <summary>The time in which a ring must get healthy, and in which posts must reach all nodes.</summary>
+    internal static readonly TimeSpan RingTimeout = TimeSpan.FromSeconds(60);
+
+    private static readonly TimeSpan MaxLateness = TimeSpan.FromMilliseconds(50);
 
     private const int MaxInFlight = 2000;
 
@@ -69,11 +71,7 @@ public static class BoardLoad
         Func<Task, Task>? meanwhile = null
     )
     {
-        if (target.Ring is { } ring)
-        {
-            using var daemons = new DaemonApi(ring);
-            await daemons.HealthyAsync(RingTimeout, stop);
-        }
+        await HealthyAsync(target, stop);
         using var http = PostingClient.Connect(target.Url, target.Token ?? "");
         if (scenario.PostsOnce)
             http.Timeout = PostingClient.Timeout;
@@ -81,37 +79,70 @@ public static class BoardLoad
         using var _ = readers;
         var ledger = new Ledger();
         var posts = new PostingClient(http, topic, ledger) { Repeats = !scenario.PostsOnce };
-        var progress = new LoadProgress(output, terminal);
-        var run = LoadRunner.RunAsync(
-            load(
-                Scenario
-                    .Create(scenario.Name, context => progress.CountAsync(context, RequestAsync))
-                    .WithMaxLateness(MaxLateness)
-                    .WithMaxInFlight(MaxInFlight)
-            ),
-            stop
-        );
-        var other = meanwhile?.Invoke(run) ?? Task.CompletedTask;
-        await progress.PrintAsync(run);
-        var (result, stopped) = (await run, stop.IsCancellationRequested);
-        await other;
-        if (!scenario.HasPosts)
-            return new(scenario, target.Url, result, null, null, stopped);
-        await output.WriteLineAsync($"Comparing {ledger.Acknowledged.Count} acknowledged posts with all nodes");
-        try
-        {
-            return new(scenario, target.Url, result, await CompareAsync(target, topic, ledger), null, stopped);
-        }
-        catch (Exception e)
-            when (e is HttpRequestException or JsonException or OperationCanceledException or DatabaseUnavailableException or DbException)
-        {
-            return new(scenario, target.Url, result, null, e.Message, stopped);
-        }
+        var (result, stopped) = await MeasureAsync(Scenario.Create(scenario.Name, RequestAsync), load, output, terminal, stop, meanwhile);
+        var measured = new BoardLoadResult(scenario, target.Url, result, null, null, stopped);
+        return scenario.HasPosts
+            ? await CompareAsync(measured, ledger.Acknowledged.Count, limit => CompareAsync(target, topic, ledger, limit), output)
+            : measured;
 
         Task<Response> RequestAsync(ScenarioContext context) =>
             readers is null || (scenario.HasPosts && context.Number % scenario.PostEvery == 0)
                 ? context.StepAsync("post", () => posts.PostAsync(LedgerJudge.NewToken()))
                 : readers.ReadAsync(context);
+    }
+
+    /// <summary>Waits until a ring on this machine is healthy.</summary>
+    internal static async Task HealthyAsync(LoadTarget target, CancellationToken stop)
+    {
+        if (target.Ring is not { } ring)
+            return;
+        using var daemons = new DaemonApi(ring);
+        await daemons.HealthyAsync(RingTimeout, stop);
+    }
+
+    /// <summary>Runs the load, and prints its progress.</summary>
+    internal static async Task<(LoadResult Result, bool Stopped)> MeasureAsync(
+        Scenario scenario,
+        Func<Scenario, Scenario> load,
+        TextWriter output,
+        bool terminal,
+        CancellationToken stop,
+        Func<Task, Task>? meanwhile = null
+    )
+    {
+        var progress = new LoadProgress(output, terminal);
+        var observed = scenario.WithObserver(sample =>
+        {
+            if (scenario.IsRequest(sample))
+                progress.Count(sample);
+        });
+        var run = LoadRunner.RunAsync(load(observed.WithMaxLateness(MaxLateness).WithMaxInFlight(MaxInFlight)), stop);
+        var other = meanwhile?.Invoke(run) ?? Task.CompletedTask;
+        await progress.PrintAsync(run);
+        var (result, stopped) = (await run, stop.IsCancellationRequested);
+        await other;
+        return (result, stopped);
+    }
+
+    /// <summary>Adds the comparison of the acknowledged posts to a result, or the reason why it failed.</summary>
+    internal static async Task<BoardLoadResult> CompareAsync(
+        BoardLoadResult result,
+        int posts,
+        Func<CancellationToken, Task<LedgerVerdict>> compare,
+        TextWriter output
+    )
+    {
+        await output.WriteLineAsync($"Comparing {posts} acknowledged posts with all nodes");
+        using var limited = new CancellationTokenSource(RingTimeout * 2); // the posts are compared after Ctrl-C, too
+        try
+        {
+            return result with { Ledger = await compare(limited.Token) };
+        }
+        catch (Exception e)
+            when (e is HttpRequestException or JsonException or OperationCanceledException or DatabaseUnavailableException or DbException)
+        {
+            return result with { LedgerError = e.Message.TrimEnd('.') };
+        }
     }
 
     /// <summary>Creates a topic for the posts, and the readers.</summary>
@@ -133,16 +164,8 @@ public static class BoardLoad
         }
     }
 
-    private static async Task<LedgerVerdict> CompareAsync(LoadTarget target, Guid topic, Ledger ledger)
-    {
-        using var limited = new CancellationTokenSource(RingTimeout * 2); // the posts are compared after Ctrl-C, too
-        return target.Ring is { } ring
-            ? await LedgerCheck.RunAsync(ring, topic, ledger, RingTimeout, limited.Token)
-            : await LedgerCheck.RunAsync(
-                () => TopicReading.ReadAsync(target.Url, target.Token!, topic, limited.Token),
-                ledger,
-                RingTimeout,
-                limited.Token
-            );
-    }
+    private static Task<LedgerVerdict> CompareAsync(LoadTarget target, Guid topic, Ledger ledger, CancellationToken cancel) =>
+        target.Ring is { } ring
+            ? LedgerCheck.RunAsync(ring, topic, ledger, RingTimeout, cancel)
+            : LedgerCheck.RunAsync(() => TopicReading.ReadAsync(target.Url, target.Token!, topic, cancel), ledger, RingTimeout, cancel);
 }

@@ -11,19 +11,10 @@ internal sealed class LoadProgress(TextWriter output, bool terminal)
     private readonly Lock _gate = new();
     private List<(double Latency, Outcome Outcome)> _ended = [];
 
-    /// <summary>Wraps a request, so that it is counted.</summary>
-    public async Task<Response> CountAsync(ScenarioContext context, Func<ScenarioContext, Task<Response>> request)
+    public void Count(Sample request)
     {
-        var response = Response.Fail("exception");
-        try
-        {
-            return response = await request(context);
-        }
-        finally
-        {
-            lock (_gate)
-                _ended.Add((Clock.Milliseconds(context.Due, Clock.Now), response.Outcome));
-        }
+        lock (_gate)
+            _ended.Add((request.Latency, request.Outcome));
     }
 
     /// <summary>Prints until the run has ended.</summary>

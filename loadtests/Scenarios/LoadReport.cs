@@ -1,10 +1,13 @@
+using System.Globalization;
 using System.Text;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
+using CsvHelper;
+using CsvHelper.Configuration;
 
 namespace Connect.LoadTests.Scenarios;
 
-/// <summary>The report of a load test: a page, its values as JSON, and a table with one row per second as CSV.</summary>
+/// <summary>The report of a load test: a page, its values as JSON, and its tables as CSV.</summary>
 /// <param name="Name">The name of the files.</param>
 /// <param name="Provenance">The command and the machine.</param>
 /// <param name="Result">The values.</param>
@@ -45,14 +48,34 @@ public sealed record LoadReport(string Name, Provenance Provenance, BoardLoadRes
 
     public bool Passed => Conclusion.Passed;
 
-    /// <summary>Writes NAME.html, NAME.json and NAME.csv.</summary>
+    /// <summary>Writes NAME.html, NAME.json, NAME.csv, steps/NAME.csv and nodes/NAME.csv.</summary>
     /// <param name="folder">Created if it is missing.</param>
     /// <returns>The path of the page.</returns>
     public async Task<string> SaveAsync(string folder)
     {
         new StoredResult(Name, Result.Scenario.Description, Provenance, Result.Verdicts, Result.Void, Result).SaveJson(folder);
         await File.WriteAllTextAsync(Path.Combine(folder, Name + ".csv"), Csv());
+        SaveGroups(Path.Combine(folder, "steps"), "step", Result.Load.ByStep);
+        SaveGroups(Path.Combine(folder, "nodes"), "node", Result.Load.ByNode);
         return await ReportPage.SaveAsync(folder, Name, "/Scenarios/LoadReport.cshtml", this);
+    }
+
+    private void SaveGroups(string folder, string kind, IReadOnlyList<GroupFigures> groups)
+    {
+        Directory.CreateDirectory(folder);
+        // A spreadsheet would run a name that begins with = as a formula.
+        var format = new CsvConfiguration(CultureInfo.InvariantCulture) { InjectionOptions = InjectionOptions.Escape, NewLine = "\n" };
+        using var file = new StreamWriter(Path.Combine(folder, Name + ".csv"));
+        file.Write($"{kind},requests,per_second,ok,pending,rejected,failed,wrong,median_ms,p95_ms,p99_ms,slowest_ms\n");
+        using var csv = new CsvWriter(file, format);
+        foreach (var g in groups)
+        {
+            double[] counts = [g.Requests, g.PerSecond, .. Enum.GetValues<Outcome>().Select(outcome => (double)g.Outcomes[outcome])];
+            csv.WriteField(g.Name);
+            foreach (var value in counts.Concat([g.Latency.P50, g.Latency.P95, g.Latency.P99, g.Latency.Max]))
+                csv.WriteField($"{value:0.###}");
+            csv.NextRecord();
+        }
     }
 
     private string Csv()

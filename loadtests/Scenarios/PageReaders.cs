@@ -116,13 +116,8 @@ internal sealed partial class PageReaders : IDisposable
     private static async Task<Response> PageAsync(Browser browser, string path)
     {
         using var answer = await browser.Http.GetAsync(path);
-        return (int)answer.StatusCode switch
-        {
-            200 => Response.Ok(),
-            429 => Response.Rejected(),
-            >= 500 and var status => Response.Fail($"{status}"),
-            var status => Response.Wrong($"{status}"),
-        };
+        var response = answer.StatusCode == HttpStatusCode.OK ? Response.Ok() : Response.Unexpected((int)answer.StatusCode);
+        return response with { Node = NodeHeader.Of(answer) };
     }
 
     [GeneratedRegex("href=\"(/t/[^\"?#]+)")]

@@ -1,0 +1,97 @@
+using System.CommandLine;
+using Connect.Cli.Output;
+using Connect.LoadTests.Load;
+using Connect.LoadTests.ScenarioFiles;
+using Connect.LoadTests.Scenarios;
+
+namespace Connect.Cli.Verbs;
+
+/// <summary>The options of <c>load</c> that set the load and the thresholds. They replace those of a scenario file.</summary>
+internal sealed class LoadOptions
+{
+    private readonly Option<double?> _inject = Number("--inject", "RATE", "Requests per second. No request waits for another one"),
+        _rampTo = Number("--ramp-to", "RATE", "Requests per second at the end; the rate changes evenly"),
+        _warmUp = Number("--warm-up", "SECONDS", "Requests in the first seconds are sent, but not counted", 5),
+        _maxP99 = Number("--max-p99", "MS", "Fail if the 99th percentile of the latency is higher"),
+        _maxFailed = Number("--max-failed", "PERCENT", "Fail if more requests fail", 0);
+
+    private readonly Option<int?> _keepConstant = new("--keep-constant")
+    {
+        Description = "Number of people who each send a request as soon as the previous one is answered, instead of --inject",
+        HelpName = "PEOPLE",
+    };
+
+    public LoadOptions() =>
+        _keepConstant.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<int?>() is < 1 or > 10_000)
+                result.AddError("--keep-constant must be between 1 and 10000.");
+        });
+
+    public Option<double?> During { get; } = Number("--during", "SECONDS", "Length of the test without the warm-up", 60);
+
+    public IReadOnlyList<Option> All => [_inject, _rampTo, _keepConstant, During, _warmUp, _maxP99, _maxFailed];
+
+    public static TimeSpan Seconds(ParseResult parse, Option<double?> option) => TimeSpan.FromSeconds(parse.GetValue(option)!.Value);
+
+    /// <summary>Adds the load and the thresholds to a built-in scenario.</summary>
+    /// <exception cref="UsageException">The options contradict each other, or nothing would be measured.</exception>
+    public Func<Scenario, Scenario> For(BoardScenario scenario, ParseResult parse)
+    {
+        var (warmUp, length) = (Seconds(parse, _warmUp), Seconds(parse, During));
+        var rate = parse.GetValue(_inject) ?? scenario.Rate;
+        var part = Part(parse, rate, length);
+        LoadSimulation[] load = parse.GetValue(_rampTo) is null
+            ? [part with { During = warmUp + length }]
+            : [LoadSimulation.Inject(rate, warmUp), part];
+        Threshold[] thresholds = [Failed(parse), Threshold.Wrong(), .. Latency(parse)];
+        return s => s.WithWarmUp(warmUp).WithLoad(load).WithThresholds(thresholds);
+    }
+
+    /// <summary>Adds the load and the thresholds to the scenario of a file.</summary>
+    /// <exception cref="UsageException">The options contradict each other, or nothing would be measured.</exception>
+    public Func<Scenario, Scenario> For(ScenarioFile file, ParseResult parse)
+    {
+        var warmUp = IsGiven(_warmUp) ? Seconds(parse, _warmUp) : file.WarmUp;
+        var length = IsGiven(During) ? Seconds(parse, During) : file.Length;
+        var load =
+            IsGiven(_inject) || IsGiven(_rampTo) || IsGiven(_keepConstant) || length == TimeSpan.Zero
+                ? [Part(parse, parse.GetValue(_inject) ?? 0, length)]
+                : file.LoadOf(length);
+        var thresholds = IsGiven(_maxFailed) ? file.Thresholds(Outcome.Failed).Append(Failed(parse)) : file.Thresholds();
+        return s =>
+            s.WithWarmUp(warmUp).WithAnyLoad(ScenarioFile.WithWarmUp(load, warmUp)).WithThresholds([.. thresholds, .. Latency(parse)]);
+
+        bool IsGiven(Option option) => parse.GetResult(option) is { Implicit: false };
+    }
+
+    private static Option<double?> Number(string name, string unit, string description, double? usual = null)
+    {
+        var option = new Option<double?>(name) { Description = description, HelpName = unit };
+        if (usual is not null)
+            option.DefaultValueFactory = _ => usual;
+        option.Validators.Add(result =>
+        {
+            if (result.GetValueOrDefault<double?>() is < 0 or double.NaN or > 1e6)
+                result.AddError($"{name} must be between 0 and 1000000.");
+        });
+        return option;
+    }
+
+    private LoadSimulation Part(ParseResult parse, double rate, TimeSpan length)
+    {
+        var (people, last) = (parse.GetValue(_keepConstant), parse.GetValue(_rampTo));
+        if (people is not null && (parse.GetValue(_inject) ?? last) is not null)
+            throw new UsageException("--keep-constant cannot be used with --inject or --ramp-to.");
+        if (length == TimeSpan.Zero || (people is null && rate == 0 && last is null or 0))
+            throw new UsageException("With --during 0 or --inject 0, no request would be measured.");
+        if (people is not null)
+            return LoadSimulation.KeepConstant(people.Value, length);
+        return last is null ? LoadSimulation.Inject(rate, length) : LoadSimulation.RampingInject(rate, last.Value, length);
+    }
+
+    private Threshold Failed(ParseResult parse) => Threshold.Failed(parse.GetValue(_maxFailed)!.Value / 100);
+
+    private Threshold[] Latency(ParseResult parse) =>
+        parse.GetValue(_maxP99) is { } slowest ? [Threshold.Latency(99, TimeSpan.FromMilliseconds(slowest))] : [];
+}

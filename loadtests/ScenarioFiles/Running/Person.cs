@@ -1,0 +1,122 @@
+using System.Net;
+using Connect.LoadTests.Load;
+using Connect.LoadTests.Ring;
+using Connect.LoadTests.ScenarioFiles.Steps;
+
+namespace Connect.LoadTests.ScenarioFiles.Running;
+
+/// <summary>The end of a request and its redirects.</summary>
+/// <param name="Answer">Null if there is none.</param>
+/// <param name="IsRefused">True if the board was too busy to begin the request, so that it can be sent again.</param>
+internal sealed record Exchange(Response Response, Answer? Answer, bool IsRefused = false);
+
+/// <summary>A simulated person: their cookies, and their requests. None of them goes to another site than the target.</summary>
+/// <param name="http">Has the target as its base address, and handles neither cookies nor redirects.</param>
+internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts posts)
+{
+    /// <summary>As in browsers.</summary>
+    private const int MaxRedirects = 20;
+
+    private readonly CookieContainer _cookies = new(CookieContainer.DefaultCookieLimit, CookieContainer.DefaultCookieLimit, 1 << 16);
+
+    public Uri Target => http.BaseAddress!;
+
+    /// <summary>What the person's preparation has taken.</summary>
+    public Values Values => values;
+
+    /// <summary>Follows the redirects that the step does not expect. Of the checks, only the status is applied.</summary>
+    /// <exception cref="StepException">The address is on another site.</exception>
+    public async Task<Exchange> SendAsync(RequestStep step, Request request, IReadOnlyList<(string Name, string Value)> headers)
+    {
+        if (!IsOnTarget(request.Address))
+            throw new StepException(step.Line, "the address is not on the target");
+        using var limit = new CancellationTokenSource(step.Timeout);
+        var received = new List<(string Name, string Value)>();
+        string? node = null;
+        var (isPending, isRecorded) = (false, false);
+        try
+        {
+            for (var redirects = 0; ; redirects++)
+            {
+                using var message = MessageOf(request, headers);
+                using var answer = await http.SendAsync(message, limit.Token);
+                var status = (int)answer.StatusCode;
+                node ??= NodeHeader.Of(answer);
+                received.InsertRange(0, HeadersOf(answer));
+                KeepCookies(request.Address, answer);
+                var next = answer.Headers.Location is { } location ? new Uri(request.Address, location) : null;
+                isPending |= status == 202 || (request.Method == HttpMethod.Post && AcknowledgedPosts.IsPending(next));
+                if (!isRecorded && status is not (307 or 308))
+                {
+                    posts.Record(request, status, next, node);
+                    isRecorded = true;
+                }
+                if (next is null || status is not (301 or 302 or 303 or 307 or 308) || step.Checks.Accepts(status))
+                {
+                    var content = await answer.Content.ReadAsByteArrayAsync(CancellationToken.None);
+                    var response = (step.Checks.Accepts(status), isPending) switch
+                    {
+                        (false, _) => Response.Unexpected(status),
+                        (_, true) => Response.Pending(),
+                        _ => Response.Ok(),
+                    };
+                    return new(
+                        response with
+                        {
+                            Node = node,
+                        },
+                        new(status, request.Address, content, answer.Content.Headers.ContentType?.CharSet, received),
+                        IsRefused: redirects == 0 && status is 429 or 503
+                    );
+                }
+                if (!IsOnTarget(next) || redirects == MaxRedirects)
+                    return Without(Response.Wrong(IsOnTarget(next) ? "too many redirects" : "a redirect leaves the target"));
+                request = status is 307 or 308 ? request with { Address = next } : new(HttpMethod.Get, next);
+            }
+        }
+        catch (Exception e) when (e is OperationCanceledException or HttpRequestException)
+        {
+            if (!isRecorded)
+                posts.Record(request, null, null, null);
+            return Without(Response.Fail(e is HttpRequestException failed ? $"{failed.HttpRequestError}" : "timeout"));
+        }
+
+        Exchange Without(Response response) => new(response with { Node = node }, null);
+    }
+
+    private static IEnumerable<(string Name, string Value)> HeadersOf(HttpResponseMessage answer) =>
+        answer.Headers.NonValidated.Concat(answer.Content.Headers.NonValidated).SelectMany(h => h.Value, (h, value) => (h.Key, value));
+
+    private bool IsOnTarget(Uri address) =>
+        Uri.Compare(address, Target, UriComponents.SchemeAndServer, UriFormat.UriEscaped, StringComparison.OrdinalIgnoreCase) == 0;
+
+    private HttpRequestMessage MessageOf(Request request, IReadOnlyList<(string Name, string Value)> headers)
+    {
+        var message = new HttpRequestMessage(request.Method, request.Address) { Content = request.Content?.Invoke() };
+        foreach (var (name, value) in headers)
+        {
+            if (message.Headers.TryAddWithoutValidation(name, value) || message.Content is not { Headers: var ofContent })
+                continue;
+            ofContent.Remove(name);
+            ofContent.TryAddWithoutValidation(name, value);
+        }
+        if (_cookies.GetCookieHeader(request.Address) is { Length: > 0 } cookies)
+            message.Headers.TryAddWithoutValidation("Cookie", cookies);
+        return message;
+    }
+
+    private void KeepCookies(Uri address, HttpResponseMessage answer)
+    {
+        foreach (var cookie in answer.Headers.TryGetValues("Set-Cookie", out var cookies) ? cookies : [])
+        {
+            try
+            {
+                _cookies.SetCookies(address, cookie);
+            }
+            catch (CookieException)
+            {
+                // Browsers ignore a cookie that is not valid.
+            }
+        }
+    }
+}

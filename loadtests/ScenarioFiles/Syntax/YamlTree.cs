@@ -1,0 +1,106 @@
+using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
+
+namespace Connect.LoadTests.ScenarioFiles.Syntax;
+
+/// <summary>Reads YAML or JSON into values that know their lines.</summary>
+internal sealed class YamlTree
+{
+    /// <summary>Far more than people write. They end files that nest without end, or whose aliases multiply each other.</summary>
+    private const int MaxDepth = 64,
+        MaxValues = 1_000_000;
+
+    private readonly Dictionary<string, FileNode> _anchors = [];
+    private readonly string _file;
+    private readonly Parser _parser;
+
+    private YamlTree(string file, string text) => (_file, _parser) = (file, new(new StringReader(text)));
+
+    /// <exception cref="ScenarioFileException">The file cannot be read, is empty, is not valid, or has a key twice.</exception>
+    public static FileNode Read(string file)
+    {
+        var text = TextFile.Read(file, cause => new(file, null, cause));
+        var tree = new YamlTree(file, text);
+        try
+        {
+            return tree.Document();
+        }
+        catch (Exception e) when (e is YamlException or InvalidOperationException or ArgumentException)
+        {
+            var first = (e as YamlException)?.Start.Line ?? tree._parser.Current?.End.Line ?? 1;
+            var (line, hint) = Hint(text.Split('\n'), (int)first, (int)((e as YamlException)?.End.Line ?? first));
+            throw new ScenarioFileException(file, line, $"This is not valid YAML or JSON. {e.Message.TrimEnd('.')}. {hint}");
+        }
+    }
+
+    /// <summary>The parser names a range of lines. For a tab, it begins with the value above it.</summary>
+    private static (int Line, string Hint) Hint(string[] lines, int first, int last)
+    {
+        if (lines.ElementAtOrDefault(last - 1)?.TrimStart(' ').StartsWith('\t') == true && !lines[0].StartsWith('{'))
+            return (last, "Indent with spaces, not with tabs.");
+        return lines.ElementAtOrDefault(first - 1)?.Contains("${", StringComparison.Ordinal) == true
+            ? (first, "Put a text with ${...} in quotes.")
+            : (first, "Check the indentation, and put a text with ': ' in quotes.");
+    }
+
+    private FileNode Document()
+    {
+        _parser.Consume<StreamStart>();
+        FileNode? document = null;
+        while (_parser.TryConsume<DocumentStart>(out _))
+        {
+            if (Value(0) is { IsEmpty: false } value)
+                document = document is null ? value : throw value.Mistake("A second document begins here. A file has one scenario.");
+            _parser.Consume<DocumentEnd>();
+        }
+        return document ?? throw new ScenarioFileException(_file, 1, "The file is empty. It needs at least 'steps'.");
+    }
+
+    private FileNode Value(int depth)
+    {
+        var first = _parser.Consume<ParsingEvent>();
+        var node = new FileNode(_file, first.Start.Line);
+        if (depth > MaxDepth)
+            throw node.Mistake($"Values are nested more than {MaxDepth} deep.");
+        node = first switch
+        {
+            AnchorAlias alias => _anchors.GetValueOrDefault(alias.Value.Value)
+                ?? throw node.Mistake("This alias names no anchor above it. If it is a text that begins with *, put it in quotes."),
+            Scalar scalar => node with { Scalar = scalar.Value, IsPlain = scalar.Style == ScalarStyle.Plain && scalar.Tag.IsEmpty },
+            SequenceStart => node with { Items = Items(depth + 1) },
+            _ => node with { Pairs = Pairs(depth + 1) },
+        };
+        node = node with { Size = 1 + (node.Items ?? node.Pairs ?? []).Sum(inner => inner.Size) };
+        if (node.Size > MaxValues)
+            throw node.Mistake($"The file has more than {MaxValues} values.");
+        if (first is NodeEvent { Anchor.IsEmpty: false } anchored)
+            _anchors[anchored.Anchor.Value] = node;
+        return node;
+    }
+
+    private List<FileNode> Items(int depth)
+    {
+        var items = new List<FileNode>();
+        while (!_parser.TryConsume<SequenceEnd>(out _))
+            items.Add(Value(depth));
+        return items;
+    }
+
+    private List<FileNode> Pairs(int depth)
+    {
+        var pairs = new OrderedDictionary<string, FileNode>();
+        while (!_parser.TryConsume<MappingEnd>(out _))
+        {
+            var key = Value(depth);
+            var name = key.Scalar ?? throw key.Mistake("A key must be a text. Variables are written as ${name}.");
+            if (!pairs.TryAdd(name, Value(depth) with { Key = name, Line = key.Line }))
+                throw key.Mistake($"Duplicate key '{name}'. It is already in line {pairs[name].Line}.");
+        }
+        if (pairs.Remove("<<", out var merged))
+        {
+            foreach (var pair in merged.List().SelectMany(map => map.Map()))
+                pairs.TryAdd(pair.Key, pair);
+        }
+        return [.. pairs.Values];
+    }
+}
