@@ -3,6 +3,7 @@ using Connect.LoadTests.Comparison;
 using Connect.LoadTests.Failover;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
+using Connect.LoadTests.Ring;
 
 namespace Connect.RingDaemon.Tests.Measuring;
 
@@ -37,11 +38,60 @@ public sealed class ComparisonTests
         Assert.Equal(0, new Outage(3, 10, [Times(-3, 2), Times(-3, 2)], [], 0).RateAfterwards);
 
     [Theory]
-    [InlineData(800, 0, true)]
-    [InlineData(799, 0, false)]
+    [InlineData(1500, 0, true)]
+    [InlineData(1499, 0, false)]
     [InlineData(2000, 1, false)]
-    public void Connect_passes_with_four_fifths_of_the_rate_of_Galera_and_no_lost_post(double rate, int lost, bool passes) =>
-        Assert.Equal(passes, Report(Measured("galera", 1000, 0), Measured("connect", rate, lost)).Verdicts().All(v => v.Passed));
+    public void Connect_passes_with_one_and_a_half_times_the_rate_of_Galera_and_no_lost_post(double rate, int lost, bool passes) =>
+        Assert.Equal(passes, Report(Measured("galera", 1000, 0, pause: 9), Measured("connect", rate, lost)).Verdicts().All(v => v.Passed));
+
+    [Theory]
+    [InlineData("connect", "kill", new[] { 0.3, 0.1, 0.125 }, 48.0)]
+    [InlineData("connect-second-source", "freeze", new[] { 0.5 }, 12.0)]
+    [InlineData("connect", "kill", new[] { 20.0 }, null)] // the pause did not end
+    public void The_pause_of_Galera_is_divided_by_the_median_pause_of_Connect(string system, string fault, double[] pauses, double? ratio)
+    {
+        var verdicts = Report(Paused("galera", 6), Paused(system, pauses)).Verdicts();
+        Assert.Equal(ratio, Assert.Single(verdicts, v => v.AtLeast).Measured);
+
+        SystemNumbers Paused(string name, params double[] seconds) =>
+            new(name, name, [.. seconds.Select(pause => new ClusterNumbers("10.11", null, fault, OutageOf(pause), 100, 0))]);
+    }
+
+    [Theory]
+    [InlineData("kill", 0.5, 0, true)]
+    [InlineData("kill", 0.51, 0, false)]
+    [InlineData("freeze", 2.1, 0, true)]
+    [InlineData("freeze", 0.1, 1, false)]
+    public void People_must_neither_wait_long_nor_see_a_failure(string fault, double wait, int failed, bool passes)
+    {
+        var cluster = new ClusterNumbers("10.11", null, fault, null, 100, 0) { People = new(wait, 100, failed) };
+        Assert.Equal(passes, Report(new SystemNumbers("connect", "Connect", [cluster])).Verdicts().All(v => v.Passed));
+    }
+
+    [Fact]
+    public void Only_accepted_writes_between_the_lead_in_and_the_end_of_a_turn_count()
+    {
+        var log = ClientLog.Parse(
+            "wrk",
+            $"""
+            Running 3s test
+            write 7000000 7900000 {Guid.NewGuid()}
+            write 7900000 8100000 {Guid.NewGuid():N}
+            write 8100000 8300000 -
+            write 8300000 10000000 {Guid.NewGuid()}
+            done 0.030 2
+            """
+        );
+        var throughput = Throughput.Of([new(log, CatchUpSeconds: 0.1, SearchSeconds: 9, Lost: 0)], seconds: 2);
+        Assert.Equal((0.5, 3, 0.25), (throughput.Rate, throughput.NotAccepted, throughput.RateWithSearch));
+        Assert.Equal(200, throughput.Latency.Max, precision: 3);
+    }
+
+    [Theory]
+    [InlineData("FATAL: no connection")]
+    [InlineData("write 1 2 -\nFATAL: no connection\ndone 0.1 0")]
+    public void A_client_that_fails_gives_no_rate_but_its_message(string output) =>
+        Assert.Contains("FATAL: no connection", Assert.Throws<MeasurementException>(() => ClientLog.Parse("sysbench", output)).Message);
 
     [Fact]
     public void A_system_that_could_not_be_measured_has_no_ratio_and_no_line()
@@ -66,9 +116,10 @@ public sealed class ComparisonTests
 
     private static ComparisonReport Report(params SystemNumbers[] systems) => new(new(64, 1, 1, 3, ["kill"], 10), "ext4", systems);
 
-    private static SystemNumbers Measured(string name, double rate, int lost)
-    {
-        var outage = new Outage(3, 10, [Times(-3, 10), Times(-3, 10)], Times(-3, 10), 0);
-        return new(name, name, [new("10.11", new([1, rate, 9000], Summary.None, 0, 0, 0), "kill", outage, 100, lost)]);
-    }
+    /// <summary>After the pause, a row arrives every 1/32 s.</summary>
+    private static Outage OutageOf(double pause) =>
+        new(3, 10, [Times(-3, 10), Times(-3, 10)], [.. Enumerable.Range(0, 320).Select(i => pause + i / 32.0)], 0);
+
+    private static SystemNumbers Measured(string name, double rate, int lost, double pause = 0.1) =>
+        new(name, name, [new("10.11", new([1, rate, 9000], Summary.None, 0, 0, 0), "kill", OutageOf(pause), 100, lost)]);
 }
