@@ -4,6 +4,7 @@
 root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd -P)
 
 build() {
+  [[ -z ${CONNECT_BUILT-} ]] || return 0 # scripts/benchmarks has done it
   "$root/connect" --help >/dev/null # builds the ring's programs if they are older than their sources
   dotnet build "$root/loadtests/LoadTests.csproj" --configuration Release --nologo -verbosity:quiet \
     -nodeReuse:false -p:UseSharedCompilation=false
@@ -11,6 +12,17 @@ build() {
 
 measure() {
   dotnet "$root/artifacts/bin/LoadTests/release/Connect.LoadTests.dll" "$@"
+}
+
+# Divides the arguments of a script: `given` gets those before the first option, and `options` the others.
+split_arguments() {
+  given=()
+  while (($# > 0)) && [[ $1 != -* ]]; do
+    given+=("$1")
+    shift
+  done
+  # shellcheck disable=SC2034 # the scripts use it
+  options=("$@")
 }
 
 # A folder for a ring that is measured; outside the checkout, so that no other ring is in the way.
