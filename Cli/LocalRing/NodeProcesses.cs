@@ -22,10 +22,10 @@ internal sealed class NodeProcesses(RingFolder folder, RingDescription ring, Ser
     };
 
     /// <summary>A daemon mostly waits. Optimizing each method after 30 calls took a third of its processor time in its first minute, when
-    /// the node catches up. So it is done after 4096 (hexadecimal 1000) calls.</summary>
+    /// the node catches up. So it is done after 512 (hexadecimal 200) calls.</summary>
     internal static readonly Dictionary<string, string> DaemonEnvironment = new(SharedEnvironment)
     {
-        ["DOTNET_TC_CallCountThreshold"] = "1000",
+        ["DOTNET_TC_CallCountThreshold"] = "200",
     };
 
     /// <summary>Pages need many objects for a short time. 16 MiB: with 4 MiB, members get their pages more slowly. With 64 MiB,

@@ -3,6 +3,7 @@ using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Replication.Acknowledgement;
+using Microsoft.Extensions.Time.Testing;
 using Level = Connect.Node.Settings.Acknowledgement;
 
 namespace Connect.RingDaemon.Tests.Replication;
@@ -185,14 +186,64 @@ public sealed class AcknowledgementsTests : IAsyncDisposable
         Assert.All(await Task.WhenAll(waiting), r => Assert.False(r.Satisfied));
     }
 
+    [Fact]
+    public async Task The_quickest_peer_is_asked_alone_until_it_is_late_and_all_race_again_each_second()
+    {
+        var time = new FakeTimeProvider();
+        await using var timed = await WithQuickestPeerBAsync(time);
+        _peers["b"].Reach(2);
+        _peers["c"].Reach(3);
+        Assert.Equal(["b"], (await timed.WaitAsync(At(2), [new("post", Guid.NewGuid())], Level.One, Long)).Holders);
+
+        var late = timed.WaitAsync(At(3), [new("post", Guid.NewGuid())], Level.One, Long);
+        await Eventually.IsTrueAsync(() => Task.FromResult(_peers["b"].Asked == 3));
+        Assert.Equal(1, _peers["c"].Asked);
+        time.Advance(Acknowledgements.HeadStart);
+        Assert.Equal(["c"], (await late).Holders);
+
+        time.Advance(Acknowledgements.RaceEvery);
+        _peers["b"].Reach(4);
+        Assert.Equal(["b"], (await timed.WaitAsync(At(4), Level.One, Long)).Holders);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task The_others_are_asked_at_once_if_the_quickest_peer_is_gone_or_lacks_the_row(bool isGone)
+    {
+        await using var timed = await WithQuickestPeerBAsync(new());
+        var post = new RowKey("post", Guid.NewGuid());
+        _peers["c"].Reach(2);
+        _peers["b"].Lacks.Add(post.Id);
+        var waiting = timed.WaitAsync(At(2), [post], Level.One, Long);
+        if (isGone)
+            timed.SetAlive(Peers("c"), alone: false);
+        else
+            _peers["b"].Reach(2);
+        Assert.Equal(["c"], (await waiting).Holders);
+    }
+
     public async ValueTask DisposeAsync() => await _acknowledgements.DisposeAsync();
 
     private static GtidSet At(long sequence) => GtidSet.Parse(Engine.MariaDB, $"1-1-{sequence}");
 
     private static (bool, int, int) Short3(AckResult result) => (result.Satisfied, result.Copies, result.Wanted);
 
-    private void Alive(params string[] names) =>
-        _acknowledgements.SetAlive([.. names.Select(name => new AckPeer(name, new ServerAddress("127.0.0.1", 1), name))], alone: false);
+    private static AckPeer[] Peers(params string[] names) =>
+        [.. names.Select(name => new AckPeer(name, new ServerAddress("127.0.0.1", 1), name))];
+
+    private void Alive(params string[] names) => _acknowledgements.SetAlive(Peers(names), alone: false);
+
+    private async Task<Acknowledgements> WithQuickestPeerBAsync(FakeTimeProvider time)
+    {
+        var timed = new Acknowledgements(Engine.MariaDB, peer => _peers[peer.Name], time);
+        timed.SetAlive(Peers("b", "c"), alone: false);
+        var first = timed.WaitAsync(At(1), Level.One, Long);
+        await Eventually.IsTrueAsync(() => Task.FromResult(_peers["b"].Asked == 1 && _peers["c"].Asked == 1));
+        _peers["b"].Reach(1);
+        await first;
+        return timed;
+    }
 
     private sealed class SimulatedPeer : IPeerServer
     {

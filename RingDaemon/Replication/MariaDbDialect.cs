@@ -89,21 +89,9 @@ internal sealed class MariaDbDialect : IDialect
     {
         // MASTER_GTID_WAIT checks only gtid_slave_pos, so it would never return for the server's own transactions.
         var foreign = ownOrigin is null ? position : position.Except(position.Only(ownOrigin));
-        var parameters = new DynamicParameters();
-        parameters.Add("position", foreign.ToString());
-        parameters.Add("seconds", Math.Max(0.001, timeout.TotalSeconds));
-        rows.AddTo(parameters);
-        using var answers = connection.QueryMultiple(
-            rows.After(
-                "SELECT MASTER_GTID_WAIT(@position, @seconds); "
-                    + "SELECT @@GLOBAL.gtid_slave_pos, @@GLOBAL.gtid_binlog_pos, @@GLOBAL.gtid_domain_id"
-            ),
-            parameters
-        );
-        answers.Read<long?>();
-        var (slave, binlog, domain) = answers.ReadSingle<(string, string, uint)>();
-        rows.Read(answers);
-        return Parse(slave).Union(Parse(binlog).Only(domain.ToString(CultureInfo.InvariantCulture)));
+        const string Variables = "@@GLOBAL.gtid_slave_pos, @@GLOBAL.gtid_binlog_pos, @@GLOBAL.gtid_domain_id";
+        var values = rows.After(connection, "MASTER_GTID_WAIT", foreign, timeout, Variables);
+        return Parse(values[0]).Union(Parse(values[1]).Only(values[2]));
     }
 
     public ModificationCounters Counters(DbConnection connection, string schema) =>

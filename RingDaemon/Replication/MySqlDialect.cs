@@ -33,23 +33,8 @@ internal sealed class MySqlDialect : IDialect
     public uint KeepsSeconds(DbConnection connection) =>
         connection.ExecuteScalar<uint>("SELECT IF(@@GLOBAL.binlog_expire_logs_auto_purge, @@GLOBAL.binlog_expire_logs_seconds, 0)");
 
-    public GtidSet WaitAndRead(DbConnection connection, GtidSet position, string? ownOrigin, TimeSpan timeout, RowLookup rows)
-    {
-        // Use two statements in one packet, because a single SELECT may read the variable before the wait. A time-out of 0 would wait
-        // forever.
-        var parameters = new DynamicParameters();
-        parameters.Add("position", position.ToString());
-        parameters.Add("seconds", Math.Max(0.001, timeout.TotalSeconds));
-        rows.AddTo(parameters);
-        using var answers = connection.QueryMultiple(
-            rows.After("SELECT WAIT_FOR_EXECUTED_GTID_SET(@position, @seconds); SELECT @@GLOBAL.gtid_executed"),
-            parameters
-        );
-        answers.Read<long?>();
-        var executed = GtidSet.Parse(Engine.MySQL, answers.ReadSingle<string>());
-        rows.Read(answers);
-        return executed;
-    }
+    public GtidSet WaitAndRead(DbConnection connection, GtidSet position, string? ownOrigin, TimeSpan timeout, RowLookup rows) =>
+        GtidSet.Parse(Engine.MySQL, rows.After(connection, "WAIT_FOR_EXECUTED_GTID_SET", position, timeout, "@@GLOBAL.gtid_executed")[0]);
 
     public ModificationCounters Counters(DbConnection connection, string schema)
     {

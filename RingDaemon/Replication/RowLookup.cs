@@ -1,35 +1,41 @@
+using System.Data.Common;
+using System.Globalization;
 using Connect.Node.Database;
-using Dapper;
 
 namespace Connect.RingDaemon.Replication;
 
-/// <summary>Looks up rows by primary key, in the same packet as another query, so it needs no round trip of its own. The account Peer may
-/// read only ids.</summary>
+/// <summary>Waits for a position and looks up rows by primary key, in one round trip. The account Peer may read only ids.</summary>
 internal sealed class RowLookup(string schema, IEnumerable<RowKey> wanted)
 {
-    private readonly ILookup<string, byte[]> _ids = wanted.ToLookup(row => row.Table, row => Uuid7.ToBytes(row.Id));
+    private readonly ILookup<string, Guid> _ids = wanted.ToLookup(row => row.Table, row => row.Id);
 
     /// <summary>The ids of the rows that exist.</summary>
     public IReadOnlySet<Guid> Found { get; private set; } = new HashSet<Guid>();
 
-    /// <summary>Appends this query to another one. There are few different texts, because Dapper compiles each one.</summary>
-    public string After(string sql)
+    /// <summary>Each batch of writes needs this, so it does without Dapper, which took half of its processor time.</summary>
+    /// <param name="wait">The server's function that takes a position and seconds. With 0 seconds, it would wait forever.</param>
+    /// <param name="variables">They have a statement of their own, because a single SELECT may read them before the wait.</param>
+    /// <returns>The values of the variables after the wait.</returns>
+    public string[] After(DbConnection connection, string wait, GtidSet position, TimeSpan timeout, string variables)
     {
-        if (_ids.Count == 0)
-            return sql;
-        var questions = _ids.Select(table => $"SELECT id FROM `{schema}`.`{table.Key}` WHERE id IN @{table.Key}");
-        return $"{sql}; {string.Join(" UNION ALL ", questions)}";
-    }
-
-    public void AddTo(DynamicParameters parameters)
-    {
-        foreach (var table in _ids)
-            parameters.Add(table.Key, table.ToList());
-    }
-
-    public void Read(SqlMapper.GridReader answers)
-    {
-        if (_ids.Count > 0)
-            Found = answers.Read<byte[]>().Select(Uuid7.FromBytes).ToHashSet();
+        var seconds = Math.Max(0.001, timeout.TotalSeconds).ToString("0.000", CultureInfo.InvariantCulture);
+        var questions = _ids.Select(table =>
+            $"SELECT id FROM `{schema}`.`{table.Key}` WHERE id IN ({string.Join(',', table.Select(id => $"0x{id:N}"))})"
+        );
+        using var command = connection.CreateCommand();
+        command.CommandText = $"SELECT {wait}(@position, {seconds}); SELECT {variables}; {string.Join(" UNION ALL ", questions)}";
+        var parameter = command.CreateParameter();
+        (parameter.ParameterName, parameter.Value) = ("@position", position.ToString());
+        command.Parameters.Add(parameter);
+        using var reader = command.ExecuteReader();
+        if (!reader.NextResult() || !reader.Read())
+            throw new InvalidOperationException($"The server did not return {variables}.");
+        string[] values = [.. Enumerable.Range(0, reader.FieldCount).Select(column => $"{reader[column]}")];
+        var found = new HashSet<Guid>();
+        while (reader.NextResult())
+        while (reader.Read())
+            found.Add(Uuid7.FromBytes((byte[])reader[0]));
+        Found = found;
+        return values;
     }
 }

@@ -28,10 +28,13 @@ internal sealed class AckRequest
 
     public TaskCompletionSource<AckResult> Done { get; } = new();
 
+    /// <summary>The peer that has a <see cref="Acknowledgements.HeadStart"/>; null if all are asked.</summary>
+    public AckFollower? OnlyAsks { get; set; }
+
     public bool IsHeldBy(AckFollower peer) => Rows.Count == 0 ? peer.Executed.Contains(Position) : _have.Contains(peer);
 
-    /// <summary>Whether this peer does not need to be asked again.</summary>
-    public bool IsSettledBy(AckFollower peer) => IsHeldBy(peer) || _lack.Contains(peer);
+    /// <summary>Whether this peer should be asked now.</summary>
+    public bool Asks(AckFollower peer) => (OnlyAsks ?? peer) == peer && !IsHeldBy(peer) && !_lack.Contains(peer);
 
     /// <summary>Records a peer's answer about the rows.</summary>
     /// <returns>A row that the peer lacks although its position includes it; null if there is none.</returns>
@@ -41,6 +44,8 @@ internal sealed class AckRequest
             return null;
         var missing = copies.Rows is { } found ? Rows.FirstOrDefault(row => !found.Contains(row.Id)) : null;
         (missing is null ? _have : _lack).Add(peer);
+        if (missing is not null)
+            OnlyAsks = null;
         return missing;
     }
 }

@@ -21,10 +21,18 @@ public sealed class Acknowledgements(Engine engine, Func<AckPeer, IPeerServer> c
     /// <summary>The maximum number of rows in one question to a peer. An id takes 36 bytes of SQL.</summary>
     public const int MaxRows = 1000;
 
+    /// <summary>If one copy is enough, the peer that was the quickest gets this time to answer before the others are asked too.</summary>
+    public static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>How often all peers are asked at once, to find the quickest one again.</summary>
+    public static readonly TimeSpan RaceEvery = TimeSpan.FromSeconds(1);
+
     private readonly TimeProvider _time = time ?? TimeProvider.System;
     private readonly Lock _gate = new();
     private readonly LinkedList<AckRequest> _outstanding = new();
     private ImmutableArray<AckFollower> _followers = [];
+    private AckFollower? _quickest;
+    private long _racedAt;
     private bool _alone;
     private bool _disposed;
 
@@ -59,6 +67,12 @@ public sealed class Acknowledgements(Engine engine, Func<AckPeer, IPeerServer> c
                 .Where(peer => stay.All(f => f.Peer != peer))
                 .Select(peer => new AckFollower(peer, engine, connect(peer), _time, Next, Answered));
             _followers = [.. stay, .. come];
+            if (_quickest is not null && gone.Contains(_quickest))
+            {
+                _quickest = null;
+                foreach (var request in _outstanding)
+                    request.OnlyAsks = null;
+            }
             CompleteSatisfied();
         }
         // Each follower ends after its last call. Do not wait here, because a dead server would delay all others.
@@ -97,9 +111,15 @@ public sealed class Acknowledgements(Engine engine, Func<AckPeer, IPeerServer> c
             if (level == Level.Local || _followers.IsEmpty || IsSatisfied(request) || _outstanding.Count >= MaxOutstanding)
                 return Result(request, atStart: true);
             _outstanding.AddLast(request.Entry);
-            foreach (var follower in _followers)
-                follower.Wake();
+            if (level == Level.One && _quickest is not null && _time.GetElapsedTime(_racedAt) < RaceEvery)
+                request.OnlyAsks = _quickest;
+            else if (level == Level.One)
+                _racedAt = _time.GetTimestamp();
+            Wake(request);
         }
+        using var headStart = request.OnlyAsks is null
+            ? null
+            : _time.CreateTimer(_ => AskAll(request), null, HeadStart < wait / 2 ? HeadStart : wait / 2, Timeout.InfiniteTimeSpan);
         try
         {
             var result = await request.Done.Task.WaitAsync(wait, _time, cancel);
@@ -139,6 +159,21 @@ public sealed class Acknowledgements(Engine engine, Func<AckPeer, IPeerServer> c
             await follower.DisposeAsync();
     }
 
+    private void AskAll(AckRequest request)
+    {
+        lock (_gate)
+        {
+            request.OnlyAsks = null;
+            Wake(request);
+        }
+    }
+
+    private void Wake(AckRequest request)
+    {
+        foreach (var follower in _followers.Where(request.Asks))
+            follower.Wake();
+    }
+
     private AckQuestion? Next(AckFollower follower)
     {
         lock (_gate)
@@ -148,7 +183,7 @@ public sealed class Acknowledgements(Engine engine, Func<AckPeer, IPeerServer> c
             var rows = 0;
             foreach (var request in _outstanding)
             {
-                if (request.IsSettledBy(follower))
+                if (!request.Asks(follower))
                     continue;
                 oldest ??= request;
                 rows += request.Rows.Count;
@@ -166,7 +201,16 @@ public sealed class Acknowledgements(Engine engine, Func<AckPeer, IPeerServer> c
         lock (_gate)
         {
             foreach (var request in question.Requests)
+            {
                 missing = request.Answered(follower, copies) ?? missing;
+                if (
+                    request.Entry.List is not null
+                    && request.Level == Level.One
+                    && request.IsHeldBy(follower)
+                    && _followers.Contains(follower)
+                )
+                    _quickest = follower;
+            }
             CompleteSatisfied();
         }
         if (missing is not null)
@@ -183,10 +227,12 @@ public sealed class Acknowledgements(Engine engine, Func<AckPeer, IPeerServer> c
                 _outstanding.Remove(entry);
                 request.Done.TrySetResult(Result(request, atStart: false));
             }
+            else
+            {
+                Wake(request);
+            }
             entry = next;
         }
-        foreach (var follower in _followers)
-            follower.Wake();
     }
 
     private bool IsSatisfied(AckRequest request) => _followers.Length > 0 && HoldersOf(request).Count() >= Wanted(request.Level);
