@@ -265,6 +265,24 @@ public sealed class DigestedTableTests
         Assert.Equal(_table.Truth, kept.Tree.Total);
     }
 
+    [Fact]
+    public async Task During_a_flood_of_writes_few_attempts_are_made_and_a_deleted_row_is_still_found()
+    {
+        Fill(5000);
+        await _kept.RefreshAsync(null, whole: false, Cancel);
+        var (counts, key) = (0, 0);
+        _table.BeforeCount = () =>
+        {
+            counts++;
+            for (var i = 0; i < 150; i++)
+                _table.Insert(KeyAt(DateTimeOffset.UtcNow, key++));
+        };
+        _table.Delete(_table.Rows.Keys.ElementAt(10));
+        await _kept.RefreshAsync(null, whole: false, Cancel);
+        Assert.InRange(counts, 1, 5);
+        Assert.Equal((_table.Truth, 1), (_kept.Tree.Total, _kept.WholeReads));
+    }
+
     private sealed class SteppedClock : TimeProvider
     {
         public int Seconds { get; set; }

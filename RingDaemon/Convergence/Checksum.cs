@@ -19,6 +19,13 @@ public sealed class Checksum(Func<IReplica[]> replicas, TimeProvider time)
     /// <summary>If digests are not proven to be newer than this, the member reads the whole table again.</summary>
     private static readonly TimeSpan MaxProofAge = TimeSpan.FromSeconds(3);
 
+    /// <summary>As <see cref="MaxProofAge"/>, for a comparison <see cref="InBackground"/> while rows keep arriving.</summary>
+    public static readonly TimeSpan MaxBusyProofAge = TimeSpan.FromMinutes(10);
+
+    /// <summary>Takes one round, and does not read all rows only because writes leave no quiet moment for a proof. Missing rows are still
+    /// found by their number.</summary>
+    public bool InBackground { get; init; }
+
     /// <param name="whole">Every member reads all rows again.</param>
     /// <param name="cancel">Ends the comparison.</param>
     public async Task<ChecksumReport> CompareAsync(bool whole, CancellationToken cancel)
@@ -26,7 +33,7 @@ public sealed class Checksum(Func<IReplica[]> replicas, TimeProvider time)
         var alive = replicas();
         for (var round = 1; ; round++)
         {
-            var asked = await Task.WhenAll(alive.Select(r => DigestsAsync(r, whole && round == 1, cancel)));
+            var asked = await DigestsAsync(alive, whole && round == 1, cancel);
             var answers = asked.OfType<NodeDigests>().ToArray();
             var answering = alive.Where(r => answers.Any(a => a.Node == r.Name)).ToArray();
             var unheard = alive.Select(r => r.Name).Except(answers.Select(a => a.Node)).ToArray();
@@ -43,7 +50,7 @@ public sealed class Checksum(Func<IReplica[]> replicas, TimeProvider time)
             }
             // The digests differ but no rows do. Either rows were being replicated, or a digest was outdated. Compare again.
             var settled = found.Count > 0 || more || notes.Count > 0 || tables.All(t => t.Equal);
-            if (!settled && round < Rounds)
+            if (!settled && round < Rounds && !InBackground)
             {
                 await Task.Delay(RetryInterval, time, cancel);
                 continue;
@@ -71,11 +78,17 @@ public sealed class Checksum(Func<IReplica[]> replicas, TimeProvider time)
         }
     }
 
-    /// <summary>A member's digests. If its counters cannot prove that they are current, the member reads all rows.</summary>
-    private static async Task<NodeDigests?> DigestsAsync(IReplica replica, bool whole, CancellationToken cancel)
+    /// <summary>The members' digests. One whose counters cannot prove that they are current reads all rows.</summary>
+    private async Task<NodeDigests?[]> DigestsAsync(IReplica[] alive, bool whole, CancellationToken cancel)
     {
-        var digests = await replica.DigestsAsync(whole, cancel);
-        return digests is null || whole || digests.Unproven <= MaxProofAge ? digests : await replica.DigestsAsync(whole: true, cancel);
+        var first = await Task.WhenAll(alive.Select(r => r.DigestsAsync(whole, cancel)));
+        if (whole)
+            return first;
+        var isBusy = InBackground && !TablesOf([.. first.OfType<NodeDigests>()]).All(t => t.Equal);
+        var maxAge = isBusy ? MaxBusyProofAge : MaxProofAge;
+        return await Task.WhenAll(
+            alive.Zip(first, (r, digests) => digests?.Unproven > maxAge ? r.DigestsAsync(whole: true, cancel) : Task.FromResult(digests))
+        );
     }
 
     /// <summary>Only tables that all members have. During an upgrade, some lack the newest ones, which are empty then.</summary>

@@ -14,6 +14,9 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     /// <summary>The number of attempts in one refresh to find a moment without writes.</summary>
     private const int MaxAttempts = 20;
 
+    /// <summary>A quiet moment is unlikely after so many rows were written during the attempts.</summary>
+    private const int MaxRowsMeanwhile = 200;
+
     /// <summary>No further attempt begins after this time. On a busy server each one can take seconds.</summary>
     private static readonly TimeSpan MaxAttemptTime = TimeSpan.FromSeconds(3);
 
@@ -64,10 +67,13 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
             await ReadWholeAsync(TimeSpan.Zero, attempts, cancel);
         var before = read || counters is null ? null : MarkOf(counters);
         var end = Now + MaxAttemptTime;
+        TableMark? first = null;
         for (var (look, last) = (1, false); !last; look++)
         {
-            last = look == MaxAttempts || Now > end;
-            var outcome = await LookAsync(before ?? await MarkAsync(cancel), last, cancel);
+            before ??= await MarkAsync(cancel);
+            first ??= before;
+            last = look == MaxAttempts || Now > end || (before is not null && first?.ModificationsUntil(before) > MaxRowsMeanwhile);
+            var outcome = await LookAsync(before, last, cancel);
             // The whole table was read a moment ago. Once per refresh is enough.
             if (outcome == Outcome.Settled || (outcome == Outcome.Unexplained && read))
                 return;

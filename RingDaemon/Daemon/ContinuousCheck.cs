@@ -121,7 +121,8 @@ public sealed partial class ContinuousCheck(
         // This node may lack the same rows as the one before it.
         for (var back = 2; back < alive.Length && await replicas.LacksRowsAsync(other.Name, cancel); back++)
             other = alive[(own + alive.Length - back) % alive.Length];
-        var report = await new Checksum(() => [alive[own], other], settings.Clock).CompareAsync(whole: false, cancel);
+        var checksum = new Checksum(() => [alive[own], other], settings.Clock) { InBackground = true };
+        var report = await checksum.CompareAsync(whole: false, cancel);
         if (FoundIn(report, other.Name) is not { } found)
             return;
         Audit(Last, found);
