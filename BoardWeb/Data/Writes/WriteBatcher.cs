@@ -13,8 +13,8 @@ using Dapper;
 namespace Connect.BoardWeb.Data.Writes;
 
 /// <summary>
-/// The only writer of the node. All writes that arrive within <c>posts:batchMilliseconds</c> are saved in one transaction, with one disk
-/// flush and one GTID. The next batch is committed while earlier batches wait for copies. <para>Ids are created here, on the only
+/// The only writer of the node. All writes that arrive together (<see cref="BatchPace"/>) are saved in one transaction, with one disk
+/// flush and one GTID. A batch can be committed while earlier batches wait for copies. <para>Ids are created here, on the only
 /// connection that commits. So the ids of a node become visible in increasing order, and other nodes can find new rows by the highest id
 /// they know. This requires a single board per database server.</para>
 /// </summary>
@@ -48,6 +48,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     private readonly ILogger<WriteBatcher> _log;
     private readonly PostSettings _settings;
     private readonly Uuid7 _ids;
+    private readonly BatchPace _pace;
     private readonly Channel<Pending> _queue = Channel.CreateBounded<Pending>(new BoundedChannelOptions(MaxQueued) { SingleReader = true });
     private readonly SemaphoreSlim _acks = new(MaxAcksInFlight);
     private readonly string _lockName = $"connect-writer-{Guid.NewGuid():N}";
@@ -70,7 +71,11 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         Uuid7 ids,
         BoardMetrics metrics,
         ILogger<WriteBatcher> log
-    ) => (_database, _daemon, _gate, _settings, _ids, _metrics, _log) = (database, daemon, gate, settings.Posts, ids, metrics, log);
+    )
+    {
+        (_database, _daemon, _gate, _settings, _ids, _metrics, _log) = (database, daemon, gate, settings.Posts, ids, metrics, log);
+        _pace = new(TimeSpan.FromMilliseconds(_settings.BatchMilliseconds), TimeProvider.System);
+    }
 
     /// <summary>The origin of this board's rows; null for the server id. Ids of an origin must be committed in order, so tests that run
     /// several boards on one server set it before the start.</summary>
@@ -116,6 +121,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             _metrics.WritesRefused.Inc();
             throw new NodeBusyException(_loop.IsCompleted ? T["NodeStopping"] : T["NodeOverloaded", MaxQueued]);
         }
+        _pace.Arrived();
         return pending.Result;
     }
 
@@ -168,8 +174,8 @@ public sealed class WriteBatcher : IHostedService, IDisposable
 
     private async Task<List<Pending>> CollectAsync()
     {
-        if (_settings.BatchMilliseconds > 0 && _queue.Reader.Count < MaxBatch)
-            await Task.Delay(_settings.BatchMilliseconds);
+        if (_leftOver is null && Queued < MaxBatch)
+            await _pace.CollectAsync();
         var batch = new List<Pending>();
         var bytes = 0;
         while (batch.Count < MaxBatch && (_leftOver is not null || _queue.Reader.TryPeek(out _)))
@@ -237,8 +243,12 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             try
             {
                 var positions = await _database.Writer.RunAsync(connection => Commit(connection, batch, isRetry), AttemptTimeout);
-                Succeeded(batch, positions, Stopwatch.GetElapsedTime(began));
+                var took = Stopwatch.GetElapsedTime(began);
+                Succeeded(batch, positions, took);
                 await AcknowledgeAsync(batch, positions);
+                // A batch with many rows, as of an import, is large enough.
+                if (batch.Sum(p => p.Rows.Count) < MaxBatch)
+                    _pace.Committed(batch.Count, batch[0].Result, took);
                 return;
             }
             catch (Exception e)
