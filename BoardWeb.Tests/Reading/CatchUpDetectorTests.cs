@@ -81,6 +81,25 @@ public sealed class CatchUpDetectorTests
         Assert.False(_detector.Check(seen, 3, isLarge: true));
     }
 
+    [Fact]
+    public void A_flood_of_writes_counts_while_it_lasts_but_for_a_limited_time_and_a_busy_board_never()
+    {
+        var changes = 5_000_000L;
+        Assert.False(After(0));
+        Assert.False(After(CatchUpDetector.FloodChanges));
+        Assert.True(After(CatchUpDetector.FloodChanges + 1));
+        Assert.False(After(10));
+        for (var passed = TimeSpan.Zero; passed < CatchUpDetector.MaxPause; passed += TimeSpan.FromSeconds(2))
+            Assert.True(After(10_000));
+        Assert.False(After(10_000));
+
+        bool After(int perSecond)
+        {
+            _time.Advance(TimeSpan.FromSeconds(2));
+            return _detector.Check(Watermarks.None.With(1, At(0)), 0, isLarge: false, changes += 2 * perSecond);
+        }
+    }
+
     /// <summary>Moves the clock by one second. The newest row is <paramref name="behind"/> seconds old.</summary>
     private bool Look(int behind)
     {

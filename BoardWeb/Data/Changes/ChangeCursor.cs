@@ -59,7 +59,13 @@ public sealed class ChangeCursor(BoardDatabase database, ChangeQueries queries, 
 
     /// <summary>Hands on all new rows, in parts. If <paramref name="apply"/> fails, its rows come again with the next call.</summary>
     /// <param name="quick">Reads only beyond <see cref="Seen"/>, and settles nothing.</param>
-    public async Task ReadAsync(Func<IReadOnlyList<RowChange>, Task> apply, bool quick, CancellationToken cancel)
+    public Task ReadAsync(Func<IReadOnlyList<RowChange>, Task> apply, bool quick, CancellationToken cancel) =>
+        ReadAsync(apply, quick, () => false, cancel);
+
+    /// <inheritdoc cref="ReadAsync(Func{IReadOnlyList{RowChange}, Task}, bool, CancellationToken)"/>
+    /// <param name="stops">Is asked before each further part.</param>
+    /// <returns>False if it has stopped early.</returns>
+    public async Task<bool> ReadAsync(Func<IReadOnlyList<RowChange>, Task> apply, bool quick, Func<bool> stops, CancellationToken cancel)
     {
         var after = new Dictionary<Table, Watermarks>(quick ? _seen : _settled);
         var unsettled = new Dictionary<long, int>();
@@ -92,7 +98,10 @@ public sealed class ChangeCursor(BoardDatabase database, ChangeQueries queries, 
                 }
             }
             Publish();
+            if (hasMore && stops())
+                return false;
         }
+        return true;
     }
 
     /// <summary>An early row is new again when its time has come, because lists count a post only from then on.</summary>

@@ -5,7 +5,8 @@ namespace Connect.BoardWeb.Reading.Search;
 
 /// <summary>
 /// Detects whether this node's server is catching up after an outage: the newest rows are old, and their age shrinks much faster than time
-/// passes. A large import counts too. Work that can wait should pause meanwhile, so that replication and pages get the processors.
+/// passes. A large import and a flood of writes count too. Work that can wait should pause meanwhile, so that replication, writes and pages
+/// get the processors.
 /// </summary>
 public sealed class CatchUpDetector(TimeProvider time)
 {
@@ -15,6 +16,13 @@ public sealed class CatchUpDetector(TimeProvider time)
     /// <summary>The maximum time for which other work pauses. Ten minutes.</summary>
     public static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(10);
 
+    /// <summary>A flood has more changes per second than this, by <see cref="Data.Changes.Versions"/>. A post makes about four.</summary>
+    public const int FloodChanges = 2000;
+
+    /// <summary>The time over which changes are counted. The feed counts them once a second.</summary>
+    public static readonly TimeSpan FloodWindow = TimeSpan.FromSeconds(1.5);
+
+    private (long Changes, long At, bool IsFlood)? _counted;
     private Watermarks? _before;
     private long? _since;
     private (long Version, long At) _import;
@@ -25,14 +33,18 @@ public sealed class CatchUpDetector(TimeProvider time)
     /// <param name="newest">The current watermarks of the server.</param>
     /// <param name="imports">The version of imports. An import has ended when it stays the same for <see cref="MinProgress"/>.</param>
     /// <param name="isLarge">The last work was mostly for an import.</param>
-    public bool Check(Watermarks newest, long imports, bool isLarge)
+    /// <param name="changes">The number of all changes so far.</param>
+    public bool Check(Watermarks newest, long imports, bool isLarge, long changes = 0)
     {
+        _counted ??= (changes, time.GetTimestamp(), false);
+        if (time.GetElapsedTime(_counted.Value.At) is var passed && passed >= FloodWindow)
+            _counted = (changes, time.GetTimestamp(), changes - _counted.Value.Changes > FloodChanges * passed.TotalSeconds);
         var (before, now) = (_before, time.GetUtcNow());
         _before = newest;
         if (imports != _import.Version)
             _import = (imports, time.GetTimestamp());
         var isImporting = isLarge && time.GetElapsedTime(_import.At) < MinProgress;
-        if (before is null || !(isImporting || newest.Origins.Any(IsCatchingUp)))
+        if (before is null || !(isImporting || _counted.Value.IsFlood || newest.Origins.Any(IsCatchingUp)))
         {
             _since = null;
             return false;

@@ -27,6 +27,9 @@ public sealed record IndexedPost(
     /// <summary>The origin of a post whose row is gone. It keeps its number in the index, because later numbers depend on it.</summary>
     internal const long Gone = -1;
 
+    /// <summary>Another post has the same request key.</summary>
+    internal bool HasTwin { get; init; }
+
     /// <summary>Changes with everything that is indexed. The index itself keeps no texts that could be compared.</summary>
     internal long Digest() =>
         BinaryPrimitives.ReadInt64BigEndian(
@@ -160,7 +163,7 @@ public sealed class SearchIndex : IDisposable
         try
         {
             return posts.FindAll(post =>
-                NumberOf(post.Id) is not { } number || Prepared(Sql, ("@number", number)).ExecuteScalar() as long? != post.Digest()
+                PlaceOf(post.Id) is not (var number, true) || Prepared(Sql, ("@number", number)).ExecuteScalar() as long? != post.Digest()
             );
         }
         finally
@@ -349,27 +352,17 @@ public sealed class SearchIndex : IDisposable
 
     private void Add(IndexedPost post)
     {
-        var number = NumberOf(post.Id);
-        if (number is { } known)
-        {
-            Prepared("DELETE FROM word WHERE rowid = @number", ("@number", known)).ExecuteNonQuery();
-            Prepared("UPDATE post SET origin = @origin WHERE number = @number", ("@origin", post.Origin), ("@number", known))
-                .ExecuteNonQuery();
-        }
-        else
-        {
-            // Two posts can have the same time. Use the next free number.
-            for (number = Number(post.Id); IdAt(number.Value) is not null; )
-                number++;
-            Prepared(
-                    "INSERT INTO post VALUES (@number, @id, @origin)",
-                    ("@number", number.Value),
-                    ("@id", Ids.Bytes(post.Id)),
-                    ("@origin", post.Origin)
-                )
-                .ExecuteNonQuery();
-        }
-        Prepared("REPLACE INTO digest VALUES (@number, @value)", ("@number", number.Value), ("@value", post.Digest())).ExecuteNonQuery();
+        var (number, isKnown) = PlaceOf(post.Id);
+        if (isKnown)
+            Prepared("DELETE FROM word WHERE rowid = @number", ("@number", number)).ExecuteNonQuery();
+        Prepared(
+                "REPLACE INTO post VALUES (@number, @id, @origin)",
+                ("@number", number),
+                ("@id", Ids.Bytes(post.Id)),
+                ("@origin", post.Origin)
+            )
+            .ExecuteNonQuery();
+        Prepared("REPLACE INTO digest VALUES (@number, @value)", ("@number", number), ("@value", post.Digest())).ExecuteNonQuery();
         if (post.Body is null)
             return;
         var (title, body) = (SearchWords.Of(post.Title), SearchWords.Of(post.Body));
@@ -379,7 +372,7 @@ public sealed class SearchIndex : IDisposable
                 INSERT INTO word (rowid, title, body, topic, author, channel, language)
                   VALUES (@number, @title, @body, @topic, @author, @channel, @language)
                 """,
-                ("@number", number.Value),
+                ("@number", number),
                 ("@title", SearchWords.Joined(title)),
                 ("@body", SearchWords.Joined(body)),
                 ("@topic", post.Topic.ToString("N")),
@@ -402,15 +395,16 @@ public sealed class SearchIndex : IDisposable
     /// <summary>The lowest number of a post of this time.</summary>
     private static long Number(DateTimeOffset time) => Math.Max(0, time.ToUnixTimeMilliseconds()) << BitsAfterTime;
 
-    private long? NumberOf(Guid id)
+    /// <summary>The number that a post has, or would get. Two posts can have the same time, and then the next free one is used.</summary>
+    private (long Number, bool IsKnown) PlaceOf(Guid id)
     {
-        var bytes = Ids.Bytes(id);
-        for (var number = Number(id); IdAt(number) is { } found; number++)
+        var number = Number(id);
+        for (; IdAt(number) is { } found; number++)
         {
-            if (found.AsSpan().SequenceEqual(bytes))
-                return number;
+            if (Ids.Of(found) == id)
+                return (number, true);
         }
-        return null;
+        return (number, false);
     }
 
     private byte[]? IdAt(long number) => Prepared(IdOfNumber, ("@number", number)).ExecuteScalar() as byte[];
@@ -418,11 +412,10 @@ public sealed class SearchIndex : IDisposable
     private SqliteCommand Prepared(string sql, params ReadOnlySpan<(string Name, object Value)> parameters)
     {
         if (!_prepared.TryGetValue(sql, out var command))
-            _prepared.Add(sql, command = Command(_writer, sql));
+            _prepared.Add(sql, command = Command(_writer, sql, parameters));
         command.Transaction = _transaction;
-        command.Parameters.Clear();
-        foreach (var (name, value) in parameters)
-            command.Parameters.AddWithValue(name, value);
+        for (var i = 0; i < parameters.Length; i++)
+            command.Parameters[i].Value = parameters[i].Value;
         return command;
     }
 

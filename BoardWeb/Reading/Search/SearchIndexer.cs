@@ -13,7 +13,7 @@ namespace Connect.BoardWeb.Reading.Search;
 /// <summary>
 /// Updates this node's <see cref="SearchIndex"/>, about a second after posts arrive. After the first start it indexes all posts. If the
 /// index fails, for example because the disk is full, only the search is affected. Indexing pauses while the server catches up after an
-/// outage, and during a large import.
+/// outage, during a large import, and during a flood of writes.
 /// </summary>
 public sealed class SearchIndexer(
     BoardDatabase database,
@@ -107,7 +107,7 @@ public sealed class SearchIndexer(
             var (rows, version) = (feed.Rows!, feed.Versions.Of(SearchUpdate.Tables));
             var index = _index ?? await OpenAsync(rows, cancel);
             var (update, hasNews) = (new SearchUpdate(database, index, time, log), _read != (rows, version));
-            if (_catchingUp.Check(feed.Seen, feed.Versions.Of(CoreTables.ImportNote), _hadWholeTopics) && hasNews && mayPause)
+            if (IsBusy() && hasNews && mayPause)
             {
                 _complete = false;
                 return false;
@@ -116,8 +116,13 @@ public sealed class SearchIndexer(
                 await _cursor!.SeekAsync(onlyBack: true, cancel);
             if (hasNews)
             {
-                await FollowAsync(index, _cursor!, update, cancel);
+                var isDone = await FollowAsync(index, _cursor!, update, () => mayPause && IsBusy(), cancel);
                 _hadWholeTopics = update.InTopics >= SearchUpdate.PostsAtOnce;
+                if (!isDone)
+                {
+                    _complete = false;
+                    return false;
+                }
             }
             (_read, _complete) = ((rows, version), true);
             return await _repair!.ContinueAsync(rows, cancel);
@@ -133,10 +138,19 @@ public sealed class SearchIndexer(
         }
     }
 
-    private static async Task FollowAsync(SearchIndex index, ChangeCursor cursor, SearchUpdate update, CancellationToken cancel)
+    private bool IsBusy() => _catchingUp.Check(feed.Seen, feed.Versions.Of(CoreTables.ImportNote), _hadWholeTopics, feed.Versions.Now);
+
+    private static async Task<bool> FollowAsync(
+        SearchIndex index,
+        ChangeCursor cursor,
+        SearchUpdate update,
+        Func<bool> stops,
+        CancellationToken cancel
+    )
     {
-        await cursor.ReadAsync(ApplyAsync, quick: false, cancel);
+        var isDone = await cursor.ReadAsync(ApplyAsync, quick: false, stops, cancel);
         index.Mark(cursor.Settled);
+        return isDone;
 
         Task ApplyAsync(IReadOnlyList<RowChange> changes)
         {

@@ -166,10 +166,12 @@ public sealed record SearchLanguage(
         ),
     ];
 
-    private static readonly ILookup<string, SearchLanguage> ByCommonWord = All.SelectMany(l =>
-            l.CommonWords.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(word => (Word: word, Language: l))
+    /// <summary>The places in <see cref="All"/> of the languages that have a common word.</summary>
+    private static readonly Dictionary<string, int[]> ByCommonWord = All.SelectMany(
+            (l, place) => l.CommonWords.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(word => (Word: word, Place: place))
         )
-        .ToLookup(w => w.Word, w => w.Language, StringComparer.Ordinal);
+        .GroupBy(w => w.Word, w => w.Place)
+        .ToDictionary(word => word.Key, word => word.ToArray());
 
     /// <summary>The script tells the language, so the language of the text does not matter.</summary>
     public bool HasOwnScript => CommonWords.Length == 0;
@@ -181,12 +183,12 @@ public sealed record SearchLanguage(
     /// </summary>
     public static IReadOnlyList<string> Of(IEnumerable<SearchWord> words)
     {
-        var counts = new Dictionary<string, int>();
+        var counts = new int[All.Count];
         foreach (var word in words)
-        foreach (var language in ByCommonWord[word.Text])
-            counts[language.Code] = counts.GetValueOrDefault(language.Code) + 1;
-        var most = counts.Values.DefaultIfEmpty().Max();
-        return most < MinCommonWords ? [Unknown] : [.. counts.Where(c => c.Value == most).Select(c => c.Key)];
+        foreach (var place in ByCommonWord.GetValueOrDefault(word.Text, []))
+            counts[place]++;
+        var most = counts.Max();
+        return most < MinCommonWords ? [Unknown] : [.. All.Where((_, place) => counts[place] == most).Select(l => l.Code)];
     }
 
     private static SnowballFilter Snowball<T>(TokenStream words)

@@ -84,7 +84,7 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
     private async Task AddAsync(List<IndexedPost> posts, CancellationToken cancel)
     {
         // The others come first, because the index cannot name them afterwards.
-        var repeats = await IdsAsync(Repeats, posts.ConvertAll(post => post.Id), cancel);
+        var repeats = await IdsAsync(Repeats, [.. posts.Where(post => post.HasTwin).Select(post => post.Id)], cancel);
         await CompareAsync([.. repeats.Union(index.OutdatedBy(posts))], cancel);
         AddValid(index.Add, posts);
     }
@@ -119,40 +119,59 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
 
     private static List<IndexedPost> Read(DbConnection connection, Guid[] posts)
     {
-        var states = PostRevisions.Of(connection, posts);
         // Duplicates from repeated requests and posts that are held for review are not indexed. Removed ones are, and searches
-        // leave them out, so that a removal changes no entry.
-        var rows = connection
-            .Query(
-                $"""
-                SELECT p.id, p.node, p.topic_id, p.author_id, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body, t.title, t.channel_id,
-                  {Decided(DecisionProperty.Channel)} AS moved, {Decided(DecisionProperty.Title)} AS renamed,
-                  {PublicContent.Approved("p.id")} AND {PublicContent.Approved("p.topic_id")} AS approved,
-                  {Folding.HasEarlier("post", "p", "request_key")} AS repeats
-                FROM post p LEFT JOIN topic t ON t.id = p.topic_id WHERE p.id IN @ids AND {ValidId.Is("p.id")}
-                """,
-                new { ids = posts.Select(Ids.Bytes) }
+        // leave them out, so that a removal changes no entry. Few posts have revisions or duplicates, so only those need more.
+        var rows = connection.QueryOnce<Row>(
+            $"""
+            SELECT p.id, p.node, p.topic_id AS topic, p.author_id AS author, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body,
+              t.title, t.channel_id AS channel,
+              {Decided(DecisionProperty.Channel)} AS moved, {Decided(DecisionProperty.Title)} AS renamed,
+              {PublicContent.Approved("p.id")} AND {PublicContent.Approved("p.topic_id")} AS approved,
+              EXISTS (SELECT 1 FROM post_revision r WHERE r.post_id = p.id) AS revised,
+              (SELECT MIN(twin.id) FROM post twin FORCE INDEX (by_request)
+                WHERE twin.request_key = p.request_key AND twin.id <> p.id AND {ValidId.Is("twin.id")}) AS twin
+            FROM post p LEFT JOIN topic t ON t.id = p.topic_id
+            WHERE p.id IN ({string.Join(',', posts.Select(id => $"0x{id:N}"))}) AND {ValidId.Is("p.id")}
+            """
+        );
+        var states = PostRevisions.Of(connection, [.. rows.Where(row => row.Revised).Select(row => Ids.Of(row.Id))]);
+        var opening = FirstPost.Of(connection, rows.Select(row => Ids.Of(row.Topic)).ToHashSet());
+        return rows.ConvertAll(row =>
+        {
+            var id = Ids.Of(row.Id);
+            var state = states.GetValueOrDefault(id, PostState.AsWritten);
+            var shown = state.Deleted is null && row.Approved && (row.Twin is null || Ids.Of(row.Twin) > id);
+            return new IndexedPost(
+                id,
+                row.Node,
+                Ids.Of(row.Topic),
+                Ids.Of(row.Author),
+                opening.Contains(id) ? row.Renamed ?? row.Title ?? "" : "",
+                shown ? state.Edit?.Body ?? row.Body : null,
+                row.Channel is { } channel ? DecisionProperty.ChannelOf(row.Moved, Ids.Of(channel)) : Guid.Empty,
+                state.Erasure is not null
             )
-            .ToList();
-        var opening = FirstPost.Of(connection, rows.Select(row => Ids.Of((byte[])row.topic_id)).ToHashSet());
-        return
-        [
-            .. rows.Select(row =>
             {
-                var id = Ids.Of((byte[])row.id);
-                var state = states.GetValueOrDefault(id, PostState.AsWritten);
-                var shown = state.Deleted is null && (long)row.repeats == 0 && (long)row.approved != 0;
-                return new IndexedPost(
-                    id,
-                    (long)row.node,
-                    Ids.Of((byte[])row.topic_id),
-                    Ids.Of((byte[])row.author_id),
-                    opening.Contains(id) ? (string?)row.renamed ?? (string?)row.title ?? "" : "",
-                    shown ? state.Edit?.Body ?? (string)row.body : null,
-                    row.channel_id is byte[] channel ? DecisionProperty.ChannelOf((string?)row.moved, Ids.Of(channel)) : Guid.Empty,
-                    state.Erasure is not null
-                );
-            }),
-        ];
+                HasTwin = row.Twin is not null,
+            };
+        });
+    }
+
+    private sealed class Row
+    {
+        public byte[] Id { get; init; } = [];
+        public long Node { get; init; }
+        public byte[] Topic { get; init; } = [];
+        public byte[] Author { get; init; } = [];
+        public string Body { get; init; } = "";
+        public string? Title { get; init; }
+        public byte[]? Channel { get; init; }
+        public string? Moved { get; init; }
+        public string? Renamed { get; init; }
+        public bool Approved { get; init; }
+        public bool Revised { get; init; }
+
+        /// <summary>The earliest other post with the same request key.</summary>
+        public byte[]? Twin { get; init; }
     }
 }
