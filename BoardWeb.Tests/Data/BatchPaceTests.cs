@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data.Writes;
 using Microsoft.Extensions.Time.Testing;
+using Xunit;
 
 namespace Connect.BoardWeb.Tests.Data;
 
