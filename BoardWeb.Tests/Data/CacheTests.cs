@@ -70,6 +70,35 @@ public sealed class CacheTests
     }
 
     [Fact]
+    public void A_value_that_is_checked_once_is_checked_again_after_each_row()
+    {
+        var checks = 0;
+        var cache = new Cache<int, int>(1, _versions, VersionOf) { ChecksOnce = true };
+        cache.Put(0, 0);
+        _versions.Add(CoreTables.ReadMark);
+        Assert.Equal((true, true, 1), (cache.TryGet(0, out _), cache.TryGet(0, out _), checks));
+        _versions.Add(CoreTables.Post);
+        Assert.Equal((false, false), (cache.TryGet(0, out _), cache.TryGet(0, out _)));
+
+        long VersionOf(int key, int value)
+        {
+            checks++;
+            return _versions.Of(CoreTables.Post);
+        }
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("role")]
+    [InlineData("sixteen letters!")]
+    [InlineData("Jürgen Müller!")]
+    public void A_text_and_its_bytes_are_the_same_subject(string text)
+    {
+        _versions.Add(CoreTables.Account, (object)System.Text.Encoding.UTF8.GetBytes(text));
+        Assert.Equal(_versions.Now, _versions.Of(text, CoreTables.Account));
+    }
+
+    [Fact]
     public void A_full_cache_makes_room_by_the_least_recently_used_values()
     {
         _cache.Put("used", "1234");

@@ -39,10 +39,12 @@ public class Versions
             AddAll();
         lock (_adding)
         {
-            var now = Interlocked.Increment(ref _now);
+            var now = _now + 1;
             Write(table, 0, now);
             foreach (var subject in subjects)
                 Write(table, HashOf(subject), now);
+            // Last, so that a reader of the new time finds all its versions.
+            Volatile.Write(ref _now, now);
         }
     }
 
@@ -50,20 +52,28 @@ public class Versions
     public virtual void AddAll()
     {
         lock (_adding)
-            Volatile.Write(ref _all, Interlocked.Increment(ref _now));
+        {
+            Volatile.Write(ref _all, _now + 1);
+            Volatile.Write(ref _now, _all);
+        }
     }
 
     private void Write(Table table, int subject, long now)
     {
-        Volatile.Write(ref Slot(table, subject, 0), now);
-        Volatile.Write(ref Slot(table, subject, 1), now);
+        var (first, second) = SlotsOf(table, subject);
+        Volatile.Write(ref _slots[first], now);
+        Volatile.Write(ref _slots[second], now);
     }
 
     private long Latest(int subject, ReadOnlySpan<Table> tables)
     {
         var latest = Volatile.Read(ref _all);
         foreach (var table in tables)
-            latest = Math.Max(latest, Math.Min(Volatile.Read(ref Slot(table, subject, 0)), Volatile.Read(ref Slot(table, subject, 1))));
+        {
+            var (first, second) = SlotsOf(table, subject);
+            if (Volatile.Read(ref _slots[first]) is var version && version > latest)
+                latest = Math.Max(latest, Math.Min(version, Volatile.Read(ref _slots[second])));
+        }
         return latest;
     }
 
@@ -72,11 +82,21 @@ public class Versions
         subject switch
         {
             Guid id => id.GetHashCode(),
+            null => "".GetHashCode(StringComparison.Ordinal),
+            // A text of 16 bytes cannot be told from an id.
+            string { Length: not 16 } text when Ascii.IsValid(text) => text.GetHashCode(StringComparison.Ordinal),
             byte[] { Length: 16 } id => Ids.Of(id).GetHashCode(),
             byte[] text => Encoding.UTF8.GetString(text).GetHashCode(StringComparison.Ordinal),
             _ => HashOf(Encoding.UTF8.GetBytes($"{subject}")),
         };
 
-    private ref long Slot(Table table, int subject, int which) =>
-        ref _slots[HashCode.Combine(RuntimeHelpers.GetHashCode(table), subject, which) & (Slots - 1)];
+    /// <summary>A list asks for a thousand versions, so this uses only the finalizer of SplitMix64.</summary>
+    private static (int First, int Second) SlotsOf(Table table, int subject)
+    {
+        var hash = ((ulong)RuntimeHelpers.GetHashCode(table) << 32) | (uint)subject;
+        hash = (hash ^ (hash >> 30)) * 0xBF58476D1CE4E5B9;
+        hash = (hash ^ (hash >> 27)) * 0x94D049BB133111EB;
+        hash ^= hash >> 31;
+        return ((int)hash & (Slots - 1), (int)(hash >> 32) & (Slots - 1));
+    }
 }
