@@ -1,8 +1,11 @@
+using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Xml.Linq;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.Node.Security;
+using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
 using Microsoft.AspNetCore.DataProtection.Repositories;
@@ -47,6 +50,35 @@ public sealed class KeyRingTests
             Assert.Equal(0, closed);
             Assert.Empty(unusable);
         }
+    }
+
+    [Fact]
+    public void Decrypted_cookies_and_reused_tokens_end_with_their_key()
+    {
+        var cluster = new ClusterKeys([ClusterKey.New(Now)]);
+        var old = NewKey(cluster);
+        using var board = Board(cluster);
+        var repository = board.GetRequiredService<KeyRingRepository>();
+        repository.Replace([(Guid.NewGuid(), old.ToString())]);
+        var protector = board.GetRequiredService<IDataProtectionProvider>().CreateProtector("cookies");
+        var tickets = new DecryptedTickets(new TicketDataFormat(protector), repository);
+        var tokens = new ReusedTokens<string>(repository, TimeProvider.System);
+        var cookie = tickets.Protect(new(new ClaimsPrincipal(new ClaimsIdentity("ann")), "scheme"));
+        for (var request = 0; request < 3; request++)
+        {
+            var ticket = tickets.Unprotect(cookie)!;
+            Assert.Empty(ticket.Principal.Claims);
+            ticket.Principal.Identities.Single().AddClaim(new("changed by", "a request"));
+        }
+        Assert.Null(tickets.Unprotect(cookie[..^4]));
+        Assert.Equal(tokens.Keep("ann", protector.Protect("ann")), tokens.Take("ann"));
+        Assert.Null(tokens.Take("ben"));
+
+        var revocation = CookieKey.Revocation(Guid.Parse(old.Attribute("id")!.Value), Now, "test");
+        XElement[] rows = [old, revocation, CookieKey.Successor(old, cluster.Keys[0], Now)!];
+        repository.Replace([.. rows.Select(xml => (Guid.NewGuid(), xml.ToString()))]);
+        Assert.Null(tokens.Take("ann"));
+        Assert.True(SpinWait.SpinUntil(() => tickets.Unprotect(cookie) is null, TimeSpan.FromSeconds(60)));
     }
 
     private static bool Opens(IDataProtector protector, string text)

@@ -6,6 +6,7 @@ using Connect.BoardWeb.Accounts.Passkeys;
 using Connect.BoardWeb.Accounts.TwoFactor;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Authentication;
@@ -55,13 +56,18 @@ public static class Identity
     );
 
     /// <summary>Moderators and administrators.</summary>
-    public static bool MayModerate(ClaimsPrincipal user) => user.IsInRole(Roles.Moderator) || MayAdminister(user);
+    public static bool MayModerate(ClaimsPrincipal user) =>
+        user is Person person
+            ? person.Role is Roles.Moderator or Roles.Administrator
+            : user.IsInRole(Roles.Moderator) || MayAdminister(user);
 
     /// <inheritdoc cref="Standings.IsMember"/>
-    public static bool IsMember(ClaimsPrincipal user) => AccountOf(user) is not null && !user.HasClaim(NoMember, "1");
+    public static bool IsMember(ClaimsPrincipal user) =>
+        user is Person person ? person.Standing.IsMember() : AccountOf(user) is not null && !user.HasClaim(NoMember, "1");
 
     /// <inheritdoc cref="Standings.IsExcluded"/>
-    public static bool IsExcluded(ClaimsPrincipal user) => user.HasClaim(Excluded, "1");
+    public static bool IsExcluded(ClaimsPrincipal user) =>
+        user is Person person ? person.Standing.IsExcluded() : user.HasClaim(Excluded, "1");
 
     /// <summary>The request has a token that an administrator created for a person (<see cref="Delegation"/>).</summary>
     public static bool IsDelegated(ClaimsPrincipal user) => user.HasClaim(Delegated, "1");
@@ -77,7 +83,8 @@ public static class Identity
     public static Guid ActorOf(ClaimsPrincipal user, Guid? other) =>
         IsDelegated(user) && GiverOf(user) is { } giver && giver != other ? giver : AccountOf(user)!.Value;
 
-    public static bool MayAdminister(ClaimsPrincipal user) => user.IsInRole(Roles.Administrator);
+    public static bool MayAdminister(ClaimsPrincipal user) =>
+        user is Person person ? person.Role == Roles.Administrator : user.IsInRole(Roles.Administrator);
 
     /// <summary>Why this account cannot write, as a message for the user; null if it can.</summary>
     public static string? ReadOnlyReason(ClaimsPrincipal user) => user.FindFirstValue(ReadOnlyClaim);
@@ -105,7 +112,8 @@ public static class Identity
         identity.AddClaim(new(ClaimTypes.NameIdentifier, account.Id.ToString("N")));
         identity.AddClaim(new(ClaimTypes.Name, account.Name));
         var (standing, role) = (Standings.Of(account, now), Standings.RoleOf(account, now));
-        identity.AddClaim(new(ClaimTypes.Role, scopes?.RoleOf(role) ?? role));
+        role = scopes?.RoleOf(role) ?? role;
+        identity.AddClaim(new(ClaimTypes.Role, role));
         foreach (var scope in scopes?.Entries ?? [])
             identity.AddClaim(new(TokenScopes.ClaimType, scope));
         if (!standing.IsMember())
@@ -118,7 +126,7 @@ public static class Identity
             identity.AddClaim(new(Since, at.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture)));
         if (Standings.WhyNotWrite(account, now) is { } why)
             identity.AddClaim(new(ReadOnlyClaim, why));
-        return new(identity);
+        return new Person(identity, account.Id, standing, role);
     }
 
     private static ClaimsPrincipal Of(TokenOwner owner, DateTimeOffset now)
@@ -134,8 +142,12 @@ public static class Identity
     }
 
     /// <summary>The account's id, or null for a guest.</summary>
-    public static Guid? AccountOf(ClaimsPrincipal user) =>
-        Guid.TryParseExact(user.FindFirstValue(ClaimTypes.NameIdentifier), "N", out var id) ? id : null;
+    public static Guid? AccountOf(ClaimsPrincipal user)
+    {
+        if (user is Person person)
+            return person.Account;
+        return Guid.TryParseExact(user.FindFirstValue(ClaimTypes.NameIdentifier), "N", out var id) ? id : null;
+    }
 
     /// <summary>The token of a program's request; null if it has none.</summary>
     public static string? TokenOf(HttpRequest request)
@@ -193,6 +205,10 @@ public static class Identity
             })
             .AddScheme<AuthenticationSchemeOptions, BearerHandler>(Bearer, null);
         services
+            .AddOptions<CookieAuthenticationOptions>(CookieAuthenticationDefaults.AuthenticationScheme)
+            .PostConfigure<KeyRingRepository>((o, keys) => o.TicketDataFormat = new DecryptedTickets(o.TicketDataFormat, keys));
+        FormTokens.Add(services);
+        services
             .AddAuthorizationBuilder()
             .AddPolicy(Bearer, policy =>
                 policy.AddAuthenticationSchemes(Bearer).RequireAuthenticatedUser().AddRequirements(new ScopeRequirement())
@@ -219,6 +235,16 @@ public static class Identity
                 await next(context);
             }
         );
+
+    /// <summary>Also has the values of the claims that a page asks for dozens of times. Copies have only the claims.</summary>
+    private sealed class Person(ClaimsIdentity identity, Guid account, Standing standing, string role) : ClaimsPrincipal(identity)
+    {
+        public Guid Account => account;
+
+        public Standing Standing => standing;
+
+        public string Role => role;
+    }
 
     /// <summary>Reads <c>Authorization: Bearer TOKEN</c>.</summary>
     private sealed class BearerHandler(

@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Buffers.Text;
 using System.Xml.Linq;
 using Connect.BoardWeb.Data.Changes;
 using Connect.Node.Database;
@@ -21,12 +23,30 @@ namespace Connect.BoardWeb.Data.KeyRing;
 /// </summary>
 public sealed class KeyRingRepository(IClusterKeys cluster) : IXmlRepository, IDisposable
 {
+    /// <summary>A protected text begins with 4 constant bytes and the id of its key. In Base64, 28 characters contain them.</summary>
+    private const int KeyIdAt = 4,
+        HeaderCharacters = 28;
+
     private volatile Dictionary<Guid, XElement> _open = [];
     private volatile Dictionary<Guid, XElement> _revoked = [];
     private volatile CancellationTokenSource _change = new();
 
     /// <summary>Is cancelled when the keys change.</summary>
     public CancellationToken Changed => _change.Token;
+
+    /// <summary>True if the key that this text names exists and is not revoked. It does not verify the text.</summary>
+    /// <param name="text">A cookie or a token that Data Protection has made, in Base64 for URLs.</param>
+    public bool HasKeyOf(string text)
+    {
+        Span<byte> header = stackalloc byte[HeaderCharacters];
+        if (
+            text.Length < HeaderCharacters
+            || Base64Url.DecodeFromChars(text.AsSpan(0, HeaderCharacters), header, out _, out _) != OperationStatus.Done
+        )
+            return false;
+        var key = new Guid(header.Slice(KeyIdAt, 16));
+        return _open.ContainsKey(key) && !_revoked.ContainsKey(key);
+    }
 
     /// <summary>Replaces the keys with those in the database. Keys that were already decrypted stay available.</summary>
     /// <returns>The number of keys that this node cannot decrypt, and the rows that contain no key.</returns>

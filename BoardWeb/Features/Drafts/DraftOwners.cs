@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.KeyRing;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Connect.BoardWeb.Features.Drafts;
@@ -8,7 +9,7 @@ namespace Connect.BoardWeb.Features.Drafts;
 /// Forms contain a token that names their author. So a text is kept for its author even if the session has ended when the form is sent. The
 /// token is valid on all nodes, and allows nothing else than saving a draft.
 /// </summary>
-public sealed class DraftOwners(IDataProtectionProvider protection)
+public sealed class DraftOwners(IDataProtectionProvider protection, KeyRingRepository keys, TimeProvider time)
 {
     /// <summary>The name of the form field.</summary>
     public const string Field = "Owner";
@@ -20,10 +21,10 @@ public sealed class DraftOwners(IDataProtectionProvider protection)
     private const int MaxLength = 500;
 
     private readonly ITimeLimitedDataProtector _protector = protection.CreateProtector("Connect.DraftOwner").ToTimeLimitedDataProtector();
+    private readonly ReusedTokens<string> _tokens = new(keys, time);
 
     /// <summary>The token for the forms of the signed-in user. It stays the same during a request.</summary>
-    public string TokenOf(HttpContext context) =>
-        (string)(context.Items[this] ??= _protector.Protect($"{Identity.AccountOf(context.User):N}", Validity));
+    public string TokenOf(HttpContext context) => (string)(context.Items[this] ??= TokenOf($"{Identity.AccountOf(context.User):N}"));
 
     /// <summary>The account that a token names; null if the token is not valid.</summary>
     public Guid? Find(string? token)
@@ -39,4 +40,6 @@ public sealed class DraftOwners(IDataProtectionProvider protection)
             return null;
         }
     }
+
+    private string TokenOf(string account) => _tokens.Take(account) ?? _tokens.Keep(account, _protector.Protect(account, Validity));
 }
