@@ -36,10 +36,11 @@ public abstract class BoardPage(LastWrite lastWrite) : PageModel
     {
         if (HttpMethods.IsGet(Request.Method))
         {
-            ViewData["Behind"] = !await lastWrite.HasArrivedAsync(HttpContext);
-            BeginReading();
+            var wroteElsewhere = lastWrite.PositionElsewhere(HttpContext) is not null;
+            ViewData["Behind"] = wroteElsewhere && !await lastWrite.HasArrivedAsync(HttpContext);
+            Feed.BeginPage(wroteElsewhere ? null : RequestArrival.StepOf(HttpContext));
             // Also for the layout, which uses only what is in memory.
-            if (lastWrite.PositionElsewhere(HttpContext) is not null)
+            if (wroteElsewhere)
                 await Feed.CurrentAsync(HttpContext.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         ViewData["Pending"] = Request.Query.ContainsKey(PendingQuery);

@@ -56,7 +56,7 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
         services.AddSingleton<GuestPageCache>();
         services.AddResponseCompression(o =>
         {
-            // BREACH does not apply: the only secret in a page is its antiforgery token, which is masked differently in each response.
+            // BREACH does not apply: the only secrets in a page are its tokens, which change after a few responses (ReusedTokens).
             o.EnableForHttps = true;
             o.MimeTypes = CompressedTypes;
         });
@@ -69,37 +69,43 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
     {
         var cache = app.Services.GetRequiredService<GuestPageCache>();
         app.Use(cache.SendKnownAsync);
+        RequestArrival.Use(app);
         // Cached pages need no share. Others get it before they are begun, so that no guest waits for the turn of another one.
         ClientShares.Use(app);
-        app.Use(cache.AnswerAsync);
-        // Compress before caching. The outer middleware compresses styles and scripts, and skips what is already compressed.
-        app.UseResponseCompression();
+        app.UseWhen(
+            context => context.Features.Get<WantedPage>() is not null,
+            // Compress before caching. The outer middleware compresses all other responses, and skips what is already compressed.
+            branch => branch.Use(cache.AnswerAsync).UseResponseCompression()
+        );
     }
 
-    private async Task SendKnownAsync(HttpContext context, RequestDelegate next)
+    private Task SendKnownAsync(HttpContext context, RequestDelegate next)
     {
-        WantedPage? wanted = null;
         if (context.GetEndpoint()?.Metadata.GetMetadata<GuestPageAttribute>() is not null && IsForAllGuests(context))
+            return SendToGuestAsync(context, next);
+        // The error page passes here with the same context.
+        if (context.Features.Get<WantedPage>() is not null)
+            context.Features.Set<WantedPage>(null);
+        return next(context);
+    }
+
+    private async Task SendToGuestAsync(HttpContext context, RequestDelegate next)
+    {
+        var wanted = new WantedPage(KeyOf(context.Request), time.GetTimestamp(), await versions.NowAsync(context));
+        if (_pages.Last(wanted.Key) is { } page && IsCurrent(page, wanted))
         {
-            wanted = new(KeyOf(context.Request), time.GetTimestamp(), await versions.NowAsync(context));
-            if (_pages.Last(wanted.Key) is { } page && IsCurrent(page, wanted))
-            {
-                await page.SendAsync(context, time.GetElapsedTime(page.Begun));
-                return;
-            }
+            await page.SendAsync(context, time.GetElapsedTime(page.Begun));
+            return;
         }
-        context.Features.Set(wanted); // also null, because the error page passes here with the same context
+        context.Features.Set(wanted);
         await next(context);
     }
 
     private async Task AnswerAsync(HttpContext context, RequestDelegate next)
     {
-        if (context.Features.Get<WantedPage>() is not { } wanted)
-        {
-            await next(context);
-            return;
-        }
-        var (key, asked, version) = wanted;
+        var wanted = context.Features.GetRequiredFeature<WantedPage>();
+        // The wait for the client's share has its own limit, and does not count for the deadline.
+        var (key, version, asked) = (wanted.Key, wanted.Version, time.GetTimestamp());
         var (page, hasFailed) = (_pages.Last(key), false);
         while (page is null || !IsCurrent(page, wanted))
         {

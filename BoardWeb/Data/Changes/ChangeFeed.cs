@@ -78,8 +78,8 @@ public sealed class ChangeFeed : IDisposable
     /// <summary>True after <see cref="BeginPage"/>.</summary>
     public bool IsInPage => _ofPage.Value is not null;
 
-    /// <summary>A step that has begun already may have missed the latest rows.</summary>
-    private long NextStep => Interlocked.Read(ref _begun) + 1;
+    /// <summary>The first step that reads everything that the server has now. One that has begun may have missed rows.</summary>
+    public long NextStep => Interlocked.Read(ref _begun) + 1;
 
     /// <summary>False if the server has not run the schema step of this table yet, as during an upgrade.</summary>
     public bool Has(Table table) => _queries.Has(table) || !_queries.Has(CoreTables.Post);
@@ -95,7 +95,8 @@ public sealed class ChangeFeed : IDisposable
 
     /// <summary>Begins a page that only reads. In the calling method and those that it calls, <see cref="CurrentAsync"/> refers to this
     /// moment. So a page needs one step, not one for each of its lists.</summary>
-    public void BeginPage() => _ofPage.Value = NextStep;
+    /// <param name="step"><see cref="NextStep"/> at an earlier moment of the request; null for this moment.</param>
+    public void BeginPage(long? step = null) => _ofPage.Value = step ?? NextStep;
 
     /// <summary>As <see cref="StepAsync"/>, but shared and cheap. Rows that are minutes ahead wait for the next full step.</summary>
     public Task CurrentAsync(CancellationToken cancel) => ReachAsync(_ofPage.Value ?? NextStep, cancel);

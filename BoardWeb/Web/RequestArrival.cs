@@ -1,0 +1,30 @@
+using Connect.BoardWeb.Data.Changes;
+
+namespace Connect.BoardWeb.Web;
+
+/// <summary>
+/// A page must show the rows that the server had when its request arrived. A request that waits for its turn (<see cref="ClientShares"/>)
+/// can therefore use a step of the feed that another request began meanwhile.
+/// </summary>
+public static class RequestArrival
+{
+    private static readonly object Key = new();
+
+    /// <summary>Must run after authentication, and after waits for rows.</summary>
+    public static void Use(WebApplication app)
+    {
+        var feed = app.Services.GetRequiredService<ChangeFeed>();
+        app.Use(
+            (HttpContext context, RequestDelegate next) =>
+            {
+                // The page of a guest also goes to guests who arrive later.
+                if (HttpMethods.IsGet(context.Request.Method) && context.User.Identity is { IsAuthenticated: true })
+                    context.Items[Key] = feed.NextStep;
+                return next(context);
+            }
+        );
+    }
+
+    /// <summary><see cref="ChangeFeed.NextStep"/> when the request arrived; null for guests and forms.</summary>
+    public static long? StepOf(HttpContext context) => context.Items.TryGetValue(Key, out var step) ? (long?)step : null;
+}
