@@ -1,4 +1,6 @@
 using System.IO.Compression;
+using System.Text;
+using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Web.Fragments;
 using Xunit;
 
@@ -30,6 +32,37 @@ public sealed class FragmentTests
         }
     }
 
+    [Fact]
+    public void Rows_can_be_joined_in_any_order_and_are_smaller_after_a_similar_one()
+    {
+        var (random, compressed) = (new Random(1), new CompressedFragments());
+        var markup = random.GetHexString(1000);
+        HtmlFragment[] rows = [new(""), .. Enumerable.Range(0, 5).Select(i => new HtmlFragment($"<li>{i} ü {markup}{i}</li>"))];
+        for (var count = 0; count < 30; count++)
+        {
+            var (list, parts) = (random.GetItems(rows, count), new List<GzipPart> { GzipPart.Store("<ul>"u8) });
+            compressed.AddRows(list, parts);
+            var file = new byte[GzipPart.SizeOf(parts)];
+            GzipPart.Join(parts, file);
+            using var text = new StreamReader(new GZipStream(new MemoryStream(file), CompressionMode.Decompress));
+            Assert.Equal("<ul>" + string.Concat(list.Select(row => row.Html)), text.ReadToEnd());
+        }
+        var two = new List<GzipPart>();
+        compressed.AddRows(rows[1..3], two);
+        Assert.InRange(two[1].Bytes, 1, two[0].Bytes / 4);
+    }
+
+    [Fact]
+    public void Texts_of_an_age_change_only_when_the_age_in_the_key_of_a_fragment_does()
+    {
+        var then = new DateTimeOffset(2024, 5, 6, 7, 8, 9, TimeSpan.Zero);
+        var seconds = Enumerable.Range(-200, 2000).Select(i => Math.Sign(i) * 10.0 * i * i);
+        var texts = seconds
+            .Select(then.AddSeconds)
+            .ToLookup(now => Times.ShownAge(then, now), now => (Times.Ago(then, now), Times.AgoFormat(then, now), Times.Recent(then, now)));
+        Assert.All(texts, same => Assert.Single(same.Distinct()));
+    }
+
     [Theory]
     [InlineData("<b>Ann</b> has <i>7</i>, <b>Ann</b>", true)]
     [InlineData("<b>Ann</b> has <i>7</i> in /u/ann", false)]
@@ -37,7 +70,7 @@ public sealed class FragmentTests
     {
         var (templates, template) = (new PageTemplates(TimeProvider.System), new PageTemplate());
         var shape = new PageShape("key", ["<i>7</i>", "<b>Ann</b>"], "ann");
-        template.Add(System.Text.Encoding.UTF8.GetBytes(html), shape);
+        template.Add(Encoding.UTF8.GetBytes(html), shape);
         templates.Keep(shape, template);
         Assert.Equal(isShared, templates.Find(shape with { Own = ["", ""], Reader = "ben" }) is not null);
     }

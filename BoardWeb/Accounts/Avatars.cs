@@ -34,6 +34,10 @@ public sealed class Avatars(BoardDatabase database) : IProjection
     ];
 
     private readonly ConcurrentDictionary<Guid, string> _chosen = new();
+    private long _version;
+
+    /// <summary>Is higher after pictures have changed.</summary>
+    public long Version => Volatile.Read(ref _version);
 
     /// <summary>The address of the picture; null if the account has none.</summary>
     public string? AddressOf(Guid account) => _chosen.GetValueOrDefault(account);
@@ -66,6 +70,7 @@ public sealed class Avatars(BoardDatabase database) : IProjection
                     _chosen.TryRemove(account, out _);
                 else if (hasRoom || _chosen.ContainsKey(account))
                     _chosen[account] = file;
+            Interlocked.Increment(ref _version);
         }
     }
 }

@@ -9,6 +9,9 @@ public static class Times
     /// <summary>Up to a week, the age of something says more than its date.</summary>
     private const int RecentDays = 8;
 
+    /// <summary>Up to this age, a date needs no year.</summary>
+    private const int DaysWithoutYear = 300;
+
     public static string Format(DateTimeOffset time) => time.UtcDateTime.ToString(T["Format.Time"], CultureInfo.CurrentCulture);
 
     /// <summary>How long ago something happened, for narrow columns: "now", "3 min", "5 h", "2 d", then the date.</summary>
@@ -30,8 +33,18 @@ public static class Times
         (now - time).TotalDays switch
         {
             < RecentDays => null,
-            < 300 => T["Format.Day"],
+            < DaysWithoutYear => T["Format.Day"],
             _ => T["Format.Month"],
+        };
+
+    /// <summary>The age, rounded down as in <see cref="Ago"/> and <see cref="Recent"/>. Their texts change only with it.</summary>
+    public static TimeSpan ShownAge(DateTimeOffset time, DateTimeOffset now) =>
+        (now - time) switch
+        {
+            { Days: >= DaysWithoutYear } => TimeSpan.FromDays(DaysWithoutYear),
+            { Days: > 0 } past => TimeSpan.FromDays(Math.Min(past.Days, RecentDays)),
+            { Hours: > 0 } past => TimeSpan.FromHours(past.Hours),
+            var past => TimeSpan.FromMinutes(Math.Max(past.Minutes, 0)),
         };
 
     /// <summary>As <see cref="Ago"/>, but older times are complete dates.</summary>

@@ -8,12 +8,14 @@ using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Web;
+using Connect.BoardWeb.Web.Fragments;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages;
 
 /// <summary>The front page: the topics of all channels that are not muted, latest activity first.</summary>
 [GuestPage]
+[JoinsFragments]
 public sealed class IndexModel(
     UnmutedTopics topics,
     TopicRows rows,
@@ -23,7 +25,7 @@ public sealed class IndexModel(
     DecisionWriter decisions,
     AccountReader accounts,
     LastWrite lastWrite
-) : BoardPage(lastWrite)
+) : BoardPage(lastWrite), IShapedPage
 {
     /// <summary>The maximum number of pinned topics above the others. Further ones stay at their place.</summary>
     public const int MaxPinned = 3;
@@ -68,6 +70,9 @@ public sealed class IndexModel(
         await settings.ReadAsync(cancel);
         return Written("/", result);
     }
+
+    ValueTask<PageShape?> IShapedPage.ShapeAsync() =>
+        Me is null || FirstSteps is not null ? default : ListParts.ShapeAsync(this, (MayCreateChannels, Next), Overview, Topics);
 
     private bool IsArchived(TopicView topic) => Overview.Channels.Any(c => c.Id == topic.Channel && c.IsArchived);
 }

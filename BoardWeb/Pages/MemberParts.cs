@@ -7,7 +7,6 @@ using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Web.Fragments;
 using Microsoft.AspNetCore.Antiforgery;
-using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages;
 
@@ -16,11 +15,16 @@ public sealed class MemberParts(
     AvatarHtml avatars,
     IAntiforgery antiforgery,
     NotificationCount notifications,
+    ModerationCount waiting,
     BoardSettings settings,
     IWriteGate gate
 )
 {
-    private string? _avatar;
+    /// <summary>Higher numbers of notifications are shown as "99+".</summary>
+    private const int MaxShown = 99;
+
+    private string? _avatar,
+        _bell;
 
     /// <summary>The link to the reader's profile, as HTML.</summary>
     public static string LinkOf(HttpContext context) =>
@@ -31,14 +35,18 @@ public sealed class MemberParts(
     public async ValueTask<string> AvatarAsync(HttpContext context) =>
         _avatar ??= await avatars.RenderAsync(Identity.AccountOf(context.User)!.Value, context.User.Identity!.Name!);
 
-    /// <summary>Adds everything that <c>_Layout.cshtml</c> reads to the shape of a page. Null for guests, moderators, and banned or
-    /// refused people.</summary>
+    /// <summary>The number of the reader's new notifications, as HTML.</summary>
+    public async ValueTask<string> BellAsync(HttpContext context) =>
+        _bell ??= BellOf(await notifications.OfAsync(context.User, context.RequestAborted) ?? 0);
+
+    /// <summary>Adds everything that <c>_Layout.cshtml</c> reads to the shape of a page. Null for guests, and banned or refused
+    /// people.</summary>
     /// <param name="key">As <see cref="PageShape.Key"/>, for the page without the layout.</param>
-    /// <param name="own">As <see cref="PageShape.Own"/>, without the texts of this type and the antiforgery token.</param>
-    public async ValueTask<PageShape?> ShapeAsync(PageModel page, object key, params string[] own)
+    /// <param name="own">As <see cref="PageShape.Own"/>, without the texts of this type, the form key and the antiforgery token.</param>
+    public async ValueTask<PageShape?> ShapeAsync(BoardPage page, object key, params string[] own)
     {
-        var (context, request) = (page.HttpContext, page.Request);
-        if (Identity.AccountOf(context.User) is not { } account || Identity.MayModerate(context.User) || Identity.IsExcluded(context.User))
+        var (context, request, user) = (page.HttpContext, page.Request, page.User);
+        if (Identity.AccountOf(user) is not { } account || Identity.IsExcluded(user))
             return null;
         return new(
             new LayoutKey(
@@ -48,11 +56,26 @@ public sealed class MemberParts(
                 settings,
                 gate.WhyOnlyRead,
                 page.ViewData["Behind"] is true,
-                await notifications.OfAsync(context.User, context.RequestAborted)
+                Identity.MayModerate(user),
+                Identity.MayAdminister(user),
+                await waiting.OfAsync(user, context.RequestAborted)
             ),
-            [.. own, await AvatarAsync(context), LinkOf(context), antiforgery.GetAndStoreTokens(context).RequestToken!],
+            [
+                .. own,
+                await AvatarAsync(context),
+                await BellAsync(context),
+                LinkOf(context),
+                page.FormKey!,
+                antiforgery.GetAndStoreTokens(context).RequestToken!,
+            ],
             account.ToString()
         );
+    }
+
+    private static string BellOf(int count)
+    {
+        var (look, number) = (count > 0 ? "class=\"count\"" : "hidden=\"hidden\"", count > MaxShown ? $"{MaxShown}+" : $"{count}");
+        return $"<span id=\"bell\" {look}>{number}<span class=\"sr\"> {HtmlEncoder.Default.Encode(T["NewNotifications"])}</span></span>";
     }
 
     private sealed record LayoutKey(
@@ -62,6 +85,8 @@ public sealed class MemberParts(
         BoardSettings Settings,
         string? Notice,
         bool IsBehind,
-        int? Notifications
+        bool MayModerate,
+        bool MayAdminister,
+        int? Waiting
     );
 }

@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using Microsoft.AspNetCore.Html;
 using Microsoft.AspNetCore.Mvc.Rendering;
 
@@ -33,10 +34,14 @@ public enum PageSlot
     Reset,
 }
 
-/// <summary>A partial view of a feature, registered as a service. Members share rendered topics, so there it must read only its
-/// model.</summary>
+/// <summary>A partial view of a feature, registered as a service. Members share rendered topics and lists, so there it must read only
+/// its model, and in tabs only its <see cref="Shape"/>.</summary>
 /// <param name="View">Its path, such as <c>/Features/Name/_Part.cshtml</c>.</param>
-public sealed record PagePart(PageSlot Slot, string View);
+public sealed record PagePart(PageSlot Slot, string View)
+{
+    /// <summary>For <see cref="PageSlot.Tabs"/>: all that the view reads about a reader, as a value that compares by content.</summary>
+    public Func<IServiceProvider, ClaimsPrincipal, object>? Shape { get; init; }
+}
 
 /// <summary>A link in the menu of all members, registered as a service.</summary>
 public sealed record MenuLink(string Address, Func<string> Text);

@@ -59,17 +59,18 @@ internal sealed class AnswerMarks(
     )
     {
         var (details, me) = (new List<(Guid, object)>(), reader is null ? null : Identity.AccountOf(reader));
-        foreach (var topic in posts.GroupBy(post => post.Topic))
+        foreach (var id in posts.Topics())
         {
-            var answer = await answers.OfAsync(topic.Key, cancel);
+            var topic = posts.Where(post => post.Topic == id);
+            var answer = await answers.OfAsync(id, cancel);
             if (answer.Shown is { } accepted)
             {
                 details.Add((accepted, new IsAnswer()));
-                if (topic.Any(post => post.Id == answer.Question) && await PreviewAsync(topic.Key, accepted, me, cancel) is { } preview)
+                if (topic.Any(post => post.Id == answer.Question) && await PreviewAsync(id, accepted, me, cancel) is { } preview)
                     details.Add((answer.Question, preview));
             }
             var replies = topic.Where(post => post.AuthorId != me && !post.IsHeld).Select(post => (post.Id, (object)new MayAccept()));
-            if (me is not null && directory.Known.AuthorOf(topic.Key) == me && replies.Any() && await AsksAsync(topic.Key, reader!, cancel))
+            if (me is not null && directory.Known.AuthorOf(id) == me && replies.Any() && await AsksAsync(id, reader!, cancel))
                 details.AddRange(replies);
         }
         return details;

@@ -48,7 +48,7 @@ internal sealed record Poll(Guid Post, string Question, SequenceKey<PollChoice> 
         : null;
 
     /// <summary>As <see cref="Of"/>, but also a removed one.</summary>
-    public static Poll? LastOf(PostView post) => post.Details.OfType<Poll>().FirstOrDefault();
+    public static Poll? LastOf(PostView post) => post.Details.Count == 0 ? null : post.Details.OfType<Poll>().FirstOrDefault();
 
     public bool IsClosedAt(DateTimeOffset now) => IsClosedByHand || HasOnlyTotals || ClosesAt <= now;
 

@@ -55,7 +55,10 @@ internal sealed class PollReader(
         CancellationToken cancel
     )
     {
-        List<Poll> polls = [.. posts.Select(Poll.Of).OfType<Poll>()];
+        var polls = new List<Poll>();
+        for (var i = 0; i < posts.Count; i++)
+            if (Poll.Of(posts[i]) is { } found)
+                polls.Add(found);
         if (polls.Count == 0)
             return [];
         var now = time.GetUtcNow();

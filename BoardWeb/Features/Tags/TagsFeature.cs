@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Moderation;
@@ -24,7 +25,12 @@ internal sealed class TagsFeature : Feature
         services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Tags/_NewTags.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/Tags/_TagsOfTopic.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.TopicSettings, "/Features/Tags/_TagSettings.cshtml"));
-        services.AddSingleton(new PagePart(PageSlot.Tabs, "/Features/Tags/_TagsTab.cshtml"));
+        services.AddSingleton(
+            new PagePart(PageSlot.Tabs, "/Features/Tags/_TagsTab.cshtml")
+            {
+                Shape = (p, user) => p.GetRequiredService<TagDirectory>().KnownTo(Viewer.Of(user)).HasAny,
+            }
+        );
         AddLogText(services, TagQueries.Renamed, names => T.Html("Log.TagRenamed", names));
         AddLogText(services, TagQueries.Removed, names => T.Html("Log.TagRemoved", names));
         AddLogText(services, TagQueries.Undone, names => T.Html("Log.TagUndone", names));

@@ -34,19 +34,24 @@ public sealed class ReadAccess(TopicDirectory directory)
     {
         if (posts.Count == 0)
             return [];
-        var table = await directory.ContainingAsync(
-            [.. posts.Select(p => p.Topic).Distinct()],
-            posts.Select(p => (p.Origin, p.Id)),
-            cancel
-        );
+        var table = await directory.ContainingAsync(posts.Topics(), posts.Select(p => (p.Origin, p.Id)), cancel);
         var viewer = Viewer.Of(user);
         return [.. posts.Where(p => table.IsOpenTo(viewer, p.Topic) && !table.IsRepetition(p.Topic, p.Id))];
     }
 
     /// <summary>The page if the user can see it, else an empty one.</summary>
     /// <inheritdoc cref="MaySeeAsync"/>
-    public async Task<PostPage> VisibleAsync(PostPage page, ClaimsPrincipal user, CancellationToken cancel) =>
-        (await VisibleAsync(page.Posts, user, cancel)).Count == page.Posts.Count ? page : new([], false, false);
+    public async Task<PostPage> VisibleAsync(PostPage page, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        if (page.Posts.Count == 0)
+            return page;
+        var (topics, viewer) = (page.Posts.Topics(), Viewer.Of(user));
+        var table = await directory.ContainingAsync(topics, LastOfOrigins(page.Posts), cancel);
+        // Only the first post of a topic can be a repetition, and it would be the first one of its page.
+        return topics.All(topic => table.IsOpenTo(viewer, topic)) && !table.IsRepetition(page.Posts[0].Topic, page.Posts[0].Id)
+            ? page
+            : new([], false, false);
+    }
 
     /// <summary>The participants of a private conversation; empty for other topics.</summary>
     /// <inheritdoc cref="MaySeeAsync"/>
@@ -60,5 +65,13 @@ public sealed class ReadAccess(TopicDirectory directory)
     {
         var (table, viewer) = (await directory.CurrentAsync(cancel), Viewer.Of(user));
         return topic => table.IsOpenTo(viewer, topic);
+    }
+
+    /// <summary>Leaves out posts that are followed by a later one of their origin. A node that has that one has them too.</summary>
+    private static IEnumerable<(long Origin, Guid Id)> LastOfOrigins(IReadOnlyList<PostView> posts)
+    {
+        for (var i = 0; i < posts.Count; i++)
+            if (i + 1 == posts.Count || posts[i + 1].Origin != posts[i].Origin || posts[i + 1].Id < posts[i].Id)
+                yield return (posts[i].Origin, posts[i].Id);
     }
 }

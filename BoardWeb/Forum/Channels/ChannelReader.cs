@@ -101,7 +101,7 @@ public sealed class ChannelReader(
         FROM channel c WHERE {ValidId.Is("c.id")}
         """;
 
-    private readonly Cache<int, List<ChannelView>> _first = new(1, feed.Versions, (_, _) =>
+    private readonly Cache<int, FirstChannels> _first = new(1, feed.Versions, (_, _) =>
         feed.Versions.Of(CoreTables.Channel, CoreTables.Decision, CoreTables.Account)
     );
 
@@ -109,9 +109,9 @@ public sealed class ChannelReader(
     public async Task<List<ChannelView>> AllAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
         var viewer = Viewer.Of(user);
-        var all = (await FirstAsync(feed.CurrentAsync(cancel), cancel)).FindAll(v => v.IsOpenTo(viewer) && !v.IsReplaced);
+        var all = (await FirstAsync(feed.CurrentAsync(cancel), cancel)).ByPlace.FindAll(v => v.IsOpenTo(viewer) && !v.IsReplaced);
         var below = all.SelectMany(v => v.SubchannelsOf(viewer)).Select(v => v.Id).ToHashSet();
-        return [.. Sorted(all.Where(v => !below.Contains(v.Id))).SelectMany(v => v.SubchannelsOf(viewer).Prepend(v))];
+        return below.Count == 0 ? all : [.. all.Where(v => !below.Contains(v.Id)).SelectMany(v => v.SubchannelsOf(viewer).Prepend(v))];
     }
 
     /// <summary>The channel with this slug. A suffix selects a later channel with the same slug.</summary>
@@ -136,7 +136,7 @@ public sealed class ChannelReader(
     /// after about a second, at most three.</summary>
     public async Task<ChannelView?> FindToWriteAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel)
     {
-        return (await FirstAsync(feed.RecentAsync(cancel), cancel)).FirstOrDefault(v => v.Id == id) is { } found
+        return (await FirstAsync(feed.RecentAsync(cancel), cancel)).ByAge.FirstOrDefault(v => v.Id == id) is { } found
             ? found.IsOpenTo(Viewer.Of(user))
                 ? found
                 : null
@@ -147,7 +147,7 @@ public sealed class ChannelReader(
     /// <param name="kind">The name of a <see cref="ChannelKind"/>.</param>
     public async Task<List<ChannelView>> OfKindAsync(string kind, ClaimsPrincipal user, CancellationToken cancel)
     {
-        return [.. (await FirstAsync(feed.RecentAsync(cancel), cancel)).Where(v => v.Kind == kind && v.IsOpenTo(Viewer.Of(user)))];
+        return [.. (await FirstAsync(feed.RecentAsync(cancel), cancel)).ByAge.Where(v => v.Kind == kind && v.IsOpenTo(Viewer.Of(user)))];
     }
 
     /// <summary>The channel of this kind with this slug or id. Most calls need no query.</summary>
@@ -163,24 +163,25 @@ public sealed class ChannelReader(
         CancellationToken cancel
     )
     {
-        var first = await FirstAsync(feed.CurrentAsync(cancel), cancel);
+        var first = (await FirstAsync(feed.CurrentAsync(cancel), cancel)).ByAge;
         var found = first.FirstOrDefault(isWanted);
         if (found is null && first.Count == MaxShown)
             found = await database.ReadAsync(c => query(c) is { } other ? other with { Earlier = CountBefore(c, other.Id) } : null, cancel);
         return found?.IsOpenTo(Viewer.Of(user)) == true ? found : null;
     }
 
-    /// <summary>The first channels of the board, in the order of their creation, after a step of the feed.</summary>
-    private async Task<List<ChannelView>> FirstAsync(Task step, CancellationToken cancel)
+    /// <summary>The first channels of the board, after a step of the feed.</summary>
+    private async ValueTask<FirstChannels> FirstAsync(Task step, CancellationToken cancel)
     {
         await step;
         return await _first.GetAsync(0, () => database.ReadAsync(First), cancel);
 
-        List<ChannelView> First(DbConnection c)
+        FirstChannels First(DbConnection c)
         {
             List<ChannelView> all = [.. Views(c, $"ORDER BY c.id LIMIT {MaxShown}", new { }).Select((v, i) => v with { Earlier = i })];
             var below = Sorted(all).ToLookup(v => v.Parent?.Id);
-            return all.ConvertAll(v => below.Contains(v.Id) ? v with { AllSubchannels = [.. below[v.Id]] } : v);
+            all = all.ConvertAll(v => below.Contains(v.Id) ? v with { AllSubchannels = [.. below[v.Id]] } : v);
+            return new(all, [.. Sorted(all)]);
         }
     }
 
@@ -238,4 +239,6 @@ public sealed class ChannelReader(
             Extra = kinds.FirstOrDefault(kind => kind.Name == state.Text(DecisionProperty.Kind)),
         };
     }
+
+    private sealed record FirstChannels(List<ChannelView> ByAge, List<ChannelView> ByPlace);
 }

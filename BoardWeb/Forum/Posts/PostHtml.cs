@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Code;
@@ -21,10 +22,19 @@ public sealed class PostHtml(
     /// <summary>32 MiB: about 5,000 usual posts.</summary>
     private const int MaxBytes = 32 << 20;
 
+    /// <summary>16 MiB: about 50 full pages. Most of it is also in the other caches.</summary>
+    private const int MaxPageBytes = 16 << 20;
+
+    /// <summary>Posts show their age. So the posts of a page are compared again after this time.</summary>
+    private static readonly TimeSpan MaxPageAge = TimeSpan.FromSeconds(5);
+
     private readonly Cache<(Guid Post, int? Number, string Language, int Own), Card> _known = new(MaxBytes)
     {
         SizeOf = card => card.Post.Bytes + (sizeof(char) * card.Fragment.Html.Length),
     };
+
+    /// <summary>The fragments of the lists that <see cref="PostPages"/> gives to many readers.</summary>
+    private readonly Cache<PageKey, Page> _pages = new(MaxPageBytes) { SizeOf = page => page.Bytes };
 
     /// <summary>One post without its number.</summary>
     /// <inheritdoc cref="RenderAllAsync"/>
@@ -32,6 +42,7 @@ public sealed class PostHtml(
         (await RenderAllAsync([post], null, reader, cancel))[0].Html;
 
     /// <summary>One fragment for each post. It is the same object as long as the post looks the same.</summary>
+    /// <param name="posts">Must not be changed afterwards.</param>
     /// <param name="positions">The numbers of the posts; null to show none.</param>
     /// <param name="reader">Whose own details are shown; null for none.</param>
     /// <param name="cancel">Checked before a post is rendered.</param>
@@ -52,15 +63,42 @@ public sealed class PostHtml(
             if (await ignoring.OfAsync(me, cancel) is { IsEmpty: false } ignored)
                 details.AddRange(posts.Where(p => ignored.Contains(p.AuthorId)).Select(p => (p.Id, (object)new IgnoredPost())));
         }
-        var own = details.ToLookup(d => d.Post, d => d.Detail);
+        if (posts.Count < 2)
+            return (await RenderAsync(posts, positions, details, cancel)).Cards;
+        var (first, last) = (positions?.NumberOf(posts[0].Id), positions?.NumberOf(posts[^1].Id));
+        var (key, pictures) = (new PageKey(posts, first, last, Language.Current, new([.. details])), avatars.Version);
+        if (_pages.TryGet(key, out var page) && page.Avatars == pictures && time.GetElapsedTime(page.At) < MaxPageAge)
+            return page.Cards;
+        var (cards, areFinal) = await RenderAsync(posts, positions, details, cancel);
+        var bytes = posts.Sum(post => post.Bytes) + cards.Sum(card => sizeof(char) * card.Html.Length);
+        if (areFinal)
+            _pages.Put(key, new(cards, pictures, time.GetTimestamp(), bytes));
+        return cards;
+    }
+
+    /// <returns>Also false if some code has not got its colors yet.</returns>
+    private async ValueTask<(HtmlFragment[] Cards, bool AreFinal)> RenderAsync(
+        IReadOnlyList<PostView> posts,
+        PostPositions? positions,
+        List<(Guid Post, object Detail)> details,
+        CancellationToken cancel
+    )
+    {
+        var (own, areFinal) = (details.ToLookup(d => d.Post, d => d.Detail), true);
         var (cards, language, now) = (new HtmlFragment[posts.Count], Language.Current, time.GetUtcNow());
-        foreach (var (i, shared) in posts.Index())
+        for (var i = 0; i < cards.Length; i++)
         {
-            var post = own.Contains(shared.Id) ? shared with { Details = [.. shared.Details, .. own[shared.Id]] } : shared;
-            var (number, avatar, age) = (positions?.NumberOf(post.Id), avatars.AddressOf(post.AuthorId), Times.Recent(post.CreatedAt, now));
             // A hash is enough, because the details are compared below.
-            var key = (post.Id, number, language, own[post.Id].Aggregate(0, HashCode.Combine));
-            if (!_known.TryGet(key, out var card) || (card.Avatar, card.Age) != (avatar, age) || !card.Post.LooksLike(post))
+            var (post, hash) = (posts[i], 0);
+            if (own.Count > 0 && own.Contains(post.Id))
+                (post, hash) = (post with { Details = [.. post.Details, .. own[post.Id]] }, own[post.Id].Aggregate(0, HashCode.Combine));
+            var (number, avatar, age) = (
+                positions?.NumberOf(post.Id),
+                avatars.AddressOf(post.AuthorId),
+                Times.ShownAge(post.CreatedAt, now)
+            );
+            var key = (post.Id, number, language, hash);
+            if (!_known.TryGet(key, out var card) || (card.Avatar, card.Age) != (avatar, age) || !card.Shows(post))
             {
                 cancel.ThrowIfCancellationRequested();
                 var plain = post.Html;
@@ -73,11 +111,38 @@ public sealed class PostHtml(
                 card = new(post, avatar, age, new(html));
                 if (colored is not null)
                     _known.Put(key, card);
+                areFinal &= colored is not null;
             }
             cards[i] = card.Fragment;
         }
-        return cards;
+        return (cards, areFinal);
     }
 
-    private sealed record Card(PostView Post, string? Avatar, string Age, HtmlFragment Fragment);
+    /// <param name="Posts">It is compared by reference.</param>
+    /// <param name="First">The numbers of the first and the last post.</param>
+    private sealed record PageKey(
+        IReadOnlyList<PostView> Posts,
+        int? First,
+        int? Last,
+        string Language,
+        SequenceKey<(Guid, object)> Details
+    );
+
+    private sealed record Page(HtmlFragment[] Cards, long Avatars, long At, int Bytes);
+
+    private sealed record Card(PostView Post, string? Avatar, TimeSpan Age, HtmlFragment Fragment)
+    {
+        public PostView Post { get; private set; } = Post;
+
+        /// <summary>Keeps an equal post, because the next readers will pass the same object.</summary>
+        public bool Shows(PostView post)
+        {
+            if (ReferenceEquals(Post, post))
+                return true;
+            if (!Post.LooksLike(post))
+                return false;
+            Post = post;
+            return true;
+        }
+    }
 }

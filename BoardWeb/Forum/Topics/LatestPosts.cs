@@ -28,10 +28,17 @@ public sealed class LatestPosts(BoardDatabase database, TopicTable table)
     private readonly Lock _gate = new();
 
     /// <summary>Those that all readers of their topics can read, latest first.</summary>
-    public List<PostEntry> Public(int limit)
+    /// <param name="after">Only posts with higher ids.</param>
+    public List<PostEntry> Public(int limit, Guid after = default)
     {
         lock (_gate)
-            return [.. _posts.Where(p => p is { IsLive: true, IsDuplicate: false } && table.IsListed(p.Topic)).Take(limit)];
+            return
+            [
+                .. _posts
+                    .TakeWhile(p => p.Id > after)
+                    .Where(p => p is { IsLive: true, IsDuplicate: false } && table.IsListed(p.Topic))
+                    .Take(limit),
+            ];
     }
 
     internal List<Guid> By(IReadOnlySet<Guid> authors)

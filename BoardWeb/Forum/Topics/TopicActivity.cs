@@ -55,8 +55,14 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
     /// <summary>The rows of a topic that are read first to find its latest posts. A few of them can be deleted or held.</summary>
     private const int FirstRows = TopicActivity.MaxRecent + 6;
 
-    private readonly Cache<Guid, TopicActivity> _known = new(MaxKnown, versions, (topic, _) => directory.VersionOf(topic));
-    private readonly Cache<Guid, List<(Guid Id, Guid Author)>> _recent = new(MaxKnown, versions, (topic, _) => directory.VersionOf(topic));
+    private readonly Cache<Guid, TopicActivity> _known = new(MaxKnown, versions, (topic, _) => directory.VersionOf(topic))
+    {
+        ChecksOnce = true,
+    };
+    private readonly Cache<Guid, List<(Guid Id, Guid Author)>> _recent = new(MaxKnown, versions, (topic, _) => directory.VersionOf(topic))
+    {
+        ChecksOnce = true,
+    };
 
     /// <summary>Only <see cref="TopicActivity.Recent"/> of each topic. After a new post, this costs much less than <see cref="OfAsync"/>,
     /// which counts the posts.</summary>

@@ -97,7 +97,10 @@ public sealed class TopicReader(
 
     private readonly Cache<TopicPlace, TopicView> _listed = new(MaxKnown, feed.Versions, (place, _) =>
         directory.StateVersionOf(place.Topic)
-    );
+    )
+    {
+        ChecksOnce = true,
+    };
 
     /// <summary>These stay valid when replies arrive.</summary>
     private readonly Cache<Guid, TopicView?> _toWrite = new(MaxKnown, feed.Versions, (id, _) => directory.StateVersionOf(id));
@@ -142,12 +145,16 @@ public sealed class TopicReader(
     {
         var places = list(await directory.CurrentAsync(cancel));
         var views = await _listed.GetAllAsync(places, missing => database.ReadAsync(c => Views(c, missing)), cancel);
-        return [.. places.Select(p => views.GetValueOrDefault(p)).OfType<TopicView>().Where(v => IsSeenBy(v, user))];
+        var seen = new List<TopicView>(places.Count);
+        foreach (var place in places)
+            if (views.TryGetValue(place, out var view) && IsSeenBy(view, user))
+                seen.Add(view);
+        return seen;
     }
 
     /// <summary>Hidden topics are visible to moderators only; topics that are held for review also to their authors.</summary>
     private static bool IsSeenBy(TopicView topic, ClaimsPrincipal user) =>
-        Identity.MayModerate(user) || (!topic.IsHidden && (!topic.IsHeld || Approval.IsSeenBy(topic.AuthorId, user)));
+        (!topic.IsHidden && (!topic.IsHeld || Approval.IsSeenBy(topic.AuthorId, user))) || Identity.MayModerate(user);
 
     /// <summary>
     /// The topic with this id, or the earlier one if it is a duplicate. Null if it does not exist on this node, or if the user cannot see

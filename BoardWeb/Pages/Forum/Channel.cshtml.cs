@@ -1,15 +1,20 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Web;
+using Connect.BoardWeb.Web.Fragments;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>The topics of a channel, latest activity first or newest topic first.</summary>
 [GuestPage]
+[JoinsFragments]
 public sealed class ChannelModel(
     ChannelReader channels,
     TopicReader topics,
@@ -18,7 +23,7 @@ public sealed class ChannelModel(
     ReadMarks marks,
     TimeProvider time,
     LastWrite lastWrite
-) : BoardPage(lastWrite)
+) : BoardPage(lastWrite), IShapedPage
 {
     public ChannelView Channel { get; private set; } = null!;
 
@@ -36,6 +41,10 @@ public sealed class ChannelModel(
     public Guid? Next { get; private set; }
 
     public bool IsLaterPage { get; private set; }
+
+    /// <summary>The latest post of the list, if the reader can mark its posts as read; else null.</summary>
+    public Guid? ReadUpTo =>
+        Topics.Any(t => t.Unread is not null) && Identity.ReadOnlyReason(User) is null ? Topics.Max(t => t.Topic.LastPost) : null;
 
     /// <param name="sort"><c>new</c> for the newest topic first; anything else for the latest activity.</param>
     public async Task<IActionResult> OnGetAsync(string slug, string? sort, Guid? before, CancellationToken cancel)
@@ -86,5 +95,23 @@ public sealed class ChannelModel(
         return MarkRules.Fault(upTo, time.GetUtcNow()) is null
             ? Written($"/c/{channel.Slug}", await marks.MarkAsync(me, channel.Id, upTo!.Value, cancel))
             : BadRequest();
+    }
+
+    async ValueTask<PageShape?> IShapedPage.ShapeAsync()
+    {
+        if (Me is not { } me)
+            return null;
+        var viewer = Viewer.Of(User);
+        var levels = await HttpContext.RequestServices.GetRequiredService<ChannelLevels>().OfAsync(me, HttpContext.RequestAborted);
+        var key = (
+            Channel,
+            new SequenceKey<ChannelView>([.. Channel.SubchannelsOf(viewer)]),
+            Channel.Openers.Includes(viewer),
+            Closed,
+            Identity.ReadOnlyReason(User) is null ? levels.LevelOf(Channel.Id) : null,
+            ReadUpTo,
+            Next
+        );
+        return await ListParts.ShapeAsync(this, key, Overview, Topics);
     }
 }

@@ -63,22 +63,15 @@ public sealed class TopicModel(
     /// <summary>The number of topics that are read for a moderator, because hidden ones are left out.</summary>
     private const int MaxRead = 20;
 
-    /// <param name="words">The title in the address. A wrong or old one leads to the current address.</param>
-    /// <param name="number">The number of a post. The first one has the number 1.</param>
-    public async Task<IActionResult> OnGetAsync(
-        Guid id,
-        string? words,
-        int? number,
-        Guid? at,
-        Guid? after,
-        Guid? before,
-        string? end,
-        Guid? reply,
-        Guid? quote,
-        DateOnly? date,
-        CancellationToken cancel
-    )
+    /// <summary>A wrong or old title in the address leads to the current address.</summary>
+    public async Task<IActionResult> OnGetAsync()
     {
+        var (id, words, cancel) = (
+            Guid.Parse((string)Request.RouteValues["id"]!),
+            Request.RouteValues["words"] as string,
+            HttpContext.RequestAborted
+        );
+        var (number, at, after, before, end, reply, quote, date) = TopicQuery.Of(Request.Query);
         if (await topics.FindAsync(id, User, cancel) is not { } topic)
         {
             if (!await access.MaySeeAsync(id, User, cancel))
@@ -227,9 +220,7 @@ public sealed class TopicModel(
             TopicEditing.MayRename(Shown.Topic, User),
             TopicEditing.MayChange(Shown.Topic, User)
         );
-        return await services
-            .GetRequiredService<MemberParts>()
-            .ShapeAsync(this, key, FormKey!, SeenAttribute, Keeper?.OwnHtml(HttpContext) ?? "");
+        return await services.GetRequiredService<MemberParts>().ShapeAsync(this, key, SeenAttribute, Keeper?.OwnHtml(HttpContext) ?? "");
     }
 
     /// <summary>Adds a quote to the text, unless the page was only reloaded.</summary>

@@ -1,9 +1,9 @@
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Reading.Notifications;
+using Connect.BoardWeb.Web.Fragments;
 
 namespace Connect.BoardWeb.Reading.Lists;
 
@@ -21,20 +21,40 @@ public sealed class TopicRowHtml(ComponentHtml components, Avatars avatars, Time
 
     private readonly Cache<(Guid Topic, UnreadPosts? Unread, string Language), Rendered> _known = new(MaxBytes)
     {
-        SizeOf = row => EntryBytes + (sizeof(char) * row.Html.Length),
+        SizeOf = row => EntryBytes + (sizeof(char) * row.Fragment.Html.Length),
     };
 
-    public async ValueTask<string> RenderAsync(TopicRow row)
+    public async ValueTask<string> RenderAsync(TopicRow row) => (await RenderAllAsync([row]))[0].Html;
+
+    /// <summary>One fragment for each row. It is the same object as long as the row looks the same.</summary>
+    public async ValueTask<HtmlFragment[]> RenderAllAsync(IReadOnlyList<TopicRow> rows)
     {
-        var key = (row.Topic.Id, row.Unread, Language.Current);
-        var people = row.Activity.Participants.Select(p => p.Id).Append(row.Topic.AuthorId);
-        var (pictures, age) = (string.Join(' ', people.Select(avatars.AddressOf)), Times.Ago(row.Topic.LastActivity, time.GetUtcNow()));
-        if (_known.TryGet(key, out var known) && (known.Avatars, known.Age) == (pictures, age) && known.Row == row)
-            return known.Html;
-        var html = await components.RenderAsync<TopicRowItem>((nameof(TopicRowItem.Row), row));
-        _known.Put(key, new(row, pictures, age, html));
-        return html;
+        var (fragments, language, now) = (new HtmlFragment[rows.Count], Language.Current, time.GetUtcNow());
+        for (var i = 0; i < fragments.Length; i++)
+        {
+            var row = rows[i];
+            var (key, age) = ((row.Topic.Id, row.Unread, language), Times.ShownAge(row.Topic.LastActivity, now));
+            if (!_known.TryGet(key, out var known) || known.Age != age || known.Row != row || !AreCurrent(known.Avatars))
+            {
+                var pictures = PicturesOf(row);
+                known = new(row, pictures, age, new(await components.RenderAsync<TopicRowItem>((nameof(TopicRowItem.Row), row))));
+                _known.Put(key, known);
+            }
+            fragments[i] = known.Fragment;
+        }
+        return fragments;
     }
 
-    private sealed record Rendered(TopicRow Row, string Avatars, string Age, string Html);
+    private (Guid Person, string? Address)[] PicturesOf(TopicRow row) =>
+        [.. row.Activity.Participants.Select(p => p.Id).Append(row.Topic.AuthorId).Select(id => (id, avatars.AddressOf(id)))];
+
+    private bool AreCurrent((Guid Person, string? Address)[] pictures)
+    {
+        foreach (var (person, address) in pictures)
+            if (avatars.AddressOf(person) != address)
+                return false;
+        return true;
+    }
+
+    private sealed record Rendered(TopicRow Row, (Guid Person, string? Address)[] Avatars, TimeSpan Age, HtmlFragment Fragment);
 }

@@ -51,8 +51,7 @@ public sealed class WeekActivity(TopicReader topics, TopicDirectory directory, C
     private Count CountOf(TopicTable table, Guid since)
     {
         var posts = directory
-            .Posts.Public(LatestPosts.MaxPosts)
-            .TakeWhile(p => p.Id > since)
+            .Posts.Public(LatestPosts.MaxPosts, since)
             .CountBy(p => (p.Topic, p.Author))
             .Select(p => (p.Key.Topic, p.Key.Author, Posts: p.Value))
             .ToList();

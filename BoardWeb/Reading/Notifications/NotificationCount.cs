@@ -28,6 +28,7 @@ public sealed class NotificationCount(NotificationReader notifications, Notifica
     )
     {
         SizeOf = known => EntryIds + known.Topics.Count,
+        ChecksOnce = true,
     };
 
     /// <summary>Null for guests, and if the number is not available.</summary>

@@ -34,7 +34,10 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, Uuid7 
     /// <summary>A row about a pair changes the versions of both its parts, so the lower one is enough.</summary>
     private readonly Cache<(Guid Account, Guid Subject), ReaderSubject> _known = new(MaxKnown, feed.Versions, (key, _) =>
         Math.Min(feed.Versions.Of(key.Account, Tables), feed.Versions.Of(key.Subject, Tables))
-    );
+    )
+    {
+        ChecksOnce = true,
+    };
 
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<IReadOnlyDictionary<TopicInChannel, ReaderTopic>> OfAsync(
@@ -43,19 +46,19 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, Uuid7 
         CancellationToken cancel
     )
     {
-        await feed.CurrentAsync(cancel);
-        var all = (account, CoreTables.AllTopics);
-        var subjects = await OfAsync(topics.SelectMany(t => new[] { (account, t.Topic), (account, t.Channel), all }), cancel);
-        return topics.Distinct().ToDictionary(t => t, t => Both(subjects[(account, t.Topic)], subjects[(account, t.Channel)]));
+        List<TopicInChannel> distinct = [.. topics.Distinct()];
+        return distinct.Zip(await InOrderAsync(account, distinct, cancel)).ToDictionary();
+    }
 
-        ReaderTopic Both(ReaderSubject topic, ReaderSubject channel) =>
-            new(
-                new[] { account, subjects[all].Mark, topic.Mark, channel.Mark }.Max(),
-                topic.Level ?? channel.Level ?? NotificationLevel.Normal
-            )
-            {
-                MovedMark = topic.MovedMark,
-            };
+    /// <summary>One state for each of these topics.</summary>
+    internal async ValueTask<ReaderTopic[]> InOrderAsync(Guid account, List<TopicInChannel> topics, CancellationToken cancel)
+    {
+        await feed.CurrentAsync(cancel);
+        if (StatesOf(account, topics, subject => _known.TryGet((account, subject), out var known) ? known : null) is { } states)
+            return states;
+        var subjects = topics.SelectMany(t => new[] { t.Topic, t.Channel }).Append(CoreTables.AllTopics);
+        var read = await OfAsync(subjects.Select(subject => (account, subject)), cancel);
+        return StatesOf(account, topics, subject => read[(account, subject)])!;
     }
 
     /// <summary>The marks and levels of just these subjects, as of the feed's last step.</summary>
@@ -66,6 +69,27 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, Uuid7 
 
     /// <summary>True if it is known without a query that the reader has read this far.</summary>
     internal bool HasRead(Guid account, Guid subject, Guid upTo) => _known.TryGet((account, subject), out var known) && known.Mark >= upTo;
+
+    /// <returns>Null if a subject is not found.</returns>
+    private static ReaderTopic[]? StatesOf(Guid account, List<TopicInChannel> topics, Func<Guid, ReaderSubject?> find)
+    {
+        if (find(CoreTables.AllTopics) is not { } all)
+            return null;
+        var states = new ReaderTopic[topics.Count];
+        ReaderSubject? ofChannel = null;
+        for (var i = 0; i < states.Length; i++)
+        {
+            if (i == 0 || topics[i].Channel != topics[i - 1].Channel)
+                ofChannel = find(topics[i].Channel);
+            if (find(topics[i].Topic) is not { } topic || ofChannel is not { } channel)
+                return null;
+            var mark = Later(Later(account, all.Mark), Later(topic.Mark, channel.Mark));
+            states[i] = new(mark, topic.Level ?? channel.Level ?? NotificationLevel.Normal) { MovedMark = topic.MovedMark };
+        }
+        return states;
+
+        static Guid Later(Guid one, Guid other) => one > other ? one : other;
+    }
 
     private Dictionary<(Guid Account, Guid Subject), ReaderSubject> Read(DbConnection connection, List<(Guid Account, Guid Subject)> pairs)
     {

@@ -76,6 +76,9 @@ public sealed class Unread(
 
     private readonly Cache<Viewer, UnreadSummary> _summaries = ForReaders<UnreadSummary>(versions, ignoring);
 
+    /// <summary>The latest <see cref="MaxRecent"/> posts by topic. After a new post, all readers need them again.</summary>
+    private readonly Cache<int, Dictionary<Guid, PostEntry[]>> _latest = new(1, versions, (_, _) => VersionOfPosts(versions));
+
     /// <summary>The unread posts after a reader's mark, if there are more than <see cref="TopicActivity.MaxRecent"/>. About 8 MB.</summary>
     private readonly Cache<AfterMark, UnreadPosts> _counted = new(25_000, versions, (key, _) =>
         Math.Max(directory.VersionOf(key.Topic), ignoring.VersionOf(key.Account))
@@ -103,18 +106,19 @@ public sealed class Unread(
         var (table, viewer) = (directory.Known, Viewer.Of(user));
         var conversations = await ConversationsAsync(user, cancel);
         var ignored = await ignoring.OfAsync(account, cancel);
-        var posts = directory
-            .Posts.Public(MaxRecent)
-            .Where(p => p.Author != account && !ignored.Contains(p.Author))
-            .ToLookup(p => p.Topic, p => p.Id);
+        var posts = await _latest.GetAsync(0, () => Task.FromResult(LatestByTopic()), cancel);
         var topics = table
-            .Places([.. posts.Select(t => t.Key)], viewer)
-            .Select(t => new Candidate(t.Topic, table.ChannelOf(t.Topic), t.Latest));
-        var notRead = await NotReadAsync(account, [.. topics.Where(t => t.Channel != Conversations.Channel)], cancel);
+            .Places([.. posts.Where(t => Array.Exists(t.Value, Counts)).Select(t => t.Key)], viewer)
+            .ConvertAll(t => new Candidate(t.Topic, table.ChannelOf(t.Topic), t.Latest));
+        topics.RemoveAll(t => t.Channel == Conversations.Channel);
+        var notRead = await NotReadAsync(account, topics, cancel);
         var merged = await CountedAsync(notRead.Where(t => t.HasMoved), cancel);
         var unread = notRead
             .Select(t =>
-                (Channel: table.ChannelOf(t.Topic), Posts: t.HasMoved ? merged[t].Count : posts[t.Topic].Count(post => post > t.Mark))
+                (
+                    Channel: table.ChannelOf(t.Topic),
+                    Posts: t.HasMoved ? merged[t].Count : posts[t.Topic].Count(p => p.Id > t.Mark && Counts(p))
+                )
             )
             .Where(t => t.Posts > 0)
             .ToList();
@@ -124,11 +128,16 @@ public sealed class Unread(
             conversations.Count,
             unread.Count > 0 || conversations.Count > 0 || await AnyInChannelsAsync(user, null, cancel)
         );
+
+        bool Counts(PostEntry post) => post.Author != account && !ignored.Contains(post.Author);
     }
+
+    private Dictionary<Guid, PostEntry[]> LatestByTopic() =>
+        directory.Posts.Public(MaxRecent).GroupBy(p => p.Topic).ToDictionary(t => t.Key, t => t.ToArray());
 
     /// <summary>What the account has done about a topic.</summary>
     public async Task<ReaderTopic> StateAsync(Guid account, TopicView topic, CancellationToken cancel) =>
-        (await reader.OfAsync(account, [new(topic.Id, topic.Channel)], cancel)).Values.Single();
+        (await reader.InOrderAsync(account, [new(topic.Id, topic.Channel)], cancel))[0];
 
     /// <summary>The unread ones among the latest <see cref="MaxConversations"/> private conversations, latest activity first.</summary>
     public async Task<List<(TopicPlace Topic, UnreadPosts Posts)>> ConversationsAsync(ClaimsPrincipal user, CancellationToken cancel)
@@ -137,6 +146,8 @@ public sealed class Unread(
             return [];
         await directory.CurrentAsync(cancel);
         var latest = await inbox.LatestAsync(Viewer.Of(user), null, MaxConversations, cancel);
+        if (latest.Count == 0)
+            return [];
         var posts = await OfAsync(account, latest.ConvertAll(Candidate.OfConversation), int.MaxValue, countsAll: true, cancel);
         return [.. latest.Where(p => posts.ContainsKey(p.Topic)).Select(p => (p, posts[p.Topic]))];
     }
@@ -209,7 +220,7 @@ public sealed class Unread(
     /// <param name="countsAll">If false, a number can be too low. Then most topics need no query.</param>
     private async Task<Dictionary<Guid, UnreadPosts>> OfAsync(
         Guid account,
-        IReadOnlyCollection<Candidate> topics,
+        List<Candidate> topics,
         int limit,
         bool countsAll,
         CancellationToken cancel,
@@ -227,30 +238,42 @@ public sealed class Unread(
             var longer = new List<AfterMark>();
             foreach (var topic in some)
             {
-                var later = recent[topic.Topic].TakeWhile(p => p.Id.CompareTo(topic.Mark) > 0).ToList();
-                var unread = later.FindAll(p => p.Author != account && !ignored.Contains(p.Author));
-                if (topic.HasMoved || (later.Count == TopicActivity.MaxRecent && (countsAll || unread.Count == 0)))
+                var (later, unread) = After(topic, recent[topic.Topic], ignored);
+                if (topic.HasMoved || (later == TopicActivity.MaxRecent && (countsAll || unread.Count == 0)))
                     longer.Add(topic with { Ignores = ignores });
                 else if (unread.Count > 0)
-                    found[topic.Topic] = new(unread[^1].Id, unread.Count);
+                    found[topic.Topic] = unread;
             }
+            if (longer.Count == 0)
+                continue;
             foreach (var (key, unread) in (await CountedAsync(longer, cancel)).Where(c => c.Value.Count > 0))
                 found[key.Topic] = unread;
         }
         return found;
     }
 
+    /// <summary>The number of these posts after the mark, and the unread ones among them.</summary>
+    /// <param name="recent">Latest first.</param>
+    private static (int Later, UnreadPosts Unread) After(AfterMark topic, List<(Guid Id, Guid Author)> recent, IgnoreList ignored)
+    {
+        var (later, unread, ignores) = (0, default(UnreadPosts), !ignored.IsEmpty);
+        for (; later < recent.Count && recent[later].Id > topic.Mark; later++)
+            if (recent[later] is var (post, author) && author != topic.Account && !(ignores && ignored.Contains(author)))
+                unread = new(post, unread.Count + 1);
+        return (later, unread);
+    }
+
     /// <summary>The topics with posts after the reader's marks, in the given order, and the relevant marks. Muted topics are left
     /// out.</summary>
-    private async Task<List<AfterMark>> NotReadAsync(Guid account, IReadOnlyCollection<Candidate> topics, CancellationToken cancel)
+    private async Task<List<AfterMark>> NotReadAsync(Guid account, List<Candidate> topics, CancellationToken cancel)
     {
         if (topics.Count == 0)
             return [];
-        var states = await reader.OfAsync(account, [.. topics.Select(t => new TopicInChannel(t.Id, t.Channel))], cancel);
-        var found = new List<AfterMark>();
-        foreach (var topic in topics)
+        var states = await reader.InOrderAsync(account, topics.ConvertAll(t => new TopicInChannel(t.Id, t.Channel)), cancel);
+        var found = new List<AfterMark>(topics.Count);
+        for (var i = 0; i < states.Length; i++)
         {
-            var state = states[new(topic.Id, topic.Channel)];
+            var (topic, state) = (topics[i], states[i]);
             if (topic.Latest > state.Mark && state.Level != NotificationLevel.Mute)
                 found.Add(new(account, topic.Id, state.Mark, state.MovedMark));
         }
@@ -296,13 +319,15 @@ public sealed class Unread(
     private static Cache<Viewer, T> ForReaders<T>(Versions versions, IgnoredPeople ignoring) =>
         new(10_000, versions, (viewer, _) =>
             Math.Max(
-                versions.Of(CoreTables.Post, CoreTables.Topic, CoreTables.Decision),
+                VersionOfPosts(versions),
                 Math.Max(
                     versions.Of(viewer.Account!.Value, CoreTables.ReadMark, CoreTables.Attention),
                     ignoring.VersionOf(viewer.Account.Value)
                 )
             )
         );
+
+    private static long VersionOfPosts(Versions versions) => versions.Of(CoreTables.Post, CoreTables.Topic, CoreTables.Decision);
 
     private readonly record struct Candidate(Guid Id, Guid Channel, Guid Latest)
     {

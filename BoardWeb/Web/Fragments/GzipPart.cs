@@ -5,7 +5,7 @@ namespace Connect.BoardWeb.Web.Fragments;
 
 /// <summary>
 /// A part of a gzip file (RFC 1952) that was compressed alone. Parts can be joined in any order without compressing them again, because
-/// each ends at a byte boundary and refers to no bytes before it (RFC 1951). Immutable.
+/// each ends at a byte boundary and refers to no bytes before it (RFC 1951), except with <see cref="CompressAfter"/>. Immutable.
 /// </summary>
 public sealed class GzipPart
 {
@@ -24,13 +24,21 @@ public sealed class GzipPart
 
     private static readonly uint[] ByteChecksums = [.. Enumerable.Range(0, 256).Select(each => Multiply((uint)each, OneByte))];
 
+    /// <summary>The factors of the short texts that each page stores.</summary>
+    private static readonly uint[] ShortFactors = [.. Enumerable.Range(0, 512).Select(FactorOf)];
+
     private readonly byte[] _blocks;
     private readonly uint _checksum;
     private readonly uint _factor;
     private readonly int _length;
 
     private GzipPart(byte[] blocks, uint checksum, int length) =>
-        (_blocks, _checksum, _factor, _length) = (blocks, checksum, FactorOf(length), length);
+        (_blocks, _checksum, _factor, _length) = (
+            blocks,
+            checksum,
+            length < ShortFactors.Length ? ShortFactors[length] : FactorOf(length),
+            length
+        );
 
     /// <summary>The compressed size in bytes.</summary>
     public int Bytes => _blocks.Length;
@@ -46,26 +54,34 @@ public sealed class GzipPart
     public static GzipPart Store(ReadOnlySpan<byte> text)
     {
         var length = checked((ushort)text.Length);
-        var checksum = uint.MaxValue;
-        foreach (var each in text)
-            checksum = (checksum >> 8) ^ ByteChecksums[(byte)(checksum ^ each)];
-        return new([0, (byte)length, (byte)(length >> 8), (byte)~length, (byte)(~length >> 8), .. text], ~checksum, length);
+        return new([0, (byte)length, (byte)(length >> 8), (byte)~length, (byte)(~length >> 8), .. text], ChecksumOf(text), length);
     }
 
-    public static GzipPart Compress(ReadOnlySpan<byte> text)
+    public static GzipPart Compress(ReadOnlySpan<byte> text) => CompressAfter([], text);
+
+    /// <summary>A smaller part that refers to an earlier text. In each file, it must come directly after that text.</summary>
+    public static GzipPart CompressAfter(ReadOnlySpan<byte> earlier, ReadOnlySpan<byte> text)
     {
         if (text.IsEmpty)
             return new([], 0, 0);
         var file = new MemoryStream(text.Length / 2);
-        int end;
+        var (start, end) = (Header.Length, 0);
         using (var gzip = new GZipStream(file, new ZLibCompressionOptions { CompressionLevel = Level }, leaveOpen: true))
         {
-            gzip.Write(text);
-            gzip.Flush(); // ends the block at a byte boundary
-            end = (int)file.Length;
+            if (!earlier.IsEmpty)
+                start = Write(gzip, earlier);
+            end = Write(gzip, text);
         }
         var bytes = file.GetBuffer().AsSpan(0, (int)file.Length);
-        return new(bytes[Header.Length..end].ToArray(), BinaryPrimitives.ReadUInt32LittleEndian(bytes[^TrailerBytes..]), text.Length);
+        var checksum = earlier.IsEmpty ? BinaryPrimitives.ReadUInt32LittleEndian(bytes[^TrailerBytes..]) : ChecksumOf(text);
+        return new(bytes[start..end].ToArray(), checksum, text.Length);
+
+        int Write(GZipStream gzip, ReadOnlySpan<byte> some)
+        {
+            gzip.Write(some);
+            gzip.Flush(); // ends the block at a byte boundary
+            return (int)file.Length;
+        }
     }
 
     /// <summary>The size of the file that consists of these parts, in bytes.</summary>
@@ -85,6 +101,14 @@ public sealed class GzipPart
         LastBlock.CopyTo(file[at..]);
         BinaryPrimitives.WriteUInt32LittleEndian(file[^TrailerBytes..], checksum);
         BinaryPrimitives.WriteInt32LittleEndian(file[^sizeof(int)..], length);
+    }
+
+    private static uint ChecksumOf(ReadOnlySpan<byte> text)
+    {
+        var checksum = uint.MaxValue;
+        foreach (var each in text)
+            checksum = (checksum >> 8) ^ ByteChecksums[(byte)(checksum ^ each)];
+        return ~checksum;
     }
 
     /// <summary>A CRC is linear: crc(A B) = crc(A) · x^(8 · bytes of B) + crc(B), modulo its polynomial. This is the factor.</summary>

@@ -26,18 +26,16 @@ public sealed class JoinsFragmentsAttribute : Attribute, IAsyncResultFilter
     private static readonly byte[] PlaceholderBytes = Encoding.ASCII.GetBytes(Placeholder.Value!);
 
     /// <summary>What a view writes for these fragments. It must write the results in the order of the calls, each once.</summary>
-    public static IHtmlContent Insert(HttpContext context, HtmlFragment[] fragments)
-    {
-        if (context.Features.Get<InsertedFragments>() is { } inserted)
-        {
-            inserted.Add(fragments);
-            return Placeholder;
-        }
-        var content = new HtmlContentBuilder(fragments.Length);
-        foreach (var fragment in fragments)
-            content.AppendHtml(fragment.Html);
-        return content;
-    }
+    public static IHtmlContent Insert(HttpContext context, HtmlFragment[] fragments) =>
+        context.Features.Get<Insertions>() is { } insertions ? insertions.Add(new(Fragments: fragments)) : HtmlOf(fragments);
+
+    /// <summary>As <see cref="Insert"/>, for the one list of a page. Other readers get their own <see cref="PageShape.Rows"/>.</summary>
+    public static IHtmlContent InsertRows(HttpContext context, HtmlFragment[] rows) =>
+        context.Features.Get<Insertions>() is { IsShared: true } insertions ? insertions.Add(new()) : HtmlOf(rows);
+
+    /// <summary>As <see cref="Insert"/>, for a number. Other readers get their own <see cref="PageShape.CountOf"/>.</summary>
+    public static IHtmlContent InsertCount(HttpContext context, Guid subject, string html) =>
+        context.Features.Get<Insertions>() is { IsShared: true } insertions ? insertions.Add(new(Counted: subject)) : new HtmlString(html);
 
     public async Task OnResultExecutionAsync(ResultExecutingContext context, ResultExecutionDelegate next)
     {
@@ -48,17 +46,26 @@ public sealed class JoinsFragmentsAttribute : Attribute, IAsyncResultFilter
             return;
         }
         var (model, templates) = (context.Controller as IShapedPage, http.RequestServices.GetRequiredService<PageTemplates>());
+        var compressed = http.RequestServices.GetRequiredService<CompressedFragments>();
         var shape = model is null ? null : await model.ShapeAsync();
         var template = shape is null ? null : templates.Find(shape);
         if (template is null)
         {
-            if ((template = await RenderAsync(http, next, shape)) is null)
+            if ((template = await RenderAsync(http, next, shape, compressed)) is null)
                 return;
             // Views read some values themselves, which may have changed in the meantime.
             if (shape is not null && shape.Key.Equals((await model!.ShapeAsync())?.Key))
                 templates.Keep(shape, template);
         }
-        await SendAsync(http, template.Fill(shape?.Own ?? []));
+        await SendAsync(http, template.Fill(shape, compressed));
+    }
+
+    private static HtmlContentBuilder HtmlOf(HtmlFragment[] fragments)
+    {
+        var content = new HtmlContentBuilder(fragments.Length);
+        foreach (var fragment in fragments)
+            content.AppendHtml(fragment.Html);
+        return content;
     }
 
     private static bool AcceptsGzip(HttpRequest request) =>
@@ -66,9 +73,14 @@ public sealed class JoinsFragmentsAttribute : Attribute, IAsyncResultFilter
         && accepted.Any(e => e.Value == Gzip && e.Quality != 0);
 
     /// <returns>Null if a view failed. The framework reports its error.</returns>
-    private static async Task<PageTemplate?> RenderAsync(HttpContext http, ResultExecutionDelegate next, PageShape? shape)
+    private static async Task<PageTemplate?> RenderAsync(
+        HttpContext http,
+        ResultExecutionDelegate next,
+        PageShape? shape,
+        CompressedFragments compressed
+    )
     {
-        var (client, page, inserted) = (http.Response.Body, new MemoryStream(UsualBytes), new InsertedFragments());
+        var (client, page, inserted) = (http.Response.Body, new MemoryStream(UsualBytes), new Insertions(shape is not null));
         http.Features.Set(inserted);
         http.Response.Body = page;
         try
@@ -79,17 +91,21 @@ public sealed class JoinsFragmentsAttribute : Attribute, IAsyncResultFilter
         finally
         {
             http.Response.Body = client;
-            http.Features.Set<InsertedFragments>(null);
+            http.Features.Set<Insertions>(null);
         }
-        var compressed = http.RequestServices.GetRequiredService<CompressedFragments>();
         var (template, rest) = (new PageTemplate(), page.GetBuffer().AsMemory(0, (int)page.Length));
-        foreach (var fragments in inserted)
+        foreach (var (fragments, counted) in inserted.All)
         {
             var at = rest.Span.IndexOf(PlaceholderBytes);
             if (at < 0)
                 throw new InvalidOperationException("The view did not write the result of Insert.");
             template.Add(rest.Span[..at], shape);
-            template.Add(await compressed.OfAsync(fragments, http.RequestAborted));
+            if (fragments is not null)
+                template.Add(await compressed.OfAsync(fragments, http.RequestAborted));
+            else if (counted is { } subject)
+                template.AddCount(subject);
+            else
+                template.AddRows();
             rest = rest[(at + PlaceholderBytes.Length)..];
         }
         template.Add(rest.Span, shape);
@@ -108,6 +124,20 @@ public sealed class JoinsFragmentsAttribute : Attribute, IAsyncResultFilter
         await http.Response.Body.WriteAsync(file.Memory[..size], http.RequestAborted);
     }
 
-    /// <summary>The fragments for each placeholder of the page that is being rendered.</summary>
-    private sealed class InsertedFragments : List<HtmlFragment[]>;
+    /// <summary>What a placeholder stands for: these fragments, the count of a subject, or else the rows.</summary>
+    private readonly record struct Insertion(HtmlFragment[]? Fragments = null, Guid? Counted = null);
+
+    /// <summary>The placeholders of the page that is being rendered.</summary>
+    private sealed class Insertions(bool isShared)
+    {
+        public bool IsShared => isShared;
+
+        public List<Insertion> All { get; } = [];
+
+        public HtmlString Add(Insertion insertion)
+        {
+            All.Add(insertion);
+            return Placeholder;
+        }
+    }
 }

@@ -2,19 +2,24 @@ using System.Text;
 
 namespace Connect.BoardWeb.Web.Fragments;
 
-/// <summary>A compressed page with gaps for the texts of <see cref="PageShape.Own"/>.</summary>
+/// <summary>A compressed page with gaps for what differs between the readers of a <see cref="PageShape"/>.</summary>
 public sealed class PageTemplate
 {
-    /// <summary>A compressed part, or the index of an own text.</summary>
-    private readonly List<(GzipPart? Part, int Own)> _items = [];
+    private readonly List<Item> _items = [];
 
     /// <summary>The compressed size in bytes.</summary>
-    public int Bytes => _items.Sum(i => i.Part?.Bytes ?? 0);
+    public int Bytes => _items.OfType<Shared>().Sum(item => item.Part.Bytes);
 
     /// <summary>False if the reader's id is outside the gaps.</summary>
     public bool IsAnonymous { get; private set; } = true;
 
-    public void Add(GzipPart part) => _items.Add((part, 0));
+    public void Add(GzipPart part) => _items.Add(new Shared(part));
+
+    /// <summary>Adds a gap for <see cref="PageShape.Rows"/>.</summary>
+    public void AddRows() => _items.Add(new Rows());
+
+    /// <summary>Adds a gap for <see cref="PageShape.CountOf"/>.</summary>
+    public void AddCount(Guid subject) => _items.Add(new Count(subject));
 
     /// <summary>Adds rendered HTML, with a gap for each own text in it.</summary>
     /// <param name="shape">Null if the page is not shared.</param>
@@ -31,15 +36,46 @@ public sealed class PageTemplate
             Add(GzipPart.Compress(html[..end]));
             if (found < 0)
                 return;
-            _items.Add((null, found));
+            _items.Add(new Own(found));
             html = html[(end + own[found].Length)..];
         }
     }
 
     /// <summary>The parts of the page of one reader. Their own texts are not compressed, so the size says nothing about tokens.</summary>
-    public List<GzipPart> Fill(string[] own)
+    /// <param name="shape">Null if the page is not shared. Then it has no gaps.</param>
+    public List<GzipPart> Fill(PageShape? shape, CompressedFragments compressed)
     {
-        var parts = Array.ConvertAll(own, text => GzipPart.Store(Encoding.UTF8.GetBytes(text)));
-        return _items.ConvertAll(item => item.Part ?? parts[item.Own]);
+        var parts = new List<GzipPart>(_items.Count + (shape?.Rows.Length ?? 0));
+        var texts = new GzipPart?[shape?.Own.Length ?? 0];
+        foreach (var item in _items)
+            switch (item)
+            {
+                case Shared shared:
+                    parts.Add(shared.Part);
+                    break;
+                case Own own:
+                    parts.Add(texts[own.Index] ??= Store(shape!.Own[own.Index]));
+                    break;
+                case Count count:
+                    if (shape!.CountOf!(count.Subject) is { Length: > 0 } number)
+                        parts.Add(Store(number));
+                    break;
+                default:
+                    compressed.AddRows(shape!.Rows, parts);
+                    break;
+            }
+        return parts;
+
+        static GzipPart Store(string html) => GzipPart.Store(Encoding.UTF8.GetBytes(html));
     }
+
+    private abstract record Item;
+
+    private sealed record Shared(GzipPart Part) : Item;
+
+    private sealed record Own(int Index) : Item;
+
+    private sealed record Count(Guid Subject) : Item;
+
+    private sealed record Rows : Item;
 }
