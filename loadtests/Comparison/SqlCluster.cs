@@ -19,6 +19,10 @@ public sealed class SqlCluster(Engine engine, int port, Func<PlainServers, Cance
     private const string Insert =
         "INSERT INTO post (id, node, topic_id, author_id, body, request_key) VALUES (@id, @node, @topic, @topic, @body, @key)";
 
+    /// <summary>After a suspension, the overdue timers of Galera dissolve its group for a few seconds. A write before that would hide it,
+    /// and the next turn would pay for it. 500 ms.</summary>
+    private static readonly TimeSpan TimersFire = TimeSpan.FromMilliseconds(500);
+
     private readonly List<Database> _writers = [];
 
     public PlainServers Servers { get; } = new(engine, port);
@@ -39,6 +43,7 @@ public sealed class SqlCluster(Engine engine, int port, Func<PlainServers, Cance
     /// <summary>A node outside of its group refuses writes.</summary>
     protected override async Task WorkingAsync(CancellationToken cancel)
     {
+        await Task.Delay(TimersFire, cancel);
         foreach (var node in Nodes)
             await Poll.UntilAsync($"{node.Name} accepts writes", async () => (await node.WriteAsync()).Outcome == Outcome.Ok, cancel);
     }
