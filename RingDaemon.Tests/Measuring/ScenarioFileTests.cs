@@ -42,6 +42,11 @@ public sealed class ScenarioFileTests : IDisposable
     [InlineData(OneStep + "- submit: #reply", 3, "# begins a comment")]
     [InlineData(OneStep + "- post: /\n  json: {a: ${run}}", 4, "in quotes")]
     [InlineData(OneStep + "\t- get: /", 3, "not with tabs")]
+    [InlineData(OneStep + "load:\n\t- pause: 1s", 4, "not with tabs")]
+    [InlineData(OneStep + "  name: a: b\nwarm-up: 1s", 3, "not valid YAML")]
+    [InlineData(OneStep + "  name: \"a\nwarm-up: 1s\n", 3, "not valid YAML")]
+    [InlineData(OneStep + "- get: /a\n name: a\nwarm-up: 1s", 4, "not valid YAML")]
+    [InlineData("// a comment\n{\n  // another\n  \"step\": []\n}", 4, "Did you mean 'steps'?")]
     [InlineData(OneStep + "load:\n- inject: {rate: many, during: 1s}", 4, "'rate' must be a number")]
     [InlineData(OneStep + "load:\n- inject: {rate: 5}", 4, "'during' is missing")]
     [InlineData(OneStep + "load:\n- pause: 1s", 3, "sends no request")]
@@ -65,7 +70,7 @@ public sealed class ScenarioFileTests : IDisposable
     [InlineData("ann,secret\nbob,secret\n", "test.yaml, line 3: ", "Its first row must name the columns")]
     [InlineData("name,password\n", "users.csv, line 1: ", "no rows")]
     [InlineData("name,name\na,b\n", "users.csv, line 1: ", "twice")]
-    [InlineData("name,password\n\"a\nb\",secret\n\nLee, Ann,secret\n", "users.csv, line 5: ", "This row has 3 values")]
+    [InlineData("name,password\n\"a\nb\",secret\n\nLee, Ann,secret\n", "users.csv, line 5: ", "and this row has 3")]
     [InlineData("name,password\nann,secret\n\"bob,secret\ncy,secret\n", "users.csv, line 3: ", "begins with a quote")]
     public void A_mistake_in_the_data_names_its_line_and_shows_no_value(string csv, string place, string cause)
     {

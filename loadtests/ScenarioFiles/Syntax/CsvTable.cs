@@ -66,7 +66,7 @@ internal static class CsvTable
             throw new ScenarioFileException(
                 path,
                 row.Line,
-                $"This row has {row.Fields.Length} values, and the header has {header.Fields.Length}. "
+                $"The header has {header.Fields.Length} columns, and this row has {row.Fields.Length}. "
                     + "Put a value with the separator or a line break in quotes."
             );
         return [.. places.Select(place => row.Fields[place])];

@@ -1,10 +1,11 @@
+using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
 namespace Connect.LoadTests.ScenarioFiles.Syntax;
 
 /// <summary>Reads YAML or JSON into values that know their lines.</summary>
-internal sealed class YamlTree
+internal sealed partial class YamlTree
 {
     /// <summary>Far more than people write. They end files that nest without end, or whose aliases multiply each other.</summary>
     private const int MaxDepth = 64,
@@ -12,14 +13,21 @@ internal sealed class YamlTree
 
     private readonly Dictionary<string, FileNode> _anchors = [];
     private readonly string _file;
+    private readonly Scanner _scanner;
     private readonly Parser _parser;
 
-    private YamlTree(string file, string text) => (_file, _parser) = (file, new(new StringReader(text)));
+    private YamlTree(string file, string text)
+    {
+        (_file, _scanner) = (file, new(new StringReader(text)));
+        _parser = new(_scanner);
+    }
 
     /// <exception cref="ScenarioFileException">The file cannot be read, is empty, is not valid, or has a key twice.</exception>
     public static FileNode Read(string file)
     {
         var text = TextFile.Read(file, cause => new(file, null, cause));
+        if (JsonComment().Replace(text, "") is var json && json.TrimStart().StartsWith('{'))
+            text = json;
         var tree = new YamlTree(file, text);
         try
         {
@@ -27,21 +35,26 @@ internal sealed class YamlTree
         }
         catch (Exception e) when (e is YamlException or InvalidOperationException or ArgumentException)
         {
-            var first = (e as YamlException)?.Start.Line ?? tree._parser.Current?.End.Line ?? 1;
-            var (line, hint) = Hint(text.Split('\n'), (int)first, (int)((e as YamlException)?.End.Line ?? first));
+            // Some errors of the parser have no place.
+            var place = e is YamlException { End.Index: > 0 } placed ? placed.Start : tree._scanner.CurrentPosition;
+            var (line, hint) = Hint(text.Split('\n'), (int)place.Line, e.Message);
             throw new ScenarioFileException(file, line, $"This is not valid YAML or JSON. {e.Message.TrimEnd('.')}. {hint}");
         }
     }
 
-    /// <summary>The parser names a range of lines. For a tab, it begins with the value above it.</summary>
-    private static (int Line, string Hint) Hint(string[] lines, int first, int last)
+    private static (int Line, string Hint) Hint(string[] lines, int line, string error)
     {
-        if (lines.ElementAtOrDefault(last - 1)?.TrimStart(' ').StartsWith('\t') == true && !lines[0].StartsWith('{'))
-            return (last, "Indent with spaces, not with tabs.");
-        return lines.ElementAtOrDefault(first - 1)?.Contains("${", StringComparison.Ordinal) == true
-            ? (first, "Put a text with ${...} in quotes.")
-            : (first, "Check the indentation, and put a text with ': ' in quotes.");
+        // For a tab, the parser names the value above it.
+        var tab = Array.FindIndex(lines, Math.Min(line - 1, lines.Length), text => text.TrimStart(' ').StartsWith('\t'));
+        if (tab >= 0 && error.Contains(" tab ", StringComparison.Ordinal))
+            return (tab + 1, "Indent with spaces, not with tabs.");
+        return lines.ElementAtOrDefault(line - 1)?.Contains("${", StringComparison.Ordinal) == true
+            ? (line, "Put a text with ${...} in quotes.")
+            : (line, "Check the indentation, and put a text with ': ' in quotes.");
     }
+
+    [GeneratedRegex(@"^[ \t]*//.*", RegexOptions.Multiline)]
+    private static partial Regex JsonComment();
 
     private FileNode Document()
     {
