@@ -36,6 +36,11 @@ internal static class NodeFiles
         var plan = new ServerPlan(binaries, place.Data, place.InitFile, ring.HostOf(node), ring.PortsOf(node).Mysql, node.ServerId)
         {
             LogFile = place.Log(NodePart.Mysql),
+            BufferPoolMiB = BufferPool.OfLocalNode(
+                BufferPool.MemoryMiB,
+                ring.Nodes.Count,
+                Environment.GetEnvironmentVariable(BufferPool.Variable)
+            ),
         };
         OptionFile.Write(plan, place.OptionFile);
         WriteInitFile(place, binaries.Engine, accounts);

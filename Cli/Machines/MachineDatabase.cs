@@ -16,10 +16,6 @@ internal static class MachineDatabase
 
     private const string EnvironmentFile = Installation.SettingsFolder + "/database.env";
 
-    /// <summary>InnoDB's cache is a quarter of the memory within these limits, because the board needs memory too.</summary>
-    private const int MinCacheMiB = 128,
-        MaxCacheMiB = 1024;
-
     /// <summary>Whether the data folder has any files, except those of an interrupted creation.</summary>
     public static bool HasFiles =>
         Directory.Exists(Installation.DataFolder)
@@ -80,10 +76,7 @@ internal static class MachineDatabase
         new(plan.Server, Installation.DataFolder, InitFile, plan.Address.ToString(), plan.DatabasePort, id)
         {
             AsRoot = false,
-            BufferPoolMiB =
-                (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4 >> 20, MinCacheMiB, MaxCacheMiB)
-                / MinCacheMiB
-                * MinCacheMiB,
+            BufferPoolMiB = BufferPool.OfNode(BufferPool.MemoryMiB),
             Extra =
             [
                 $"ssl_ca = {NodeCertificate.AuthorityFile}",
