@@ -170,6 +170,28 @@ public sealed class LargeBoardTests(MariaDbStage stage)
         });
 
     [Fact]
+    public Task The_first_post_of_a_long_topic_and_whether_it_is_private_need_few_rows() =>
+        stage.SqlAsync(c =>
+        {
+            Array.ForEach(["post", "topic"], table => Shadow(c, table));
+            c.Execute(
+                $"""
+                INSERT INTO topic (id, node, channel_id, author_id, title)
+                SELECT {IdSql}, 1, IF(seq = 2, 0x{Channel:N}, 0x{Conversations.Channel:N}), 0x{Channel:N}, '' FROM seq_1_to_500;
+                INSERT INTO post (id, node, topic_id, author_id, body)
+                SELECT {IdSql}, 1, IF(seq = 3, 0x{Id(2):N}, 0x{Id(1):N}), 0x{Channel:N}, '' FROM seq_1_to_{Many}
+                """
+            );
+            var before = RowsRead(c);
+            var posts = c.Query<(bool IsFirst, bool IsPrivate)>(
+                $"SELECT {FirstPost.Is("p")}, {Conversations.Is("p.topic_id")} FROM post p ORDER BY p.id LIMIT 3"
+            );
+            Assert.InRange(RowsRead(c) - before, 1, 100);
+            Assert.Equal([(true, true), (false, true), (true, false)], posts);
+            return 0;
+        });
+
+    [Fact]
     public async Task A_report_is_undecided_on_another_node_until_it_is_closed()
     {
         var backlog = stage.B.Service<ModerationBacklog>();

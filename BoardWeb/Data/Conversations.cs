@@ -8,12 +8,13 @@ public static class Conversations
 
     /// <summary>An SQL condition: the topic is a private conversation.</summary>
     /// <param name="topic">A column with its id: a constant, never input.</param>
-    public static string Is(string topic) => $"EXISTS (SELECT 1 FROM topic v WHERE v.id = {topic} AND v.channel_id = X'{Channel:N}')";
+    /// <remarks>For EXISTS, the servers first read all conversations of the board.</remarks>
+    public static string Is(string topic) => $"((SELECT v.channel_id FROM topic v WHERE v.id = {topic}) <=> X'{Channel:N}')";
 
     /// <summary>An SQL condition: the post is in a private conversation.</summary>
     /// <param name="post">As in <see cref="Is"/>.</param>
     public static string Contain(string post) =>
-        $"EXISTS (SELECT 1 FROM post u JOIN topic v ON v.id = u.topic_id WHERE u.id = {post} AND v.channel_id = X'{Channel:N}')";
+        $"((SELECT v.channel_id FROM post u JOIN topic v ON v.id = u.topic_id WHERE u.id = {post}) <=> X'{Channel:N}')";
 
     /// <summary>Stands for all moderators among the participants of a conversation.</summary>
     public static readonly Guid Moderators = new("00000000-0000-7000-8000-6d6f64657261");

@@ -43,7 +43,8 @@ public static class Removal
 
     private static string Covers(string decision, string row) =>
         $"""
-            (UNHEX({decision}.value) > {row}.id AND NOT EXISTS (SELECT 1 FROM decision ban WHERE ban.subject_id = {decision}.subject_id
+            (UNHEX({decision}.value) > {row}.id AND NOT EXISTS (SELECT 1 FROM decision ban FORCE INDEX (by_subject)
+              WHERE ban.subject_id = {decision}.subject_id
               AND ban.property = '{DecisionProperty.Banned}' AND ban.id > {decision}.id AND ban.id < {row}.id))
             """;
 }

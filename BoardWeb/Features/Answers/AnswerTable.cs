@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
@@ -66,7 +67,7 @@ public static class AnswerTable
             .Query<(byte[] Id, byte[] Topic, byte[] Post, bool Accepted, byte[] First, byte[]? MovedFrom, bool IsPublic)>(
                 $"""
                 SELECT a.id, q.topic_id, q.id, a.accepted,
-                  (SELECT MIN(f.id) FROM post f WHERE f.topic_id = q.topic_id AND f.id >= {ValidId.FirstSql}),
+                  {FirstPost.In("q.topic_id")},
                   IF(a.topic_id = q.topic_id, NULL, a.question_id),
                   {PublicContent.Approved("q.topic_id")}
                     AND EXISTS (SELECT 1 FROM {PostReader.Table} WHERE p.id = q.id AND {PostReader.IsPublic})

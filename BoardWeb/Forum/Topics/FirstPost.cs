@@ -8,18 +8,17 @@ namespace Connect.BoardWeb.Forum.Topics;
 /// <summary>The first post of a topic: the one with the lowest id.</summary>
 public static class FirstPost
 {
-    /// <summary>
-    /// An SQL condition: the post is the first one of its topic. Use it for a few posts only. Names must be constants, never input.
-    /// </summary>
-    /// <remarks>
-    /// A comparison with MIN(id) would make MySQL read all ids of the topic for each post, and without the index hint it may scan all
-    /// posts. It still takes 0.3 ms for each post of a long topic; for many posts use <see cref="Of(DbConnection,
-    /// IReadOnlyCollection{Guid})"/>.
-    /// </remarks>
+    /// <summary>An SQL condition: the post is the first one of its topic. Names must be constants, never input.</summary>
     /// <param name="post">A table or alias with the columns <c>id</c> and <c>topic_id</c>.</param>
-    public static string Is(string post) =>
-        "NOT EXISTS (SELECT 1 FROM post f FORCE INDEX (by_topic) "
-        + $"WHERE f.topic_id = {post}.topic_id AND f.id < {post}.id AND f.id >= {ValidId.FirstSql})";
+    public static string Is(string post) => $"(COALESCE({In($"{post}.topic_id")}, {post}.id) >= {post}.id)";
+
+    /// <summary>SQL for the id of the first post of a topic; NULL if none has arrived.</summary>
+    /// <remarks>For MIN(id), and for a condition on an earlier id, both engines read all ids of the topic. Without the topic in the order,
+    /// MySQL sorts them.</remarks>
+    /// <param name="topic">A column with its id: a constant, never input.</param>
+    public static string In(string topic) =>
+        $"(SELECT f.id FROM post f FORCE INDEX (by_topic) WHERE f.topic_id = {topic} AND f.id >= {ValidId.FirstSql} "
+        + "ORDER BY f.topic_id, f.id LIMIT 1)";
 
     /// <summary>The first post of a topic; null if no post has arrived on this node.</summary>
     public static Guid? Of(DbConnection connection, Guid topic) =>

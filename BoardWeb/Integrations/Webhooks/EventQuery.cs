@@ -2,7 +2,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Integrations.Webhooks;
 
@@ -36,11 +35,7 @@ internal sealed record EventQuery(string Event, string Post, string Rows, string
                 + $"WHERE e.topic_id > @after AND {FirstPost.Is("e")} AND {IsPublished}",
             Id: "t.id"
         ),
-        new(
-            WebhookEvent.TopicCreated,
-            $"(SELECT MIN(p.id) FROM post p WHERE p.topic_id = t.id AND p.id >= {ValidId.FirstSql})",
-            $"decision e STRAIGHT_JOIN topic t ON t.id = e.subject_id WHERE {IsApproval}"
-        ),
+        new(WebhookEvent.TopicCreated, FirstPost.In("t.id"), $"decision e STRAIGHT_JOIN topic t ON t.id = e.subject_id WHERE {IsApproval}"),
         // Changes before the approval are part of the approved post.
         new(
             WebhookEvent.PostChanged,

@@ -4,8 +4,8 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Messages;
-using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -31,8 +31,7 @@ public sealed class ModerationCount(BoardDatabase database, ChangeFeed feed, Mod
     public static string HeldPosts(Undecided undecided) =>
         $"""
             SELECT x.subject_id, x.value, x.post FROM (
-              SELECT d.id, d.subject_id, d.value, COALESCE((SELECT MIN(p.id) FROM post p WHERE p.topic_id = d.subject_id
-                AND p.id >= {ValidId.FirstSql}), d.subject_id) AS post
+              SELECT d.id, d.subject_id, d.value, COALESCE({FirstPost.In("d.subject_id")}, d.subject_id) AS post
               FROM decision d WHERE {undecided.Held.MayInclude("d.subject_id")} AND {Approval.IsWaiting}) x
             WHERE EXISTS (SELECT 1 FROM post q WHERE q.id = x.post) AND {PublicContent.NotDeleted("x.post")}
               AND {PublicContent.NotRemoved("x.post")} ORDER BY x.id LIMIT {MaxCounted}

@@ -61,7 +61,8 @@ internal sealed class NotificationQueries(NotificationScope scope, IEnumerable<N
               (n.id <= {SeenUpTo}) AS seen
             FROM (
               SELECT g.topic_id, g.since, (
-                SELECT p.id FROM post p WHERE p.topic_id = g.topic_id AND {Tells("p")} ORDER BY p.id DESC LIMIT 1
+                SELECT p.id FROM post p FORCE INDEX (by_topic) WHERE p.topic_id = g.topic_id AND {Tells("p")}
+                ORDER BY p.topic_id DESC, p.id DESC LIMIT 1
               ) AS newest
               FROM ({Watched}) g WHERE g.since IS NOT NULL
             ) f JOIN post n ON n.id = f.newest

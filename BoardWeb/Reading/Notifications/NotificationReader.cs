@@ -306,7 +306,7 @@ public sealed class NotificationReader(
                 parameters.Add($"m{i}", Ids.Bytes(topic.Mark));
                 return $"""
                     SELECT {i} AS place, COUNT(*) AS posts, MIN(x{i}.id) AS first
-                    FROM (SELECT p.id FROM post p WHERE p.topic_id = @t{i} AND p.id > @m{i} AND p.author_id <> @me
+                    FROM (SELECT p.id FROM post p FORCE INDEX (by_topic) WHERE p.topic_id = @t{i} AND p.id > @m{i} AND p.author_id <> @me
                       AND {NotificationQueries.Tells("p")} ORDER BY p.id LIMIT {MaxCounted}) x{i}
                     """;
             }

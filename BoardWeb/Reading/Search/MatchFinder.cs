@@ -13,8 +13,8 @@ public sealed class MatchFinder(SearchIndex index, BoardDatabase database, Topic
     private const int FirstTopics = 32,
         MaxTopics = 256;
 
-    /// <summary>If the whole board has fewer matches, the server says in which topics they are.</summary>
-    private const int FewMatches = 500;
+    /// <summary>So many matches of the whole board are tried first. They are enough if the words are rare, or the topics many.</summary>
+    private const int NewestMatches = 400;
 
     /// <inheritdoc cref="SearchIndex.FindAsync"/>
     public async Task<List<Guid>> FindAsync(SearchQuery query, SearchScope scope, Guid? before, int limit, CancellationToken cancel)
@@ -22,8 +22,10 @@ public sealed class MatchFinder(SearchIndex index, BoardDatabase database, Topic
         if (scope.Topics is not { Count: > FirstTopics })
             return await index.FindAsync(query, scope, before, limit, cancel);
         var topics = scope.Topics.ToHashSet();
-        if (await index.FindAsync(query, scope with { Topics = null }, before, FewMatches, cancel) is { Count: < FewMatches } few)
-            return [.. (await InTopicsAsync(few, topics, cancel)).Take(limit)];
+        var newest = await index.FindAsync(query, scope with { Topics = null }, before, NewestMatches, cancel);
+        List<Guid> inside = [.. (await InTopicsAsync(newest, topics, cancel)).Take(limit)];
+        if (inside.Count == limit || newest.Count < NewestMatches)
+            return inside;
         var (found, last) = (new List<Guid>(), (Guid?)null);
         // No post of a topic is later than its latest one.
         for (var size = FirstTopics; found.Count < limit || found[^1] < last; size = Math.Min(2 * size, MaxTopics))
