@@ -1,9 +1,6 @@
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
 using Connect.LoadTests.Ring;
 using Connect.Node.Database;
-using Dapper;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.Extensions.Options;
 
@@ -22,18 +19,11 @@ public sealed class BigBoard(int topics, int posts, int bigTopicPosts)
     /// <summary>With 2,000,000 posts, each of these topics has about 10,000.</summary>
     public const int LongTopicCount = 20;
 
-    private const int Words = 6000;
     private const int Origin = 4_000_000;
     private const int PerTransaction = 5_000;
 
     /// <summary>The number of topics for which <see cref="AddReadersAsync"/> adds read marks.</summary>
     private const int RecentTopics = 300;
-
-    /// <summary>The private conversations of each member.</summary>
-    private const int Conversations = 100;
-
-    /// <summary>The channel id of private conversations.</summary>
-    private static readonly Guid ConversationChannel = new("00000000-0000-7000-8000-6d6573736167");
 
     /// <summary>The number of topics that get replies at the same time.</summary>
     private const int Busy = 2_000;
@@ -42,7 +32,6 @@ public sealed class BigBoard(int topics, int posts, int bigTopicPosts)
         End = DateTimeOffset.UtcNow.AddMinutes(-5);
 
     private readonly Random _random = new(20120601);
-    private readonly string[] _words = Vocabulary();
     private readonly Guid[] _accounts = new Guid[Accounts],
         _channels = new Guid[Channels],
         _topics = new Guid[topics],
@@ -67,9 +56,6 @@ public sealed class BigBoard(int topics, int posts, int bigTopicPosts)
     public string LastWord => "zuletzt" + posts.ToString(CultureInfo.InvariantCulture);
 
     public static string SlugOf(int channel) => $"channel-{channel}";
-
-    /// <summary>The word with this rank of frequency, from 0.</summary>
-    public string WordAt(int rank) => _words[rank];
 
     /// <exception cref="DatabaseUnavailableException">The server refused the rows.</exception>
     public async Task FillAsync(RingMember node, TextWriter progress, CancellationToken cancel)
@@ -160,73 +146,6 @@ public sealed class BigBoard(int topics, int posts, int bigTopicPosts)
         }
     }
 
-    /// <summary>Adds what somebody did who has been there from the beginning: read marks, followed topics, private conversations, a
-    /// password and an API token.</summary>
-    /// <param name="person">An index of <see cref="People"/>.</param>
-    /// <param name="reads">The share of the topics that they have read to the end, from 0 to 1.</param>
-    /// <param name="like">The name of an account with the same password.</param>
-    /// <param name="token">The new API token.</param>
-    public async Task AddMemberAsync(RingMember node, int person, double reads, string like, string token, CancellationToken cancel)
-    {
-        using var database = node.OpenDatabase(driverSeconds: 60);
-        var me = Hex(_accounts[person]);
-        string Row(string values) => $"({Hex(NextId(1))},{Origin},{values})";
-        await BulkRows.InsertAsync(
-            database,
-            "read_mark (id, node, account_id, subject_id, up_to)",
-            Enumerable
-                .Range(0, topics)
-                .Where(_ => _random.NextDouble() < reads)
-                .Select(t => Row($"{me},{Hex(_topics[t])},{Hex(_latest[t])}")),
-            cancel
-        );
-        await BulkRows.InsertAsync(
-            database,
-            "attention (id, node, account_id, topic_id, level)",
-            Enumerable.Range(0, topics).Where(_ => _random.Next(20) == 0).Select(t => Row($"{me},{Hex(_topics[t])},'joined'")),
-            cancel
-        );
-        var conversations = Enumerable.Range(0, Conversations).Select(_ => NextId(1)).ToList();
-        await BulkRows.InsertAsync(
-            database,
-            "participant (id, node, topic_id, account_id, present, author_id)",
-            conversations.SelectMany(c => new[] { me, Hex(_accounts[_random.Next(Accounts)]) }.Select(p => Row($"{Hex(c)},{p},1,{me}"))),
-            cancel
-        );
-        await BulkRows.InsertAsync(
-            database,
-            "topic (id, node, channel_id, author_id, title)",
-            conversations.Select(c => $"({Hex(c)},{Origin},{Hex(ConversationChannel)},{me},'{Sentence(4)}')"),
-            cancel
-        );
-        await BulkRows.InsertAsync(
-            database,
-            "post (id, node, topic_id, author_id, body)",
-            conversations.SelectMany(c => Enumerable.Range(0, 10).Select(_ => Row($"{Hex(c)},{me},'{Body()}'"))),
-            cancel
-        );
-        await BulkRows.InsertAsync(
-            database,
-            "api_token (id, node, account_id, token_hash, label, unlimited)",
-            [Row($"{me},x'{Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(token)))}','',0")],
-            cancel
-        );
-        await database.RunAsync(
-            c =>
-                c.Execute(
-                    $"""
-                    INSERT INTO login_key (id, node, account_id, password_hash)
-                    SELECT {Hex(NextId(1))}, {Origin}, {me}, k.password_hash
-                    FROM login_key k JOIN account a ON a.id = k.account_id
-                    WHERE a.name = @like LIMIT 1
-                    """,
-                    new { like }
-                ),
-            TimeSpan.FromSeconds(10),
-            cancel
-        );
-    }
-
     /// <summary>Gives all people a password, and lets each have read a third of the <see cref="RecentTopics"/> latest topics.</summary>
     /// <returns>The password. It is random, and hashed only once, so that signing in takes no time.</returns>
     public async Task<string> AddReadersAsync(RingMember node, CancellationToken cancel)
@@ -280,46 +199,9 @@ public sealed class BigBoard(int topics, int posts, int bigTopicPosts)
         return BulkRows.Id(milliseconds, counter, _random);
     }
 
-    private string Body()
-    {
-        var text = new StringBuilder();
-        var paragraphs = 1 + _random.Next(3);
-        for (var p = 0; p < paragraphs; p++)
-        {
-            if (p > 0)
-                text.Append("\n\n");
-            text.Append(
-                _random.Next(12) switch
-                {
-                    0 => "> " + Sentence(12),
-                    1 => "- " + Sentence(6) + "\n- " + Sentence(6),
-                    2 => "see https://example.org/" + Word(),
-                    3 => "`" + Word() + "` and **" + Word() + "** " + Sentence(10),
-                    _ => Sentence(8 + _random.Next(40)),
-                }
-            );
-        }
-        return text.ToString();
-    }
+    private string Body() => new GeneratedText(_random).Paragraphs(1 + _random.Next(3));
 
-    private string Sentence(int words) => string.Join(' ', Enumerable.Range(0, words).Select(_ => Word()));
-
-    /// <summary>A few words make up most of the text, roughly as in Zipf's law.</summary>
-    private string Word() => _words[(int)(Words * Math.Pow(_random.NextDouble(), 4))];
-
-    private static string[] Vocabulary()
-    {
-        var random = new Random(7);
-        var words = new HashSet<string>();
-        while (words.Count < Words)
-        {
-            var word = new StringBuilder();
-            for (var syllables = 1 + random.Next(4); syllables > 0; syllables--)
-                word.Append("bdfghklmnprstvz"[random.Next(15)]).Append("aeiou"[random.Next(5)]);
-            words.Add(word.Append("nrst"[random.Next(4)]).ToString());
-        }
-        return [.. words];
-    }
+    private string Sentence(int words) => new GeneratedText(_random).Sentence(words);
 
     private static string Hex(Guid id) => $"x'{id:N}'";
 }

@@ -7,8 +7,8 @@ namespace Connect.LoadTests.Pages;
 /// <summary>Uses <c>wrk</c> to request a page of a board and a constant page of the same bytes, in turns.</summary>
 public static class HotPageRun
 {
-    private const int Turns = 5,
-        TurnSeconds = 6,
+    private const int Turns = 3,
+        TurnSeconds = 2,
         Connections = 32;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 

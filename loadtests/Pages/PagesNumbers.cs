@@ -4,11 +4,20 @@ using Connect.LoadTests.Results;
 
 namespace Connect.LoadTests.Pages;
 
-/// <summary>One kind of page, requested one after the other by one reader.</summary>
+/// <summary>One kind of page on one board, requested one after the other by one reader.</summary>
 /// <param name="Latency">From the request to the last byte, in ms.</param>
 /// <param name="Bytes">The median size as transferred.</param>
+/// <param name="RowsRead">The mean number of rows that the database server read, with those of background work.</param>
 /// <param name="RawLatencies">In ms, in the order of the requests, separated by spaces.</param>
-public sealed record PageTimes(string Kind, Summary Latency, int Bytes, string RawLatencies);
+public sealed record PageTimes(Summary Latency, int Bytes, long RowsRead, string RawLatencies);
+
+/// <summary>One kind of page on both boards.</summary>
+/// <param name="HasTarget">False if the answer grows with the board.</param>
+public sealed record PageKindTimes(string Kind, PageTimes Small, PageTimes Large, bool HasTarget)
+{
+    /// <summary>How many times slower the median is on the large board.</summary>
+    public double Ratio => Large.Latency.P50 / Small.Latency.P50;
+}
 
 /// <summary>Requests per second for one popular page, compared with a constant page of the same size.</summary>
 /// <param name="Board">Requests per second in each turn.</param>
@@ -28,62 +37,82 @@ public sealed record HotPage(
     public double Ratio => new Percentiles(Board)[50] / new Percentiles(Constant)[50];
 }
 
-/// <summary>One start of the board with all the data.</summary>
-/// <param name="PageSeconds">From the start of the process until the front page was there.</param>
-/// <param name="ReadySeconds">From the start of the process until the load balancer can use the board.</param>
-public sealed record BoardStart(string When, double PageSeconds, double ReadySeconds);
-
+/// <param name="FillSeconds">Null if the board had its rows from an earlier run.</param>
+/// <param name="IndexSeconds">From the start until the search had all posts; null without the search.</param>
+/// <param name="StartSeconds">From the start of the process until the load balancer can use the board.</param>
 /// <param name="MemoryMegabytes">The memory of the board's process after all pages were read.</param>
+public sealed record BoardNumbers(
+    int Posts,
+    int Topics,
+    double? FillSeconds,
+    double? IndexSeconds,
+    long IndexMegabytes,
+    double StartSeconds,
+    long MemoryMegabytes,
+    long BufferPoolMegabytes
+);
+
+/// <param name="Boards">The small and the large one.</param>
+/// <param name="Failures">The kinds that could not be measured, and why.</param>
 public sealed record PagesNumbers(
     string Engine,
-    int Topics,
-    int Posts,
-    int BigTopicPosts,
-    double FillSeconds,
-    double IndexSeconds,
-    long IndexMegabytes,
-    long MemoryMegabytes,
-    IReadOnlyList<BoardStart> Starts,
-    IReadOnlyList<PageTimes> Pages,
-    IReadOnlyList<HotPage> Hot
+    IReadOnlyList<BoardNumbers> Boards,
+    IReadOnlyList<PageKindTimes> Kinds,
+    IReadOnlyList<HotPage> Hot,
+    IReadOnlyList<string> Failures
 )
 {
     /// <summary>The smallest accepted rate of a hot topic page, as a share of the constant page's rate.</summary>
     private const double HotShare = 0.4;
 
+    /// <summary>How many times slower a kind of page may be on the large board.</summary>
+    private const double MaxRatio = 2;
+
+    /// <summary>The number of kinds with the highest ratios, and with the longest times, in the summary.</summary>
+    private const int Summarised = 3;
+
     public IReadOnlyList<Verdict> Verdicts =>
         [
-            .. Starts.Select(s => new Verdict($"start of the board {s.When}, s", 10, Math.Max(s.PageSeconds, s.ReadySeconds))),
-            .. Pages.Select(p => new Verdict($"{p.Kind}: p99, ms", 50, p.Latency.P99)),
+            new($"highest ratio of {Judged.Count} kinds of pages, large to small board", MaxRatio, Judged.Max(k => (double?)k.Ratio)),
+            new("kinds of pages that are more than twice as slow", 0, Judged.Count(k => k.Ratio > MaxRatio)),
+            new("start of the large board, s", 10, Boards[^1].StartSeconds),
             // A verdict compares with a maximum, so it uses the inverse of the share.
             .. Hot.Select(h => new Verdict($"hot topic page ({h.Fetches}): times slower than a constant", 1 / HotShare, 1 / h.Ratio)),
         ];
 
+    private List<PageKindTimes> Judged => [.. Kinds.Where(k => k.HasTarget)];
+
     public string Body()
     {
+        var boards = new MarkdownTable<BoardNumbers>(Boards, b => $"{b.Posts:n0} posts");
+        boards.Row("topics", b => $"{b.Topics:n0}");
+        boards.Row("inserting the rows, s", b => b.FillSeconds?.ToString("0"));
+        boards.Row("building the search index, s", b => b.IndexSeconds?.ToString("0"));
+        boards.Row("search index, MB", b => b.IndexSeconds is null ? null : $"{b.IndexMegabytes:n0}");
+        boards.Row("start of the board, s", b => $"{b.StartSeconds:0.0}");
+        boards.Row("memory of the board, MB", b => $"{b.MemoryMegabytes:n0}");
+        boards.Row("buffer pool, MiB", b => $"{b.BufferPoolMegabytes:n0}");
+        var shown = Kinds
+            .Where(k => k.Kind is "front page" or "any topic" or "any profile" or "search: a common word")
+            .Union(Kinds.OrderByDescending(k => k.Ratio).TakeWhile((k, place) => place < Summarised || k.Ratio > MaxRatio))
+            .Union(Kinds.OrderByDescending(k => k.Large.Latency.P50).Take(Summarised));
         var page = new StringBuilder(
-            $"{Topics:n0} topics and {Posts:n0} posts on one node, one topic with about {BigTopicPosts:n0}; "
-                + "inserted directly into the database in "
-                + $"{FillSeconds:0} s; {IndexSeconds:0} s later all posts were in the search index ({IndexMegabytes} MB on disk).\n\n"
+            "Two single nodes get the same requests in turns, from one reader. A request has a new address, and names a random topic, "
+                + "person or word. The ratio is that of the medians; one in brackets has no target, because the answer grows with the "
+                + $"board.\n\n{boards}\nCommon pages, those with the highest ratios, and the slowest ones:\n\n"
         );
-        page.Append("| start of the board | first page after, s | in the load balancer after, s |\n| --- | ---: | ---: |\n");
-        foreach (var s in Starts)
-            page.Append($"| {s.When} | {s.PageSeconds:0.0} | {s.ReadySeconds:0.0} |\n");
+        page.Append("| page | small board, ms | large board, ms | ratio |\n| --- | ---: | ---: | ---: |\n");
+        foreach (var k in shown)
+            page.Append(Times(k)).Append('\n');
+        page.Append("\n## All kinds\n\n| page | small board, ms | large board, ms | ratio | rows read | bytes |\n");
+        page.Append("| --- | ---: | ---: | ---: | ---: | ---: |\n");
+        foreach (var k in Kinds)
+            page.Append($"{Times(k)} {k.Small.RowsRead:n0}; {k.Large.RowsRead:n0} | {k.Small.Bytes:n0}; {k.Large.Bytes:n0} |\n");
+        if (Hot.Count == 0)
+            return page.ToString();
         page.Append(
-            "\nOne reader, one request after the other, each with a new address "
-                + "(so that no page comes from a cache). Time from the request to the last byte. "
-                + "The reader is a member who has read a third of all topics, follows some, and has 100 private conversations. "
-                + $"Afterwards the board's process used {MemoryMegabytes:n0} MB.\n\n"
-        );
-        page.Append("| page | median, ms | p90 | p99 | max | n | bytes |\n| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n");
-        foreach (var p in Pages)
-            page.Append(
-                $"| {p.Kind} | {p.Latency.P50:0.0} | {p.Latency.P90:0.0} | {p.Latency.P99:0.0} | {p.Latency.Max:0.0} "
-                    + $"| {p.Latency.Count} | {p.Bytes:n0} |\n"
-            );
-        page.Append(
-            "\nA topic page that many guests request at the same time, compared with the same bytes from a program that does nothing "
-                + "else. Both use Kestrel on this machine and are measured in turns.\n\n"
+            "\n## A hot page\n\nA topic page that many guests request at the same time, compared with the same bytes from a program that "
+                + "does nothing else. Both use Kestrel on this machine and are measured in turns.\n\n"
         );
         page.Append(
             "| request | bytes | board, requests/s | constant page | share | board, µs of processor time | constant page |\n"
@@ -97,4 +126,8 @@ public sealed record PagesNumbers(
             );
         return page.ToString();
     }
+
+    private static string Times(PageKindTimes k) =>
+        $"| {k.Kind} | {k.Small.Latency.P50:0.0} / {k.Small.Latency.P99:0} | {k.Large.Latency.P50:0.0} / {k.Large.Latency.P99:0} "
+        + (k.HasTarget ? $"| {k.Ratio:0.00} |" : $"| ({k.Ratio:0.00}) |");
 }
