@@ -16,7 +16,7 @@ public static class BinaryLogFiles
     /// <summary>New logs that are started at most. More than a server keeps.</summary>
     private const int MaxNewLogs = 2000;
 
-    /// <summary>The size at which the newest log may end. A server searches it in about 15 ms.</summary>
+    /// <summary>The size at which the newest log may end. A server searches it in 4 to 17 ms.</summary>
     public const long ShortBytes = 2 << 20;
 
     /// <summary>The newest log may also have one part in this many of all logs. The daemon lists the logs every second, so there must not
