@@ -157,7 +157,7 @@ public sealed class TopicDirectoryTests(MariaDbStage mariaDb, MySqlStage mysql)
             );
             var reply = _ids.Next();
             await stage.SqlAsync(c => c.Execute($"INSERT INTO post VALUES (0x{reply:N}, 4712, 0x{later:N}, 0x{later:N}, NULL, 'x', NULL)"));
-            Assert.Equal(HttpStatusCode.NotFound, (await admin.GetAsync($"/api/v1/posts/{first}")).StatusCode);
+            Assert.Equal(earlier, (await admin.GetFromJsonAsync<JsonElement>($"/api/v1/posts/{first}")).GetProperty("topic").GetGuid());
             Assert.True(await GuestSeesReplyAsync());
             (await admin.PatchAsJsonAsync($"/api/v1/topics/{earlier}", new { audience = "members" })).EnsureSuccessStatusCode();
             Assert.False(await GuestSeesReplyAsync());

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Features.Rides;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Publishing.Repeats;
 using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Tests.Histories.Model;
 using Connect.BoardWeb.Tests.Stage;
@@ -36,8 +37,9 @@ internal sealed class HistoryBoard(BoardNode node) : IAsyncDisposable
                 services.PostConfigure<RateLimiterOptions>(o => o.GlobalLimiter = null);
                 services.AddSingleton<Func<HttpContext, LimitedClient?>>((HttpContext _) => null);
                 services.AddLogging(log => log.AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Warning));
-                // It would write between the two answers of a comparison.
-                services.Remove(services.Single(s => !s.IsKeyedService && s.ImplementationType == typeof(RideNotices)));
+                // They would write between the two answers of a comparison.
+                foreach (var writer in (Type[])[typeof(RideNotices), typeof(LateOriginalWatch)])
+                    services.Remove(services.Single(s => !s.IsKeyedService && s.ImplementationType == writer));
                 change?.Invoke(services);
             }
         );

@@ -281,8 +281,15 @@ public sealed class PostReader(
     public Task<List<Revision>> HistoryAsync(Guid id, CancellationToken cancel) =>
         database.ReadAsync(c => PostRevisions.History(c, id, MaxHistory), cancel);
 
-    public async Task<PostView?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel) =>
-        (await FindAsync([id], user, cancel)).GetValueOrDefault(id);
+    /// <summary>The post with this id, or the earlier one if it is a duplicate.</summary>
+    public async Task<PostView?> FindAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        if ((await FindAsync([id], user, cancel)).GetValueOrDefault(id) is { } post)
+            return post;
+        return await database.ReadAsync(c => OriginalPost.Of(c, id), cancel) is { } original
+            ? (await FindAsync([original], user, cancel)).GetValueOrDefault(original)
+            : null;
+    }
 
     /// <summary>The posts with these ids that exist on this node and that the user can see.</summary>
     public async Task<Dictionary<Guid, PostView>> FindAsync(

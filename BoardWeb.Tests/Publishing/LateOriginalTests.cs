@@ -1,0 +1,173 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Connect.BoardWeb.Publishing;
+using Connect.BoardWeb.Publishing.Repeats;
+using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Database;
+using Dapper;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Publishing;
+
+/// <summary>A failed node has saved a request, and its rows arrive after people have used those of the repeated request.</summary>
+public sealed class LateOriginalTests(MariaDbStage mariaDb, MySqlStage mysql)
+{
+    /// <summary>The origin of the failed node. Its ids must increase, and other tests do not use it.</summary>
+    private const int Failed = 4790;
+
+    [Theory]
+    [InlineData("MariaDB")]
+    [InlineData("MySQL", Traits = ["Run", "all"])]
+    public async Task The_original_topic_gets_the_replies_edits_and_audience_of_its_duplicate(string engine)
+    {
+        var stage = StageOn.Of(engine, mariaDb, mysql);
+        using var http = stage.Admin(stage.A);
+        var (original, opening) = (stage.A.Service<Uuid7>().Next(), stage.A.Service<Uuid7>().Next());
+        var created = await CallAsync(http, "POST channels/general/topics", new { title = "Once", body = "First" }, hasKey: true);
+        var (topic, first) = ((Guid)created["id"]!, (Guid)created["postId"]!);
+        var keyed = await ReplyAsync(http, topic, "With a key", hasKey: true);
+        var plain = await ReplyAsync(http, topic, "Without a key");
+        await CallAsync(http, $"DELETE posts/{await ReplyAsync(http, topic, "Regretted", hasKey: true)}");
+        await CallAsync(http, $"PUT posts/{first}", new { body = "First, edited" });
+        await CallAsync(http, $"PUT posts/{plain}", new { body = "Without a key, edited" });
+        await CallAsync(http, $"PUT posts/{keyed}/reactions/like");
+        await CallAsync(http, $"PATCH topics/{topic}", new { audience = "members" });
+
+        await ArriveAsync(stage, $"{TopicCopyOf(topic, original)}; {CopyOf(first, opening, $"0x{original:N}")}");
+        await ShowsAsync(stage, topic, "First, edited", "With a key", "Without a key, edited", "");
+        Assert.Equal(opening, (Guid)(await CallAsync(http, $"GET posts/{first}"))["id"]!);
+        Assert.Equal(original, (Guid)(await CallAsync(http, $"GET posts/{keyed}"))["topic"]!);
+        Assert.Contains("like", (await CallAsync(http, $"GET posts/{keyed}/reactions")).ToJsonString(), StringComparison.Ordinal);
+        using var guest = stage.B.Client();
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync($"/t/{original}")).StatusCode);
+
+        // An erasure finds the other text of a post by its key, or by this link.
+        var moving = stage.A.Service<PostMoving>();
+        Assert.Equal([plain], await moving.FindCopiesAsync((await moving.FindMovedAsync(plain, default))!.Value, default));
+
+        await RepeatOnOtherNodeAsync(stage);
+        Assert.Equal(4, await CountPostsAsync(stage, original));
+    }
+
+    /// <param name="origin">Each case has its own.</param>
+    [Theory]
+    [InlineData("opened", Failed + 2)]
+    [InlineData("moved", Failed + 3, Traits = ["Run", "all"])]
+    [InlineData("other people", Failed + 4, Traits = ["Run", "all"])]
+    public async Task Replies_stay_in_the_duplicate_if_the_original_may_have_more_readers(string how, int origin)
+    {
+        using var http = mariaDb.Admin(mariaDb.A);
+        var (ids, name) = (mariaDb.A.Service<Uuid7>(), $"Eve {Guid.NewGuid():N}"[..20]);
+        var (original, opening) = (ids.Next(), ids.Next());
+        if (how == "other people")
+            await mariaDb.MemberAsync(name);
+        var created =
+            how == "other people"
+                ? await CallAsync(
+                    http,
+                    "POST conversations",
+                    new
+                    {
+                        to = new[] { name },
+                        title = "Once",
+                        body = "First",
+                    },
+                    hasKey: true
+                )
+                : await CallAsync(
+                    http,
+                    "POST channels/general/topics",
+                    new
+                    {
+                        title = "Once",
+                        body = "First",
+                        audience = "members",
+                    },
+                    hasKey: true
+                );
+        var topic = (Guid)created["id"]!;
+        await ReplyAsync(http, topic, "Only for these readers");
+        var (row, other) = ($"0x{ids.Next():N}, {origin}, 0x{original:N}", $"{ids.Next():N}");
+        const string Decision = "INSERT INTO decision (id, node, subject_id, property, value, author_id, reason)";
+        var change = how switch
+        {
+            "opened" => $"{Decision} VALUES ({row}, 'topic-audience', '', 0x{other}, '')",
+            "moved" => $"{Decision} VALUES ({row}, 'channel', '{other}', 0x{other}, '')",
+            _ => $"INSERT INTO participant (id, node, topic_id, account_id, present, author_id) VALUES ({row}, 0x{other}, 1, 0x{other})",
+        };
+        await ArriveAsync(
+            mariaDb,
+            $"{change}; {TopicCopyOf(topic, original, origin)}; {CopyOf((Guid)created["postId"]!, opening, $"0x{original:N}", origin)}"
+        );
+        await RepeatOnOtherNodeAsync(mariaDb);
+        Assert.Equal(1, await CountPostsAsync(mariaDb, original));
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_deleted_reply_does_not_come_back_with_its_original()
+    {
+        using var http = mariaDb.Admin(mariaDb.A);
+        var (topic, original) = (await mariaDb.TopicAsync(body: "First"), mariaDb.A.Service<Uuid7>().Next());
+        var reply = await ReplyAsync(http, topic, "Regretted", hasKey: true);
+        await CallAsync(http, $"DELETE posts/{reply}");
+        await ArriveAsync(mariaDb, CopyOf(reply, original, "topic_id", Failed + 1));
+        await ShowsAsync(mariaDb, topic, "First", "");
+        Assert.Equal(original, (Guid)(await CallAsync(http, $"GET posts/{reply}"))["id"]!);
+    }
+
+    /// <summary>Every node does the work, also after each start.</summary>
+    private static async Task RepeatOnOtherNodeAsync(StageOn stage)
+    {
+        await stage.B.Service<LateOriginals>().ResetAsync(default);
+        await stage.B.Service<LateOriginals>().CarryOverAsync(default);
+    }
+
+    private static Task<int> CountPostsAsync(StageOn stage, Guid topic) =>
+        stage.SqlAsync(c => c.ExecuteScalar<int>($"SELECT COUNT(*) FROM post WHERE topic_id = 0x{topic:N}"));
+
+    private static string TopicCopyOf(Guid topic, Guid id, int origin = Failed) =>
+        "INSERT INTO topic (id, node, channel_id, author_id, title, request_key) "
+        + $"SELECT 0x{id:N}, {origin}, channel_id, author_id, title, request_key FROM topic WHERE id = 0x{topic:N}";
+
+    private static string CopyOf(Guid post, Guid id, string topic, int origin = Failed) =>
+        "INSERT INTO post (id, node, topic_id, author_id, body, request_key) "
+        + $"SELECT 0x{id:N}, {origin}, {topic}, author_id, body, request_key FROM post WHERE id = 0x{post:N}";
+
+    private static async Task ArriveAsync(StageOn stage, string sql)
+    {
+        await stage.SqlAsync(c => c.Execute(sql));
+        await stage.StepAsync();
+        await stage.A.Service<LateOriginals>().CarryOverAsync(default);
+    }
+
+    /// <summary>The board's own service may be doing the work.</summary>
+    private static async Task ShowsAsync(StageOn stage, Guid topic, params string[] texts)
+    {
+        using var http = stage.Admin(stage.B);
+        await Wait.UntilAsync(
+            async () =>
+                (await CallAsync(http, $"GET topics/{topic}/posts"))["items"]!
+                    .AsArray()
+                    .Select(p => (string?)p!["body"] ?? "")
+                    .SequenceEqual(texts),
+            $"the topic shows {string.Join(" / ", texts)}"
+        );
+        await stage.StepAsync();
+    }
+
+    private static async Task<Guid> ReplyAsync(HttpClient http, Guid topic, string body, bool hasKey = false) =>
+        (Guid)(await CallAsync(http, $"POST topics/{topic}/posts", new { body }, hasKey))["id"]!;
+
+    private static async Task<JsonNode> CallAsync(HttpClient http, string call, object? body = null, bool hasKey = false)
+    {
+        using var request = new HttpRequestMessage(new(call.Split(' ')[0]), $"/api/v1/{call.Split(' ')[1]}");
+        request.Content = body is null ? null : JsonContent.Create(body);
+        if (hasKey)
+            request.Headers.Add("Idempotency-Key", $"{Guid.NewGuid()}");
+        using var answer = await http.SendAsync(request);
+        var text = await answer.Content.ReadAsStringAsync();
+        Assert.True(answer.IsSuccessStatusCode, $"{call}: {text}");
+        return JsonNode.Parse(text)!;
+    }
+}
