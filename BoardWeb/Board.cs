@@ -18,6 +18,7 @@ using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Accounts;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Publishing.Files;
+using Connect.BoardWeb.Publishing.Repeats;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Live;
 using Connect.BoardWeb.Ring;
@@ -96,6 +97,7 @@ public static class Board
         services.AddSingleton<PasswordConfirmation>();
         SignInProviders.Add(services);
         services.AddCore();
+        LateOriginalWatch.Add(services);
         services.AddArchive();
         services.AddFiles();
         foreach (var feature in FeatureList.All)
@@ -163,6 +165,7 @@ public static class Board
         app.UseMiddleware<TrustedProxies>();
         app.UseHsts();
         app.UseBoardHeaders(settings.Name);
+        app.UseMiddleware<HandBack>();
         app.UseOwnRingOnly();
         app.UseLanguages();
         app.UseErrorResponses();

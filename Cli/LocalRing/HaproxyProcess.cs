@@ -108,9 +108,10 @@ internal sealed class HaproxyProcess(RingFolder folder, RingDescription ring)
     {
         return File.ReadAllText(Programs.Configuration("haproxy.cfg"))
             .Replace("%SOCKET%", Quoted(socket), StringComparison.Ordinal)
+            .Replace("%ONCE_SOCKET%", Quoted($"unix@{Path.Combine(Path.GetDirectoryName(socket)!, "once.sock")}"), StringComparison.Ordinal)
             .Replace("%BIND%", bind, StringComparison.Ordinal)
             .Replace("%COOKIE_KEY%", cookieKey, StringComparison.Ordinal)
-            .Replace("%ERROR_PAGE%", Quoted(Programs.Configuration("unavailable.html")), StringComparison.Ordinal)
+            .Replace("%ERROR_PAGE%", Quoted(ErrorPage().Replace("%", "%%", StringComparison.Ordinal)), StringComparison.Ordinal)
             .Replace("%SERVERS%", string.Join('\n', named), StringComparison.Ordinal)
             .Replace(
                 "%FREE_SLOTS%",
@@ -119,6 +120,10 @@ internal sealed class HaproxyProcess(RingFolder folder, RingDescription ring)
             );
     }
 
-    /// <summary>A path as one word of the configuration.</summary>
-    private static string Quoted(string path) => $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    /// <summary>The page that HAProxy shows itself. It is one line, because HAProxy would escape line breaks.</summary>
+    internal static string ErrorPage() =>
+        string.Join(' ', File.ReadLines(Programs.Configuration("unavailable.html")).Select(line => line.Trim()));
+
+    /// <summary>A text as one word of the configuration.</summary>
+    private static string Quoted(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 }

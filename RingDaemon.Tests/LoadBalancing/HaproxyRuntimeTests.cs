@@ -79,7 +79,7 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
         using var form = await _browser.PostAsync($"http://127.0.0.1:{_port}/", new StringContent("a text"), Cancel);
         Assert.Equal((HttpStatusCode.ServiceUnavailable, HttpStatusCode.ServiceUnavailable), (page.StatusCode, form.StatusCode));
         Assert.Equal((true, false), (page.Headers.Contains("Refresh"), form.Headers.Contains("Refresh")));
-        var expected = await File.ReadAllTextAsync(Programs.Configuration("unavailable.html"), Cancel);
+        var expected = HaproxyProcess.ErrorPage();
         foreach (var answer in new[] { page, form })
             Assert.Equal(expected, await answer.Content.ReadAsStringAsync(Cancel));
     }
@@ -501,17 +501,11 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
 
     private async Task StartHaproxyAsync(params (string Name, string Value)[] limits)
     {
-        var configuration = await File.ReadAllTextAsync(Programs.Configuration("haproxy.cfg"), Cancel);
+        // The time-outs for people would take a board out of service while this machine is busy.
+        string[] timeouts = ["  timeout check 5s", "  timeout connect 10s"];
         await File.WriteAllTextAsync(
             _temporary.At("haproxy.cfg"),
-            configuration
-                .Replace("%SOCKET%", _temporary.At("admin.sock"), StringComparison.Ordinal)
-                .Replace("%BIND%", $"127.0.0.1:{_port} {_bindOptions}", StringComparison.Ordinal)
-                .Replace("%COOKIE_KEY%", "a-test", StringComparison.Ordinal)
-                .Replace("%ERROR_PAGE%", Programs.Configuration("unavailable.html"), StringComparison.Ordinal)
-                // The time-outs for people would take a board out of service while this machine is busy.
-                .Replace("%SERVERS%", "  timeout check 5s\n  timeout connect 10s", StringComparison.Ordinal)
-                .Replace("%FREE_SLOTS%", "  server-template n 1-32 127.0.0.1:1 check disabled", StringComparison.Ordinal),
+            HaproxyProcess.Configuration(_temporary.At("admin.sock"), $"127.0.0.1:{_port} {_bindOptions}", "a-test", timeouts, next: 1),
             Cancel
         );
         var environment = HaproxyLimits.Fitting(HaproxyLimits.Descriptors());

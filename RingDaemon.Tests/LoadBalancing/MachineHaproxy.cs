@@ -26,6 +26,8 @@ internal sealed class MachineHaproxy : IAsyncDisposable
 
     public int HttpsPort { get; } = FreePorts.Next();
 
+    public TinyBoard Board => _board;
+
     /// <summary>The files of a certificate for <see cref="BoardName"/>.</summary>
     public (string Certificate, string Key) Public { get; private set; }
 
@@ -80,6 +82,14 @@ internal sealed class MachineHaproxy : IAsyncDisposable
     /// <param name="headers">Like <c>X-Forwarded-Proto: https</c>.</param>
     public async Task<HttpResponseMessage> GetAsync(string from, string url, params string[] headers)
     {
+        var answer = await Client(from, headers).GetAsync(url, HttpCompletionOption.ResponseHeadersRead);
+        _opened.Add(answer);
+        return answer;
+    }
+
+    /// <summary>A client at an address of this machine, which sends these headers with each request.</summary>
+    public HttpClient Client(string from, params string[] headers)
+    {
         var client = new HttpClient(
             new SocketsHttpHandler
             {
@@ -100,9 +110,7 @@ internal sealed class MachineHaproxy : IAsyncDisposable
         client.DefaultRequestHeaders.Host = BoardName;
         foreach (var header in headers.Select(line => line.Split(": ", 2)))
             client.DefaultRequestHeaders.TryAddWithoutValidation(header[0], header[1]);
-        var answer = await client.GetAsync(url, HttpCompletionOption.ResponseHeadersRead);
-        _opened.Add(answer);
-        return answer;
+        return client;
     }
 
     /// <summary>The user's address and scheme, as the board got them.</summary>

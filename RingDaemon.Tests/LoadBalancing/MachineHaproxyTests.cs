@@ -119,6 +119,29 @@ public abstract class MachineHaproxyTests : IAsyncDisposable
         await Eventually.IsTrueAsync(async () => await StatusAsync("198.51.100.1", "/", "127.0.0.1") == HttpStatusCode.TooManyRequests);
     }
 
+    [Theory]
+    [InlineData("1.1")]
+    [InlineData("2.0")]
+    public async Task A_long_post_is_repeated_and_another_write_gets_problem_details(string version)
+    {
+        await _haproxy.StartAsync(await ProgramAsync(), Proxies);
+        var client = _haproxy.Client(Visitor, "Idempotency-Key: a");
+        client.DefaultRequestVersion = new(version);
+        var text = new string('x', 3 * 32 * 1024);
+        _haproxy.Board.Faults.Enqueue(TinyFault.Reset);
+        using var post = await client.PostAsync($"{Https}/api/v1/topics/1/posts", new StringContent(text));
+        Assert.Equal($"{Visitor} https", MachineHaproxy.Seen(post));
+        Assert.Equal([text, text], _haproxy.Board.Bodies);
+
+        using var saved = await client.PostAsync($"{Https}/api/v1/tokens", new StringContent("{}"));
+        Assert.Equal($"{Visitor} https", MachineHaproxy.Seen(saved));
+        Assert.EndsWith("; Secure", Assert.Single(saved.Headers.GetValues("Set-Cookie")), StringComparison.Ordinal);
+        _haproxy.Board.Faults.Enqueue(TinyFault.Reset);
+        using var failed = await client.PostAsync($"{Https}/api/v1/tokens", new StringContent("{}"));
+        await HaproxyRepeatTests.AssertProblemAsync(HttpStatusCode.BadGateway, failed);
+        Assert.Equal(4, _haproxy.Board.Bodies.Count);
+    }
+
     /// <summary>The path of HAProxy.</summary>
     protected abstract Task<string> ProgramAsync();
 

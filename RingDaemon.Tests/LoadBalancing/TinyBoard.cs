@@ -1,11 +1,22 @@
+using System.Collections.Concurrent;
+using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
 
 namespace Connect.RingDaemon.Tests.LoadBalancing;
 
+/// <summary>How a <see cref="TinyBoard"/> fails to answer a request.</summary>
+public enum TinyFault
+{
+    None,
+    Close,
+    Reset,
+    Hold,
+}
+
 /// <summary>A web server that answers with its name. <c>/stream</c> never ends, and <c>/held</c> waits for <see cref="Release"/>. Disposing
-/// the server simulates a crash: every connection is reset. It repeats <c>X-Forwarded-*</c> as <c>Seen-X-Forwarded-*</c>.
+/// the server simulates a crash: every connection is reset. It repeats the headers <c>X-*</c> as <c>Seen-X-*</c>.
 /// </summary>
 internal sealed class TinyBoard : IDisposable
 {
@@ -20,6 +31,7 @@ internal sealed class TinyBoard : IDisposable
     private readonly CancellationTokenSource _gone = new();
     private readonly List<Socket> _open = [];
     private readonly TaskCompletionSource _release = new();
+    private readonly ConcurrentQueue<string> _bodies = new();
 
     public TinyBoard(string name)
     {
@@ -42,6 +54,12 @@ internal sealed class TinyBoard : IDisposable
 
     /// <summary>A request to <c>/held</c> has arrived.</summary>
     public bool Holds { get; private set; }
+
+    /// <summary>What it does with the next requests, except health checks, after it has read them.</summary>
+    public ConcurrentQueue<TinyFault> Faults { get; } = new();
+
+    /// <summary>The bodies of the requests that have arrived, except health checks.</summary>
+    public IReadOnlyCollection<string> Bodies => _bodies;
 
     /// <summary>Answers the requests to <c>/held</c>.</summary>
     public void Release() => _release.SetResult();
@@ -96,12 +114,26 @@ internal sealed class TinyBoard : IDisposable
             using var reader = new StreamReader(stream, leaveOpen: true);
             while (await reader.ReadLineAsync(_gone.Token) is { Length: > 0 } request)
             {
-                var seen = "";
+                var (seen, length) = ("", 0);
                 while (await reader.ReadLineAsync(_gone.Token) is { Length: > 0 } header)
                 {
-                    if (header.StartsWith("X-Forwarded-", StringComparison.OrdinalIgnoreCase))
+                    if (header.StartsWith("X-", StringComparison.OrdinalIgnoreCase))
                         seen += $"Seen-{header}\r\n";
+                    else if (header.StartsWith("Content-Length:", StringComparison.OrdinalIgnoreCase))
+                        length = int.Parse(header.Split(':')[1], CultureInfo.InvariantCulture);
+                    else if (header.StartsWith("Transfer-Encoding:", StringComparison.OrdinalIgnoreCase))
+                        length = -1;
                 }
+                var (body, fault) = (await ReadBodyAsync(reader, length), TinyFault.None);
+                if (!request.Contains(" /health/", StringComparison.Ordinal))
+                {
+                    Faults.TryDequeue(out fault);
+                    _bodies.Enqueue(body);
+                }
+                if (fault == TinyFault.Reset)
+                    socket.Close(0);
+                if (fault is TinyFault.Close or TinyFault.Reset)
+                    return;
                 if (request.Contains(" /stream ", StringComparison.Ordinal))
                     await StreamForeverAsync(stream);
                 if (request.Contains(" /socket ", StringComparison.Ordinal))
@@ -112,7 +144,7 @@ internal sealed class TinyBoard : IDisposable
                 }
                 if (IsSilent && request.Contains(" /health/", StringComparison.Ordinal))
                     await Task.Delay(Timeout.Infinite, _gone.Token);
-                if (request.Contains(" /held ", StringComparison.Ordinal))
+                if (fault == TinyFault.Hold || request.Contains(" /held ", StringComparison.Ordinal))
                 {
                     Holds = true;
                     await _release.Task;
@@ -128,6 +160,24 @@ internal sealed class TinyBoard : IDisposable
         {
             // The client closed the connection, or the server was disposed.
         }
+    }
+
+    /// <param name="length">-1 for a body in chunks. It must be ASCII.</param>
+    private async Task<string> ReadBodyAsync(StreamReader reader, int length)
+    {
+        if (length >= 0)
+        {
+            var body = new char[length];
+            return length == 0 ? "" : new(body, 0, await reader.ReadBlockAsync(body, _gone.Token));
+        }
+        var chunks = new StringBuilder();
+        while (length != 0)
+        {
+            length = Convert.ToInt32(await reader.ReadLineAsync(_gone.Token), 16);
+            chunks.Append(await ReadBodyAsync(reader, length));
+            await reader.ReadLineAsync(_gone.Token);
+        }
+        return chunks.ToString();
     }
 
     private async Task StreamForeverAsync(NetworkStream stream)

@@ -52,13 +52,21 @@ public sealed class HaproxyRuntime(string socketPath, string backend, TimeSpan? 
         await CommandAsync($"set server {Readable}/{node} state ready", cancel);
     }
 
-    public async Task CutAsync(TimeSpan limit, CancellationToken cancel = default)
+    public Task CutAsync(TimeSpan limit, CancellationToken cancel = default) => CutAsync(limit, _ => Task.FromResult(false), cancel);
+
+    public async Task CutAsync(TimeSpan limit, Func<string, Task<bool>> isSilent, CancellationToken cancel = default)
     {
         const string AllServers = "-1 4 -1";
         HaproxyServer[] servers = [.. HaproxyServer.Parse(await CommandAsync($"show stat {AllServers}", cancel))];
-        var anotherIsReady = servers.Any(s => s.Backend == backend && !s.GetsNoTraffic);
-        foreach (var server in servers.Where(s => (s.Backend == backend || s.Backend == Readable) && s.MustBeCut(limit, anotherIsReady)))
-            await CommandAsync($"shutdown sessions server {server.Backend}/{server.Name}", cancel);
+        // When all boards pause, they are removed one after the other. One that has missed a check is no better.
+        var silent = servers.Where(s => s.Check.Contains("TOUT", StringComparison.Ordinal)).Select(s => s.Name).ToHashSet();
+        var working = Array.FindAll(servers, s => !s.GetsNoTraffic && !silent.Contains(s.Name));
+        foreach (var server in servers.Where(s => s.Sessions > 0 && (s.Backend == backend || s.Backend == Readable)))
+        {
+            var anotherIsReady = working.Any(s => s.Backend == backend || s.Backend == server.Backend);
+            if (server.MustBeCut(limit, anotherIsReady) || (anotherIsReady && server.IsInMaintenance && await isSilent(server.Name)))
+                await CommandAsync($"shutdown sessions server {server.Backend}/{server.Name}", cancel);
+        }
     }
 
     public async Task<IReadOnlyList<Backend>> StatesAsync(CancellationToken cancel = default)
@@ -93,6 +101,7 @@ public sealed class HaproxyRuntime(string socketPath, string backend, TimeSpan? 
             Column("srv_admin_state"),
             Column("srv_port")
         );
+        var check = Array.IndexOf(names, "srv_check_result");
         return
         [
             .. lines
@@ -105,13 +114,19 @@ public sealed class HaproxyRuntime(string socketPath, string backend, TimeSpan? 
                     int.Parse(f[port]),
                     Admin(int.Parse(f[admin])),
                     int.Parse(f[operation]) is Running or Starting
-                )),
+                )
+                {
+                    FailedLastCheck = f.ElementAtOrDefault(check) == CheckFailed,
+                }),
         ];
     }
 
     // srv_op_state: 0 stopped, 1 starting (slow start), 2 running, 3 stopping (soft stop, drain).
     private const int Starting = 1;
     private const int Running = 2;
+
+    // srv_check_result: 0 and 1 no result, 2 failed, 3 passed.
+    private const string CheckFailed = "2";
 
     /// <summary>Converts the flags of srv_admin_state. Maintenance: 1 forced, 2 inherited, 4 from the configuration, 32 by DNS. Drain: 8
     /// forced, 16 inherited.</summary>

@@ -12,18 +12,23 @@ namespace Connect.RingDaemon.LoadBalancing;
 /// <c>L7TOUT</c> (no answer); empty if there is none.</param>
 internal sealed record HaproxyServer(string Backend, string Name, int Sessions, string Status, TimeSpan Since, string Check)
 {
-    /// <inheritdoc cref="ILoadBalancer.CutAsync"/>
-    public bool MustBeCut(TimeSpan limit, bool anotherIsReady) =>
-        Sessions > 0 && GetsNoTraffic && (Since >= limit || (!Answers && anotherIsReady));
+    /// <summary>How long requests stay on a node without traffic while no other node is better. 15 s.</summary>
+    private static readonly TimeSpan LimitWithoutOthers = TimeSpan.FromSeconds(15);
 
-    public bool GetsNoTraffic =>
-        Status.StartsWith("DOWN", StringComparison.Ordinal) || Status.StartsWith("MAINT", StringComparison.Ordinal);
+    /// <inheritdoc cref="ILoadBalancer.CutAsync(TimeSpan, CancellationToken)"/>
+    public bool MustBeCut(TimeSpan limit, bool anotherIsReady) =>
+        Sessions > 0 && GetsNoTraffic && (anotherIsReady ? Since >= limit || !Answers : Since >= limit && Since >= LimitWithoutOthers);
+
+    public bool GetsNoTraffic => Status.StartsWith("DOWN", StringComparison.Ordinal) || IsInMaintenance;
+
+    public bool IsInMaintenance => Status.StartsWith("MAINT", StringComparison.Ordinal);
 
     /// <summary>In maintenance, there are no checks.</summary>
     private bool Answers =>
         Check.Length == 0 || Check.Contains("OK", StringComparison.Ordinal) || Check.Contains("L7STS", StringComparison.Ordinal);
 
-    /// <summary>Parses the answer to <c>show stat</c>: column names after <c>#</c>, and a line for each server.</summary>
+    /// <summary>Parses the answer to <c>show stat</c>: column names after <c>#</c>, and a line for each server. Backup
+    /// servers are left out, because they are no nodes.</summary>
     /// <exception cref="LoadBalancerException">The text has another format.</exception>
     public static IEnumerable<HaproxyServer> Parse(string text)
     {
@@ -35,6 +40,8 @@ internal sealed record HaproxyServer(string Backend, string Name, int Sessions, 
         {
             var fields = line.Split(',');
             string Field(string name) => fields.ElementAtOrDefault(Array.IndexOf(names, name)) ?? "";
+            if (Field("bck") == "1")
+                continue;
             yield return new(
                 Field("pxname"),
                 Field("svname"),

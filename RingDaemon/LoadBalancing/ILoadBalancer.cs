@@ -29,6 +29,9 @@ public sealed record Backend(string Node, string Host, int Port, TrafficState St
 
     /// <summary>Why the node gets no traffic, if the load balancer says so; otherwise empty.</summary>
     public string Why { get; init; } = "";
+
+    /// <summary>The last health check failed. If the node is still up, the next failure removes it.</summary>
+    public bool FailedLastCheck { get; init; }
 }
 
 /// <summary>The load balancer in front of the boards. Each daemon registers its own node and sets its state. All calls can be
@@ -55,6 +58,12 @@ public interface ILoadBalancer
     /// <param name="cancel">Ends the call.</param>
     /// <exception cref="LoadBalancerException">The load balancer cannot be reached.</exception>
     Task CutAsync(TimeSpan limit, CancellationToken cancel = default);
+
+    /// <inheritdoc cref="CutAsync(TimeSpan, CancellationToken)"/>
+    /// <param name="limit">As there.</param>
+    /// <param name="isSilent">Asks the board of a node in maintenance, which the load balancer does not check.</param>
+    /// <param name="cancel">Ends the call.</param>
+    Task CutAsync(TimeSpan limit, Func<string, Task<bool>> isSilent, CancellationToken cancel = default) => CutAsync(limit, cancel);
 
     /// <summary>All registered nodes. After a restart of the load balancer there may be none, and nodes must register again.</summary>
     /// <exception cref="LoadBalancerException">The load balancer cannot be reached.</exception>

@@ -132,7 +132,9 @@ public sealed partial class LoadBalancerUpdater(
             }
             // While all nodes get traffic, there are no connections to close.
             if (there.Values.Any(s => !s.TakesTraffic) || wanted.Servers.Any(s => s.State != TrafficState.Ready))
-                await balancer.CutAsync(RequestsTake, cancel);
+                await balancer.CutAsync(RequestsTake, node => IsSilentAsync(wanted, node, cancel), cancel);
+            // Requests on a frozen node go to another one only when they are cut, so do not miss the moment when it is removed.
+            complete &= !there.Values.Any(s => s is { TakesTraffic: true, FailedLastCheck: true });
             if (_fault is not null)
                 Log.Back(log);
             _fault = null;
@@ -155,6 +157,9 @@ public sealed partial class LoadBalancerUpdater(
         }
         return complete;
     }
+
+    private async Task<bool> IsSilentAsync(WantedState wanted, string node, CancellationToken cancel) =>
+        Array.Find(wanted.Servers, s => s.Name == node) is { } server && !await AnswersAsync(server.Web, "/health/live", cancel);
 
     private int PortOf(WantedServer server) => BoardPort > 0 ? BoardPort : server.Web.Port;
 

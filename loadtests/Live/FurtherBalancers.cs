@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Text.RegularExpressions;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 
@@ -9,7 +10,7 @@ namespace Connect.LoadTests.Live;
 /// Copies of the HAProxy of a local ring, as on real machines, where each node has one. They listen on 127.0.0.2, 127.0.0.3 and so on. No
 /// daemon controls them, so they rely on their health checks.
 /// </summary>
-public sealed class FurtherBalancers(RingUnderTest ring) : IDisposable
+public sealed partial class FurtherBalancers(RingUnderTest ring) : IDisposable
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10),
         Pause = TimeSpan.FromMilliseconds(100);
@@ -29,6 +30,7 @@ public sealed class FurtherBalancers(RingUnderTest ring) : IDisposable
         var lines = File.ReadLines(Path.Combine(ring.Folder, "haproxy", "haproxy.cfg"))
             .Where(line => !line.StartsWith("  stats socket ", StringComparison.Ordinal))
             .Select(line => line.Replace($"bind {board.Authority}", $"bind {host}:{board.Port}", StringComparison.Ordinal))
+            .Select(line => OnceSocket().Replace(line, _ => $"'unix@{file}.sock'"))
             .Select(line => line.StartsWith("  server ", StringComparison.Ordinal) ? line.Replace(" disabled", "") : line);
         await File.WriteAllLinesAsync(file, lines, cancel);
         var start = new ProcessStartInfo(new FileInfo($"/proc/{original.Pid}/exe").LinkTarget!, ["-db", "-q", "-f", file]);
@@ -50,6 +52,10 @@ public sealed class FurtherBalancers(RingUnderTest ring) : IDisposable
         }
         _folder.Delete(recursive: true);
     }
+
+    /// <summary>Each HAProxy needs its own socket for the requests that it sends to itself.</summary>
+    [GeneratedRegex(@"'unix@.*/once\.sock'")]
+    private static partial Regex OnceSocket();
 
     private static async Task AnswersAsync(string url, CancellationToken cancel)
     {

@@ -115,7 +115,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             _metrics.WritesRefused.Inc();
             throw new NodeBusyException(why);
         }
-        var pending = new Pending(write);
+        var pending = new Pending(WriteFence.Guard(write));
         if (!_queue.Writer.TryWrite(pending))
         {
             _metrics.WritesRefused.Inc();
