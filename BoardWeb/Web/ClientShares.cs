@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Web;
 /// <param name="Waiting">Further requests of one client that can wait for their turn.</param>
 public sealed record ShareLimit(int PerClient, int Waiting, int PerNode = int.MaxValue)
 {
-    /// <summary>How long a request waits for its turn. 5 s by default, less than people wait for a page.</summary>
+    /// <summary>How long a request waits while no earlier one of its client gets its turn. 5 s by default.</summary>
     public TimeSpan MaxWait { get; init; } = TimeSpan.FromSeconds(5);
 }
 
@@ -20,6 +20,9 @@ public sealed record ShareLimit(int PerClient, int Waiting, int PerNode = int.Ma
 /// <param name="clientOf">Null if only the limits of the node apply to a request.</param>
 public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, WorkBudget budget, BoardMetrics metrics) : IDisposable
 {
+    /// <summary>How long a request waits while the earlier ones of its client get their turns, as on an overloaded node.</summary>
+    private static readonly TimeSpan LongestWait = RequestQueue.MaxWait;
+
     private readonly PartitionedRateLimiter<Share> _running = PartitionedRateLimiter.Create(
         (Share share) => RateLimitPartition.GetConcurrencyLimiter(share, OptionsOf)
     );
@@ -76,7 +79,7 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
     /// <inheritdoc cref="RunAsync" path="/exception"/>
     public async ValueTask<IDisposable> EnterAsync(SharedResource resource, HttpContext context)
     {
-        var turn = new Turn(LimitOf(resource).MaxWait);
+        var turn = new Turn();
         try
         {
             if (clientOf(context) is { } client)
@@ -140,13 +143,20 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
 
     private async ValueTask WaitAsync(Turn turn, Share share, CancellationToken cancel)
     {
+        var patience = LimitOf(share.Resource).MaxWait;
         if (turn.TryAdd(_running.AttemptAcquire(share)))
             return;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(turn.WaitLeft);
+        var (given, acquiring) = (TurnsGiven(share), _running.AcquireAsync(share, 1, deadline.Token).AsTask());
+        while (!acquiring.IsCompleted)
+        {
+            await ((Task)acquiring).WaitAsync(patience, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!acquiring.IsCompleted && (given == (given = TurnsGiven(share)) || turn.Age >= LongestWait))
+                await deadline.CancelAsync();
+        }
         try
         {
-            if (turn.TryAdd(await _running.AcquireAsync(share, 1, deadline.Token)))
+            if (turn.TryAdd(await acquiring))
                 return;
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
@@ -154,18 +164,20 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
             // The client's earlier requests are still running.
         }
         metrics.RateLimited.Inc();
-        throw new TooManyRequestsException(T["TooManyAtOnce"], LimitOf(share.Resource).MaxWait);
+        throw new TooManyRequestsException(T["TooManyAtOnce"], patience);
     }
+
+    private long? TurnsGiven(Share share) => _running.GetStatistics(share)?.TotalSuccessfulLeases;
 
     private readonly record struct Share(SharedResource Resource, Holder Holder, string Name);
 
     /// <summary>What a request holds. It is released in reverse order.</summary>
-    private sealed class Turn(TimeSpan maxWait) : IDisposable
+    private sealed class Turn : IDisposable
     {
         private readonly long _began = Stopwatch.GetTimestamp();
         private readonly Stack<IDisposable> _held = new();
 
-        public TimeSpan WaitLeft => maxWait - Stopwatch.GetElapsedTime(_began) is { Ticks: > 0 } left ? left : TimeSpan.Zero;
+        public TimeSpan Age => Stopwatch.GetElapsedTime(_began);
 
         public void Add(IDisposable held) => _held.Push(held);
 

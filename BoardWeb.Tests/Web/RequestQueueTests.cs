@@ -1,0 +1,69 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Web;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Time.Testing;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Web;
+
+/// <summary>The thread pool of these tests has a backlog until they end it.</summary>
+public sealed class RequestQueueTests : IDisposable
+{
+    private static readonly int Turns = Environment.ProcessorCount;
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly TaskCompletionSource _backlog = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly RequestQueue _queue;
+
+    public RequestQueueTests() => _queue = new(() => !_backlog.Task.IsCompleted, () => _backlog.Task, _time);
+
+    public void Dispose() => _queue.Dispose();
+
+    [Fact]
+    public async Task During_an_overload_requests_wait_and_health_checks_do_not()
+    {
+        var requests = Send(1000);
+        Assert.True(SendAsync("/health/ready").IsCompletedSuccessfully);
+        Assert.DoesNotContain(requests, request => request.IsCompleted);
+        _backlog.SetResult();
+        await Task.WhenAll(requests);
+        Assert.True(SendAsync("/").IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public async Task Requests_that_never_end_do_not_delay_the_others()
+    {
+        for (var i = 0; i < 2 * Turns; i++)
+            _ = _queue.RunAsync(new DefaultHttpContext(), _ => new TaskCompletionSource().Task);
+        var later = SendAsync("/");
+        _backlog.SetResult();
+        await later.WaitAsync(TimeSpan.FromMinutes(1));
+    }
+
+    [Fact]
+    public async Task A_request_is_refused_if_the_queue_is_full()
+    {
+        var requests = Send(Turns + RequestQueue.MaxWaiting);
+        await Assert.ThrowsAsync<NodeBusyException>(() => SendAsync("/"));
+        _backlog.SetResult();
+        await Task.WhenAll(requests);
+    }
+
+    [Fact]
+    public async Task A_request_leaves_the_queue_with_its_client_or_after_the_longest_wait()
+    {
+        _ = Send(Turns);
+        using var client = new CancellationTokenSource();
+        var left = _queue.RunAsync(new DefaultHttpContext { RequestAborted = client.Token }, _ => Task.CompletedTask);
+        var patient = SendAsync("/");
+        await client.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
+        _time.Advance(RequestQueue.MaxWait);
+        await Assert.ThrowsAsync<NodeBusyException>(() => patient);
+        Assert.Equal(Turns, _queue.Waiting);
+    }
+
+    private Task[] Send(int requests) => [.. Enumerable.Range(0, requests).Select(_ => SendAsync("/"))];
+
+    private Task SendAsync(string path) => _queue.RunAsync(new DefaultHttpContext { Request = { Path = path } }, _ => Task.CompletedTask);
+}
