@@ -32,7 +32,7 @@ internal static class FigureLoad
     {
         var output = parse.InvocationConfiguration.Output;
         var provenance = Provenance.Now(LoadVerb.CommandOf(parse));
-        output.WriteLine($"The load takes {during.TotalSeconds:0} s in total. Ctrl-C ends the test and writes the report.");
+        output.WriteLine($"The load with HTTP takes {during.TotalSeconds:0} s in total. Ctrl-C ends the test and writes the report.");
         var run = new EvaluationRun(port, during, output, LoadVerb.IsTerminal(output));
         var result = await run.RunAsync(figures, cancel);
         var name = figures.Count == 1 ? figures[0].Name : Figure.Everything;
@@ -41,9 +41,13 @@ internal static class FigureLoad
 
         var table = new TextTable("FIGURE", "VALUE", "REPORT OF 2012", "HERE");
         foreach (var value in report.Values)
-            table.Add(value.Figure, value.Name, value.Reported, value.Measured);
+            table.Add(value.Figure, value.Label, value.Reported, value.Measured);
         table.Write(output, Terminal.Of(output));
         output.WriteLine(result.Processors);
+        if (result.WithoutSql is { } withoutSql)
+            output.WriteLine(withoutSql);
+        foreach (var refusal in report.Refusals)
+            output.WriteLine($"{refusal.Load}: {refusal.Count} refused or failed while all nodes were up ({refusal.Detail})");
         foreach (var reason in report.Void)
             output.WriteLine($"The result is not valid: {reason}.");
         LoadVerb.WriteMissed(output, report.Verdicts);
@@ -52,6 +56,7 @@ internal static class FigureLoad
                 + $"{result.Runs.Sum(r => r.Result.Ledger?.Lost.Count ?? 0)} missing."
         );
         output.WriteLine($"Report: {page}");
+        output.WriteLine($"Pictures and summary: {Path.Combine(folder, report.Name)}");
         return report.Passed ? ExitCodes.Done : ExitCodes.Failed;
     }
 }

@@ -20,10 +20,12 @@ public sealed class EvaluationStories
         var code = await CommandLine.RunAsync(command, output, output);
         Assert.True(code is ExitCodes.Done or ExitCodes.Failed, $"{output}");
         // On a busy machine, requests are late or fail. This does not matter here.
-        const string busy = "share of failed requests|the generator was late";
+        const string busy = "share of failed requests|requests that were refused or failed|the generator was late";
         const string fault = $"(?m)^(Failed|The result is not valid): (?!.*({busy}))";
         Assert.False(Regex.IsMatch($"{output}", fault), $"{output}");
         Assert.Contains(" posts acknowledged, 0 missing.", $"{output}", StringComparison.Ordinal);
         Assert.Equal(8, (await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(place.Folder, "*.html")))).Split("<svg ").Length - 1);
+        Assert.Equal(8, Directory.GetFiles(place.Folder, "figure-*.svg", SearchOption.AllDirectories).Length);
+        Assert.DoesNotContain(", SQL: 1 refused or failed", $"{output}", StringComparison.Ordinal);
     }
 }

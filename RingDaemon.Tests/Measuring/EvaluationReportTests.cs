@@ -1,3 +1,4 @@
+using System.Xml.Linq;
 using Connect.LoadTests.Evaluation;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
@@ -10,6 +11,8 @@ namespace Connect.RingDaemon.Tests.Measuring;
 /// <summary>The page of <c>./connect load report-2012</c>, with invented measurements.</summary>
 public sealed class EvaluationReportTests : IDisposable
 {
+    private static readonly Provenance Source = Provenance.Now("./connect load");
+
     private readonly TemporaryFolder _temporary = new();
 
     public void Dispose() => _temporary.Dispose();
@@ -44,12 +47,60 @@ public sealed class EvaluationReportTests : IDisposable
         Assert.Contains("<td>23.43 s</td><td>not measured</td>", page, StringComparison.Ordinal);
     }
 
-    private async Task<string> PageAsync(IReadOnlyList<FigureRun> runs)
+    [Fact]
+    public async Task The_summary_links_to_a_picture_of_each_figure_with_the_numbers_of_2012_beside_ours()
     {
-        var result = new EvaluationResult(runs, "", null, Stopped: false);
-        var report = new EvaluationReport("report", Provenance.Now("./connect load"), Figure.All, result);
-        return await File.ReadAllTextAsync(await report.SaveAsync(_temporary.Path));
+        var sql = new SqlRun([new(50, 1, null), new(150, 3.5, null), new(200, 0.1, "Lost connection")], null);
+        await PageAsync([.. Figure.All.SelectMany(figure => figure.Rings.Select(nodes => Run(figure, nodes) with { Sql = sql }))]);
+        var summary = await File.ReadAllTextAsync(Path.Combine(_temporary.Path, "report", "report-2012.md"));
+        Assert.Contains("| 7 | SQL: 100 queries of each of 150 clients | 23.43 s | 3.5 s |", summary, StringComparison.Ordinal);
+        for (var number = 7; number <= 14; number++)
+        {
+            Assert.Contains($"](figure-{number}.svg)", summary, StringComparison.Ordinal);
+            var picture = XDocument.Load(Path.Combine(_temporary.Path, "report", $"figure-{number}.svg")).ToString();
+            Assert.Contains(">report of 2012<", picture, StringComparison.Ordinal);
+            Assert.DoesNotContain("NaN", picture, StringComparison.Ordinal);
+        }
     }
+
+    [Theory]
+    [InlineData(Outcome.Failed, 99, false)]
+    [InlineData(Outcome.Rejected, 99, false)]
+    [InlineData(Outcome.Failed, 101, true)]
+    [InlineData(Outcome.Pending, 99, true)]
+    public void One_refused_or_failed_request_misses_a_target_unless_a_node_was_killed_before(Outcome outcome, long at, bool passes)
+    {
+        var run = Run(Figure.Find("figure-9-12")[0], 3);
+        var load = run.Result.Load with { Samples = [.. run.Result.Load.Samples, new(null, 0, 0, at, outcome, "why")] };
+        var report = Report([run with { Result = run.Result with { Load = load }, Failure = run.Failure! with { KilledAt = 100 } }]);
+        Assert.Equal(passes, report.Passed);
+        Assert.Equal(passes ? 0 : 1, report.Refusals.Count(r => r.Detail == "why"));
+    }
+
+    [Fact]
+    public void A_failed_query_misses_a_target_and_its_run_has_no_time()
+    {
+        var report = Report([Run(Figure.All[0], 1) with { Sql = new([new(150, 0.1, "Too many connections")], null) }]);
+        Assert.False(report.Passed);
+        Assert.Equal("not measured", report.Values[0].Measured);
+    }
+
+    [Fact]
+    public async Task The_load_generator_is_found_under_both_of_its_names()
+    {
+        Assert.Null(SlapProgram.Find(_temporary.Path));
+        foreach (var name in (string[])["mysqlslap", "mariadb-slap"])
+        {
+            await File.WriteAllTextAsync(Path.Combine(_temporary.Path, name), "");
+            Assert.Equal(Path.Combine(_temporary.Path, name), SlapProgram.Find($"/missing:{_temporary.Path}")?.Path);
+        }
+    }
+
+    private static EvaluationReport Report(IReadOnlyList<FigureRun> runs) =>
+        new("report", Source, Figure.All, new(runs, "", null, Stopped: false));
+
+    private async Task<string> PageAsync(IReadOnlyList<FigureRun> runs) =>
+        await File.ReadAllTextAsync(await Report(runs).SaveAsync(_temporary.Path));
 
     /// <summary>Each client sends one request in each part. It takes one millisecond for each client of a node.</summary>
     private static FigureRun Run(Figure figure, int nodes)

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Scenarios;
 
@@ -5,14 +6,36 @@ namespace Connect.LoadTests.Evaluation;
 
 /// <summary>A value of the report beside ours.</summary>
 /// <param name="Measured">With its unit.</param>
-public sealed record ComparedValue(string Figure, string Name, string Reported, string Measured);
+public sealed record ComparedValue(string Figure, string Name, string Reported, string Measured)
+{
+    /// <summary>The name, after the kind of load.</summary>
+    [JsonIgnore]
+    public string Label => Name.StartsWith("SQL: ", StringComparison.Ordinal) ? Name : $"HTTP: {Name}";
+}
 
-/// <summary>The figures of the report of 2012 beside ours: a page, and its values as JSON.</summary>
+/// <summary>The figures of the report of 2012 beside ours: a page, its values as JSON, pictures and a summary.</summary>
 /// <param name="Name">The name of the files.</param>
 /// <param name="Provenance">The command and the machine.</param>
 /// <param name="Figures">All requested figures, also those that were not measured.</param>
 public sealed record EvaluationReport(string Name, Provenance Provenance, IReadOnlyList<Figure> Figures, EvaluationResult Result)
 {
+    public const string RefusalTarget = "requests that were refused or failed while all nodes were up";
+
+    /// <summary>How the figures were measured, for the page and the summary.</summary>
+    public string Method =>
+        $"""
+            The report "Connect: A Distributed Message Board" (2012) used virtual machines of the type t1.micro. Here, the nodes, the load
+            balancer and the load generator shared one machine, and the nodes were warmed up first.
+            {Result.Processors}
+            For figures 7 to 13, the report sent SQL with mysqlslap. Values that begin with "SQL" repeat this on the ring's database
+            servers: every second query inserts a row, which is replicated, and the others read one. "HTTP" means
+            requests to the board, which are much more work: every second one (figure 14: every tenth) is a post that waits for its copy,
+            and the others are pages. No request is repeated by its client.
+            {Result.WithoutSql}
+            """.TrimEnd();
+
+    public IReadOnlyList<Refusal> Refusals => [.. Result.WarmUpRefusals, .. Result.Runs.SelectMany(run => run.Refusals)];
+
     /// <summary>The worst value of all loads for each target.</summary>
     public IReadOnlyList<Verdict> Verdicts =>
         [
@@ -20,6 +43,7 @@ public sealed record EvaluationReport(string Name, Provenance Provenance, IReadO
                 .Runs.SelectMany(run => run.Result.Verdicts)
                 .GroupBy(v => v.Target)
                 .Select(g => new Verdict(g.Key, g.First().Limit, g.All(v => v.Measured is not null) ? g.Max(v => v.Measured) : null)),
+            new(RefusalTarget, 0, Refusals.Sum(r => r.Count)),
         ];
 
     /// <summary>Reasons why the results are not valid; empty if they are.</summary>
@@ -38,6 +62,35 @@ public sealed record EvaluationReport(string Name, Provenance Provenance, IReadO
 
     public IEnumerable<TimeChart> ChartsOf(Figure figure) => RunsOf(figure) is { Count: > 0 } runs ? figure.Charts(runs) : [];
 
+    /// <summary>One for each of its numbers that was measured.</summary>
+    public IEnumerable<FigurePicture> PicturesOf(Figure figure) =>
+        figure
+            .Numbers.Select(number => new FigurePicture(
+                number,
+                [.. ChartsOf(figure).Where(chart => chart.Title.StartsWith($"Figure {number}", StringComparison.Ordinal))],
+                [.. ValuesOf(figure)]
+            ))
+            .Where(picture => picture.Charts.Count > 0);
+
+    /// <summary>The results as Markdown, without a heading and the targets. Its pictures are in the same folder.</summary>
+    public string Summary() =>
+        string.Join(
+            '\n',
+            (string[])
+                [
+                    Method,
+                    "",
+                    "| figure | value | report of 2012 | here |",
+                    "| --- | --- | ---: | ---: |",
+                    .. Values.Select(v => $"| {NumbersOf(v.Figure)} | {v.Label} | {v.Reported} | {v.Measured} |"),
+                    "",
+                    $"Refused or failed while all nodes were up: {Refusals.Sum(r => r.Count):#,0} of "
+                        + $"{Result.Runs.Sum(run => run.Result.Load.Samples.Count):#,0} requests.",
+                    .. Figures.SelectMany(PicturesOf).Select(picture => $"\n![{picture.Title}]({picture.FileName})"),
+                    "",
+                ]
+        );
+
     public IEnumerable<ComparedValue> ValuesOf(Figure figure)
     {
         var runs = RunsOf(figure);
@@ -49,12 +102,19 @@ public sealed record EvaluationReport(string Name, Provenance Provenance, IReadO
         }
     }
 
-    /// <summary>Writes NAME.html and NAME.json.</summary>
+    /// <summary>Writes NAME.html, NAME.json, and the folder NAME with the pictures and a summary in Markdown.</summary>
     /// <param name="folder">Created if it is missing.</param>
     /// <returns>The path of the page.</returns>
     public Task<string> SaveAsync(string folder)
     {
-        new StoredResult(Name, "Evaluation of 2012", Provenance, Verdicts, Void, new { Values, Result }).SaveJson(folder);
+        var stored = new StoredResult(Name, "Evaluation of 2012", Provenance, Verdicts, Void, new { Values, Result });
+        stored.SaveJson(folder);
+        var pictures = Directory.CreateDirectory(Path.Combine(folder, Name)).FullName;
+        foreach (var picture in Figures.SelectMany(PicturesOf))
+            File.WriteAllText(Path.Combine(pictures, picture.FileName), picture.Svg());
+        (stored with { Name = Figure.Everything, Numbers = new { Values, Refusals } }).Save(pictures, Summary());
         return ReportPage.SaveAsync(folder, Name, "/Evaluation/EvaluationReport.cshtml", this);
     }
+
+    private string NumbersOf(string figure) => string.Join(", ", Figures.First(f => f.Name == figure).Numbers);
 }

@@ -11,21 +11,35 @@ namespace Connect.LoadTests.Evaluation;
 /// <param name="Processors">A sentence about the processor time of the nodes.</param>
 /// <param name="Fault">Why not everything was measured; null if it was, or if the run was stopped.</param>
 /// <param name="Stopped">True if the run was stopped before its end.</param>
-public sealed record EvaluationResult(IReadOnlyList<FigureRun> Runs, string Processors, string? Fault, bool Stopped);
+public sealed record EvaluationResult(IReadOnlyList<FigureRun> Runs, string Processors, string? Fault, bool Stopped)
+{
+    /// <summary>Why no SQL was sent, as sentences for the report; null if it was, or if no figure has any.</summary>
+    public string? WithoutSql { get; init; }
+
+    /// <summary>What was refused or failed while the nodes were warmed up.</summary>
+    public IReadOnlyList<Refusal> WarmUpRefusals { get; init; } = [];
+}
 
 /// <summary>Measures figures on new rings, one after the other, and deletes them.</summary>
 /// <param name="port">The port of each ring.</param>
-/// <param name="during">The length of all loads together.</param>
+/// <param name="during">The length of all loads with HTTP together.</param>
 /// <param name="output">Gets the progress.</param>
 /// <param name="terminal">True if a line can be overwritten.</param>
 public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, bool terminal)
 {
-    /// <summary>The highest share of failed requests. A saturated board refuses a few. If it refuses many, its latencies mean
-    /// nothing.</summary>
+    /// <summary>The highest share of failed requests, with those after a node was killed. Above it, latencies mean nothing.</summary>
     private const double MaxFailed = 0.1;
 
-    /// <summary>New programs compile their code in this time, with all processors. 2 s.</summary>
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(2);
+    /// <summary>The clients of each node during the warm-up. They are few, so that the compiler gets processor time.</summary>
+    private const int WarmUpClients = 4;
+
+    /// <summary>The least number of requests for each node. A method is optimized after 30 calls, and few requests render a page.</summary>
+    private const int WarmUpRequests = 1000;
+
+    private static readonly TimeSpan LongestWarmUp = TimeSpan.FromMinutes(2);
+
+    /// <summary>A new board needs about this much processor time to optimize the code of posts and pages. 4 s.</summary>
+    private static readonly TimeSpan WarmUpOfNode = TimeSpan.FromSeconds(4);
 
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(5);
 
@@ -40,17 +54,25 @@ public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, 
     {
         using var shares = new ProcessorShares(port); // deletes its groups after the last ring was stopped
         var runs = new List<FigureRun>();
+        var refusals = new List<Refusal>();
+        var (slap, withoutSql) = figures.Any(f => f.SendsSql) ? FindSlap() : (null, null);
         string? fault = null;
         try
         {
             foreach (var nodes in figures.SelectMany(f => f.Rings).Distinct().Order())
             {
                 var ring = await StartAsync(nodes, stop);
-                foreach (var figure in figures.Where(f => f.Rings.Contains(nodes)))
+                refusals.AddRange(await WarmUpAsync(ring, stop));
+                // A node that was killed has lost its optimized code.
+                foreach (var figure in figures.Where(f => f.Rings.Contains(nodes)).OrderBy(f => f.StopsNode))
                 {
                     await output.WriteLineAsync($"{figure.Name}: {figure.Description}");
                     var length = during * figure.Length / figures.Sum(f => f.Length) / figure.Rings.Count;
                     runs.Add(await MeasureAsync(figure, ring, shares, length, stop));
+                    if (!figure.SendsSql || slap is null)
+                        continue;
+                    await output.WriteLineAsync($"{figure.Name}: the same clients send SQL with {slap.Path}.");
+                    runs[^1] = runs[^1] with { Sql = await SqlRun.RunAsync(slap, figure, ring, shares, stop) };
                 }
             }
         }
@@ -66,7 +88,50 @@ public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, 
         {
             await RemoveAsync();
         }
-        return new(runs, shares.Note, fault, stop.IsCancellationRequested);
+        return new(runs, shares.Note, fault, stop.IsCancellationRequested) { WithoutSql = withoutSql, WarmUpRefusals = refusals };
+    }
+
+    private static (SlapProgram? Program, string? WhyNone) FindSlap()
+    {
+        if (SlapProgram.Find(Environment.GetEnvironmentVariable("PATH")) is not { } slap)
+            return (null, "No SQL was sent, because neither mariadb-slap nor mysqlslap is installed. Install the package mariadb-client.");
+        return Environment.IsPrivilegedProcess
+            ? (slap, null)
+            : (null, "No SQL was sent, because only root can create a table on the database servers. Use sudo.");
+    }
+
+    /// <summary>Runs the board's code with all processors. On a slow machine, this takes longer.</summary>
+    private async Task<IEnumerable<Refusal>> WarmUpAsync(RingUnderTest ring, CancellationToken stop)
+    {
+        var nodes = ring.Nodes.Count;
+        await output.WriteLineAsync("Warming up the nodes");
+        using var warm = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var earliestEnd = Clock.After(Clock.Now, WarmUpOfNode * (nodes + 1));
+        var result = await BoardLoad.RunAsync(
+            new(ring.BoardUrl, ring.BoardToken, ring),
+            new("warm-up", "", Rate: 0, PostEvery: 2, SignedIn: false) { PostsOnce = true },
+            load =>
+                Scenario
+                    .Create(load.Name, context => SendAsync(load, context))
+                    .WithLoad(
+                        LoadSimulation.KeepConstant(1, WarmUpOfNode * nodes / 2), // the first page of a board takes seconds
+                        LoadSimulation.KeepConstant(WarmUpClients * nodes, LongestWarmUp)
+                    ),
+            TextWriter.Null,
+            terminal: false,
+            warm.Token
+        );
+        stop.ThrowIfCancellationRequested();
+        return result.Ledger is { Kept: false }
+            ? throw new MeasurementException("A post of the warm-up is missing on a node, or visible twice.")
+            : Refusal.Of($"warm-up of a ring of {nodes}", result.Load.Samples);
+
+        Task<Response> SendAsync(Scenario load, ScenarioContext context)
+        {
+            if (context.Number >= WarmUpRequests * nodes && Clock.Now > earliestEnd)
+                warm.Cancel();
+            return load.Run(context);
+        }
     }
 
     /// <summary>Starts a ring in place of the last one.</summary>
@@ -91,20 +156,15 @@ public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, 
         var part = length / figure.Clients.Count;
         var result = await BoardLoad.RunAsync(
             new(ring.BoardUrl, ring.BoardToken, ring),
-            new(figure.Name, figure.Description, Rate: 0, figure.PostEvery, SignedIn: false),
+            new(figure.Name, figure.Description, Rate: 0, figure.PostEvery, SignedIn: false) { PostsOnce = true },
             load =>
-                load.WithWarmUp(WarmUp)
-                    .WithLoad([
-                        LoadSimulation.KeepConstant(figure.Clients[0], WarmUp),
-                        .. figure.Clients.Select(clients => LoadSimulation.KeepConstant(clients, part)),
-                    ])
+                load.WithLoad([.. figure.Clients.Select(clients => LoadSimulation.KeepConstant(clients, part))])
                     .WithThresholds(Threshold.Failed(MaxFailed), Threshold.Wrong()),
             output,
             terminal,
             stop,
             async load =>
             {
-                await Task.WhenAny(load, Task.Delay(WarmUp));
                 shares.Limit(ring);
                 if (figure.ComparesServers)
                     checksums = await ServerChecksums.RunAsync(ring, load);

@@ -26,8 +26,18 @@ public sealed record Figure(string Name, string Description)
             Rings = [1],
             Clients = Growing,
             Length = 3,
-            Charts = runs => FigureCharts.HundredRequests("Figure 7, one node", runs[0]),
-            Values = [new("100 requests of each of 150 clients, average", "23.43 s", "s", runs => runs[0].HundredRequests(150)[0])],
+            Numbers = [7],
+            SendsSql = true,
+            Charts = runs =>
+                [
+                    .. FigureCharts.HundredQueries("Figure 7, one node", runs[0], (150, 23.43)),
+                    .. FigureCharts.HundredRequests("Figure 7, one node", runs[0]),
+                ],
+            Values =
+            [
+                new("SQL: 100 queries of each of 150 clients", "23.43 s", "s", runs => runs[0].Sql?.Seconds(150) ?? double.NaN),
+                new("100 requests of each of 150 clients, average", "23.43 s", "s", runs => runs[0].HundredRequests(150)[0]),
+            ],
         },
         new("figure-8", "50 to 350 clients use three nodes.")
         {
@@ -35,8 +45,18 @@ public sealed record Figure(string Name, string Description)
             Rings = [3],
             Clients = Growing,
             Length = 3,
-            Charts = runs => FigureCharts.HundredRequests("Figure 8, three nodes", runs[0]),
-            Values = [new("100 requests of each of 350 clients, average", "2.6 s", "s", runs => runs[0].HundredRequests(350)[0])],
+            Numbers = [8],
+            SendsSql = true,
+            Charts = runs =>
+                [
+                    .. FigureCharts.HundredQueries("Figure 8, three nodes", runs[0], (350, 2.6)),
+                    .. FigureCharts.HundredRequests("Figure 8, three nodes", runs[0]),
+                ],
+            Values =
+            [
+                new("SQL: 100 queries of each of 350 clients", "2.6 s", "s", runs => runs[0].Sql?.Seconds(350) ?? double.NaN),
+                new("100 requests of each of 350 clients, average", "2.6 s", "s", runs => runs[0].HundredRequests(350)[0]),
+            ],
         },
         new("figure-9-12", "1,050 clients use three nodes, and one node fails after a third of the time.")
         {
@@ -44,6 +64,7 @@ public sealed record Figure(string Name, string Description)
             Rings = [3],
             Clients = [1050],
             Length = 4,
+            Numbers = [9, 10, 11, 12],
             StopsNode = true,
             Charts = runs =>
                 [
@@ -56,6 +77,7 @@ public sealed record Figure(string Name, string Description)
             [
                 new("busiest node before the failure", "evenly distributed (33 %)", "%", runs => runs[0].Failure?.Busiest ?? double.NaN),
                 new("until the other nodes got all requests", "almost at once", "s", runs => runs[0].Failure?.TakeOver ?? double.NaN),
+                new("requests that failed after the failure of the node", "not stated", "", runs => runs[0].FailedAfterKill),
             ],
         },
         new("figure-13", "750 clients use three nodes. Every 2 s, each node computes a checksum of its posts, while new ones arrive.")
@@ -64,10 +86,18 @@ public sealed record Figure(string Name, string Description)
             Rings = [3],
             Clients = [750],
             Length = 3,
+            Numbers = [13],
+            SendsSql = true,
             ComparesServers = true,
-            Charts = runs => FigureCharts.Posts("Figure 13: posts on each database server", runs[0]),
+            Charts = runs =>
+                [
+                    .. FigureCharts.Posts("Figure 13, SQL: rows on each database server", runs[0].Sql?.Checksums),
+                    .. FigureCharts.Posts("Figure 13, HTTP: posts on each database server", runs[0].Checksums),
+                ],
             Values =
             [
+                new("SQL: comparisons during the load with equal checksums", "most", "%", runs => OfSql(runs)?.EqualPercent ?? double.NaN),
+                new("SQL: until all were equal after the load", "within 10 s", "s", runs => OfSql(runs)?.EqualAfter ?? double.NaN),
                 new("comparisons during the load with equal checksums", "most", "%", runs => runs[0].Checksums?.EqualPercent ?? double.NaN),
                 new("until all were equal after the load", "within 10 s", "s", runs => runs[0].Checksums?.EqualAfter ?? double.NaN),
             ],
@@ -79,6 +109,7 @@ public sealed record Figure(string Name, string Description)
             Clients = [10, 100, 500],
             PostEvery = 10,
             Length = 9,
+            Numbers = [14],
             Charts = runs => FigureCharts.Medians("Figure 14", runs),
             Values =
             [
@@ -103,6 +134,13 @@ public sealed record Figure(string Name, string Description)
     /// <summary>The length of its load in relation to the other figures.</summary>
     public required int Length { get; init; }
 
+    /// <summary>The numbers of its figures in the report. The title of each chart begins with "Figure" and one of them.</summary>
+    public IReadOnlyList<int> Numbers { get; init; } = [];
+
+    /// <summary>True if the report's own work is measured too (<see cref="SqlRun"/>). It cannot be sent through the load balancer, which
+    /// only knows HTTP.</summary>
+    public bool SendsSql { get; init; }
+
     /// <summary>True if a node is killed during the load (<see cref="NodeFailure"/>).</summary>
     public bool StopsNode { get; init; }
 
@@ -117,6 +155,8 @@ public sealed record Figure(string Name, string Description)
     /// <summary>The figures that a scenario runs; none if the name is that of another scenario.</summary>
     public static IReadOnlyList<Figure> Find(string scenario) =>
         scenario == Everything ? All : [.. All.Where(figure => figure.Name == scenario)];
+
+    private static ServerChecksums? OfSql(IReadOnlyList<FigureRun> runs) => runs[0].Sql?.Checksums;
 
     private static double Median(IReadOnlyList<FigureRun> runs, int nodes) =>
         runs.FirstOrDefault(run => run.Nodes == nodes)?.Median(500) ?? double.NaN;

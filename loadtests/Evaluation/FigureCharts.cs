@@ -6,11 +6,30 @@ namespace Connect.LoadTests.Evaluation;
 /// <summary>The charts of the figures. There is none if nothing was measured.</summary>
 internal static class FigureCharts
 {
-    private static readonly string[] Styles = ["a", "b", "c", "d"];
+    private static readonly string[] Styles = ["a", "b", "c"];
+
+    /// <summary>The report's own work, with the one value that its text names.</summary>
+    public static IEnumerable<TimeChart> HundredQueries(string title, FigureRun run, (int Clients, double Seconds) reported)
+    {
+        if (run.Sql is { } sql)
+            yield return new(
+                $"{title}, SQL: seconds for 100 queries of each client, by number of clients",
+                run.Clients,
+                new ChartLine("here", Styles[0], [.. run.Clients.Select(sql.Seconds)]),
+                new ChartLine(
+                    "report of 2012",
+                    FigurePicture.ReportStyle,
+                    [.. run.Clients.Select(clients => clients == reported.Clients ? reported.Seconds : double.NaN)]
+                )
+            )
+            {
+                Unit = "",
+            };
+    }
 
     public static IEnumerable<TimeChart> HundredRequests(string title, FigureRun run) =>
         Of(
-            $"{title}: seconds for 100 requests, by number of clients",
+            $"{title}, HTTP: seconds for 100 requests of each client, by number of clients",
             "",
             ["average", "fastest client", "slowest client"],
             run.Clients.Select(clients => (clients, run.HundredRequests(clients)))
@@ -23,9 +42,9 @@ internal static class FigureCharts
         return Of(title, " s", nodes, seconds.Select((s, i) => (i + 1, nodes.Select(n => value(s[n])).ToArray())));
     }
 
-    public static IEnumerable<TimeChart> Posts(string title, FigureRun run)
+    public static IEnumerable<TimeChart> Posts(string title, ServerChecksums? checksums)
     {
-        var checks = run.Checksums?.Checks ?? [];
+        var checks = checksums?.Checks ?? [];
         string[] nodes = [.. checks.SelectMany(c => c.Servers.Keys).Distinct().Order()];
         return Of(title, " s", nodes, checks.Select(c => ((int)c.Second, nodes.Select(n => (double)c.Servers[n].Posts).ToArray())));
     }

@@ -3,6 +3,17 @@ using Connect.LoadTests.Scenarios;
 
 namespace Connect.LoadTests.Evaluation;
 
+/// <summary>Requests that were refused or failed in the same way while all nodes were up.</summary>
+/// <param name="Load">The figure or the warm-up.</param>
+/// <param name="Detail">The status and the board's reason, or the kind of failure.</param>
+public sealed record Refusal(string Load, string Detail, int Count)
+{
+    public static IEnumerable<Refusal> Of(string load, IEnumerable<Sample> samples) =>
+        samples.Where(IsRefused).CountBy(s => s.Detail).Select(same => new Refusal(load, same.Key, same.Value));
+
+    internal static bool IsRefused(Sample sample) => sample.Outcome is Outcome.Failed or Outcome.Rejected;
+}
+
 /// <summary>The load of a figure on a ring of one size.</summary>
 /// <param name="Figure">The name of the scenario.</param>
 /// <param name="Nodes">The number of nodes.</param>
@@ -20,6 +31,19 @@ public sealed record FigureRun(
     ServerChecksums? Checksums = null
 )
 {
+    /// <summary>The same figure with the report's own work; null if it was not measured.</summary>
+    public SqlRun? Sql { get; init; }
+
+    /// <summary>What was refused or failed while all nodes were up. A failed run of SQL counts once, because it ends at once.</summary>
+    public IReadOnlyList<Refusal> Refusals =>
+        [
+            .. Refusal.Of(Figure, Result.Load.Samples.Where(s => !IsAfterKill(s))),
+            .. (Sql?.Steps ?? []).Where(s => s.Error is not null).Select(s => new Refusal($"{Figure}, SQL", s.Error!, 1)),
+        ];
+
+    /// <summary>The number of requests that were refused or failed after a node was killed.</summary>
+    public int FailedAfterKill => Result.Load.Samples.Count(s => IsAfterKill(s) && Refusal.IsRefused(s));
+
     /// <summary>The median latency with this number of clients, in ms; NaN if they sent no requests.</summary>
     public double Median(int clients) => new Percentiles(Of(clients).Select(s => s.Latency))[50];
 
@@ -30,6 +54,8 @@ public sealed record FigureRun(
         double[] seconds = [.. Of(clients).GroupBy(s => s.Copy).Select(own => own.Average(s => s.Latency) * 100 / 1000)];
         return seconds.Length == 0 ? [double.NaN, double.NaN, double.NaN] : [seconds.Average(), seconds.Min(), seconds.Max()];
     }
+
+    private bool IsAfterKill(Sample sample) => sample.Completed >= Failure?.KilledAt;
 
     private IEnumerable<Sample> Of(int clients)
     {

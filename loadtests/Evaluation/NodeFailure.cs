@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Text.Json.Serialization;
 using Connect.LoadTests.Failover;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
@@ -13,6 +14,10 @@ namespace Connect.LoadTests.Evaluation;
 public sealed record NodeFailure(IReadOnlyList<IReadOnlyDictionary<string, NodeTraffic>> Seconds, int Before, double? TakeOver)
 {
     public const string Victim = "n2";
+
+    /// <summary>When the node was killed, as a time stamp of <see cref="Clock"/>; null if the run ended before.</summary>
+    [JsonIgnore]
+    public long? KilledAt { get; init; }
 
     /// <summary>The node with the most requests before the failure, and its share of them in percent. NaN if there were none.</summary>
     public double Busiest
@@ -60,6 +65,9 @@ public sealed record NodeFailure(IReadOnlyList<IReadOnlyDictionary<string, NodeT
             seconds,
             killed == 0 ? seconds.Count : entriesBefore,
             killed == 0 || watch.OutSince == 0 ? null : Clock.Milliseconds(killed, watch.OutSince) / 1000
-        );
+        )
+        {
+            KilledAt = killed == 0 ? null : killed,
+        };
     }
 }

@@ -10,6 +10,9 @@ public sealed class ProcessorShares(int port) : IDisposable
     /// <summary>Percent of all cores for each node. Four nodes get 80 %. The load balancer and the load generator use the rest.</summary>
     private const int Share = 20;
 
+    /// <summary>The same for a database server that gets SQL. There are at most three, and their load generator needs little.</summary>
+    private const int ServerShare = 30;
+
     /// <summary>Microseconds. A node that has used its share pauses until the next period, so it is short.</summary>
     private const int Period = 10_000;
 
@@ -25,7 +28,12 @@ public sealed class ProcessorShares(int port) : IDisposable
     public string Note { get; private set; } = "";
 
     /// <summary>Limits all processes of the ring that run now.</summary>
-    public void Limit(RingUnderTest ring)
+    public void Limit(RingUnderTest ring) => Limit(ring, Share, node => node.Processes);
+
+    /// <summary>Limits only the database servers. Boards and daemons have no limit then.</summary>
+    public void LimitServers(RingUnderTest ring) => Limit(ring, ServerShare, node => node.Process("mysql") is { } server ? [server] : []);
+
+    private void Limit(RingUnderTest ring, int share, Func<RingMember, IEnumerable<RingProcess>> limited)
     {
         try
         {
@@ -33,14 +41,12 @@ public sealed class ProcessorShares(int port) : IDisposable
                 File.WriteAllText(Root + "/cgroup.subtree_control", "+cpu");
             foreach (var node in ring.Nodes)
             {
-                var group = Path.Combine(IsVersion1 ? Version1 : Root, $"connect-{port}-{node.Name}");
-                Directory.CreateDirectory(group);
-                Set(group, Period * Environment.ProcessorCount * Share / 100);
-                _groups.Add(group);
-                foreach (var process in node.Processes)
-                    File.WriteAllText(Path.Combine(group, "cgroup.procs"), $"{process.Pid}");
+                Move(limited(node), node.Name, Period * Environment.ProcessorCount * share / 100);
+                Move(node.Processes.Except(limited(node)), "others", null);
             }
-            Note = $"During the load, each node got {Share} % of the machine's processor time, so more nodes had more capacity.";
+            Note =
+                $"Of the machine's processor time, each node got {Share} % for HTTP, and each server {ServerShare} % for SQL, so more "
+                + "nodes had more capacity.";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -71,6 +77,16 @@ public sealed class ProcessorShares(int port) : IDisposable
                 // An empty group does no harm, and the next ring with this port uses it again.
             }
         }
+    }
+
+    private void Move(IEnumerable<RingProcess> processes, string name, int? quota)
+    {
+        var group = Path.Combine(IsVersion1 ? Version1 : Root, $"connect-{port}-{name}");
+        Directory.CreateDirectory(group);
+        Set(group, quota);
+        _groups.Add(group);
+        foreach (var process in processes)
+            File.WriteAllText(Path.Combine(group, "cgroup.procs"), $"{process.Pid}");
     }
 
     /// <param name="group">The folder of a group.</param>

@@ -32,7 +32,12 @@ public sealed record ServerChecksums(IReadOnlyList<ServerCheck> Checks, double? 
     public double EqualPercent => Checks.Count == 0 ? double.NaN : Checks.Count(c => c.AreEqual) * 100.0 / Checks.Count;
 
     /// <exception cref="DatabaseUnavailableException">A server did not answer.</exception>
-    public static async Task<ServerChecksums> RunAsync(RingUnderTest ring, Task load)
+    public static Task<ServerChecksums> RunAsync(RingUnderTest ring, Task load) => RunAsync(ring, load, "post", Pause);
+
+    /// <inheritdoc cref="RunAsync(RingUnderTest, Task)"/>
+    /// <param name="table">In the board's schema, with the columns <c>id</c> and <c>body</c>.</param>
+    /// <param name="pause">Between the checks after the load. Each reads the whole table, and slows a server that catches up.</param>
+    public static async Task<ServerChecksums> RunAsync(RingUnderTest ring, Task load, string table, TimeSpan pause)
     {
         var databases = ring.Nodes.ToDictionary(n => n.Name, n => n.OpenDatabase((int)QueryTimeout.TotalSeconds));
         try
@@ -45,14 +50,14 @@ public sealed record ServerChecksums(IReadOnlyList<ServerCheck> Checks, double? 
             {
                 if (Clock.Now > Clock.After(ended, Timeout))
                     return new(checks, null);
-                await Task.Delay(Pause);
+                await Task.Delay(pause);
             }
             return new(checks, Clock.Milliseconds(ended, Clock.Now) / 1000);
 
             async Task<ServerCheck> CheckAsync()
             {
                 var second = Clock.Milliseconds(began, Clock.Now) / 1000;
-                var read = await Task.WhenAll(databases.Select(async d => (Node: d.Key, Posts: await ReadAsync(d.Value))));
+                var read = await Task.WhenAll(databases.Select(async d => (Node: d.Key, Posts: await ReadAsync(d.Value, table))));
                 return new(second, read.ToDictionary(r => r.Node, r => r.Posts));
             }
         }
@@ -63,12 +68,12 @@ public sealed record ServerChecksums(IReadOnlyList<ServerCheck> Checks, double? 
         }
     }
 
-    private static Task<ServerPosts> ReadAsync(Database database) =>
+    private static Task<ServerPosts> ReadAsync(Database database, string table) =>
         database.RunAsync(
             connection =>
             {
                 var (posts, checksum) = connection.QuerySingle<(long, long)>(
-                    "SELECT COUNT(*), CAST(COALESCE(BIT_XOR(CRC32(CONCAT(id, body))), 0) AS SIGNED) FROM post"
+                    $"SELECT COUNT(*), CAST(COALESCE(BIT_XOR(CRC32(CONCAT(id, body))), 0) AS SIGNED) FROM {table}"
                 );
                 return new ServerPosts(posts, checksum);
             },
