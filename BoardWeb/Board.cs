@@ -112,6 +112,7 @@ public static class Board
         services.AddSingleton<ComponentHtml>().AddSingleton<AvatarHtml>().AddSingleton<TopicRowHtml>();
         services.AddSingleton<CompressedFragments>().AddSingleton<PageTemplates>().AddScoped<MemberParts>();
         services.AddRateLimits(settings);
+        RequestQueue.Add(services);
         services.AddLanguages(settings);
         GuestPageCache.Add(services);
         services.AddSingleton<IGuestPageVersions, GuestPageVersions>();
@@ -169,6 +170,7 @@ public static class Board
         app.UseOwnRingOnly();
         app.UseLanguages();
         app.UseErrorResponses();
+        RequestQueue.Use(app);
         StaticFiles.UseCompressed(app);
         app.UseResponseCompression();
         StaticFiles.Use(app);

@@ -92,7 +92,6 @@ public static class RateLimits
         services.AddSingleton<IStartupFilter, ForwardedForQuotes>();
         services.AddSingleton<Func<HttpContext, LimitedClient?>>(LimitedClientOf);
         services.AddSingleton<WorkBudget>().AddSingleton<ClientShares>().AddSingleton<WriteQuota>().AddSingleton<WriteWork>();
-        RequestQueue.Add(services);
         services.AddRateLimiter(options =>
         {
             options.RejectionStatusCode = StatusCodes.Status429TooManyRequests;

@@ -27,7 +27,6 @@ public static partial class StaticFiles
     /// <summary>Must run before the response compression, which would compress these files for each request.</summary>
     public static void UseCompressed(WebApplication app)
     {
-        RequestQueue.Use(app);
         var files = Folders
             .SelectMany(f => app.Environment.WebRootFileProvider.GetDirectoryContents(f.Folder), (f, file) => (f.Folder, f.Type, file))
             .ToDictionary(
