@@ -10,34 +10,6 @@ public sealed class BinaryLogFilesTests(TestServers servers)
     private static readonly TimeSpan Soon = TimeSpan.FromMinutes(2);
 
     [Theory]
-    [InlineData(0, 1, false)]
-    [InlineData(0, 2, true)]
-    [InlineData(640, 9, false)]
-    [InlineData(640, 11, true)]
-    public void The_newest_log_may_be_longer_if_all_logs_are_large(long olderMiB, long newestMiB, bool ends) =>
-        Assert.Equal(ends, BinaryLogFiles.IsNewestLong([new("binlog.000001", olderMiB << 20), new("binlog.000002", newestMiB << 20)]));
-
-    [Theory, Trait("Run", "all")]
-    [InlineData(Engine.MariaDB)]
-    [InlineData(Engine.MySQL)]
-    public async Task A_long_log_is_ended_once_and_without_a_transaction(Engine engine)
-    {
-        using var server = await servers.StartAsync(engine);
-        using var daemon = server.Login(server.Accounts.Daemon, TestServer.Schema);
-        await server.AdminAsync(
-            "INSERT INTO connect.post (id, node, topic_id, author_id, body) "
-                + $"VALUES ('x', 1, 'x', 'x', REPEAT('x', {BinaryLogFiles.ShortBytes}))"
-        );
-        var (position, before) = (await server.Replication.PositionAsync(), await server.Replication.LogEndAsync());
-
-        await daemon.RunAsync(BinaryLogFiles.KeepNewestShort, Soon);
-        await daemon.RunAsync(BinaryLogFiles.KeepNewestShort, Soon);
-
-        Assert.Equal(before.File + 1, (await server.Replication.LogEndAsync()).File);
-        Assert.Equal(position, await server.Replication.PositionAsync());
-    }
-
-    [Theory]
     [InlineData(Engine.MariaDB)]
     [InlineData(Engine.MySQL)]
     public async Task A_server_whose_binary_logs_were_removed_forgets_them_and_starts_again_with_its_last_posts(Engine engine)

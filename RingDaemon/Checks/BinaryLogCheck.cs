@@ -9,7 +9,7 @@ namespace Connect.RingDaemon.Checks;
 
 /// <summary>
 /// Finds binary logs whose files were removed under the running server, and makes the server forget them. Nothing is lost: a node that
-/// still needs them copies the rows (docs/resync.md). If none is missing, it keeps the newest log short.
+/// still needs them copies the rows (docs/resync.md).
 /// </summary>
 /// <param name="database">This node's server.</param>
 public sealed class BinaryLogCheck(Database database, ServerActivity activity, IAudit audit, RingCommands commands, NodeSettings settings)
@@ -34,7 +34,6 @@ public sealed class BinaryLogCheck(Database database, ServerActivity activity, I
             if (_missing is not null)
                 audit.Add(Action, $"these files were removed: {_missing}", "the server writes to a new log and has forgotten them");
             _missing = null;
-            await database.RunAsync(BinaryLogFiles.KeepNewestShort, Deadline, cancel);
             return CheckResult.Passed;
         }
         var names = _missing = string.Join(", ", missing);

@@ -6,7 +6,7 @@ namespace Connect.RingDaemon.Replication;
 
 /// <summary>
 /// Finds binary logs that the server lists but whose files were removed. Replicas cannot connect to such a server, and MySQL does not start
-/// again. Also keeps the newest log short.
+/// again.
 /// </summary>
 public static class BinaryLogFiles
 {
@@ -15,25 +15,6 @@ public static class BinaryLogFiles
 
     /// <summary>New logs that are started at most. More than a server keeps.</summary>
     private const int MaxNewLogs = 2000;
-
-    /// <summary>The size at which the newest log may end. A server searches it in 4 to 17 ms.</summary>
-    public const long ShortBytes = 2 << 20;
-
-    /// <summary>The newest log may also have one part in this many of all logs. The daemon lists the logs every second, so there must not
-    /// be thousands.</summary>
-    private const int WantedLogs = 64;
-
-    /// <summary>Whether the newest of these logs should end.</summary>
-    public static bool IsNewestLong(IReadOnlyList<LogPlace> ends) =>
-        ends[^1].Bytes >= Math.Max(ShortBytes, ends.Sum(end => end.Bytes) / WantedLogs);
-
-    /// <summary>Starts a new log if the newest one is long. A source reads a log from its beginning to find the position of a new replica,
-    /// and no data flows meanwhile (docs/adr/0067).</summary>
-    public static void KeepNewestShort(DbConnection connection)
-    {
-        if (IsNewestLong(Ends(connection)))
-            connection.Execute("FLUSH BINARY LOGS");
-    }
 
     /// <returns>The names of the missing files in their order, and the first log after them; null if the server still writes to a missing
     /// file.</returns>

@@ -134,7 +134,7 @@ public static class OptionFile
             (long)BinaryLogsKept.TotalSeconds,
             "how long a node can be away and still catch up by replication"
         );
-        Line("max_binlog_size", "64M", "logs are purged one file at a time");
+        Line("max_binlog_size", "8M", "during a failover, the new source reads a file from its beginning");
         if (plan.Binaries.Engine == Engine.MariaDB)
         {
             // "loose" lets a version without the variable start, so the file stays right when the server is upgraded.
