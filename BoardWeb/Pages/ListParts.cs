@@ -2,7 +2,6 @@ using System.Text.Encodings.Web;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Channels;
-using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Web.Fragments;
 using Microsoft.AspNetCore.Html;
@@ -34,7 +33,7 @@ public static class ListParts
             key,
             rows.Count == 0,
             new([.. overview.Channels]),
-            new([.. overview.Popular]),
+            new([.. overview.Popular.Select(topic => (topic.Id, topic.Title))]),
             overview.Here,
             new([.. overview.Here?.People.Select(person => avatars.AddressOf(person.Id) ?? "") ?? []]),
             overview.Unread.Conversations,
@@ -62,7 +61,7 @@ public static class ListParts
         object Page,
         bool IsEmpty,
         SequenceKey<ChannelView> Channels,
-        SequenceKey<TopicView> Popular,
+        SequenceKey<(Guid Id, string Title)> Popular,
         object? Here,
         SequenceKey<string> Pictures,
         int Conversations,

@@ -109,9 +109,12 @@ public sealed class ChannelReader(
     public async Task<List<ChannelView>> AllAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
         var viewer = Viewer.Of(user);
-        var all = (await FirstAsync(feed.CurrentAsync(cancel), cancel)).ByPlace.FindAll(v => v.IsOpenTo(viewer) && !v.IsReplaced);
+        var first = await FirstAsync(feed.CurrentAsync(cancel), cancel);
+        var all = first.ByPlace.FindAll(v => v.IsOpenTo(viewer));
+        if (!first.HaveParents)
+            return all;
         var below = all.SelectMany(v => v.SubchannelsOf(viewer)).Select(v => v.Id).ToHashSet();
-        return below.Count == 0 ? all : [.. all.Where(v => !below.Contains(v.Id)).SelectMany(v => v.SubchannelsOf(viewer).Prepend(v))];
+        return [.. all.Where(v => !below.Contains(v.Id)).SelectMany(v => v.SubchannelsOf(viewer).Prepend(v))];
     }
 
     /// <summary>The channel with this slug. A suffix selects a later channel with the same slug.</summary>
@@ -181,7 +184,7 @@ public sealed class ChannelReader(
             List<ChannelView> all = [.. Views(c, $"ORDER BY c.id LIMIT {MaxShown}", new { }).Select((v, i) => v with { Earlier = i })];
             var below = Sorted(all).ToLookup(v => v.Parent?.Id);
             all = all.ConvertAll(v => below.Contains(v.Id) ? v with { AllSubchannels = [.. below[v.Id]] } : v);
-            return new(all, [.. Sorted(all)]);
+            return new(all, [.. Sorted(all.Where(v => !v.IsReplaced))], all.Exists(v => v.Parent is not null));
         }
     }
 
@@ -240,5 +243,6 @@ public sealed class ChannelReader(
         };
     }
 
-    private sealed record FirstChannels(List<ChannelView> ByAge, List<ChannelView> ByPlace);
+    /// <param name="ByPlace">Those for lists.</param>
+    private sealed record FirstChannels(List<ChannelView> ByAge, List<ChannelView> ByPlace, bool HaveParents);
 }

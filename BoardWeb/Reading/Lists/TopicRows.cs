@@ -30,22 +30,26 @@ public sealed class TopicRows(
         topics = await parts.DescribeAsync(topics, cancel);
         var known = (await channels.AllAsync(user, cancel)).ToDictionary(c => c.Id);
         var active = await activity.OfAsync([.. topics.Select(t => t.Id)], cancel);
-        var posts = Identity.AccountOf(user) is { } account ? await unread.OfAsync(account, topics, cancel) : [];
+        var posts = Identity.AccountOf(user) is { } account ? await unread.OfListAsync(account, topics, cancel) : null;
         var ignored = await ignoring.OfAsync(Identity.AccountOf(user), cancel);
-        return
-        [
-            .. topics.Select(t => new TopicRow(
-                t,
-                known.GetValueOrDefault(t.Channel),
-                Without(ignored, t, active.GetValueOrDefault(t.Id, TopicActivity.None)),
-                posts.TryGetValue(t.Id, out var some) ? some : null
-            )),
-        ];
+        var rows = new TopicRow[topics.Count];
+        for (var i = 0; i < rows.Length; i++)
+        {
+            var topic = topics[i];
+            var happened = active.GetValueOrDefault(topic.Id, TopicActivity.None);
+            rows[i] = new(
+                topic,
+                known.GetValueOrDefault(topic.Channel),
+                ignored.IsEmpty ? happened : Without(ignored, topic, happened),
+                posts is not null && posts.TryGetValue(topic.Id, out var some) ? some : null
+            );
+        }
+        return rows;
     }
 
     /// <summary>Lists show neither the faces nor the posts of ignored people.</summary>
     private static TopicActivity Without(IgnoreList ignored, TopicView topic, TopicActivity activity) =>
-        ignored.Contains(topic.AuthorId) || (!ignored.IsEmpty && activity.Participants.Any(p => ignored.Contains(p.Id)))
+        ignored.Contains(topic.AuthorId) || activity.Participants.Any(p => ignored.Contains(p.Id))
             ? activity with
             {
                 Participants = [.. activity.Participants.Where(p => !ignored.Contains(p.Id))],

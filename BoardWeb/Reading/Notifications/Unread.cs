@@ -68,6 +68,10 @@ public sealed class Unread(
     /// <summary>The number of latest topics that are compared first for each wanted one.</summary>
     private const int LatestPerTopic = 10;
 
+    /// <summary>8 MiB: the full lists of 1,500 readers, and the size of each of their topics.</summary>
+    private const int MaxListedBytes = 8 << 20,
+        ListedBytes = 110;
+
     /// <summary>Up to <see cref="OfferedTopics"/> unread topics of each reader.</summary>
     private readonly Cache<Viewer, List<(TopicPlace Topic, UnreadPosts Posts)>> _offered = ForReaders<List<(TopicPlace, UnreadPosts)>>(
         versions,
@@ -84,9 +88,34 @@ public sealed class Unread(
         Math.Max(directory.VersionOf(key.Topic), ignoring.VersionOf(key.Account))
     );
 
+    /// <summary>The list that each reader saw last. People return to a list, and open pages load it again.</summary>
+    private readonly Cache<Guid, Listed> _listed = new(MaxListedBytes, versions, (account, listed) =>
+        Math.Max(listed.Topics.Max(topic => directory.VersionOf(topic.Id)), VersionOfReader(versions, ignoring, account))
+    )
+    {
+        SizeOf = listed => ListedBytes * (listed.Topics.Count + 2),
+        ChecksOnce = true,
+    };
+
     /// <summary>The unread posts of each of these topics. Topics without unread posts are left out.</summary>
     public Task<Dictionary<Guid, UnreadPosts>> OfAsync(Guid account, IReadOnlyCollection<TopicView> topics, CancellationToken cancel) =>
         OfAsync(account, [.. topics.Select(t => new Candidate(t.Id, t.Channel, t.LastPost))], int.MaxValue, countsAll: true, cancel);
+
+    /// <summary>The same for the rows of a list, which must not be empty.</summary>
+    internal async ValueTask<IReadOnlyDictionary<Guid, UnreadPosts>> OfListAsync(
+        Guid account,
+        IReadOnlyList<TopicView> topics,
+        CancellationToken cancel
+    )
+    {
+        await directory.CurrentAsync(cancel);
+        var (since, candidates) = (versions.Now, topics.Select(t => new Candidate(t.Id, t.Channel, t.LastPost)).ToList());
+        if (_listed.TryGet(account, out var known) && known.Topics.SequenceEqual(candidates))
+            return known.Posts;
+        var posts = await OfAsync(account, candidates, int.MaxValue, countsAll: true, cancel);
+        _listed.Put(account, new(candidates, posts), since);
+        return posts;
+    }
 
     /// <summary>The unread posts of these conversations, also those of ignored people.</summary>
     internal Task<Dictionary<Guid, UnreadPosts>> OfEverybodyAsync(Guid account, List<TopicPlace> conversations, CancellationToken cancel) =>
@@ -318,16 +347,15 @@ public sealed class Unread(
     /// <summary>For 10,000 readers. A value depends on all posts, and on the marks, levels and ignored people of its reader.</summary>
     private static Cache<Viewer, T> ForReaders<T>(Versions versions, IgnoredPeople ignoring) =>
         new(10_000, versions, (viewer, _) =>
-            Math.Max(
-                VersionOfPosts(versions),
-                Math.Max(
-                    versions.Of(viewer.Account!.Value, CoreTables.ReadMark, CoreTables.Attention),
-                    ignoring.VersionOf(viewer.Account.Value)
-                )
-            )
+            Math.Max(VersionOfPosts(versions), VersionOfReader(versions, ignoring, viewer.Account!.Value))
         );
 
+    private static long VersionOfReader(Versions versions, IgnoredPeople ignoring, Guid account) =>
+        Math.Max(versions.Of(account, CoreTables.ReadMark, CoreTables.Attention), ignoring.VersionOf(account));
+
     private static long VersionOfPosts(Versions versions) => versions.Of(CoreTables.Post, CoreTables.Topic, CoreTables.Decision);
+
+    private sealed record Listed(List<Candidate> Topics, Dictionary<Guid, UnreadPosts> Posts);
 
     private readonly record struct Candidate(Guid Id, Guid Channel, Guid Latest)
     {
