@@ -9,7 +9,7 @@ internal static class SpeedVerb
     public static Command Create()
     {
         var (data, port, engine, results) = (Options.Data(), Options.Port(), Options.Engine(), Options.ResultFolder());
-        var verb = new Command("speed", "Measures pages and posts per second on one new node, beside a constant page and single rows.")
+        var verb = new Command("speed", "Measures pages and posts per second on one new node, and compares members with guests.")
         {
             data,
             port,

@@ -6,7 +6,7 @@ using Dapper;
 
 namespace Connect.LoadTests.Speed;
 
-/// <summary>Measures how many pages and posts one node can serve, in turns with a constant page and with single rows.</summary>
+/// <summary>Measures how many pages and posts one node can serve, in turns with what each is compared with.</summary>
 public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter progress)
 {
     public const int Rounds = 3;
@@ -18,9 +18,9 @@ public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter pr
     /// <summary>The rate of the posts in another topic.</summary>
     public const int PostsPerSecond = 50;
 
-    /// <summary>The length of turns. Everything together must end within three minutes.</summary>
+    /// <summary>The length of turns. Everything together takes about three minutes.</summary>
     private const int TurnSeconds = 3,
-        ConstantSeconds = 1;
+        ShortSeconds = 1;
 
     /// <summary>The runtime optimizes code only after it has run for some seconds.</summary>
     private const int WarmUpSeconds = 8;
@@ -67,8 +67,8 @@ public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter pr
         [
             await PageAsync(SpeedNumbers.MemberTopic, $"/t/{_board.BigTopic}", cookies),
             await PageAsync(SpeedNumbers.GuestTopic, $"/t/{_board.BigTopic}", []),
-            await PageAsync("front page, members", "/", cookies),
-            await PageAsync("channel, members", $"/c/{BigBoard.SlugOf(0)}", cookies),
+            await PageAsync(SpeedNumbers.MemberFront, "/", cookies),
+            await PageAsync(SpeedNumbers.MemberChannel, $"/c/{BigBoard.SlugOf(0)}", cookies),
             new("posts", Text.Length, seconds =>
                 TimedAsync(PidOf("web"), posts, Wrk.Posting(ring.BoardToken, Text), Writers, seconds, cancel)
             ),
@@ -117,34 +117,50 @@ public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter pr
 
     private async Task<List<Comparison>> ReadAsync(List<string> cookies, PostingClient elsewhere, CancellationToken cancel)
     {
-        var topic = $"/t/{_board.BigTopic}";
+        var (topic, channel, one) = ($"/t/{_board.BigTopic}", $"/c/{BigBoard.SlugOf(0)}", cookies[..1]);
         (string Kind, string Path, List<string> Cookies, PostingClient? Posts)[] kinds =
         [
-            (SpeedNumbers.MemberTopic, topic, cookies, null),
-            ("channel, members", $"/c/{BigBoard.SlugOf(0)}", cookies, null),
-            ("front page, members", "/", cookies, null),
             (SpeedNumbers.GuestTopic, topic, [], null),
+            (SpeedNumbers.MemberTopic, topic, cookies, null),
+            (SpeedNumbers.MemberFront, "/", cookies, null),
+            (SpeedNumbers.MemberChannel, channel, cookies, null),
+            (SpeedNumbers.OneMemberTopic, topic, one, null),
+            (SpeedNumbers.OneMemberFront, "/", one, null),
+            (SpeedNumbers.OneMemberChannel, channel, one, null),
             (SpeedNumbers.GuestTopicWhilePosting, topic, [], elsewhere),
             ("topic, members, posts elsewhere", topic, cookies, elsewhere),
+            ("front page, members, posts elsewhere", "/", cookies, elsewhere),
         ];
         var copies = new List<byte[]>();
+        // For some seconds after the sign-ins from other addresses, the board slows one that asks for many pages. Guests are not slowed.
+        await TurnAsync(topic, [], null, TurnSeconds, cancel);
         foreach (var (_, path, who, posts) in kinds)
         {
-            await TurnAsync(path, who, posts, copies.Count == 0 ? WarmUpSeconds : TurnSeconds, cancel);
+            var seconds = who == one || posts is not null ? ShortSeconds : TurnSeconds;
+            await TurnAsync(path, who, posts, copies.Count < 2 ? WarmUpSeconds : seconds, cancel);
             copies.Add(await CopyAsync(path, who.FirstOrDefault(), cancel));
         }
         _elsewhere.Clear();
         using var constant = await ConstantPages.StartAsync(constantPort, copies, cancel);
-        await Wrk.RunAsync(constant.UrlOf(0), Wrk.Reading(Encodings, cookies), Readers, TurnSeconds, cancel);
+        var ofGuests = Wrk.Reading(Encodings, []);
+        await Wrk.RunAsync(constant.UrlOf(0), ofGuests, Readers, TurnSeconds, cancel);
         var pages = kinds.Select((k, i) => new Comparison(k.Kind, copies[i].Length, [], [])).ToList();
+        var guests = pages.Single(p => p.Kind == SpeedNumbers.GuestTopic).Board;
         for (var round = 0; round < Rounds; round++)
+        {
             foreach (var (i, (_, path, who, posts)) in kinds.Index())
             {
                 pages[i].Board.Add(await TurnAsync(path, who, posts, TurnSeconds, cancel));
-                var script = Wrk.Reading(Encodings, who);
-                pages[i].Baseline.Add(await TimedAsync(constant.Pid, constant.UrlOf(i), script, Readers, ConstantSeconds, cancel));
-                await ReportAsync(pages[i]);
+                if (who.Count == 0)
+                    pages[i].Baseline.Add(await TimedAsync(constant.Pid, constant.UrlOf(i), ofGuests, Readers, ShortSeconds, cancel));
             }
+            foreach (var page in pages)
+            {
+                if (page.Baseline.Count == round)
+                    page.Baseline.Add(guests[round]);
+                await ReportAsync(page);
+            }
+        }
         // A member whose session had ended would have got the page for guests.
         foreach (var cookie in cookies)
             await CheckSignedInAsync(cookie, cancel);
