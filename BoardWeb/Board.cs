@@ -112,7 +112,7 @@ public static class Board
         services.AddSingleton<ComponentHtml>().AddSingleton<AvatarHtml>().AddSingleton<TopicRowHtml>();
         services.AddSingleton<CompressedFragments>().AddSingleton<PageTemplates>().AddScoped<MemberParts>();
         services.AddRateLimits(settings);
-        RequestQueue.Add(services);
+        RequestAdmission.Add(services);
         services.AddLanguages(settings);
         GuestPageCache.Add(services);
         services.AddSingleton<IGuestPageVersions, GuestPageVersions>();
@@ -170,7 +170,7 @@ public static class Board
         app.UseOwnRingOnly();
         app.UseLanguages();
         app.UseErrorResponses();
-        RequestQueue.Use(app);
+        RequestAdmission.Use(app);
         StaticFiles.UseCompressed(app);
         app.UseResponseCompression();
         StaticFiles.Use(app);

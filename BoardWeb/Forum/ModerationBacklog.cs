@@ -32,7 +32,7 @@ public sealed record UndecidedIds(ImmutableHashSet<Guid> All)
 
 /// <summary>
 /// Knows what is <see cref="Undecided"/>. Rows never change, so no index separates it from all that was ever decided. The feed only notes
-/// which subjects have new rows, and the next moderator's request reads them (docs/adr/0068).
+/// which subjects have new rows, and the next moderator's request reads them (docs/adr/0064).
 /// </summary>
 public sealed class ModerationBacklog(BoardDatabase database, ChangeFeed feed) : IProjection
 {

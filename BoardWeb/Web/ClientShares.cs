@@ -21,7 +21,7 @@ public sealed record ShareLimit(int PerClient, int Waiting, int PerNode = int.Ma
 public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, WorkBudget budget, BoardMetrics metrics) : IDisposable
 {
     /// <summary>How long a request waits while the earlier ones of its client get their turns, as on an overloaded node.</summary>
-    private static readonly TimeSpan LongestWait = RequestQueue.MaxWait;
+    private static readonly TimeSpan LongestWait = RequestAdmission.MaxWait;
 
     private readonly PartitionedRateLimiter<Share> _running = PartitionedRateLimiter.Create(
         (Share share) => RateLimitPartition.GetConcurrencyLimiter(share, OptionsOf)

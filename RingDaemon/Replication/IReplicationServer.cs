@@ -119,9 +119,9 @@ public interface IReplicationServer
     async Task<(ReplicaStatus Status, LogEnd End)> LookAsync(CancellationToken cancel = default) =>
         (await StatusAsync(cancel), await LogEndAsync(cancel));
 
-    /// <summary>Does the first step of <see cref="PointAtAsync"/> early, while <paramref name="next"/> is still being checked: stops the
+    /// <summary>Does the first step of <see cref="PointAtAsync"/> early, while <paramref name="candidate"/> is being checked: stops the
     /// receiver if it has lost its connection to another source. Replication that works is not touched.</summary>
-    Task PrepareChangeAsync(ServerAddress next, CancellationToken cancel = default) => Task.CompletedTask;
+    Task PrepareChangeAsync(ServerAddress candidate, CancellationToken cancel = default) => Task.CompletedTask;
 
     /// <summary>Replicates from <paramref name="source"/>, starting at the current position. Transactions already received from the old
     /// source are applied first, for at most <paramref name="applyReceived"/>. Returns when replication is started; <see

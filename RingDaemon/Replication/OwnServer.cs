@@ -68,11 +68,11 @@ public abstract class OwnServer : IReplicationServer, ISecondSource, IServerSess
     public Task<IReadOnlyList<SettingFault>> CheckSettingsAsync(CancellationToken cancel = default) =>
         AskAsync(connection => RequiredSettings.Check(connection, _tls ? Wanted : [.. Wanted, RequiredSettings.WithoutTls]), cancel);
 
-    public Task PrepareChangeAsync(ServerAddress next, CancellationToken cancel = default) =>
+    public Task PrepareChangeAsync(ServerAddress candidate, CancellationToken cancel = default) =>
         ChangeAsync(
             connection =>
             {
-                if (ReadStatus(connection) is { Connecting: true } status && status.Source != next)
+                if (ReadStatus(connection) is { Connecting: true } status && status.Source != candidate)
                     StopReceiver(connection);
             },
             Deadline,

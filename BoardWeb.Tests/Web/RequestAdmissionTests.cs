@@ -7,15 +7,15 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Web;
 
 /// <summary>The thread pool of these tests has a backlog until they end it.</summary>
-public sealed class RequestQueueTests : IDisposable
+public sealed class RequestAdmissionTests : IDisposable
 {
     private static readonly int Turns = Environment.ProcessorCount;
 
     private readonly FakeTimeProvider _time = new();
     private readonly TaskCompletionSource _backlog = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly RequestQueue _queue;
+    private readonly RequestAdmission _queue;
 
-    public RequestQueueTests() => _queue = new(() => !_backlog.Task.IsCompleted, () => _backlog.Task, _time);
+    public RequestAdmissionTests() => _queue = new(() => !_backlog.Task.IsCompleted, () => _backlog.Task, _time);
 
     public void Dispose() => _queue.Dispose();
 
@@ -43,7 +43,7 @@ public sealed class RequestQueueTests : IDisposable
     [Fact]
     public async Task A_request_is_refused_if_the_queue_is_full()
     {
-        var requests = Send(Turns + RequestQueue.MaxWaiting);
+        var requests = Send(Turns + RequestAdmission.MaxWaiting);
         await Assert.ThrowsAsync<NodeBusyException>(() => SendAsync("/"));
         _backlog.SetResult();
         await Task.WhenAll(requests);
@@ -58,7 +58,7 @@ public sealed class RequestQueueTests : IDisposable
         var patient = SendAsync("/");
         await client.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
-        _time.Advance(RequestQueue.MaxWait);
+        _time.Advance(RequestAdmission.MaxWait);
         await Assert.ThrowsAsync<NodeBusyException>(() => patient);
         Assert.Equal(Turns, _queue.Waiting);
     }

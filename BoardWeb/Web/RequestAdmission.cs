@@ -11,7 +11,7 @@ namespace Connect.BoardWeb.Web;
 /// </summary>
 /// <param name="isBusy">True if the thread pool has a backlog.</param>
 /// <param name="backlogBegun">Completes when the work that is in the thread pool now has begun.</param>
-public sealed class RequestQueue(Func<bool> isBusy, Func<Task> backlogBegun, TimeProvider time) : IDisposable
+public sealed class RequestAdmission(Func<bool> isBusy, Func<Task> backlogBegun, TimeProvider time) : IDisposable
 {
     /// <summary>The connections of a node that are not for live streams (<see cref="Board.MaxConnections"/>).</summary>
     public const int MaxWaiting = 5000;
@@ -29,14 +29,14 @@ public sealed class RequestQueue(Func<bool> isBusy, Func<Task> backlogBegun, Tim
     public int Waiting => Volatile.Read(ref _waiting);
 
     public static void Add(IServiceCollection services) =>
-        services.AddSingleton(_ => new RequestQueue(
+        services.AddSingleton(_ => new RequestAdmission(
             () => ThreadPool.PendingWorkItemCount > Backlog,
             async () => await Task.Yield(),
             TimeProvider.System
         ));
 
     /// <summary>Must run after the error responses, and before all other work.</summary>
-    public static void Use(WebApplication app) => app.Use(app.Services.GetRequiredService<RequestQueue>().RunAsync);
+    public static void Use(WebApplication app) => app.Use(app.Services.GetRequiredService<RequestAdmission>().RunAsync);
 
     /// <exception cref="NodeBusyException">The queue is full, or the request has waited for <see cref="MaxWait"/>.</exception>
     public Task RunAsync(HttpContext context, RequestDelegate next) =>
