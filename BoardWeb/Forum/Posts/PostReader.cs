@@ -126,7 +126,9 @@ public sealed class PostReader(
     /// <summary>The maximum number of revisions in the history of a post.</summary>
     public const int MaxHistory = 100;
 
-    /// <remarks>Without the index hints, MySQL joins a few accounts by hash, and then sorts all posts of the topic.</remarks>
+    /// <summary>Without this hint, MariaDB can read a long topic from one end up to the wanted posts.</summary>
+    private const string ByTopic = "FORCE INDEX (by_topic)";
+
     private static readonly string Columns = $"""
         p.id, p.node, p.topic_id, p.author_id, p.in_reply_to, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body,
           {NameQueries.Shown("a")} AS author,
@@ -138,7 +140,11 @@ public sealed class PostReader(
           {NameQueries.Shown("b")} AS replied,
           w.id AS own_id, w.value AS own, w.reason AS own_reason, v.id AS topics_id, v.value AS topics, v.reason AS topics_reason,
           removal.id AS removal_id, removal.reason AS removal_reason
-        FROM post p LEFT JOIN account a FORCE INDEX (PRIMARY) ON a.id = p.author_id
+        """;
+
+    /// <remarks>Without the index hints, MySQL joins a few accounts by hash, and then sorts all posts of the topic.</remarks>
+    private static readonly string Joins = $"""
+        LEFT JOIN account a FORCE INDEX (PRIMARY) ON a.id = p.author_id
           {Waits("w", "p.id")} {Waits("v", "p.topic_id")} {Removal.Join("removal", "p")}
           LEFT JOIN post q ON q.id = p.in_reply_to AND {PublicContent.Post("q.id")}
           LEFT JOIN account b FORCE INDEX (PRIMARY) ON b.id = q.author_id
@@ -219,7 +225,7 @@ public sealed class PostReader(
             _ => "",
         };
         var parameters = new { topic = Ids.Bytes(topic), id = Ids.Bytes(id) };
-        var read = Query(connection, $"{IsInTopic} {bound}", backwards, PageSize + 1, parameters, user);
+        var read = Query(connection, ByTopic, $"{IsInTopic} {bound}", backwards, PageSize + 1, parameters, user);
         var count = CountFitting(backwards ? Enumerable.Reverse(read) : read, PageSize);
         var (posts, more) = (backwards ? read[^count..] : read[..count], count < read.Count);
         // Fewer posts than a page: show the full first or last page instead.
@@ -240,6 +246,7 @@ public sealed class PostReader(
             c =>
                 Query(
                     c,
+                    ByTopic,
                     $"{IsInTopic} {(after is null ? "" : "AND p.id > @after")}",
                     false,
                     limit,
@@ -306,7 +313,7 @@ public sealed class PostReader(
         wanted.Count == 0
             ? []
             : await database.ReadAsync(
-                c => Query(c, "p.id IN @ids", false, wanted.Count, new { ids = wanted.Select(Ids.Bytes) }, user),
+                c => Query(c, "", "p.id IN @ids", false, wanted.Count, new { ids = wanted.Select(Ids.Bytes) }, user),
                 cancel
             );
 
@@ -324,7 +331,7 @@ public sealed class PostReader(
         connection.ExecuteScalar<bool?>(
             $"""
             SELECT COALESCE(w.value, '') <> ''
-            FROM post p {Waits("w", "p.id")} {Waits("v", "p.topic_id")} {Removal.Join("removal", "p")}
+            FROM post p {ByTopic} {Waits("w", "p.id")} {Waits("v", "p.topic_id")} {Removal.Join("removal", "p")}
             WHERE {IsInTopic} AND p.id {(isLater ? ">" : "<")} @id AND {IsValid} AND {IsVisible} LIMIT 1
             """,
             WithReader(user, new { topic = Ids.Bytes(topic), id = Ids.Bytes(id) })
@@ -339,12 +346,20 @@ public sealed class PostReader(
         return all;
     }
 
-    private List<PostView> Query(DbConnection connection, string where, bool backwards, int limit, object parameters, ClaimsPrincipal? user)
+    private List<PostView> Query(
+        DbConnection connection,
+        string hint,
+        string where,
+        bool backwards,
+        int limit,
+        object parameters,
+        ClaimsPrincipal? user
+    )
     {
         var conditions = string.Concat(parts.Select((part, i) => $"({part.Condition ?? "TRUE"}) AS part{i}, "));
         var rows = connection
             .Query(
-                $"SELECT {conditions}{Columns} WHERE {where} AND {IsValid} AND {IsVisible} "
+                $"SELECT {conditions}{Columns} FROM post p {hint} {Joins} WHERE {where} AND {IsValid} AND {IsVisible} "
                     + $"ORDER BY p.id {(backwards ? "DESC" : "ASC")} LIMIT {limit}",
                 WithReader(user, parameters)
             )
