@@ -60,7 +60,7 @@ public sealed class RepeatStories(MariaDbRing ring)
             await end.CancelAsync();
             await people;
         }
-        Assert.Empty(failed);
+        Assert.True(failed.IsEmpty, string.Join('\n', failed));
         await ring.HealthyAsync();
         await ring.EverywhereAsync();
 
@@ -71,8 +71,7 @@ public sealed class RepeatStories(MariaDbRing ring)
             {
                 // Some are longer than the default buffer of HAProxy.
                 var text = $"{person}.{number} ".PadRight(person == 0 ? 20_000 : 20, 'x');
-                if (!await ring.TryPostAsync(ring.Balancer, text))
-                    failed.Enqueue($"{person}.{number}");
+                await ring.TryPostAsync(ring.Balancer, text, why => failed.Enqueue($"{person}.{number}: {why}"));
             }
         }
     }

@@ -273,7 +273,7 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
 
     /// <summary>Posts once through one node's board. A post that it accepts (201 or 202) must reach every node.</summary>
     /// <returns>False if the board refused the post or did not answer. The post may be saved even then.</returns>
-    public async Task<bool> TryPostAsync(string board, string body)
+    public async Task<bool> TryPostAsync(string board, string body, Action<string>? failed = null)
     {
         try
         {
@@ -285,12 +285,16 @@ public abstract class TestRing(Engine engine, int nodes = 3, bool namespaces = f
             );
             Assert.NotEqual(HttpStatusCode.InternalServerError, response.StatusCode);
             if (response.StatusCode is not (HttpStatusCode.Created or HttpStatusCode.Accepted))
+            {
+                failed?.Invoke($"{(int)response.StatusCode} {await response.Content.ReadAsStringAsync(Cancel)}");
                 return false;
+            }
             _acknowledged[body] = (string)(await response.Content.ReadFromJsonAsync<JsonNode>(Cancel))!["id"]!;
             return true;
         }
         catch (Exception e) when (e is HttpRequestException or TaskCanceledException && !Cancel.IsCancellationRequested)
         {
+            failed?.Invoke(e.Message);
             return false;
         }
     }

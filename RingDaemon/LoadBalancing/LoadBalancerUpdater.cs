@@ -105,6 +105,10 @@ public sealed partial class LoadBalancerUpdater(
                     Servers = [.. wanted.Servers.Where(s => s.Name == me)],
                     Unseen = [.. there.Keys.Where(n => n != me)],
                 };
+            // First, because each question to a frozen board takes half a second.
+            if (there.Values.Any(s => !s.TakesTraffic))
+                await CutAsync();
+            var hasChanged = false;
             foreach (var server in wanted.Servers.Select(s => wanted.Unseen.Length > 0 ? InReserve(s, wanted, there) : s))
             {
                 var now = there.GetValueOrDefault(server.Name);
@@ -128,11 +132,11 @@ public sealed partial class LoadBalancerUpdater(
                 if (!await balancer.SetStateAsync(server.Name, server.State, cancel))
                     continue;
                 _onlyRead.Remove(server.Name);
+                hasChanged = true;
                 Log.Changed(log, server.Name, now?.State, server.State);
             }
-            // While all nodes get traffic, there are no connections to close.
-            if (there.Values.Any(s => !s.TakesTraffic) || wanted.Servers.Any(s => s.State != TrafficState.Ready))
-                await balancer.CutAsync(RequestsTake, node => IsSilentAsync(wanted, node, cancel), cancel);
+            if (hasChanged && wanted.Servers.Any(s => s.State != TrafficState.Ready))
+                await CutAsync();
             // Requests on a frozen node go to another one only when they are cut, so do not miss the moment when it is removed.
             complete &= !there.Values.Any(s => s is { TakesTraffic: true, FailedLastCheck: true });
             if (_fault is not null)
@@ -156,6 +160,8 @@ public sealed partial class LoadBalancerUpdater(
             // The service is stopping.
         }
         return complete;
+
+        Task CutAsync() => balancer.CutAsync(RequestsTake, node => IsSilentAsync(wanted, node, cancel), cancel);
     }
 
     private async Task<bool> IsSilentAsync(WantedState wanted, string node, CancellationToken cancel) =>
