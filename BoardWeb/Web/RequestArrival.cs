@@ -13,13 +13,13 @@ public static class RequestArrival
     /// <summary>Must run after authentication, and after waits for rows.</summary>
     public static void Use(WebApplication app)
     {
-        var feed = app.Services.GetRequiredService<ChangeFeed>();
+        var feed = new Lazy<ChangeFeed>(app.Services.GetRequiredService<ChangeFeed>);
         app.Use(
             (HttpContext context, RequestDelegate next) =>
             {
                 // The page of a guest also goes to guests who arrive later.
                 if (HttpMethods.IsGet(context.Request.Method) && context.User.Identity is { IsAuthenticated: true })
-                    context.Items[Key] = feed.NextStep;
+                    context.Items[Key] = feed.Value.NextStep;
                 return next(context);
             }
         );
