@@ -87,6 +87,15 @@ public sealed class Reader(IBrowserContext context, IPage page) : IAsyncDisposab
             if (response.Ok && response.Url.Contains("/live", StringComparison.Ordinal))
                 _stream = response.Headers.GetValueOrDefault("x-connect-node");
         };
+        // Only the browser's own protocol has the headers of a WebSocket.
+        var browser = await context.NewCDPSessionAsync(page);
+        browser.Event("Network.webSocketHandshakeResponseReceived").OnEvent += (_, handshake) =>
+        {
+            foreach (var header in handshake!.Value.GetProperty("response").GetProperty("headers").EnumerateObject())
+                if (header.Name.Equals("x-connect-node", StringComparison.OrdinalIgnoreCase))
+                    _stream = header.Value.GetString();
+        };
+        await browser.SendAsync("Network.enable");
         await OkAsync(() => page.GotoAsync(path)); // the topic may not have been replicated to this node yet
         await Assertions.Expect(page.Locator("#posts[data-connected=yes]")).ToBeVisibleAsync();
         await page.EvaluateAsync("window.neverReloaded = true");
