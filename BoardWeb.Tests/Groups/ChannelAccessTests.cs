@@ -18,6 +18,23 @@ public sealed class ChannelAccessTests(MariaDbStage ring)
     private const string Topic = "{'title':'Hello','body':'Hello'}",
         Reply = "{'body':'Hello'}";
 
+    [Theory]
+    [InlineData("members", "members")]
+    [InlineData("moderators", "members")]
+    [InlineData("moderators", "moderators")]
+    public async Task A_topic_keeps_the_audience_that_its_author_chose_when_its_channel_is_opened(string ofChannel, string ofTopic)
+    {
+        var slug = await ring.ChannelWithAsync($"'audience':'{ofChannel}'");
+        var chosen = await ring.AdminAsync($"POST channels/{slug}/topics", $"{{'title':'Ours','body':'Ours','audience':'{ofTopic}'}}");
+        var plain = await ring.TopicInAsync(slug);
+        await ring.AdminAsync($"PATCH channels/{slug}", "{'audience':'everybody'}");
+        using var guest = ring.A.Client();
+        var list = await guest.GetStringAsync($"/c/{slug}");
+        Assert.Contains($"{plain}", list, StringComparison.Ordinal);
+        Assert.DoesNotContain($"{chosen["id"]}", list, StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync($"/t/{chosen["id"]}")).StatusCode);
+    }
+
     [Fact]
     public async Task Only_those_with_the_right_start_topics_and_reply_by_API_and_form()
     {

@@ -101,7 +101,8 @@ public sealed class Posting(
             return new Refusal(StatusCodes.Status404NotFound, T["ChannelNotFound"]);
         if (TopicRules.ClosedReason(target, user) is { } closed)
             return new Refusal(StatusCodes.Status403Forbidden, closed);
-        var readers = Audiences.Named(audience) is { } wanted && wanted > target.Audience ? wanted : Audience.Everybody;
+        // Also if the channel has no more readers now, because it can be opened later.
+        var readers = Audiences.Named(audience) ?? Audience.Everybody;
         if (readers != Audience.Everybody && !writes.HidesPrivatePlaces)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, T["PrivateNotYet"]);
         var additions = new List<TopicAddition>();
