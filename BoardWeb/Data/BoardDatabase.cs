@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Diagnostics;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 
@@ -13,6 +14,9 @@ public sealed class BoardDatabase : IDisposable
     /// <summary>The deadline for the queries of a page or an API call. 2 s.</summary>
     public static readonly TimeSpan PageDeadline = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long a read or a write waits for its turn while the server answers others. 30 s.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
     /// <summary>Connections that are not used for pages: one each for the writer, the checks, the heartbeats and temporary rows.</summary>
     private const int Reserved = 4;
 
@@ -26,14 +30,14 @@ public sealed class BoardDatabase : IDisposable
         var account = new AccountsFile(settings.Resolve(settings.Database.AccountsFile)).Accounts.Board;
         Engine = settings.Database.Engine;
         Server = new(settings.Database.Host, settings.Database.Port);
-        _reads = Open(Math.Max(1, settings.Database.MaxConnections - Reserved), 3);
+        _reads = Open(Math.Max(1, settings.Database.MaxConnections - Reserved), 3, Patience);
         Writer = Open(1, (int)WriteTimeout.TotalSeconds);
         Watch = Open(1, 1);
         Heartbeat = Open(1, 2);
         TemporaryRows = Open(1, 2);
 
-        Database Open(int threads, int driverSeconds) =>
-            new(Server, account, settings.Database.Schema, settings.Database.ServerTls(), threads, driverSeconds);
+        Database Open(int threads, int driverSeconds, TimeSpan patience = default) =>
+            new(Server, account, settings.Database.Schema, settings.Database.ServerTls(), threads, driverSeconds) { Patience = patience };
     }
 
     public Engine Engine { get; }
@@ -66,7 +70,25 @@ public sealed class BoardDatabase : IDisposable
     /// <param name="name">As <see cref="RowsVersion.Name"/>.</param>
     public void RowsChanged(string name) => Interlocked.Exchange(ref _rows, _rows.Next(name)).End();
 
-    /// <summary>Runs a query for a page, within <see cref="PageDeadline"/>.</summary>
+    /// <summary>Waits for a turn that others hold while they read. False if the server has answered no read for <see
+    /// cref="PageDeadline"/>, or after <see cref="Patience"/>.</summary>
+    public async Task<bool> WaitAsync(SemaphoreSlim turn, CancellationToken cancel)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        var (began, taking) = (Stopwatch.GetTimestamp(), turn.WaitAsync(end.Token));
+        for (var left = PageDeadline; !taking.IsCompleted && left > TimeSpan.Zero && Stopwatch.GetElapsedTime(began) < Patience; )
+        {
+            await taking.WaitAsync(left, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            left = PageDeadline - _reads.Silence;
+        }
+        await end.CancelAsync();
+        await taking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!taking.IsCompletedSuccessfully)
+            cancel.ThrowIfCancellationRequested();
+        return taking.IsCompletedSuccessfully;
+    }
+
+    /// <summary>Runs a query for a page, within <see cref="PageDeadline"/>, or later if the server is busy with others.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public Task<T> ReadAsync<T>(Func<DbConnection, T> query, CancellationToken cancel = default) =>
         _reads.RunAsync(query, PageDeadline, cancel);

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.IO.Compression;
 using System.Net.Mime;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Languages;
 using Connect.Node.Database;
@@ -21,8 +22,8 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
     /// <summary>How long an unchanged page is used. 5 s, because pages show how long ago something happened.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a page can take, and how long other requests wait for it. 5 s.</summary>
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
+    /// <summary>How long a page can take, and how long other requests wait for it. A silent server fails it earlier.</summary>
+    private static readonly TimeSpan Deadline = BoardDatabase.Patience;
 
     /// <summary>The maximum size of all pages and of one page.</summary>
     private const int MaxBytes = 32 * 1024 * 1024,

@@ -44,6 +44,7 @@ public sealed class Database : IDisposable
     private int _threads;
     private int _idle;
     private long _abandoned;
+    private long _lastAnswer;
     private bool _disposed;
 
     /// <param name="server">The address of the server.</param>
@@ -64,6 +65,13 @@ public sealed class Database : IDisposable
     /// <summary>Gets each error that the server reports for a statement, before the caller does. It must not throw.</summary>
     public Action<DbException>? Refused { get; set; }
 
+    /// <summary>How long a call can stay in the queue, beyond its deadline, while the server answers other calls. So an overloaded server
+    /// delays its callers, and only a silent one fails them. Zero by default.</summary>
+    public TimeSpan Patience { get; init; }
+
+    /// <summary>The time since a call last succeeded.</summary>
+    public TimeSpan Silence => Stopwatch.GetElapsedTime(Volatile.Read(ref _lastAnswer));
+
     /// <summary>The number of calls that ended after their caller had given up.</summary>
     public long Abandoned => Interlocked.Read(ref _abandoned);
 
@@ -73,7 +81,7 @@ public sealed class Database : IDisposable
 
     /// <summary>Runs <paramref name="work"/> with exclusive use of a connection.</summary>
     /// <param name="work">The work, with synchronous calls only. It must not leave a transaction open.</param>
-    /// <param name="deadline">How long the caller waits, including the time in the queue.</param>
+    /// <param name="deadline">How long the caller waits, including the time in the queue. See also <see cref="Patience"/>.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="DatabaseUnavailableException">The server is unreachable, overloaded or too slow, or closed the connection. A write
     /// may have succeeded nevertheless.</exception>
@@ -81,23 +89,19 @@ public sealed class Database : IDisposable
     /// <remarks>Other exceptions of <paramref name="work"/> reach the caller unchanged. The connection is then closed.</remarks>
     public async Task<T> RunAsync<T>(Func<DbConnection, T> work, TimeSpan deadline, CancellationToken cancel = default)
     {
-        var call = new Call<T>(work, deadline);
+        var call = new Call<T>(work, deadline > Patience ? deadline : Patience);
         Enqueue(call);
-        try
+        for (var left = deadline; ; )
         {
-            return await call.Result.WaitAsync(deadline, cancel);
-        }
-        catch (TimeoutException)
-        {
+            await ((Task)call.Result).WaitAsync(left, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (call.Result.IsCompleted)
-                return await call.Result; // completed at the last moment, or threw a TimeoutException itself
+                return await call.Result;
+            left = deadline - (call.Running is { } running && running > Silence ? running : Silence);
+            if (left > TimeSpan.Zero && call.Age < Patience && !cancel.IsCancellationRequested)
+                continue;
             call.Abandon();
+            cancel.ThrowIfCancellationRequested();
             throw new DatabaseUnavailableException($"{_server} did not answer within {deadline.TotalMilliseconds:0} ms.");
-        }
-        catch (OperationCanceledException)
-        {
-            call.Abandon();
-            throw;
         }
     }
 
@@ -186,6 +190,7 @@ public sealed class Database : IDisposable
                     Close(ref connection);
                 connection ??= MySqlDriver.Open(_server, _account, _schema, _tls, _driverSeconds);
                 call.Run(connection);
+                Volatile.Write(ref _lastAnswer, Stopwatch.GetTimestamp());
             }
             catch (Exception e)
             {
@@ -264,13 +269,23 @@ public sealed class Database : IDisposable
     {
         private readonly long _since = Stopwatch.GetTimestamp();
         private readonly Activity? _activity = Activity.Current;
+        private long _began;
         private int _state; // 0 waiting, 1 running, 2 abandoned
 
+        public TimeSpan Age => Stopwatch.GetElapsedTime(_since);
+
+        /// <summary>The time since it left the queue; null before.</summary>
+        public TimeSpan? Running => Volatile.Read(ref _began) is var began and not 0 ? Stopwatch.GetElapsedTime(began) : null;
+
         /// <summary>Whether the call has waited longer than <see cref="InOrderUntil"/> of its deadline.</summary>
-        public bool IsLate => Stopwatch.GetElapsedTime(_since) > deadline * InOrderUntil;
+        public bool IsLate => Age > deadline * InOrderUntil;
 
         /// <summary>False if the caller has given up. The call must not run then.</summary>
-        public bool Begin() => Interlocked.CompareExchange(ref _state, 1, 0) == 0;
+        public bool Begin()
+        {
+            Volatile.Write(ref _began, Stopwatch.GetTimestamp());
+            return Interlocked.CompareExchange(ref _state, 1, 0) == 0;
+        }
 
         public void Abandon() => Interlocked.Exchange(ref _state, 2);
 

@@ -233,6 +233,33 @@ public sealed class DatabaseTests(TestServers servers)
     }
 
     [Fact]
+    public async Task Patient_calls_wait_beyond_their_deadline_only_while_the_server_answers_others()
+    {
+        using var server = await servers.StartAsync(Engine.MariaDB);
+        using var database = new Database(server, server.Accounts.Board, TestServer.Schema, tls: false, maxThreads: 1, driverSeconds: 120)
+        {
+            Patience = Long,
+        };
+        await database.PingAsync(Long, default);
+        var numbers = Enumerable.Range(0, 60).ToArray();
+        Assert.Equal(numbers, await Task.WhenAll(numbers.Select(SlowlyAsync))); // the last one waits for 3 s
+
+        server.Freeze();
+        try
+        {
+            await Task.WhenAll(numbers.Select(i => Assert.ThrowsAsync<DatabaseUnavailableException>(() => SlowlyAsync(i))))
+                .WaitAsync(Long / 2);
+        }
+        finally
+        {
+            server.Thaw();
+        }
+
+        Task<int> SlowlyAsync(int number) =>
+            database.RunAsync(c => c.ExecuteScalar<int>($"SELECT {number} + SLEEP(0.05)"), TimeSpan.FromSeconds(2));
+    }
+
+    [Fact]
     public async Task Cancelled_calls_never_run_and_disposing_ends_queued_calls()
     {
         using var server = await servers.StartAsync(Engine.MariaDB);

@@ -133,7 +133,7 @@ public sealed class ChangeFeed : IDisposable
         await Started.WaitAsync(BoardDatabase.PageDeadline, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!Started.IsCompleted)
             throw new DatabaseUnavailableException("This server is still loading its topics. Try again in a few seconds.");
-        if (!await _turn.WaitAsync(BoardDatabase.PageDeadline, cancel))
+        if (!await _database.WaitAsync(_turn, cancel))
             throw new DatabaseUnavailableException($"{_database.Server} does not answer.");
         try
         {

@@ -184,7 +184,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             _leftOver = null;
             if (next is null && !_queue.Reader.TryRead(out next))
                 break;
-            if (next.Age > TotalTimeout)
+            if (next.Age > (_database.Writer.Silence < TotalTimeout ? BoardDatabase.Patience : TotalTimeout))
             {
                 _metrics.WritesRefused.Inc();
                 next.Fail(new DatabaseUnavailableException($"{_database.Server} did not accept this write in time. Nothing was saved."));

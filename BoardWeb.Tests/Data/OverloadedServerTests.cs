@@ -1,0 +1,56 @@
+using System.Diagnostics;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Reading.Notifications;
+using Connect.BoardWeb.Tests.Stage;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Data;
+
+/// <summary>Work that waits longer than its deadline behind other work. <see cref="Web.FailureTests"/> has the silent server.</summary>
+public sealed class OverloadedServerTests(MariaDbStage ring)
+{
+    [Fact]
+    public async Task Writes_wait_beyond_their_deadline_while_earlier_batches_are_committed()
+    {
+        await using var node = await BoardNode.StartAsync(ring.Server, "n3");
+        await node.ReadyAsync();
+        var (writes, topic) = (node.Service<WriteBatcher>(), await ring.TopicAsync());
+        const int Batches = 7;
+        var slowness = (node.Service<BoardDatabase>().WriteTimeout + TimeSpan.FromSeconds(1.5)) / (Batches - 1);
+        var results = await Task.WhenAll(
+            Enumerable.Range(0, Batches * WriteBatcher.MaxBatch).Select(i => writes.WriteAsync(new(next => RowsOf(i, next))))
+        );
+        Assert.All(results, result => Assert.Single(result.Ids));
+
+        NewRow[] RowsOf(int number, Func<Guid> next)
+        {
+            if (number % WriteBatcher.MaxBatch == 0)
+                Thread.Sleep(slowness);
+            return [new NewReadMark(next(), Guid.NewGuid(), topic, topic)];
+        }
+    }
+
+    [Fact]
+    public async Task A_page_waits_for_the_feed_beyond_its_deadline_while_the_server_answers()
+    {
+        await using var node = await BoardNode.StartAsync(ring.Server, "n3");
+        await node.ReadyAsync();
+        var (feed, database) = (node.Service<ChangeFeed>(), node.Service<BoardDatabase>());
+        var hasTurn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var slowStep = feed.InTurnAsync(ReadSlowlyAsync, default);
+        await hasTurn.Task;
+        var step = feed.NextStep;
+        await feed.LatestAsync(default);
+        await slowStep;
+        Assert.True(feed.NextStep > step);
+
+        async Task ReadSlowlyAsync()
+        {
+            hasTurn.SetResult();
+            for (var since = Stopwatch.StartNew(); since.Elapsed < BoardDatabase.PageDeadline * 1.5; await Task.Delay(50))
+                await database.ReadAsync(c => c.ServerVersion);
+        }
+    }
+}
