@@ -92,7 +92,7 @@ internal static partial class LoadVerb
             ("./connect load read --target https://board.example --max-p99 200", "fail if 1 in 100 pages takes longer than 200 ms"),
             ("./connect load loadtests/examples/forms.yaml", "run a scenario from a file"),
             ("./connect load my-scenario.yaml --check", "only look for mistakes in a file"),
-            ($"./connect load {Figure.Everything}", "repeat the evaluation of 2012, in about five minutes"),
+            ($"./connect load {Figure.Everything}", "repeat the evaluation of 2012, in about seven minutes"),
             ($"./connect load {Figure.Everything} --during 1200", "the same with more exact values")
         );
         command.SetAction(

@@ -24,9 +24,9 @@ internal static class CompareVerb
             DefaultValueFactory = _ => [.. ComparisonOptions.Signals.Keys],
         }.AcceptOnly([.. ComparisonOptions.Signals.Keys, "none"]);
         var clients = Options.Number("--clients", "Clients while the throughput is measured.", 64, 1, Throughput.MaxClients);
-        var warmUp = Options.Number("--warm-up", "Seconds of full load before the throughput is measured.", 10, 0, 120);
+        var warmUp = Options.Number("--warm-up", "Seconds of full load before the throughput is measured.", 30, 0, 120);
         var connectWarmUp = Options.Number("--connect-warm-up", "Seconds of light load on a ring of Connect before that.", 45, 1, 120);
-        var during = Options.Number("--during", "Seconds in which the throughput of a system is measured, in three turns.", 12, 1, 120);
+        var during = Options.Number("--during", "Seconds in which the throughput of a system is measured, in three turns.", 24, 1, 120);
         var after = Options.Number("--after", "Seconds that are measured after a fault.", 12, 2, 600);
         var verb = new Command(Name, "Measures a single server, Galera, Group Replication and Connect with the same load and faults.")
         {
