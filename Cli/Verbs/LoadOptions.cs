@@ -1,7 +1,9 @@
 using System.CommandLine;
+using System.Globalization;
 using Connect.Cli.Output;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.ScenarioFiles;
+using Connect.LoadTests.ScenarioFiles.Syntax;
 using Connect.LoadTests.Scenarios;
 
 namespace Connect.Cli.Verbs;
@@ -9,8 +11,12 @@ namespace Connect.Cli.Verbs;
 /// <summary>The options of <c>load</c> that set the load and the thresholds. They replace those of a scenario file.</summary>
 internal sealed class LoadOptions
 {
-    private readonly Option<double?> _inject = Number("--inject", "RATE", "Requests per second. No request waits for another one"),
-        _rampTo = Number("--ramp-to", "RATE", "Requests per second at the end; the rate changes evenly"),
+    private readonly Option<double?> _inject = Number(
+            "--inject",
+            "RATE",
+            "Requests per second, or iterations of a file. None waits for another"
+        ),
+        _rampTo = Number("--ramp-to", "RATE", "The rate at the end; it changes evenly"),
         _warmUp = Number("--warm-up", "SECONDS", "Requests in the first seconds are sent, but not counted", 5),
         _maxP99 = Number("--max-p99", "MS", "Fail if the 99th percentile of the latency is higher"),
         _maxFailed = Number("--max-failed", "PERCENT", "Fail if more requests fail", 0);
@@ -53,7 +59,7 @@ internal sealed class LoadOptions
     public Func<Scenario, Scenario> For(ScenarioFile file, ParseResult parse)
     {
         var warmUp = IsGiven(_warmUp) ? Seconds(parse, _warmUp) : file.WarmUp;
-        var length = IsGiven(During) ? Seconds(parse, During) : file.Length;
+        var length = LengthOf(file, parse);
         var load =
             IsGiven(_inject) || IsGiven(_rampTo) || IsGiven(_keepConstant) || length == TimeSpan.Zero
                 ? [Part(parse, parse.GetValue(_inject) ?? 0, length)]
@@ -65,16 +71,23 @@ internal sealed class LoadOptions
         bool IsGiven(Option option) => parse.GetResult(option) is { Implicit: false };
     }
 
+    public TimeSpan LengthOf(ScenarioFile file, ParseResult parse) =>
+        parse.GetResult(During) is { Implicit: false } ? Seconds(parse, During) : file.Length;
+
     private static Option<double?> Number(string name, string unit, string description, double? usual = null)
     {
         var option = new Option<double?>(name) { Description = description, HelpName = unit };
         if (usual is not null)
             option.DefaultValueFactory = _ => usual;
-        option.Validators.Add(result =>
+        option.CustomParser = result =>
         {
-            if (result.GetValueOrDefault<double?>() is < 0 or double.NaN or > 1e6)
-                result.AddError($"{name} must be between 0 and 1000000.");
-        });
+            var text = result.Tokens[0].Value;
+            var value = double.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : (double?)null;
+            value ??= unit == "SECONDS" ? Durations.Seconds(text) : null;
+            if (value is not (>= 0 and <= 1e6))
+                result.AddError(value is null ? $"'{text}' is not a valid value for {name}." : $"{name} must be between 0 and 1000000.");
+            return value;
+        };
         return option;
     }
 

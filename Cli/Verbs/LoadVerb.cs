@@ -126,7 +126,8 @@ internal static partial class LoadVerb
                 var (plan, address) = (load.For(file, parse), Address(parse.GetValue(from)));
                 if (parse.GetValue(check))
                 {
-                    output.WriteLine($"{name} has no mistakes. Its load takes {file.Length.TotalSeconds:0.###} s, and has these steps:");
+                    var seconds = load.LengthOf(file, parse).TotalSeconds;
+                    output.WriteLine($"{name} has no mistakes. Its load takes {seconds:0.###} s, and has these steps:");
                     output.WriteLine(string.Join('\n', file.Requests.Select(request => "  " + request)));
                     return ExitCodes.Done;
                 }

@@ -1,13 +1,17 @@
 using System.Text.Json.Nodes;
 using Connect.Cli;
+using Connect.Cli.Local;
+using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
+using Connect.LoadTests.Ring;
 using Connect.LoadTests.ScenarioFiles;
+using Connect.LoadTests.Scenarios;
 using Connect.RingDaemon.Tests.Measuring;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-/// <summary>The scenario files in <c>loadtests/examples</c>.</summary>
+/// <summary>The scenario files in <c>loadtests/examples</c>, and a load during a failure.</summary>
 [Collection<MariaDbRing>, Trait("Run", "all")]
 public sealed class ScenarioExampleStories(MariaDbRing ring)
 {
@@ -36,5 +40,27 @@ public sealed class ScenarioExampleStories(MariaDbRing ring)
         Assert.Equal(ScenarioFile.Read(file).Requests, working.Select(step => (string)step!["name"]!));
         Assert.InRange((int)numbers["ledger"]!["acknowledged"]!, 2, int.MaxValue);
         Assert.Empty(numbers["ledger"]!["doubled"]!.AsArray());
+    }
+
+    [Theory]
+    [InlineData(Signal.Kill)]
+    [InlineData(Signal.Stop)]
+    public async Task Posts_are_compared_without_a_node_that_has_failed_during_the_load(Signal signal)
+    {
+        await ring.BeginAsync();
+        var tested = RingUnderTest.Open(ring.Folder);
+        var result = await BoardLoad.RunAsync(
+            new(tested.BoardUrl, tested.BoardToken, tested),
+            BoardScenario.All.Single(scenario => scenario.Name == "post"),
+            scenario => scenario.WithLoad(LoadSimulation.KeepConstant(2, TimeSpan.FromSeconds(5))),
+            TextWriter.Null,
+            terminal: false,
+            TestContext.Current.CancellationToken,
+            meanwhile: _ => ring.KillAsync("n2", signal: signal)
+        );
+        await ring.StartAsync("n2");
+        Assert.Null(result.LedgerError);
+        Assert.Equal(["n1", "n3"], result.Ledger!.Nodes);
+        Assert.True(result.Ledger is { Kept: true, Acknowledged: > 0 });
     }
 }

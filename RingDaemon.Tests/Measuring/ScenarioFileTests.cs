@@ -40,6 +40,11 @@ public sealed class ScenarioFileTests : IDisposable
     [InlineData(OneStep + "  take: {a: {html: 'a[['}}", 3, "not a CSS selector")]
     [InlineData(OneStep + "  take: {a: {regex: '('}}", 3, "Invalid pattern")]
     [InlineData(OneStep + "- submit: #reply", 3, "# begins a comment")]
+    [InlineData(OneStep + "- post: /\n  json:\n    title: Topic #${iteration}", 5, "# begins a comment")]
+    [InlineData(OneStep + "- post: /\n  form:\n    Title: Grüße 🌍 #1", 5, "# begins a comment")]
+    [InlineData(OneStep + "- get: /t/{{id}}", 3, "Write a variable as ${id}, not as {{id}}.")]
+    [InlineData(OneStep + "headers:\n  Authorization: Bearer {{ token }}", 4, "Write a variable as ${token}")]
+    [InlineData(OneStep + "  check:\n  status: 200", 4, "Did you mean 'check'?")]
     [InlineData(OneStep + "- post: /\n  json: {a: ${run}}", 4, "in quotes")]
     [InlineData(OneStep + "\t- get: /", 3, "not with tabs")]
     [InlineData(OneStep + "load:\n\t- pause: 1s", 4, "not with tabs")]
@@ -101,6 +106,10 @@ public sealed class ScenarioFileTests : IDisposable
     [InlineData("500ms", 0.5)]
     public void Durations_can_be_written_in_several_ways(string text, double seconds) =>
         Assert.Equal(seconds, _folder.Read($"{OneStep}warm-up: {text}").WarmUp.TotalSeconds);
+
+    [Fact]
+    public void Comments_can_follow_values() =>
+        Assert.Single(_folder.Read("steps:\n- post: / #first\n  weight: 9 #90%\n  json:\n    a: '{{b}} #1' #2\n    c: d # 3").Requests);
 
     [Fact]
     public void A_ramp_begins_at_the_level_of_the_part_before_it()

@@ -180,6 +180,21 @@ public sealed class ScenarioRunTests : IClassFixture<ScriptedBoard>, IDisposable
         Assert.Single(_board.Requests);
     }
 
+    [Fact]
+    public async Task Only_the_terminal_gets_the_reason_for_the_first_error_of_a_step()
+    {
+        Answer(_ => Results.Problem("This request has no field 'titel'.", statusCode: 422));
+        var (file, output) = (_folder.Write("test.yaml", "steps:\n- {name: new, post: /, json: {titel: a}}"), new StringWriter());
+        string[] command = ["load", file, "--target", _board.Url, "--inject", "10", "--during", "300ms", "--out", _folder.Root];
+        Assert.Equal(ExitCodes.Failed, await CommandLine.RunAsync(command, output, output));
+        Assert.Equal(
+            "First error of 'new' in line 2: 422. This request has no field 'titel'.",
+            Assert.Single($"{output}".Split('\n'), line => line.Contains("titel", StringComparison.Ordinal))
+        );
+        Assert.Contains("failure new: 422: 3 requests", $"{output}", StringComparison.Ordinal);
+        Assert.DoesNotContain("titel", File.ReadAllText(Directory.GetFiles(_folder.Root, "*.html").Single()), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(1, 0)]
     [InlineData(2, 1)]

@@ -77,6 +77,7 @@ public static class LoadSummary
             yield return $"{overflow} requests were not sent in time: {scenario.MaxInFlight} were in flight";
         if (lateness.P99 > scenario.MaxLateness.TotalMilliseconds)
             yield return $"the generator was late: p99 {lateness.P99:0.0} ms, "
-                + $"at most {scenario.MaxLateness.TotalMilliseconds:0} ms are accepted";
+                + $"at most {scenario.MaxLateness.TotalMilliseconds:0} ms are accepted. This machine was too busy "
+                + "to send requests on time: stop other programs, lower the rate, or measure longer";
     }
 }

@@ -50,7 +50,7 @@ public static class LoadText
             }
         }
         foreach (var (what, count) in r.Failures)
-            text.AppendLine($"  failure {what}: {count}");
+            text.AppendLine($"  failure {what}: {count} {(count == 1 ? "request" : "requests")}");
         return text.ToString();
 
         string Row(string name, Summary s) =>

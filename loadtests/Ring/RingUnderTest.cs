@@ -32,6 +32,13 @@ public sealed class RingUnderTest
 
     public RingMember this[string name] => Nodes.First(n => n.Name == name);
 
+    /// <summary>Without the nodes whose database server is killed or frozen now, unless that is all of them.</summary>
+    public RingUnderTest WithoutStopped() =>
+        Nodes.Where(n => n.Process("mysql") is { } server && ProcessUsage.TryRead(server.Pid) is { State: not 'T' }).ToList()
+            is { Count: > 0 } running
+            ? new(Folder, running)
+            : this;
+
     /// <exception cref="MeasurementException">There is no ring in the folder.</exception>
     public static RingUnderTest Open(string folder)
     {

@@ -132,7 +132,7 @@ public static class BoardLoad
         TextWriter output
     )
     {
-        await output.WriteLineAsync($"Comparing {posts} acknowledged posts with all nodes");
+        await output.WriteLineAsync($"Comparing {posts} acknowledged posts with all nodes that run");
         using var limited = new CancellationTokenSource(RingTimeout * 2); // the posts are compared after Ctrl-C, too
         try
         {
@@ -166,6 +166,6 @@ public static class BoardLoad
 
     private static Task<LedgerVerdict> CompareAsync(LoadTarget target, Guid topic, Ledger ledger, CancellationToken cancel) =>
         target.Ring is { } ring
-            ? LedgerCheck.RunAsync(ring, topic, ledger, RingTimeout, cancel)
+            ? LedgerCheck.RunAsync(ring.WithoutStopped(), topic, ledger, RingTimeout, cancel)
             : LedgerCheck.RunAsync(() => TopicReading.ReadAsync(target.Url, target.Token!, topic, cancel), ledger, RingTimeout, cancel);
 }

@@ -26,7 +26,11 @@ internal sealed class Crowd(ScenarioFile file, LoadTarget target, IPAddress? fro
 
     private readonly ConcurrentDictionary<int, Lazy<HttpClient>> _clients = new();
     private readonly Values _setup = new(null) { Token = target.Token ?? "" };
+    private readonly ConcurrentDictionary<long, string> _firstErrors = new();
     private Person[] _people = [];
+
+    /// <summary>For each step that failed, its line and the board's reason. That can have values, so it is not for the report.</summary>
+    public IEnumerable<string> FirstErrors => _firstErrors.OrderBy(error => error.Key).Select(error => error.Value);
 
     public AcknowledgedPosts Posts { get; } = new(readsPrivate: target.Ring is not null);
 
@@ -53,7 +57,7 @@ internal sealed class Crowd(ScenarioFile file, LoadTarget target, IPAddress? fro
     {
         var isNew = context.Copy is null && file.People is null && file.EachPerson is null;
         var person = isNew ? NewPerson(_people.Length + context.Number) : _people[(context.Copy ?? context.Number) % _people.Length];
-        return new Visit(person, new(person.Values) { Iteration = context.Number + 1 }).MeasureAsync(file.Steps, context);
+        return new Visit(person, new(person.Values) { Iteration = context.Number + 1 }).MeasureAsync(file.Steps, context, _firstErrors);
     }
 
     public void Dispose()

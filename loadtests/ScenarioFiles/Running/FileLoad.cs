@@ -37,6 +37,8 @@ public static class FileLoad
         var scenario = Scenario.Create(file.Name, crowd.RunAsync).WithStepsAsRequests();
         await crowd.PrepareAsync(load(scenario), stop);
         var (measured, stopped) = await BoardLoad.MeasureAsync(scenario, s => load(s).WithMaxInFlight(MaxInFlight), output, terminal, stop);
+        foreach (var error in crowd.FirstErrors)
+            await output.WriteLineAsync($"First error of {error}");
         var order = file.Requests.Index().ToDictionary(request => request.Item, request => request.Index);
         measured = measured with { ByStep = [.. measured.ByStep.OrderBy(step => order.GetValueOrDefault(step.Name, order.Count))] };
         var described = new BoardScenario(file.Name, file.Description, Rate: 0, PostEvery: 0, SignedIn: false);
@@ -53,7 +55,7 @@ public static class FileLoad
             async () =>
             {
                 var nodes = target.Ring is { } ring
-                    ? await ReadAsync(ring, posts.Topics, cancel)
+                    ? await ReadAsync(ring.WithoutStopped(), posts.Topics, cancel)
                     : await TopicReading.ReadAsync(target.Url, target.Token!, posts.Topics, cancel);
                 return nodes.ToDictionary(node => node.Key, node => posts.AsTokens(node.Value));
             },

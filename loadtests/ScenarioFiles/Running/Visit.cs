@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
@@ -19,7 +20,8 @@ internal sealed class Visit(Person person, Values values)
     private Answer? _page;
 
     /// <summary>Runs an iteration of the load. No request is repeated.</summary>
-    public async Task<Response> MeasureAsync(GroupStep steps, ScenarioContext context)
+    /// <param name="firstErrors">Gets the first error of each step, by its line.</param>
+    public async Task<Response> MeasureAsync(GroupStep steps, ScenarioContext context, ConcurrentDictionary<long, string> firstErrors)
     {
         foreach (var step in Way(steps).TakeWhile(_ => !context.Ending.IsCancellationRequested))
         {
@@ -33,8 +35,10 @@ internal sealed class Visit(Person person, Values values)
             context.AddStep(request.Name, sent, completed, exchange.Response);
             if (sent == completed)
                 await context.PauseAsync(UnsentPause);
-            if (IsError(exchange))
-                return exchange.Response;
+            if (!IsError(exchange))
+                continue;
+            firstErrors.GetOrAdd(request.Line, _ => Describe(request, exchange));
+            return exchange.Response;
         }
         return Response.Ok();
     }
@@ -59,9 +63,7 @@ internal sealed class Visit(Person person, Values values)
                 (exchange, _, _) = await SendAsync(request).WaitAsync(cancel);
             }
             if (IsError(exchange))
-                throw new MeasurementException(
-                    $"{who} failed at '{request.Name}' in line {request.Line}: {exchange.Response.Detail}. {Reason(exchange.Answer)}".Trim()
-                );
+                throw new MeasurementException($"{who} failed at {Describe(request, exchange)}");
         }
     }
 
@@ -72,6 +74,9 @@ internal sealed class Visit(Person person, Values values)
     private static TimeSpan Length(PauseStep pause) => pause.Least + (pause.Most - pause.Least) * Random.Shared.NextDouble();
 
     private static bool IsError(Exchange exchange) => exchange.Response.Outcome is not (Outcome.Ok or Outcome.Pending);
+
+    private static string Describe(RequestStep step, Exchange exchange) =>
+        $"'{step.Name}' in line {step.Line}: {exchange.Response.Detail}. {Reason(exchange.Answer)}".Trim();
 
     /// <summary>What a board says in a problem document, or beside the fields of a form. It repeats no password or token there.</summary>
     private static string Reason(Answer? answer)

@@ -29,7 +29,7 @@ internal sealed partial class RequestReader(Names names)
         }
         if (node.Text() is not (['/', ..] or ['$', '{', ..]) or ['/', '/', ..])
             throw node.Mistake($"'{kind}' needs a path that begins with one /. Name the board on the command line, with --target.");
-        var (method, address) = (HttpMethod.Parse(kind.ToUpperInvariant()), new Template(node, names));
+        var (method, address) = (HttpMethod.Parse(kind.ToUpperInvariant()), TemplateOfRequest(node));
         Func<Request, Values, Request> complete = content switch
         {
             "json" => JsonBody(step.Required("json")),
@@ -48,8 +48,14 @@ internal sealed partial class RequestReader(Names names)
             throw pair.Mistake($"The header {pair.Key} is set automatically.");
         return pair.Text().Trim().Any(char.IsControl)
             ? throw pair.Mistake("A header cannot have a line break or another control character.")
-            : (pair.Key, new Template(pair, names));
+            : (pair.Key, TemplateOfRequest(pair));
     }
+
+    /// <summary>In an address or a header, <c>{{name}}</c> is the variable of another tool. In a post it can be text.</summary>
+    private Template TemplateOfRequest(FileNode node) =>
+        OtherVariable().Match(node.Text()) is { Success: true } other
+            ? throw node.Mistake($"Write a variable as ${{{other.Groups[1]}}}, not as {other}.")
+            : new(node, names);
 
     private static Func<Request, Values, Request> TextBody(Template body, IReadOnlyList<(string Name, Template Value)> headers) =>
         (request, values) =>
@@ -137,6 +143,9 @@ internal sealed partial class RequestReader(Names names)
 
     [GeneratedRegex(@"^\$\{([^{}]*):number\}\z")]
     private static partial Regex AsNumber();
+
+    [GeneratedRegex(@"\{\{ *([\w.$-]+) *\}\}")]
+    private static partial Regex OtherVariable();
 
     private sealed record NewPost(string? Body);
 }

@@ -13,6 +13,8 @@ internal sealed partial class Template
     public Template(FileNode node, Names names)
     {
         Line = node.Line;
+        if (node.IsCut)
+            throw node.Mistake("# begins a comment, so the text ends there. Put the text in quotes, or a space after the # of a comment.");
         foreach (var piece in Variable().Split(node.Text()).Where(piece => piece.Length > 0))
             _parts.Add(
                 piece switch

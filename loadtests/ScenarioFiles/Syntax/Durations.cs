@@ -4,19 +4,19 @@ using System.Text.RegularExpressions;
 namespace Connect.LoadTests.ScenarioFiles.Syntax;
 
 /// <summary>Reads durations like <c>500ms</c>, <c>1m30s</c>, <c>2 minutes</c> and <c>00:01:30</c>.</summary>
-internal static partial class Durations
+public static partial class Durations
 {
     /// <summary>The samples of a run are kept in memory, and timers end at about 24 days.</summary>
     private static readonly TimeSpan Longest = TimeSpan.FromDays(7);
 
-    public static TimeSpan Duration(this FileNode node) => Parse(node.Text(), node);
+    internal static TimeSpan Duration(this FileNode node) => Parse(node.Text(), node);
 
     /// <summary>A duration that is not 0.</summary>
-    public static TimeSpan Length(this FileNode node) =>
+    internal static TimeSpan Length(this FileNode node) =>
         node.Duration() is { Ticks: > 0 } length ? length : throw node.Mistake($"'{node.Key}' must be longer than 0.");
 
     /// <summary>A duration, or two with <c>..</c>, <c>-</c> or <c>to</c> between them.</summary>
-    public static (TimeSpan Least, TimeSpan Most) Range(this FileNode node)
+    internal static (TimeSpan Least, TimeSpan Most) Range(this FileNode node)
     {
         var ends = Between().Split(node.Text(), 2);
         var (least, most) = (Parse(ends[0], node), Parse(ends[^1], node));
@@ -24,7 +24,7 @@ internal static partial class Durations
     }
 
     /// <param name="node">For the line of a mistake.</param>
-    public static TimeSpan Parse(string text, FileNode node)
+    internal static TimeSpan Parse(string text, FileNode node)
     {
         var seconds = Seconds(text.Trim())
             ?? throw node.Mistake($"'{text}' is not a duration. Write a number with its unit, like 500ms, 1.5s, 2m or 1m30s.");
@@ -33,7 +33,8 @@ internal static partial class Durations
             : throw node.Mistake($"'{text}' is longer than {Longest.TotalDays} days.");
     }
 
-    private static double? Seconds(string text)
+    /// <summary>Null if the text is no duration.</summary>
+    public static double? Seconds(string text)
     {
         if (text == "0")
             return 0;

@@ -15,6 +15,9 @@ internal sealed record FileNode(string File, long Line)
     /// <summary>True for a scalar without quotes. It can be a number, true, false or null.</summary>
     public bool IsPlain { get; init; }
 
+    /// <summary>True if a comment follows that looks like the rest of the text, as in <c>Topic #1</c>.</summary>
+    public bool IsCut { get; init; }
+
     public IReadOnlyList<FileNode>? Items { get; init; }
 
     public IReadOnlyList<FileNode>? Pairs { get; init; }

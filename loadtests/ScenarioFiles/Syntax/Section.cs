@@ -12,7 +12,7 @@ internal sealed class Section
     private static readonly (string Key, string[] Words)[] OtherWords =
     [
         ("take", ["extract", "capture", "save"]),
-        ("check", ["expect", "assert"]),
+        ("check", ["expect", "assert", "status", "contains"]),
         ("pause", ["sleep", "think", "wait", "delay"]),
         ("during", ["duration"]),
         ("people", ["users", "vus"]),

@@ -13,12 +13,13 @@ internal sealed partial class YamlTree
 
     private readonly Dictionary<string, FileNode> _anchors = [];
     private readonly string _file;
+    private readonly string[] _lines;
     private readonly Scanner _scanner;
     private readonly Parser _parser;
 
     private YamlTree(string file, string text)
     {
-        (_file, _scanner) = (file, new(new StringReader(text)));
+        (_file, _lines, _scanner) = (file, text.Split('\n'), new(new StringReader(text)));
         _parser = new(_scanner);
     }
 
@@ -37,7 +38,7 @@ internal sealed partial class YamlTree
         {
             // Some errors of the parser have no place.
             var place = e is YamlException { End.Index: > 0 } placed ? placed.Start : tree._scanner.CurrentPosition;
-            var (line, hint) = Hint(text.Split('\n'), (int)place.Line, e.Message);
+            var (line, hint) = Hint(tree._lines, (int)place.Line, e.Message);
             throw new ScenarioFileException(file, line, $"This is not valid YAML or JSON. {e.Message.TrimEnd('.')}. {hint}");
         }
     }
@@ -55,6 +56,15 @@ internal sealed partial class YamlTree
 
     [GeneratedRegex(@"^[ \t]*//.*", RegexOptions.Multiline)]
     private static partial Regex JsonComment();
+
+    [GeneratedRegex(@"^ +#(\d|\$\{)")]
+    private static partial Regex NumberSign();
+
+    private bool IsCut(Scalar scalar) =>
+        scalar.Style == ScalarStyle.Plain
+        && _lines.ElementAtOrDefault((int)scalar.End.Line - 1) is { } line
+        && scalar.End.Column <= line.Length
+        && NumberSign().IsMatch(line.AsSpan((int)scalar.End.Column - 1));
 
     private FileNode Document()
     {
@@ -79,7 +89,12 @@ internal sealed partial class YamlTree
         {
             AnchorAlias alias => _anchors.GetValueOrDefault(alias.Value.Value)
                 ?? throw node.Mistake("This alias names no anchor above it. If it is a text that begins with *, put it in quotes."),
-            Scalar scalar => node with { Scalar = scalar.Value, IsPlain = scalar.Style == ScalarStyle.Plain && scalar.Tag.IsEmpty },
+            Scalar scalar => node with
+            {
+                Scalar = scalar.Value,
+                IsPlain = scalar.Style == ScalarStyle.Plain && scalar.Tag.IsEmpty,
+                IsCut = IsCut(scalar),
+            },
             SequenceStart => node with { Items = Items(depth + 1) },
             _ => node with { Pairs = Pairs(depth + 1) },
         };
