@@ -121,19 +121,10 @@ public sealed class Repair(
     {
         var count = 0;
         string? after = null;
-        while (true)
+        await foreach (var theirs in KeyPages.AfterAsync(null, AskAsync))
         {
-            var theirs = await members.PostAsync<List<TableRows.KeyDigest>>(
-                donor.Facts.DaemonUrl,
-                "/v1/rows/keys",
-                new { table, after },
-                PageTimeout,
-                cancel
-            );
             if (theirs is null)
                 return null;
-            if (theirs.Count == 0)
-                return count;
             var mine = await KeysUpToAsync(table, after, theirs[^1].Key, cancel);
             foreach (var differs in theirs.Where(t => mine.TryGetValue(t.Key, out var digest) && digest != t.Digest))
                 if (conflicts.Count < MaxConflicts)
@@ -144,6 +135,16 @@ public sealed class Repair(
             count += added;
             after = theirs[^1].Key;
         }
+        return count;
+
+        Task<List<TableRows.KeyDigest>?> AskAsync(string? key) =>
+            members.PostAsync<List<TableRows.KeyDigest>>(
+                donor.Facts.DaemonUrl,
+                "/v1/rows/keys",
+                new { table, after = key },
+                PageTimeout,
+                cancel
+            );
     }
 
     private Func<string, string[], Task<List<Row>?>> From(Member donor, CancellationToken cancel) =>
@@ -152,15 +153,14 @@ public sealed class Repair(
     private async Task<Dictionary<string, string>> KeysUpToAsync(string table, string? after, string last, CancellationToken cancel)
     {
         var keys = new Dictionary<string, string>(StringComparer.Ordinal);
-        while (true)
+        await foreach (var page in KeyPages.AfterAsync(after, async key => await own.KeysAsync(table, key, cancel)))
         {
-            var page = await own.KeysAsync(table, after, cancel);
-            foreach (var key in page)
+            foreach (var key in page!)
                 keys[key.Key] = key.Digest;
-            if (page.Count < TableRows.KeyPage || string.CompareOrdinal(page[^1].Key, last) >= 0)
-                return keys;
-            after = page[^1].Key;
+            if (string.CompareOrdinal(page[^1].Key, last) >= 0)
+                break;
         }
+        return keys;
     }
 
     private Member[] Alive() => [.. membership.Current.Members.Where(m => m.HasServer)];
