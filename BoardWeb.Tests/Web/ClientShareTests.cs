@@ -45,6 +45,23 @@ public sealed class ClientShareTests(MariaDbStage ring)
         }
     }
 
+    /// <summary>The first page with code takes seconds on a busy node, and all readers at an address can wait for it.</summary>
+    [Fact]
+    public async Task A_page_waits_for_earlier_pages_of_its_client_that_take_several_seconds()
+    {
+        const string Address = "2001:db8:6::1";
+        using var reader = ring.A.Client(address: Address);
+        var path = $"/t/{await ring.TopicAsync()}";
+        Task<HttpResponseMessage> page;
+        await using (new HeldShare(ring.A, SharedResource.Pages, Address))
+        {
+            page = reader.GetAsync(path);
+            await Task.Delay(TimeSpan.FromSeconds(7));
+            Assert.False(page.IsCompleted);
+        }
+        Assert.Equal(HttpStatusCode.OK, (await page).StatusCode);
+    }
+
     [Fact]
     public void The_daily_limit_for_text_belongs_to_one_account_and_ends_at_the_named_time()
     {

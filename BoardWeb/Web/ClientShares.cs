@@ -9,8 +9,8 @@ namespace Connect.BoardWeb.Web;
 /// <param name="Waiting">Further requests of one client that can wait for their turn.</param>
 public sealed record ShareLimit(int PerClient, int Waiting, int PerNode = int.MaxValue)
 {
-    /// <summary>How long a request waits while no earlier one of its client gets its turn. 5 s by default.</summary>
-    public TimeSpan MaxWait { get; init; } = TimeSpan.FromSeconds(5);
+    /// <summary>How long a request waits for its turn. By default, as long as the earlier ones can take on an overloaded node.</summary>
+    public TimeSpan MaxWait { get; init; } = RequestAdmission.MaxWait;
 }
 
 /// <summary>
@@ -20,8 +20,7 @@ public sealed record ShareLimit(int PerClient, int Waiting, int PerNode = int.Ma
 /// <param name="clientOf">Null if only the limits of the node apply to a request.</param>
 public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, WorkBudget budget, BoardMetrics metrics) : IDisposable
 {
-    /// <summary>How long a request waits while the earlier ones of its client get their turns, as on an overloaded node.</summary>
-    private static readonly TimeSpan LongestWait = RequestAdmission.MaxWait;
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
     private readonly PartitionedRateLimiter<Share> _running = PartitionedRateLimiter.Create(
         (Share share) => RateLimitPartition.GetConcurrencyLimiter(share, OptionsOf)
@@ -47,11 +46,11 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
             SharedResource.Pages => new(PerClient: 4, Waiting: 2000),
             SharedResource.Searches => new(PerClient: 1, Waiting: 100), // the index runs three at a time
             // A whole class can send the form to sign up in the same second.
-            SharedResource.Passwords => new(PerClient: 1, Waiting: 100) { MaxWait = TimeSpan.FromSeconds(30) },
+            SharedResource.Passwords => new(PerClient: 1, Waiting: 100),
             SharedResource.Streams => new(PerClient: 500, Waiting: 0), // ArrivalWatch has the limit of the node
             SharedResource.Downloads => new(PerClient: 16, Waiting: 500, PerNode: 128), // 512 KiB of memory each
             SharedResource.Uploads => new(PerClient: 2, Waiting: 0, PerNode: 8), // 201 MiB on disk and 50 MiB of memory each
-            SharedResource.Exports => new(PerClient: 1, Waiting: 1, PerNode: 4),
+            SharedResource.Exports => new(PerClient: 1, Waiting: 1, PerNode: 4) { MaxWait = TimeSpan.FromSeconds(5) },
             SharedResource.BoardExports => new(PerClient: 1, Waiting: 0, PerNode: 1),
             _ => throw new ArgumentOutOfRangeException(nameof(resource)),
         };
@@ -143,20 +142,13 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
 
     private async ValueTask WaitAsync(Turn turn, Share share, CancellationToken cancel)
     {
-        var patience = LimitOf(share.Resource).MaxWait;
         if (turn.TryAdd(_running.AttemptAcquire(share)))
             return;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var (given, acquiring) = (TurnsGiven(share), _running.AcquireAsync(share, 1, deadline.Token).AsTask());
-        while (!acquiring.IsCompleted)
-        {
-            await ((Task)acquiring).WaitAsync(patience, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!acquiring.IsCompleted && (given == (given = TurnsGiven(share)) || turn.Age >= LongestWait))
-                await deadline.CancelAsync();
-        }
+        deadline.CancelAfter(LimitOf(share.Resource).MaxWait - turn.Age is { Ticks: > 0 } left ? left : TimeSpan.Zero);
         try
         {
-            if (turn.TryAdd(await acquiring))
+            if (turn.TryAdd(await _running.AcquireAsync(share, 1, deadline.Token)))
                 return;
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
@@ -164,10 +156,8 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
             // The client's earlier requests are still running.
         }
         metrics.RateLimited.Inc();
-        throw new TooManyRequestsException(T["TooManyAtOnce"], patience);
+        throw new TooManyRequestsException(T["TooManyAtOnce"], RetryAfter);
     }
-
-    private long? TurnsGiven(Share share) => _running.GetStatistics(share)?.TotalSuccessfulLeases;
 
     private readonly record struct Share(SharedResource Resource, Holder Holder, string Name);
 

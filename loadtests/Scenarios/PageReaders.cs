@@ -5,7 +5,7 @@ using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Scenarios;
 
-/// <summary>Simulated people who read pages. Every fourth page is the front page, and the others are topics on it.</summary>
+/// <summary>Simulated people who read pages. Every fourth page is the front page, and the others are random topics on it.</summary>
 internal sealed partial class PageReaders : IDisposable
 {
     private const int FrontPageEvery = 4,
@@ -61,7 +61,7 @@ internal sealed partial class PageReaders : IDisposable
         var browser = _browsers[(int)(number % _browsers.Count)];
         return number % FrontPageEvery == 0
             ? context.StepAsync("front page", () => PageAsync(browser, "/"))
-            : context.StepAsync("topic", () => PageAsync(browser, _topics[(int)(number % _topics.Length)]));
+            : context.StepAsync("topic", () => PageAsync(browser, _topics[Random.Shared.Next(_topics.Length)]));
     }
 
     public void Dispose() => _browsers.ForEach(b => b.Dispose());
