@@ -4,13 +4,31 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Database;
+using Dapper;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Data;
 
 /// <summary>Work that waits longer than its deadline behind other work. <see cref="Web.FailureTests"/> has the silent server.</summary>
-public sealed class OverloadedServerTests(MariaDbStage ring)
+public sealed class OverloadedServerTests(MariaDbStage ring, MySqlStage mysql)
 {
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_server_ends_a_query_that_the_board_has_given_up(bool onMySql)
+    {
+        StageOn stage = onMySql ? mysql.Started() : ring;
+        var tables = Enumerable
+            .Range(0, 12)
+            .Select(i => $"(SELECT 1 n{string.Concat(Enumerable.Range(2, 9).Select(n => $" UNION SELECT {n}"))}) t{i}");
+        var endless = $"SELECT SUM(t0.n) AS endless FROM {string.Join(", ", tables)}";
+        const string Running = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'SELECT SUM(t0.n) AS endless%'";
+        var database = stage.A.Service<BoardDatabase>();
+        await Assert.ThrowsAsync<DatabaseUnavailableException>(() => database.ReadAsync(c => c.ExecuteScalar(endless)));
+        await Wait.UntilAsync(async () => await database.ReadAsync(c => c.ExecuteScalar<int>(Running)) == 0, "the query has ended");
+    }
+
     [Fact]
     public async Task Writes_wait_beyond_their_deadline_while_earlier_batches_are_committed()
     {

@@ -30,14 +30,19 @@ public sealed class BoardDatabase : IDisposable
         var account = new AccountsFile(settings.Resolve(settings.Database.AccountsFile)).Accounts.Board;
         Engine = settings.Database.Engine;
         Server = new(settings.Database.Host, settings.Database.Port);
-        _reads = Open(Math.Max(1, settings.Database.MaxConnections - Reserved), 3, Patience);
+        var (tls, readers) = (settings.Database.ServerTls(), Math.Max(1, settings.Database.MaxConnections - Reserved));
+        _reads = new(Server, account, settings.Database.Schema, tls, readers, driverSeconds: 3)
+        {
+            Patience = Patience,
+            // The server goes on after the driver has given up. A slow query that is repeated would take all of its connections.
+            SessionSql = Engine == Engine.MariaDB ? "SET SESSION max_statement_time = 4" : "SET SESSION max_execution_time = 4000",
+        };
         Writer = Open(1, (int)WriteTimeout.TotalSeconds);
         Watch = Open(1, 1);
         Heartbeat = Open(1, 2);
         TemporaryRows = Open(1, 2);
 
-        Database Open(int threads, int driverSeconds, TimeSpan patience = default) =>
-            new(Server, account, settings.Database.Schema, settings.Database.ServerTls(), threads, driverSeconds) { Patience = patience };
+        Database Open(int threads, int driverSeconds) => new(Server, account, settings.Database.Schema, tls, threads, driverSeconds);
     }
 
     public Engine Engine { get; }

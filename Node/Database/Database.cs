@@ -69,6 +69,9 @@ public sealed class Database : IDisposable
     /// delays its callers, and only a silent one fails them. Zero by default.</summary>
     public TimeSpan Patience { get; init; }
 
+    /// <summary>A statement for each new connection; null if there is none.</summary>
+    public string? SessionSql { get; init; }
+
     /// <summary>The time since a call last succeeded.</summary>
     public TimeSpan Silence => Stopwatch.GetElapsedTime(Volatile.Read(ref _lastAnswer));
 
@@ -188,7 +191,7 @@ public sealed class Database : IDisposable
             {
                 if (connection is not null && Stopwatch.GetElapsedTime(lastUsed) > PingWhenIdleFor && !MySqlDriver.Ping(connection))
                     Close(ref connection);
-                connection ??= MySqlDriver.Open(_server, _account, _schema, _tls, _driverSeconds);
+                connection ??= MySqlDriver.Open(_server, _account, _schema, _tls, _driverSeconds, SessionSql);
                 call.Run(connection);
                 Volatile.Write(ref _lastAnswer, Stopwatch.GetTimestamp());
             }

@@ -25,12 +25,19 @@ internal static class MySqlDriver
     /// <summary>Opens a connection. If the server refuses the password, the account's other passwords are tried, because it may be
     /// changed just now.</summary>
     /// <inheritdoc cref="OpenWith"/>
-    public static DbConnection Open(ServerAddress server, Account account, string? schema, ServerTls tls, int timeoutSeconds)
+    public static DbConnection Open(
+        ServerAddress server,
+        Account account,
+        string? schema,
+        ServerTls tls,
+        int timeoutSeconds,
+        string? sessionSql = null
+    )
     {
         var first = account.Password;
         try
         {
-            return OpenWith(first, server, account, schema, tls, timeoutSeconds);
+            return OpenWith(first, server, account, schema, tls, timeoutSeconds, sessionSql);
         }
         catch (DbException e) when (NumberOf(e) == AccessDenied)
         {
@@ -38,7 +45,7 @@ internal static class MySqlDriver
             {
                 try
                 {
-                    return OpenWith(password, server, account, schema, tls, timeoutSeconds);
+                    return OpenWith(password, server, account, schema, tls, timeoutSeconds, sessionSql);
                 }
                 catch (DbException again) when (NumberOf(again) == AccessDenied)
                 {
@@ -57,7 +64,8 @@ internal static class MySqlDriver
         Account account,
         string? schema,
         ServerTls tls,
-        int timeoutSeconds
+        int timeoutSeconds,
+        string? sessionSql
     )
     {
         var connection = new MySqlConnection(
@@ -89,7 +97,8 @@ internal static class MySqlDriver
             // The server goes on waiting for a lock after the client has given up. While a table stays locked, such sessions would pile up.
             using var settings = connection.CreateCommand();
             settings.CommandText =
-                $"SET SESSION lock_wait_timeout = {timeoutSeconds}, innodb_lock_wait_timeout = {timeoutSeconds}, {SessionDefaults}";
+                $"SET SESSION lock_wait_timeout = {timeoutSeconds}, innodb_lock_wait_timeout = {timeoutSeconds}, {SessionDefaults}"
+                + (sessionSql is null ? "" : $"; {sessionSql}");
             settings.ExecuteNonQuery();
             return connection;
         }

@@ -123,11 +123,13 @@ public sealed partial class LateOriginals(
         // A client can use one key for two places, which can have other readers. The copy of a reply is in the original topic.
         var isInSamePlace =
             subjects == CoreTables.Topic ? "e.channel_id = d.channel_id" : $"(e.topic_id = d.topic_id OR e.node = {ImportedRow.Origin})";
+        // If few rows have a key, the server takes that index for useless, and reads a whole channel for each topic.
         var sql = $"""
             SELECT x.id, d.id, d.node, e.id, e.node
             FROM (SELECT id, {column} AS subject FROM {table} WHERE id >= @since ORDER BY id LIMIT {AtOnce}) x
               LEFT JOIN {subjects} d ON d.id = x.subject AND d.node <> {ImportedRow.Origin} AND {ValidId.Is("d.id")}
-              LEFT JOIN {subjects} e ON e.request_key = d.request_key AND e.id < d.id AND {ValidId.Is("e.id")} AND {isInSamePlace}
+              LEFT JOIN {subjects} e FORCE INDEX (by_request)
+                ON e.request_key = d.request_key AND e.id < d.id AND {ValidId.Is("e.id")} AND {isInSamePlace}
             """;
         var found = new List<Repeat>();
         while (true)
