@@ -14,11 +14,11 @@ namespace Connect.BoardWeb.Tests.Data;
 public sealed class OverloadedServerTests(MariaDbStage ring, MySqlStage mysql)
 {
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task The_server_ends_a_query_that_the_board_has_given_up(bool onMySql)
+    [InlineData("MariaDB")]
+    [InlineData("MySQL")]
+    public async Task The_server_ends_a_query_that_the_board_has_given_up(string engine)
     {
-        StageOn stage = onMySql ? mysql.Started() : ring;
+        var stage = StageOn.Of(engine, ring, mysql);
         var tables = Enumerable
             .Range(0, 12)
             .Select(i => $"(SELECT 1 n{string.Concat(Enumerable.Range(2, 9).Select(n => $" UNION SELECT {n}"))}) t{i}");

@@ -13,7 +13,8 @@ namespace Connect.Node.Database;
 /// <para>Calls run in order as long as the queue is short. When the oldest call has waited half of its deadline, the server is overloaded,
 /// and the newest call runs first (adaptive LIFO: Maurer, "Fail at Scale", ACM Queue 2015). Otherwise every caller would get its answer
 /// just before it gives up, and a page that needs several answers would never complete. With one thread, calls always run in
-/// order.</para></summary>
+/// order.</para>
+/// <para>With <see cref="Patience"/>, that time replaces the deadline in the queue, as long as the server answers.</para></summary>
 public sealed class Database : IDisposable
 {
     /// <summary>The maximum number of waiting calls. Further calls are refused.</summary>
@@ -65,8 +66,8 @@ public sealed class Database : IDisposable
     /// <summary>Gets each error that the server reports for a statement, before the caller does. It must not throw.</summary>
     public Action<DbException>? Refused { get; set; }
 
-    /// <summary>How long a call can stay in the queue, beyond its deadline, while the server answers other calls. So an overloaded server
-    /// delays its callers, and only a silent one fails them. Zero by default.</summary>
+    /// <summary>The longest total wait of a call while the server answers other calls. So an overloaded server delays its callers, and
+    /// only a silent one fails them at their deadline. Zero by default.</summary>
     public TimeSpan Patience { get; init; }
 
     /// <summary>A statement for each new connection; null if there is none.</summary>

@@ -123,7 +123,7 @@ public sealed partial class LateOriginals(
         // A client can use one key for two places, which can have other readers. The copy of a reply is in the original topic.
         var isInSamePlace =
             subjects == CoreTables.Topic ? "e.channel_id = d.channel_id" : $"(e.topic_id = d.topic_id OR e.node = {ImportedRow.Origin})";
-        // If few rows have a key, the server takes that index for useless, and reads a whole channel for each topic.
+        // Without FORCE INDEX, the server reads a whole channel for each topic if few rows have a request key.
         var sql = $"""
             SELECT x.id, d.id, d.node, e.id, e.node
             FROM (SELECT id, {column} AS subject FROM {table} WHERE id >= @since ORDER BY id LIMIT {AtOnce}) x
