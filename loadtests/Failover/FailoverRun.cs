@@ -85,7 +85,6 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
                 .Create("posts through the load balancer", _ => client.PostAsync(LedgerJudge.NewToken()))
                 .WithWarmUp(TimeSpan.FromSeconds(3))
                 .WithMaxInFlight(2000) // 30 s of time-out at 50 posts per second, plus a reserve
-                .WithMaxLateness(TimeSpan.FromMilliseconds(50)) // the generator shares its cores with servers that start and end
                 .WithLoad(LoadSimulation.Inject(options.Load, TimeSpan.FromHours(12))),
             stop
         );
