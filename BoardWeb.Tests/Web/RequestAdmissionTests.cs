@@ -1,3 +1,4 @@
+using System.Net;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Http;
@@ -41,9 +42,31 @@ public sealed class RequestAdmissionTests : IDisposable
     }
 
     [Fact]
+    public async Task The_next_free_turn_goes_to_another_address_before_the_rest_of_a_flood()
+    {
+        var turns = 0;
+        using var queue = new RequestAdmission(() => true, BacklogOfNextTurn, _time);
+        var flood = Enumerable.Range(0, Turns + 100).Select(_ => SendFromAsync("192.0.2.1")).ToList();
+        var other = SendFromAsync("192.0.2.2");
+        Assert.False(other.IsCompleted);
+        _backlog.SetResult();
+        await Task.WhenAll(flood[0], other).WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.Single(flood, request => request.IsCompleted);
+
+        // Only the first turn ends, and the one that takes its place.
+        Task BacklogOfNextTurn() =>
+            Interlocked.Increment(ref turns) is var turn && (turn == 1 || turn == Turns + 1)
+                ? _backlog.Task
+                : new TaskCompletionSource().Task;
+
+        Task SendFromAsync(string address) =>
+            queue.RunAsync(new DefaultHttpContext { Connection = { RemoteIpAddress = IPAddress.Parse(address) } }, _ => Task.CompletedTask);
+    }
+
+    [Fact]
     public async Task A_request_is_refused_if_the_queue_is_full()
     {
-        var requests = Send(Turns + RequestAdmission.MaxWaiting);
+        var requests = Send(RequestAdmission.MaxWaiting);
         await Assert.ThrowsAsync<NodeBusyException>(() => SendAsync("/"));
         _backlog.SetResult();
         await Task.WhenAll(requests);

@@ -1,4 +1,5 @@
 using System.Threading.RateLimiting;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 
 namespace Connect.BoardWeb.Web;
@@ -8,6 +9,7 @@ namespace Connect.BoardWeb.Web;
 /// pool, and each step of a health check, a commit or a begun page would wait behind them and miss its deadline.
 /// <para>A request holds its turn only until the thread pool has begun the work that was queued before. So there is no limit for running
 /// requests that must fit the machine, and slow clients and live streams hold nothing.</para>
+/// <para>A request first waits for the earlier ones of its address. So only a few of each address are ahead of any other.</para>
 /// </summary>
 /// <param name="isBusy">True if the thread pool has a backlog.</param>
 /// <param name="backlogBegun">Completes when the work that is in the thread pool now has begun.</param>
@@ -22,7 +24,16 @@ public sealed class RequestAdmission(Func<bool> isBusy, Func<Task> backlogBegun,
     /// <summary>Work items in the thread pool that count as a backlog. With fewer, a health check waits for milliseconds.</summary>
     private const int Backlog = 32;
 
-    private readonly ConcurrencyLimiter _turns = new(new() { PermitLimit = Environment.ProcessorCount, QueueLimit = MaxWaiting });
+    /// <summary>The queue after those of the addresses.</summary>
+    private const string Everybody = "*";
+
+    private readonly PartitionedRateLimiter<string> _turns = PartitionedRateLimiter.Create(
+        (string queue) =>
+            RateLimitPartition.GetConcurrencyLimiter(queue, _ =>
+                new() { PermitLimit = Environment.ProcessorCount, QueueLimit = MaxWaiting }
+            )
+    );
+
     private int _waiting;
 
     /// <summary>The number of requests that have not begun.</summary>
@@ -47,15 +58,15 @@ public sealed class RequestAdmission(Func<bool> isBusy, Func<Task> backlogBegun,
     /// <summary>An overloaded node must still be watched. The request of an error page has waited already.</summary>
     private static bool IsExempt(PathString path) => path.StartsWithSegments("/health") || path == "/metrics" || path == "/error";
 
+    private static NodeBusyException Refusal() => new(T["NodeTooManyRequests"]);
+
     private async Task AfterWaitAsync(HttpContext context, RequestDelegate next)
     {
-        Interlocked.Increment(ref _waiting);
         try
         {
-            using var turn = await TakeTurnAsync(context.RequestAborted);
-            if (turn is not { IsAcquired: true })
-                throw new NodeBusyException(T["NodeTooManyRequests"]);
-            await backlogBegun();
+            if (Interlocked.Increment(ref _waiting) > MaxWaiting)
+                throw Refusal();
+            await WaitAsync(RateLimits.ClientOf(context.Connection.RemoteIpAddress), context.RequestAborted);
         }
         finally
         {
@@ -64,18 +75,19 @@ public sealed class RequestAdmission(Func<bool> isBusy, Func<Task> backlogBegun,
         await next(context);
     }
 
-    /// <summary>Null after <see cref="MaxWait"/>.</summary>
-    private async ValueTask<RateLimitLease?> TakeTurnAsync(CancellationToken cancel)
+    private async Task WaitAsync(string address, CancellationToken cancel)
     {
         using var deadline = new CancellationTokenSource(MaxWait, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, deadline.Token);
         try
         {
-            return await _turns.AcquireAsync(1, either.Token);
+            using var ofAddress = await _turns.AcquireAsync(address, 1, either.Token);
+            using var ofNode = await _turns.AcquireAsync(Everybody, 1, either.Token);
+            await backlogBegun();
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return null;
+            throw Refusal();
         }
     }
 }
