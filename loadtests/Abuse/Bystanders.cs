@@ -11,11 +11,12 @@ internal sealed class Bystanders : IDisposable
     public const int ReadsPerSecond = 20,
         PostsPerSecond = 2;
 
-    /// <summary>With this many, each member stays within the limit for posts.</summary>
-    private const int Members = 7;
+    /// <summary>With this many, each stays within the limit for posts, and within the budget of time for an address while a page takes
+    /// less than 180 ms. Beyond it, the board would pause them like the attacker.</summary>
+    private const int Members = 17,
+        Guests = 12;
 
-    private const int Guests = 6,
-        FileBytes = 50_000;
+    private const int FileBytes = 50_000;
 
     /// <summary>The kinds of requests repeat after this many. It has no factor in common with the number of people.</summary>
     private const int Cycle = 20;
