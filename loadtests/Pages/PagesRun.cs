@@ -24,6 +24,9 @@ public sealed class PagesRun(MeasuredBoard small, MeasuredBoard large, PagesOpti
             throw new MeasurementException("No kind of page has such a name.");
         foreach (var board in _boards)
             await PrepareAsync(board, cancel);
+        // Only now, because some pages need a recent sign-in.
+        foreach (var board in _boards)
+            await board.SignInAsync(cancel);
         var (kinds, failures) = (new List<PageKindTimes>(), new List<string>());
         foreach (var (ofSmall, ofLarge) in wanted)
         {
@@ -34,7 +37,7 @@ public sealed class PagesRun(MeasuredBoard small, MeasuredBoard large, PagesOpti
             }
             catch (MeasurementException e)
             {
-                failures.Add($"{ofSmall.Name}: {e.Message}");
+                failures.Add($"{ofSmall.Name}: {e.Message.TrimEnd('.')}");
                 await progress.WriteLineAsync(failures[^1]);
                 continue;
             }
@@ -66,7 +69,6 @@ public sealed class PagesRun(MeasuredBoard small, MeasuredBoard large, PagesOpti
             await board.WaitForIndexAsync(cancel);
             await board.StartAsync(withSearch: true, cancel); // so that both boards have run the same code
         }
-        await board.SignInAsync(cancel);
     }
 
     /// <param name="kind">For each board.</param>
