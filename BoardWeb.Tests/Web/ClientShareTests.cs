@@ -15,52 +15,33 @@ public sealed class ClientShareTests(MariaDbStage ring)
     private static readonly string Longest = new('x', PostRules.MaxBodyBytes);
 
     [Fact]
-    public async Task A_client_that_uses_its_whole_share_is_refused_and_others_are_served()
+    public async Task A_client_that_uses_its_whole_share_waits_and_others_are_served()
     {
-        // At the same time, because each refusal comes after a wait.
-        var (topic, networks) = (await ring.TopicAsync(), 0);
-        await Task.WhenAll(
-            CheckAsync(SharedResource.Pages, $"/t/{topic}", HttpStatusCode.OK),
-            CheckAsync(SharedResource.Pages, $"/t/{Guid.CreateVersion7()}/live", HttpStatusCode.NotFound),
-            CheckAsync(SharedResource.Pages, $"/f/{Guid.CreateVersion7()}/missing.txt", HttpStatusCode.NotFound),
-            CheckAsync(SharedResource.Streams, $"/t/{Guid.CreateVersion7()}/live", HttpStatusCode.NotFound),
-            CheckAsync(SharedResource.Searches, "/search?q=word", HttpStatusCode.OK),
-            CheckAsync(SharedResource.Downloads, $"/f/{Guid.CreateVersion7()}/missing.txt", HttpStatusCode.NotFound)
-        );
-
-        async Task CheckAsync(SharedResource resource, string path, HttpStatusCode served)
+        await EachWaitingAsync("2001:db8:4", async (resource, path, served, network) =>
         {
             using var other = ring.A.Client();
-            var network = $"2001:db8:5:{++networks}::";
             using var greedy = ring.A.Client(address: network + "2");
+            Task<HttpResponseMessage> waiting;
             await using (new HeldShare(ring.A, resource, network + "1"))
             {
-                var refused = await greedy.GetAsync(path);
-                Assert.Equal(HttpStatusCode.TooManyRequests, refused.StatusCode);
-                Assert.NotNull(refused.Headers.RetryAfter);
+                waiting = greedy.GetAsync(path);
+                // The first page with code takes seconds on a busy node, and all readers at an address can wait for it.
+                await Task.Delay(TimeSpan.FromSeconds(6));
+                Assert.False(waiting.IsCompleted);
                 Assert.Equal(served, (await other.GetAsync(path)).StatusCode);
                 Assert.Equal(HttpStatusCode.OK, (await greedy.GetAsync("/health/live")).StatusCode);
             }
-            Assert.Equal(served, (await greedy.GetAsync(path)).StatusCode);
-        }
+            Assert.Equal(served, (await waiting).StatusCode);
+        });
     }
 
-    /// <summary>The first page with code takes seconds on a busy node, and all readers at an address can wait for it.</summary>
     [Fact]
-    public async Task A_page_waits_for_earlier_pages_of_its_client_that_take_several_seconds()
-    {
-        const string Address = "2001:db8:6::1";
-        using var reader = ring.A.Client(address: Address);
-        var path = $"/t/{await ring.TopicAsync()}";
-        Task<HttpResponseMessage> page;
-        await using (new HeldShare(ring.A, SharedResource.Pages, Address))
-        {
-            page = reader.GetAsync(path);
-            await Task.Delay(TimeSpan.FromSeconds(7));
-            Assert.False(page.IsCompleted);
-        }
-        Assert.Equal(HttpStatusCode.OK, (await page).StatusCode);
-    }
+    public Task A_stream_beyond_the_share_of_its_client_is_refused() =>
+        RefusesAsync(SharedResource.Streams, $"/t/{Guid.CreateVersion7()}/live", HttpStatusCode.NotFound, "2001:db8:6::");
+
+    [Fact, Trait("Run", "all")]
+    public Task A_request_beyond_the_share_of_its_client_is_refused_after_the_longest_wait() =>
+        EachWaitingAsync("2001:db8:5", RefusesAsync);
 
     [Fact]
     public void The_daily_limit_for_text_belongs_to_one_account_and_ends_at_the_named_time()
@@ -90,4 +71,28 @@ public sealed class ClientShareTests(MariaDbStage ring)
     }
 
     internal static ClaimsPrincipal User(Guid account) => new(new ClaimsIdentity([new(ClaimTypes.NameIdentifier, $"{account:N}")], "test"));
+
+    /// <summary>Checks all kinds of requests that can wait at the same time, each from a network of its own.</summary>
+    private async Task EachWaitingAsync(string prefix, Func<SharedResource, string, HttpStatusCode, string, Task> check) =>
+        await Task.WhenAll(
+            check(SharedResource.Pages, $"/t/{await ring.TopicAsync()}", HttpStatusCode.OK, $"{prefix}:1::"),
+            check(SharedResource.Pages, $"/t/{Guid.CreateVersion7()}/live", HttpStatusCode.NotFound, $"{prefix}:2::"),
+            check(SharedResource.Pages, $"/f/{Guid.CreateVersion7()}/missing.txt", HttpStatusCode.NotFound, $"{prefix}:3::"),
+            check(SharedResource.Searches, "/search?q=word", HttpStatusCode.OK, $"{prefix}:4::"),
+            check(SharedResource.Downloads, $"/f/{Guid.CreateVersion7()}/missing.txt", HttpStatusCode.NotFound, $"{prefix}:5::")
+        );
+
+    private async Task RefusesAsync(SharedResource resource, string path, HttpStatusCode served, string network)
+    {
+        using var other = ring.A.Client();
+        using var greedy = ring.A.Client(address: network + "2");
+        await using (new HeldShare(ring.A, resource, network + "1"))
+        {
+            var refused = await greedy.GetAsync(path);
+            Assert.Equal(HttpStatusCode.TooManyRequests, refused.StatusCode);
+            Assert.NotNull(refused.Headers.RetryAfter);
+            Assert.Equal(served, (await other.GetAsync(path)).StatusCode);
+        }
+        Assert.Equal(served, (await greedy.GetAsync(path)).StatusCode);
+    }
 }

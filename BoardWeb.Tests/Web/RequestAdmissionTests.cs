@@ -51,7 +51,7 @@ public sealed class RequestAdmissionTests : IDisposable
         Assert.False(other.IsCompleted);
         _backlog.SetResult();
         await Task.WhenAll(flood[0], other).WaitAsync(TimeSpan.FromMinutes(1));
-        Assert.Single(flood, request => request.IsCompleted);
+        _ = Assert.Single(flood, request => request.IsCompleted);
 
         // Only the first turn ends, and the one that takes its place.
         Task BacklogOfNextTurn() =>
