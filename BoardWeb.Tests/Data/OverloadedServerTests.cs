@@ -51,6 +51,22 @@ public sealed class OverloadedServerTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     [Fact]
+    public async Task A_step_of_the_feed_does_not_wait_for_the_queries_of_pages()
+    {
+        await using var node = await BoardNode.StartAsync(ring.Server, "n3");
+        await node.ReadyAsync();
+        var (feed, database) = (node.Service<ChangeFeed>(), node.Service<BoardDatabase>());
+        using var leave = new CancellationTokenSource();
+        var pages = Enumerable
+            .Range(0, Database.MaxQueued - 100)
+            .Select(_ => database.ReadAsync(c => c.ExecuteScalar("SELECT SLEEP(0.2)"), leave.Token))
+            .ToList();
+        await feed.StepAsync(default);
+        Assert.False(pages[^100].IsCompleted);
+        await leave.CancelAsync();
+    }
+
+    [Fact]
     public async Task A_page_waits_for_the_feed_beyond_its_deadline_while_the_server_answers()
     {
         await using var node = await BoardNode.StartAsync(ring.Server, "n3");

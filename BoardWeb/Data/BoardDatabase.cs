@@ -21,6 +21,7 @@ public sealed class BoardDatabase : IDisposable
     private const int Reserved = 4;
 
     private readonly Database _reads;
+    private readonly AsyncLocal<bool> _goesFirst = new();
     private RowsVersion _rows = new();
 
     /// <param name="writeTimeout">As <see cref="WriteTimeout"/>, in whole seconds; 2 s if null.</param>
@@ -96,7 +97,10 @@ public sealed class BoardDatabase : IDisposable
     /// <summary>Runs a query for a page, within <see cref="PageDeadline"/>, or later if the server is busy with others.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public Task<T> ReadAsync<T>(Func<DbConnection, T> query, CancellationToken cancel = default) =>
-        _reads.RunAsync(query, PageDeadline, cancel);
+        _reads.RunAsync(query, PageDeadline, _goesFirst.Value, cancel);
+
+    /// <summary>The reads of the calling method, and of those that it calls, get the next free connection.</summary>
+    public void GoFirst() => _goesFirst.Value = true;
 
     public void Dispose()
     {

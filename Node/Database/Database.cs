@@ -42,6 +42,7 @@ public sealed class Database : IDisposable
     private readonly int _driverSeconds;
     private readonly object _gate = new();
     private readonly LinkedList<Call> _queue = new(); // oldest first
+    private readonly Queue<Call> _first = new();
     private int _threads;
     private int _idle;
     private long _abandoned;
@@ -79,6 +80,8 @@ public sealed class Database : IDisposable
     /// <summary>The number of calls that ended after their caller had given up.</summary>
     public long Abandoned => Interlocked.Read(ref _abandoned);
 
+    private int Waiting => _first.Count + _queue.Count;
+
     /// <summary>All connections of this program are closed before their next use, and new ones are opened. A session keeps some settings of
     /// the server that were valid when it began.</summary>
     public static void RenewSessions() => Interlocked.Increment(ref _renewals);
@@ -91,10 +94,15 @@ public sealed class Database : IDisposable
     /// may have succeeded nevertheless.</exception>
     /// <exception cref="DbException">The server reported an error.</exception>
     /// <remarks>Other exceptions of <paramref name="work"/> reach the caller unchanged. The connection is then closed.</remarks>
-    public async Task<T> RunAsync<T>(Func<DbConnection, T> work, TimeSpan deadline, CancellationToken cancel = default)
+    public Task<T> RunAsync<T>(Func<DbConnection, T> work, TimeSpan deadline, CancellationToken cancel = default) =>
+        RunAsync(work, deadline, goesFirst: false, cancel);
+
+    /// <inheritdoc cref="RunAsync{T}(Func{DbConnection, T}, TimeSpan, CancellationToken)"/>
+    /// <param name="goesFirst">It gets the next free connection. The caller must limit the number of such calls.</param>
+    public async Task<T> RunAsync<T>(Func<DbConnection, T> work, TimeSpan deadline, bool goesFirst, CancellationToken cancel)
     {
         var call = new Call<T>(work, deadline > Patience ? deadline : Patience);
-        Enqueue(call);
+        Enqueue(call, goesFirst);
         for (var left = deadline; ; )
         {
             await ((Task)call.Result).WaitAsync(left, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -109,7 +117,7 @@ public sealed class Database : IDisposable
         }
     }
 
-    /// <inheritdoc cref="RunAsync{T}"/>
+    /// <inheritdoc cref="RunAsync{T}(Func{DbConnection, T}, TimeSpan, CancellationToken)"/>
     public Task RunAsync(Action<DbConnection> work, TimeSpan deadline, CancellationToken cancel = default) =>
         RunAsync(
             connection =>
@@ -140,23 +148,27 @@ public sealed class Database : IDisposable
             if (_disposed)
                 return;
             _disposed = true;
-            foreach (var call in _queue)
+            foreach (var call in _first.Concat(_queue))
                 call.Fail(new ObjectDisposedException(nameof(Database)));
+            _first.Clear();
             _queue.Clear();
             Monitor.PulseAll(_gate);
         }
     }
 
-    private void Enqueue(Call call)
+    private void Enqueue(Call call, bool goesFirst)
     {
         lock (_gate)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
-            if (_queue.Count >= MaxQueued)
+            if (!goesFirst && _queue.Count >= MaxQueued)
                 Refuse();
-            _queue.AddLast(call);
+            if (goesFirst)
+                _first.Enqueue(call);
+            else
+                _queue.AddLast(call);
             Monitor.Pulse(_gate);
-            if (_idle < _queue.Count && _threads < _maxThreads)
+            if (_idle < Waiting && _threads < _maxThreads)
             {
                 _threads++;
                 new Thread(Serve) { IsBackground = true, Name = $"database {_server}" }.Start();
@@ -224,7 +236,7 @@ public sealed class Database : IDisposable
                 _idle++;
                 var pulsed = !_disposed && Monitor.Wait(_gate, IdleThreadLives);
                 _idle--;
-                if (pulsed || (_queue.Count > 0 && !_disposed))
+                if (pulsed || (Waiting > 0 && !_disposed))
                     continue;
                 _threads--;
                 return null;
@@ -234,9 +246,10 @@ public sealed class Database : IDisposable
 
     private bool TryTake([NotNullWhen(true)] out Call? call)
     {
+        if (_first.TryDequeue(out call))
+            return true;
         while (_queue.First is { Value.WasAbandoned: true })
             _queue.RemoveFirst();
-        call = null;
         if (_queue.First is not { } next)
             return false;
         if (_maxThreads > 1 && next.Value.IsLate)

@@ -135,6 +135,8 @@ public sealed class ChangeFeed : IDisposable
             throw new DatabaseUnavailableException("This server is still loading its topics. Try again in a few seconds.");
         if (!await _database.WaitAsync(_turn, cancel))
             throw new DatabaseUnavailableException($"{_database.Server} does not answer.");
+        // Behind a long queue, the feed would get too old for the caches. Then each request would add queries to that queue.
+        _database.GoFirst();
         try
         {
             await change();
