@@ -16,12 +16,26 @@ public sealed class CacheTests
 
     /// <summary>With one slot for each subject, about 30 would be outdated.</summary>
     [Fact]
+    public void Many_new_rows_of_one_table_do_not_outdate_the_subjects_of_others()
+    {
+        var account = Guid.NewGuid();
+        Table[] quiet = [CoreTables.Account, CoreTables.Decision, CoreTables.LoginKey];
+        Array.ForEach(quiet, table => _versions.Add(table, account));
+        var since = _versions.Now;
+        for (var i = 0; i < 300_000; i++)
+            _versions.Add(CoreTables.DrawingEdit, Guid.NewGuid());
+        Assert.Contains(quiet, table => _versions.Of(account, table) <= since); // by chance, two tables can share a version
+        _versions.Add(CoreTables.Decision, account);
+        Assert.Equal(_versions.Now, _versions.Of(account, quiet));
+    }
+
+    [Fact]
     public void Rows_outdate_their_subjects_and_almost_no_others()
     {
         var changed = Enumerable.Range(0, 40).Select(_ => Guid.NewGuid()).ToList();
         changed.ForEach(id => _versions.Add(CoreTables.Post, id));
         Assert.All(changed.Index(), row => Assert.True(_versions.Of(row.Item, CoreTables.Post) > row.Index));
-        Assert.InRange(Enumerable.Range(0, 100_000).Count(_ => _versions.Of(Guid.NewGuid(), CoreTables.Decision) > 0), 0, 5);
+        Assert.InRange(Enumerable.Range(0, 100_000).Count(_ => _versions.Of(Guid.NewGuid(), CoreTables.Post) > 0), 0, 5);
     }
 
     [Fact]

@@ -14,7 +14,12 @@ public class Versions
     /// shares it with a busy table would need a query after each row, as long as the process runs.</summary>
     private const int Slots = 1 << 17;
 
-    private readonly long[] _slots = new long[Slots];
+    /// <summary>A third version is shared only between tables. So the new ids of a busy table do not outdate the subjects of quiet
+    /// ones.</summary>
+    private const int TableSlots = 1 << 12;
+
+    private readonly long[] _slots = new long[Slots],
+        _tables = new long[TableSlots];
     private readonly Lock _adding = new();
     private long _now,
         _all;
@@ -40,6 +45,7 @@ public class Versions
         lock (_adding)
         {
             var now = _now + 1;
+            Volatile.Write(ref _tables[SlotOf(table)], now);
             Write(table, 0, now);
             foreach (var subject in subjects)
                 Write(table, HashOf(subject), now);
@@ -70,8 +76,11 @@ public class Versions
         var latest = Volatile.Read(ref _all);
         foreach (var table in tables)
         {
+            var ofTable = Volatile.Read(ref _tables[SlotOf(table)]);
+            if (ofTable <= latest)
+                continue;
             var (first, second) = SlotsOf(table, subject);
-            if (Volatile.Read(ref _slots[first]) is var version && version > latest)
+            if (Math.Min(ofTable, Volatile.Read(ref _slots[first])) is var version && version > latest)
                 latest = Math.Max(latest, Math.Min(version, Volatile.Read(ref _slots[second])));
         }
         return latest;
@@ -89,6 +98,8 @@ public class Versions
             byte[] text => Encoding.UTF8.GetString(text).GetHashCode(StringComparison.Ordinal),
             _ => HashOf(Encoding.UTF8.GetBytes($"{subject}")),
         };
+
+    private static int SlotOf(Table table) => RuntimeHelpers.GetHashCode(table) & (TableSlots - 1);
 
     /// <summary>A list asks for a thousand versions, so this uses only the finalizer of SplitMix64.</summary>
     private static (int First, int Second) SlotsOf(Table table, int subject)
