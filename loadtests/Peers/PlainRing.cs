@@ -19,6 +19,9 @@ public static class PlainRing
         {
             for (var back = 1; back <= sources; back++)
             {
+                // As in Connect: with parallel appliers in both channels, MySQL can hang (docs/adr/0045).
+                if (back > 1 && servers.Engine == Engine.MySQL)
+                    await server.RunAsync(c => c.Execute("SET GLOBAL replica_parallel_workers = 1"), cancel);
                 var sql = Replicate(servers.Engine, $"back{back}", servers.All[(index - back + Size) % Size].Port);
                 await server.RunAsync(c => c.Execute(sql, new { server.Account.User, server.Account.Password }), cancel);
             }

@@ -37,6 +37,8 @@ public sealed record SecondSourceReport(int During, string FileSystem, IReadOnly
     private string? WithChange(SourceNumbers ring, Func<SourceNumbers, double?> value)
     {
         var withOne = Rings.Where(r => r.Engine == ring.Engine && r.Sources < ring.Sources).Select(value).FirstOrDefault();
-        return value(ring) / withOne is { } ratio ? $"{value(ring):N0} ({(ratio - 1) * 100:+0;-0} %)" : value(ring)?.ToString("N0");
+        return value(ring) / withOne is { } ratio
+            ? $"{value(ring):N0} ({(int)Math.Round((ratio - 1) * 100):+0;-0} %)"
+            : value(ring)?.ToString("N0");
     }
 }
