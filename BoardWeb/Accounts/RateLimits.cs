@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 using System.Threading.RateLimiting;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Web;
@@ -111,11 +110,8 @@ public static class RateLimits
         });
     }
 
-    /// <summary>An IPv6 connection usually has 2^64 addresses, so only the first half of the address counts.</summary>
-    public static string ClientOf(IPAddress? address) =>
-        address is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv4MappedToIPv6: false }
-            ? Convert.ToHexString(address.GetAddressBytes().AsSpan(0, 8))
-            : address?.MapToIPv4().ToString() ?? "";
+    /// <inheritdoc cref="LimitedClient.AddressOf"/>
+    public static string ClientOf(IPAddress? address) => LimitedClient.AddressOf(address);
 
     /// <summary>Null for an unlimited token.</summary>
     private static LimitedClient? LimitedClientOf(HttpContext context) =>

@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+
 namespace Connect.BoardWeb.Web;
 
 /// <summary>Whose limits a request counts towards.</summary>
@@ -10,4 +13,10 @@ public readonly record struct LimitedClient(string Address, string? Account)
 
     /// <summary>The account, or the address of a guest.</summary>
     public string Name => Account ?? Address;
+
+    /// <summary>An IPv6 connection usually has 2^64 addresses, so only the first half of the address counts.</summary>
+    public static string AddressOf(IPAddress? address) =>
+        address is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv4MappedToIPv6: false }
+            ? Convert.ToHexString(address.GetAddressBytes().AsSpan(0, 8))
+            : address?.MapToIPv4().ToString() ?? "";
 }

@@ -1,5 +1,4 @@
 using System.Threading.RateLimiting;
-using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 
 namespace Connect.BoardWeb.Web;
@@ -66,7 +65,7 @@ public sealed class RequestAdmission(Func<bool> isBusy, Func<Task> backlogBegun,
         {
             if (Interlocked.Increment(ref _waiting) > MaxWaiting)
                 throw Refusal();
-            await WaitAsync(RateLimits.ClientOf(context.Connection.RemoteIpAddress), context.RequestAborted);
+            await WaitAsync(LimitedClient.AddressOf(context.Connection.RemoteIpAddress), context.RequestAborted);
         }
         finally
         {
