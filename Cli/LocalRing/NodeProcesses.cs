@@ -56,6 +56,7 @@ internal sealed class NodeProcesses(RingFolder folder, RingDescription ring, Ser
         {
             DataFolder.ForgetSocket(place.Data);
             DataFolder.ForgetMissingLogs(place.Data);
+            DataFolder.ForgetReplacedPages(place.Data);
         }
         var own = Programs.OfNode(folder, node.Name) ?? programs;
         IReadOnlyList<string> command = part switch

@@ -70,7 +70,33 @@ public sealed class MariaDbSeedingTests(TestServers servers, ITestOutputHelper o
     }
 }
 
-public sealed class MySqlSeedingTests(TestServers servers, ITestOutputHelper output) : SeedingStories(servers, output, Engine.MySQL);
+public sealed class MySqlSeedingTests(TestServers servers, ITestOutputHelper output) : SeedingStories(servers, output, Engine.MySQL)
+{
+    [Fact, Trait("Run", "all")]
+    public async Task A_crash_after_a_clone_restores_no_page_of_the_replaced_data()
+    {
+        using var donor = await Servers.StartAsync(Engine.MySQL);
+        using var newcomer = await Servers.StartAsync(Engine.MySQL);
+        foreach (var server in new[] { donor, newcomer })
+            await server.AdminAsync("INSERT INTO connect.ring VALUES (UNHEX('0190000000007000800000000000000A'), 1, 'test')");
+        // The newcomer's redo log gets ahead of the donor's, and its doublewrite files get pages of posts.
+        await newcomer.AdminAsync(
+            "CREATE DATABASE other; CREATE TABLE other.t (b LONGBLOB); INSERT INTO other.t VALUES (REPEAT('x', 4000000)); "
+                + "DROP DATABASE other"
+        );
+        await FillAsync(newcomer, 2000);
+        await newcomer.AdminAsync("FLUSH TABLES connect.post FOR EXPORT; UNLOCK TABLES");
+        await SeedAsync(newcomer, donor);
+        await FillAsync(newcomer, 1000);
+        var committed = await newcomer.DigestAsync();
+
+        newcomer.Kill();
+        await newcomer.StartAsync();
+
+        Assert.Equal(committed, await newcomer.DigestAsync());
+        Assert.Equal("OK", (await newcomer.AdminRowAsync("CHECK TABLE connect.post"))["Msg_text"]);
+    }
+}
 
 /// <summary>A new node copies the data of a member that receives writes.</summary>
 public abstract class SeedingStories(TestServers servers, ITestOutputHelper output, Engine engine)
@@ -299,6 +325,7 @@ public abstract class SeedingStories(TestServers servers, ITestOutputHelper outp
         if (result.Outcome == SeedOutcome.RestartServer)
         {
             await newcomer.ExitedAsync(Soon);
+            DataFolder.ForgetReplacedPages(newcomer.DataFolder);
             await newcomer.StartAsync();
         }
         var position = await Eventually.AnsweredAsync(() => seeding.AfterRestartAsync());
@@ -306,7 +333,7 @@ public abstract class SeedingStories(TestServers servers, ITestOutputHelper outp
     }
 
     /// <summary>Inserts many rows in few transactions, as the board's batches do, with all kinds of values.</summary>
-    private static Task FillAsync(TestServer donor, int rows) =>
+    protected static Task FillAsync(TestServer donor, int rows) =>
         donor.AdminAsync(
             $"""
             USE connect; INSERT INTO connect.post (id, node, topic_id, author_id, in_reply_to, body, request_key)

@@ -72,6 +72,16 @@ public static class DataFolder
             File.WriteAllLines(list, there);
     }
 
+    /// <summary>After a clone, deletes the doublewrite files of the data that it replaces. MySQL keeps them, and after the next crash it
+    /// restores their pages into the copy, which loses committed rows. The server must be stopped.</summary>
+    public static void ForgetReplacedPages(string folder)
+    {
+        if (!File.Exists(Path.Combine(folder, "ibdata1.#clone"))) // the next start renames this file
+            return;
+        foreach (var file in Directory.GetFiles(folder, "#ib_*.dblwr"))
+            File.Delete(file);
+    }
+
     private static string Marker(string folder) => folder.TrimEnd('/') + ".incomplete";
 
     private static async Task<FileStream> TakeTurnAsync(CancellationToken cancel)
