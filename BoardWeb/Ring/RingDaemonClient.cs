@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Text.Json;
 using Connect.Node.Database;
 using Connect.Node.Presence;
@@ -127,7 +128,7 @@ public sealed class RingDaemonClient : IRingDaemonClient, IDisposable
         {
             throw new RingDaemonException($"The daemon did not answer {request.RequestUri} within {deadline.TotalMilliseconds:0} ms.", e);
         }
-        catch (Exception e) when (e is HttpRequestException or JsonException or IOException)
+        catch (Exception e) when (e is HttpRequestException or SocketException or JsonException or IOException)
         {
             throw new RingDaemonException($"The daemon cannot be reached: {e.Message}", e);
         }

@@ -100,7 +100,7 @@ public sealed class DaemonClient(string url, string? token, string? caFile = nul
                 throw new DaemonRefusedException(Url, path, (int)response.StatusCode, Problem(text), IsBoard);
             return JsonNode.Parse(text) ?? new JsonObject();
         }
-        catch (HttpRequestException e)
+        catch (Exception e) when (e is HttpRequestException or SocketException)
         {
             throw new DaemonUnreachableException($"{Url} cannot be reached: {(e.InnerException?.Message ?? e.Message).TrimEnd('.')}.", e);
         }

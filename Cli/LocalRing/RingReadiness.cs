@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Connect.Cli.Daemons;
 using Connect.Node.Ring;
 using Connect.Node.Security;
@@ -190,7 +191,8 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
             using var answer = await Http.GetAsync(url + "/health/ready", cancel);
             return answer.IsSuccessStatusCode;
         }
-        catch (Exception e) when (e is HttpRequestException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
+        catch (Exception e)
+            when (e is HttpRequestException or SocketException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
         {
             return false;
         }

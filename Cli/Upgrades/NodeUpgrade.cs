@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Connect.Cli.Local;
 using Connect.Node.Ring;
@@ -125,7 +126,8 @@ internal sealed class NodeUpgrade(string name, UpgradeMembers members, INodeInst
             using var page = await Pages.GetAsync(members.BoardOf(name), Cancel);
             return (int)page.StatusCode < 500 ? null : $"its front page has the status {(int)page.StatusCode}";
         }
-        catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !Cancel.IsCancellationRequested)
+        catch (Exception e)
+            when (e is HttpRequestException or SocketException or OperationCanceledException && !Cancel.IsCancellationRequested)
         {
             return $"its board does not answer at {members.BoardOf(name)}";
         }

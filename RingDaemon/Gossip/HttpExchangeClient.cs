@@ -44,7 +44,8 @@ public sealed class HttpExchangeClient(TimeProvider time, SslClientAuthenticatio
             using var answer = await _http.PostAsync(new Uri(new Uri(daemonUrl), Path), body, either.Token);
             return new(answer.StatusCode == HttpStatusCode.OK ? await answer.Content.ReadAsByteArrayAsync(either.Token) : null, false);
         }
-        catch (HttpRequestException e)
+        // HttpClient throws a bare SocketException if the peer resets the connection right after it has accepted it.
+        catch (Exception e) when (e is HttpRequestException or SocketException)
         {
             return new(null, e.InnerException is SocketException { SocketErrorCode: SocketError.ConnectionRefused });
         }

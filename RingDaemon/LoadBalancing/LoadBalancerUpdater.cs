@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net.Sockets;
 using Connect.Node;
 using Connect.RingDaemon.Membership;
 
@@ -71,7 +72,7 @@ public sealed partial class LoadBalancerUpdater(
             if (await balancer.SetStateAsync(member, TrafficState.Maintenance, cancel))
                 Log.TakenOut(log, member);
         }
-        catch (Exception e) when (e is IOException or LoadBalancerException or TimeoutException or System.Net.Sockets.SocketException)
+        catch (Exception e) when (e is IOException or LoadBalancerException or TimeoutException or SocketException)
         {
             Log.Unreachable(log, e.Message);
         }
@@ -143,7 +144,7 @@ public sealed partial class LoadBalancerUpdater(
                 Log.Back(log);
             _fault = null;
         }
-        catch (Exception e) when (e is IOException or LoadBalancerException or TimeoutException or System.Net.Sockets.SocketException)
+        catch (Exception e) when (e is IOException or LoadBalancerException or TimeoutException or SocketException)
         {
             if (_fault != e.Message)
                 Log.Unreachable(log, _fault = e.Message);
@@ -205,7 +206,8 @@ public sealed partial class LoadBalancerUpdater(
             using var answer = await http.GetAsync(new Uri(web, path), deadline.Token);
             return answer.IsSuccessStatusCode;
         }
-        catch (Exception e) when (e is HttpRequestException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
+        catch (Exception e)
+            when (e is HttpRequestException or SocketException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
         {
             return false;
         }

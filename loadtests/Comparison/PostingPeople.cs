@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
@@ -104,7 +105,7 @@ public static class PostingPeople
             ledger.Add(new Acknowledged(token, token, post!.Id, post.Node, Clock.Now, (int)answer.StatusCode, Attempts: 1));
             return true;
         }
-        catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
+        catch (Exception e) when (e is HttpRequestException or SocketException or OperationCanceledException)
         {
             return false;
         }

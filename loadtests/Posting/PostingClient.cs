@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
@@ -114,6 +115,10 @@ public sealed class PostingClient(HttpClient http, Guid topic, Ledger ledger)
         catch (HttpRequestException e)
         {
             return (Response.Fail(e.HttpRequestError.ToString()), node, null);
+        }
+        catch (SocketException)
+        {
+            return (Response.Fail(nameof(HttpRequestError.ConnectionError)), node, null);
         }
         catch (Exception e) when (e is System.Text.Json.JsonException or InvalidOperationException)
         {

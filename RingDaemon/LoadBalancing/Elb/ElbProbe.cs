@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Connect.Node.Ring;
 
 namespace Connect.RingDaemon.LoadBalancing.Elb;
@@ -54,9 +55,9 @@ internal sealed class ElbProbe(ElasticLoadBalancer balancer, Uri? publicUrl, Tim
                     return null;
                 why = $"status {(int)answer.StatusCode}, so the load balancer reaches no board";
             }
-            catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
+            catch (Exception e) when (e is HttpRequestException or SocketException or OperationCanceledException)
             {
-                why = e is HttpRequestException ? e.GetBaseException().Message : $"no answer within {Deadline.TotalSeconds:0} s";
+                why = e is OperationCanceledException ? $"no answer within {Deadline.TotalSeconds:0} s" : e.GetBaseException().Message;
             }
         }
         return $"A request to {url} failed: {why}";

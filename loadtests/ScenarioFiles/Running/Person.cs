@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 using Connect.LoadTests.ScenarioFiles.Steps;
@@ -74,11 +75,12 @@ internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts p
                 request = status is 307 or 308 ? request with { Address = next } : new(HttpMethod.Get, next);
             }
         }
-        catch (Exception e) when (e is OperationCanceledException or HttpRequestException)
+        catch (Exception e) when (e is OperationCanceledException or HttpRequestException or SocketException)
         {
             if (!isRecorded)
                 posts.Record(request, null, null, null);
-            return Without(Response.Fail(e is HttpRequestException failed ? $"{failed.HttpRequestError}" : "timeout"));
+            var error = (e as HttpRequestException)?.HttpRequestError ?? HttpRequestError.ConnectionError;
+            return Without(Response.Fail(e is OperationCanceledException ? "timeout" : $"{error}"));
         }
 
         Exchange Without(Response response) => new(response with { Node = node }, null);
