@@ -128,6 +128,8 @@ public abstract class RingStories(TestServers servers, Engine engine)
         await Task.WhenAll(ring.Select(node => node.WriteAsync(100)));
         await EqualAsync(ring);
         Assert.Equal((b.Address, a.Address), ((await c.Own.StatusAsync()).Source, (await c.Own.SecondStatusAsync()).Source));
+        if (engine == Engine.MariaDB)
+            Assert.Equal(0, await c.AdminAsync<int>("SELECT @@GLOBAL.slave_parallel_threads"));
         b.Freeze();
         try
         {
@@ -147,6 +149,26 @@ public abstract class RingStories(TestServers servers, Engine engine)
         await b.Own.FilterAsync(ReplicationFilter.BoardOnly);
         Assert.All(await Task.WhenAll(a.Own.SecondStatusAsync(), b.Own.SecondStatusAsync()), s => Assert.Equal(ReplicaStatus.None, s));
         foreach (var node in ring)
+            node.Dispose();
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Removing_a_busy_second_channel_does_not_block_the_first()
+    {
+        var trio = await servers.StartManyAsync(engine, 3);
+        var (origin, between, replica) = (trio[0], trio[1], trio[2]);
+        await Task.WhenAll(PointAsync(between, origin), PointAsync(replica, between));
+        await RunningAsync(between, replica);
+        for (var i = 0; i < 30; i++)
+        {
+            Assert.True(await replica.Own.PointSecondAtAsync(origin, replica.Accounts.Replication, tls: false));
+            var writing = Task.WhenAll(Enumerable.Range(0, 4).Select(_ => origin.WriteAsync(60)));
+            await origin.WriteAsync(20);
+            await replica.Own.RemoveSecondAsync();
+            await writing;
+            await EqualAsync(trio);
+        }
+        foreach (var node in trio)
             node.Dispose();
     }
 

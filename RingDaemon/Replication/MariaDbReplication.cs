@@ -9,6 +9,12 @@ namespace Connect.RingDaemon.Replication;
 /// <summary>This node's own server if it is MariaDB 10.11 or later.</summary>
 public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon) : OwnServer(new MariaDbDialect(), settings, daemon)
 {
+    /// <summary>A parallel applier that is stopped before its transaction keeps the transaction's domain for its channel. Another channel
+    /// then waits for this domain until the server is restarted. So a server with two channels has no parallel appliers.</summary>
+    private const string NoParallelAppliers = "SET GLOBAL slave_parallel_threads = 0";
+
+    private readonly bool _usesSecondSource = settings.SecondSource;
+
     private protected override IReadOnlyList<RequiredSetting> Wanted => RequiredSettings.MariaDb;
 
     private protected override ReplicaStatus ReadStatus(DbConnection connection) =>
@@ -67,6 +73,8 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
     {
         connection.Execute("STOP SLAVE");
         RemoveSecond(connection);
+        if (_usesSecondSource)
+            connection.Execute(NoParallelAppliers);
         RestorePosition(connection);
         ChangeSource(connection, channel: "", source, replication, tls);
         connection.Execute("START SLAVE");
@@ -75,6 +83,11 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
     /// <remarks>The server keeps the filters of a channel that was removed, so they are cleared before it starts.</remarks>
     private protected override void PointSecond(DbConnection connection, ServerAddress source, Account replication, ServerTls tls)
     {
+        if (connection.ExecuteScalar<int>("SELECT @@GLOBAL.slave_parallel_threads") > 0) // the first channel is older than the setting
+        {
+            Drain(connection, TimeSpan.FromSeconds(1), CancellationToken.None);
+            connection.Execute($"STOP SLAVE; {NoParallelAppliers}; START SLAVE");
+        }
         ChangeSource(connection, ReplicaRow.SecondChannel, source, replication, tls);
         try
         {

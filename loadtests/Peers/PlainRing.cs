@@ -14,7 +14,7 @@ public static class PlainRing
     /// <exception cref="MeasurementException">The ring did not start.</exception>
     public static async Task StartAsync(PlainServers servers, int sources, CancellationToken cancel)
     {
-        await servers.StartAsync(Size, number => Options(servers, number), cancel);
+        await servers.StartAsync(Size, number => Options(servers, number, sources), cancel);
         foreach (var (index, server) in servers.All.Index())
         {
             for (var back = 1; back <= sources; back++)
@@ -54,14 +54,14 @@ public static class PlainRing
         );
     }
 
-    private static string[] Options(PlainServers servers, int number) =>
+    private static string[] Options(PlainServers servers, int number, int sources) =>
         servers.Engine == Engine.MariaDB
             ?
             [
                 $"gtid_domain_id = {number}",
                 "gtid_ignore_duplicates = ON",
                 "binlog_annotate_row_events = OFF",
-                $"slave_parallel_threads = {servers.Appliers}",
+                $"slave_parallel_threads = {(sources > 1 ? 0 : servers.Appliers)}", // as in Connect (docs/adr/0045)
                 "slave_parallel_mode = optimistic",
             ]
             : [$"replica_parallel_workers = {servers.Appliers}", "replica_preserve_commit_order = ON"];
