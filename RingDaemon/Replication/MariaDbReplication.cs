@@ -73,7 +73,7 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
     {
         connection.Execute("STOP SLAVE");
         RemoveSecond(connection);
-        if (_usesSecondSource)
+        if (_usesSecondSource && HasParallelAppliers(connection))
             connection.Execute(NoParallelAppliers);
         RestorePosition(connection);
         ChangeSource(connection, channel: "", source, replication, tls);
@@ -83,7 +83,7 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
     /// <remarks>The server keeps the filters of a channel that was removed, so they are cleared before it starts.</remarks>
     private protected override void PointSecond(DbConnection connection, ServerAddress source, Account replication, ServerTls tls)
     {
-        if (connection.ExecuteScalar<int>("SELECT @@GLOBAL.slave_parallel_threads") > 0) // the first channel is older than the setting
+        if (HasParallelAppliers(connection)) // the first channel is older than the setting
         {
             Drain(connection, TimeSpan.FromSeconds(1), CancellationToken.None);
             connection.Execute($"STOP SLAVE; {NoParallelAppliers}; START SLAVE");
@@ -100,6 +100,10 @@ public sealed class MariaDbReplication(DatabaseSettings settings, Account daemon
             connection.Execute("SET SESSION default_master_connection = ''");
         }
     }
+
+    /// <remarks>Their number cannot be set while any channel runs, also one that an administrator has added.</remarks>
+    private static bool HasParallelAppliers(DbConnection connection) =>
+        connection.ExecuteScalar<int>("SELECT @@GLOBAL.slave_parallel_threads") > 0;
 
     private protected override void RemoveSecond(DbConnection connection)
     {
