@@ -44,7 +44,7 @@ public sealed class AnswerWriter(BoardDatabase database, ChangeFeed feed, Answer
         await feed.CurrentAsync(cancel);
         var before = await answers.OfAsync(topic.Id, cancel);
         if (before.Chosen == id)
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         var me = Identity.AccountOf(user)!.Value;
         var tells = post is not null && post.AuthorId != me && !await database.ReadAsync(c => WasTold(c, post), cancel);
         return await writes.WriteAsync(new(next => [.. Rows(next)]) { After = before.Latest }); // it can be from another topic

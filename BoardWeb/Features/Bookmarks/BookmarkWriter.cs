@@ -25,7 +25,7 @@ public sealed class BookmarkWriter(BookmarkTable table, WriteBatcher writes, Pos
 
         var me = Identity.AccountOf(user)!.Value;
         if (await table.HasAsync(me, post, cancel) == saved)
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         if (saved && await table.ListAsync(me, null, MaxBookmarks, cancel) is { Count: MaxBookmarks })
             return Refusal.Conflict(T["Bookmarks.TooMany", MaxBookmarks]);
 

@@ -44,7 +44,7 @@ public sealed class DrawingErasure(
                 .. pictures[true].SelectMany(file => PostErasure.OfFile(next, file, by, reason!)),
             ]
         );
-        return (DrawingFormat.IsErased(topic) ? WriteResult.Unchanged : await writes.WriteAsync(write), pictures, null);
+        return (await writes.WriteAsync(DrawingFormat.IsErased(topic) ? Write.Nothing : write), pictures, null);
     }
 
     /// <summary>The pictures of its whole history, by whether only this drawing uses them.</summary>

@@ -84,7 +84,7 @@ public sealed class GalleryWriter(
         if (ContributionRules.WhyFrozen(user, gallery) is { } closed)
             return closed;
         if (await pictures.DocumentAsync(gallery, key, cancel) is not { } taken)
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         var erased =
             MayChange(taken.Author, user)
             && await pictures.ShownAsync(gallery, taken, cancel) is { } old

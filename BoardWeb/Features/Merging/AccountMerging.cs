@@ -42,7 +42,7 @@ public sealed class AccountMerging(
         if (!Identity.MayAdminister(user))
             return Refusal.Forbidden(T["Merging.OnlyAdministrators"]);
         if (account.State.Text(AccountProperty.Merged) is null)
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         await feed.LatestAsync(cancel);
         // Without this merge, one that closed a circle would begin to count.
         var others = await accounts.FindAsync([.. merged.Circular.Except([account.Id])], cancel);
@@ -62,7 +62,7 @@ public sealed class AccountMerging(
             throw new NodeBusyException(closed);
         await feed.LatestAsync(cancel);
         if (merged.Into(account.Id)?.Id == into.Id)
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         if (WhyNot(account, into) is { } why)
             return Refusal.Conflict(why);
         var result = await writes.WriteAsync(

@@ -39,7 +39,7 @@ internal sealed class PollWriter(WriteBatcher writes, ReviewPolicy review, TimeP
         var closesAt = body.ClosesAt ?? (poll?.IsClosedAt(now) == true ? poll.ClosesAt : null);
         var isRescheduled = closesAt?.ToUnixTimeMilliseconds() != last?.ClosesAt?.ToUnixTimeMilliseconds();
         if (!isReworded && !isRescheduled)
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         if (isReworded && await review.ReviewEditAsync(user, before?.Text ?? "", wording.Text, cancel) is { } refused)
             return refused with { Errors = [("choices", refused.Reason)] };
         return await WriteAsync(user, post, Changed, Rows);
@@ -61,7 +61,7 @@ internal sealed class PollWriter(WriteBatcher writes, ReviewPolicy review, TimeP
         if (Poll.Of(post) is not { } poll)
             return NoPoll;
         if (poll.IsClosedAt(time.GetUtcNow()) == closed)
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         return poll.HasOnlyTotals ? Imported : await WriteAsync(user, post, closed ? Closed : Reopened, Rows);
 
         // The time of the id is later than all votes that this node knows. Its clock need not be.
@@ -81,7 +81,7 @@ internal sealed class PollWriter(WriteBatcher writes, ReviewPolicy review, TimeP
             ? await WriteAsync(user, post, Removed, (next, by) =>
                 [PollTable.WordingRow(next(), post.Id, by, new("", [], false, 0, poll.IsSecret))]
             )
-            : WriteResult.Unchanged;
+            : await writes.WriteAsync(Write.Nothing);
     }
 
     private Refusal? WhyNot(ClaimsPrincipal user, PostView post)

@@ -61,7 +61,7 @@ internal sealed class VoteWriter(
             return Refusal.Invalid("choices", T.Count("Polls.AtMost", poll.MaxChoices));
         // A withdrawal is always written. It must also replace a vote that has not arrived yet, or that is for an earlier wording.
         if (chosen.Count > 0 && chosen.SequenceEqual(before))
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         // Secret votes are counted by account. So those of the person's merged accounts are withdrawn.
         var me = Identity.AccountOf(user)!.Value;
         var (accounts, vote) = (poll.IsSecret ? merged.WithParts(me, isPrivate: true) : [me], string.Join(' ', chosen));

@@ -58,7 +58,7 @@ public sealed class ProfileWriter(
         if ((refusal ?? (name is null ? null : await WhyNotRenameAsync(user, account, name, cancel))) is { } refused)
             return refused;
         if (name is null && about is null)
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
 
         // Everywhere, so that nobody can sign up with the name on another node afterwards.
         var result = await writes.WriteAsync(new(next => [.. Rows(next)]) { Everywhere = name is not null });

@@ -56,7 +56,7 @@ public sealed class PushDeviceWriter(PushDevices devices, VapidKeys keys, WriteB
     {
         ThrowIfNotWritable();
         if (!(await devices.OfAsync(account, cancel)).Exists(d => d.Id == device))
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         return await writes.WriteAsync(new(next => [new NewRow(next(), CoreTables.PushDevice, [account.Id, device, 0L, "", ""])]));
     }
 

@@ -42,7 +42,7 @@ public sealed class ReactionWriter(BoardDatabase database, MergedAccounts merged
         var mine = await ChosenAsync(post.Id, me, cancel);
         var given = wanted ?? !mine.GetValueOrDefault(kind.Name);
         if (mine.GetValueOrDefault(kind.Name) == given)
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         var tells =
             mine.Count == 0
             && post.AuthorId != me

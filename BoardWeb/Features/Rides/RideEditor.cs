@@ -68,7 +68,7 @@ public sealed class RideEditor(
         if ((WhyNot(user, channel, ride) ?? RideWriter.WhyInvalid(edited.Offer, fault)) is { } invalid)
             return RideResult.Of(invalid);
         if (edited.Offer == ride.Offer)
-            return new(ride, WriteResult.Unchanged, null);
+            return new(ride, await writes.WriteAsync(Write.Nothing), null);
         var (refusal, text) = (WhyNotNow(ride, edited, wanted.Version), RideWriter.TextOf(edited.Offer));
         if (refusal is null && text != RideWriter.TextOf(ride.Offer))
             refusal = await rules.WhyNotTextAsync(user, text, cancel);

@@ -44,7 +44,7 @@ public sealed class TagFollowing(BoardDatabase database, ChangeFeed feed, TagDir
         var me = Identity.AccountOf(user)!.Value;
         var names = (await ResolveAsync(me, visible, cancel)).Where(f => f.Tag.Name.Id == tag.Name.Id).Select(f => f.Name).ToList();
         if (follows == (names.Count > 0))
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         // Choices and renamings apply in the order of their ids.
         var after = (await ChoicesAsync(me, cancel)).Select(choice => choice.Id).Append(visible.Table.LatestChange).Max();
         var level = follows ? NotificationLevel.Follow : NotificationLevel.Normal;

@@ -26,7 +26,7 @@ public sealed class TagModeration(TagDirectory tags, DecisionWriter decisions, W
         if (to.Id != tag!.Name.Id)
             to = visible.FindPresent(to.Id)?.Name ?? to;
         else if (visible.Table.Named(to.Id).All(placed => placed.Name.Id != to.Id || placed.Name == to))
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         return await DecideAsync(user, reason, new(tag.Name.Id, TagQueries.Renamed, $"{tag.Name} {to}"));
     }
 

@@ -71,7 +71,7 @@ public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPo
         var added = names.ExceptBy(present.Select(p => p.Id), name => name.Id).ToList();
         var taken = table.Of(topic.Id).Where(tag => !names.Exists(name => name.Id == tag.Name.Id)).Select(tag => tag.Row).ToList();
         if (added.Count + taken.Count == 0)
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         if (added.Count > 0 && await review.ReviewEditAsync(user, "", string.Join(", ", added), cancel) is { } refused)
             return refused with { Errors = [(Field, refused.Reason)] };
         return await writes.WriteAsync(

@@ -32,7 +32,7 @@ public sealed class MailChoices(BoardDatabase database, LatestRows rows, WriteBa
             throw new NodeBusyException(why);
         var latest = await OfAsync(account, cancel);
         if (latest.Id != Guid.Empty && latest.Enabled == enabled)
-            return WriteResult.Unchanged;
+            return await writes.WriteAsync(Write.Nothing);
         var language = Language.Named(CultureInfo.CurrentUICulture.Name)?.Name ?? "";
         return await writes.WriteAsync(new(next => [new NewRow(next(), CoreTables.MailChoice, [account, enabled, language])]));
     }

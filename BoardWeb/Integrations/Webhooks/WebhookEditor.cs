@@ -50,7 +50,7 @@ public sealed class WebhookEditor(WriteBatcher writes, WebhookReader hooks, Webh
                 : WebhookState.Off,
         };
         return HasSameProperties(wanted, hook)
-            ? WriteResult.Unchanged
+            ? await writes.WriteAsync(Write.Nothing)
             : await WriteAsync(wanted, Identity.ActorOf(by, null), wanted.IsOn && !hook.IsOn);
     }
 

@@ -55,7 +55,7 @@ public sealed class NotificationLevels(ReaderTopics reader, WriteBatcher writes,
             return Refusal.Invalid("level", $"The level must be one of {string.Join(", ", NotificationLevel.All)}.");
         await feed.CurrentAsync(cancel);
         return await OfAsync(account, topic, cancel) == level
-            ? WriteResult.Unchanged
+            ? await writes.WriteAsync(Write.Nothing)
             : await writes.WriteAsync(new(next => [new NewNotificationLevel(next(), account, topic, level!)]));
     }
 }
