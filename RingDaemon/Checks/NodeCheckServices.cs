@@ -119,6 +119,7 @@ internal static class NodeCheckServices
             .AddSingleton<INodeCheck>(p => new LogExpiryCheck(
                 server,
                 new(new StateFile<PausedExpiry>(settings.Resolve(settings.StateFolder), PausedExpiry.File)),
+                p.GetRequiredService<LostRows>(),
                 p.GetRequiredService<IAudit>(),
                 settings.Clock
             ))
