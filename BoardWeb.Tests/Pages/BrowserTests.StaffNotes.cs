@@ -63,6 +63,8 @@ public sealed partial class BrowserTests
 
         async Task CheckAsync(string name)
         {
+            // The header stays at the top, and makes a link that is scrolled half below it look too small.
+            await page.EvaluateAsync("scrollTo(0, 0)");
             await ShowAsync(page, $"{name}-{width}");
             Assert.Empty(await BarriersAsync(page, Wcag));
             Assert.InRange(await page.EvaluateAsync<int>("document.documentElement.scrollWidth"), 1, width);

@@ -193,8 +193,8 @@ public sealed class Sessions(
         }
     }
 
-    /// <summary>A session with a time in the future expires by its date. If its start was not saved, no sign-out could follow it, unless
-    /// it has its time from the last one.</summary>
+    /// <summary>True if a session that began in the future has expired, or if no sign-out could end it. A sign-out can only follow a
+    /// start that is saved, or that has the time of the last sign-out.</summary>
     private async Task<bool> HasEndedAheadAsync(AccountView account, DateTimeOffset began, CancellationToken cancel) =>
         Uuid7.LowestAt(began) > dates.Horizon
         && (

@@ -35,7 +35,7 @@ public static class Removal
         return ids.Count == 0 ? value : $"{value}{ids.Min():N}{ids.Max():N}";
     }
 
-    /// <summary>The value that covers nothing that is written from now on; null if this one does not either.</summary>
+    /// <summary>This value with its end moved to now; null if it has ended already.</summary>
     public static string? EndedAt(string value, DateTimeOffset now) =>
         ValueOf(now) is var end && value.Length >= end.Length && string.CompareOrdinal(value, end) > 0 ? end + value[end.Length..] : null;
 

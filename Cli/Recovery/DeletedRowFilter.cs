@@ -51,7 +51,7 @@ internal sealed class DeletedRowFilter(DaemonClient daemon)
         }
         catch (Exception e) when (e is DbException or DatabaseUnavailableException)
         {
-            return [.. keys]; // a page is corrupt, and in doubt a row grants
+            return [.. keys]; // the rows cannot be read, so any of them may grant a right
         }
     }
 }

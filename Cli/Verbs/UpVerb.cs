@@ -120,7 +120,7 @@ internal static class UpVerb
     {
         if (options.Zones is not { } zones)
             return;
-        var nodes = options.Nodes ?? RingDescription.IfValid(new(options.Folder))?.Nodes.Count ?? UpOptions.DefaultNodes;
+        var nodes = options.Nodes ?? RingDescription.IfValid(new(options.Folder))?.Nodes.Count(n => !n.ForPool) ?? UpOptions.DefaultNodes;
         if (zones < 1 || zones > nodes)
             throw new UsageException($"--zones must be 1 to {nodes}, because each zone needs one of the ring's nodes (--nodes).");
     }

@@ -17,7 +17,7 @@ internal static class GrantingDecisions
         'posts-moved', 'split-from', 'merged-into', 'drawing', 'drawing-edit'
         """;
 
-    /// <summary>They restrict with any value. A token whose creator is recorded opens less.</summary>
+    /// <summary>Properties that only take rights away, whatever their value is. Recording the creator of a token limits it too.</summary>
     private const string Endings = """
         'signed-out', 'access-ended', 'refused', 'erased', 'posts-erased', 'board-invitations', 'token', 'program-token'
         """;

@@ -118,8 +118,8 @@ public sealed class ClockCheck(
         var answers = await Task.WhenAll(urls.Select(url => ReadAsync(url, cancel)));
         ClockReading[] others = [.. answers.OfType<ClockReading>().Where(c => c.Name != settings.Name).DistinctBy(c => c.Name)];
         var by = _judge.Judge(Now, clock.Error, others, hasMembers: urls.Length > 0);
-        // Members take a new time at different moments, and gossip must go on meanwhile. An earlier release would only be heard, and
-        // would spread that this node is dead.
+        // Members adopt a new time at different moments, so gossip accepts the times of all of them. Earlier releases are left out:
+        // they would refuse this node's packets, and spread that it is dead.
         clock.Expect([TimeSpan.Zero, .. others.Where(c => c.Steady is not null).SelectMany(c => new[] { c.Used, c.Machine })]);
         clock.Move(by);
         _difference = ClockDifference.Between(others.ToDictionary(c => c.Name, c => c.Steady is null ? c.Used - by : TimeSpan.Zero));

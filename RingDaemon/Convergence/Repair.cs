@@ -28,9 +28,6 @@ public sealed class Repair(
     /// <summary>The maximum number of conflicts listed.</summary>
     private const int MaxConflicts = 100;
 
-    /// <summary>The schema step of the first release that reviews the rows that it sends.</summary>
-    private const int ReviewStep = 19;
-
     private const int JudgedAtOnce = 2000;
 
     /// <summary>Runs after this node has copied rows that it lacked. Its binary log lacks them too.</summary>
@@ -197,7 +194,8 @@ public sealed class Repair(
         CancellationToken cancel
     )
     {
-        var wanted = donor.Facts.SchemaStep >= ReviewStep ? keys : await deletions.NotDeletedAsync(table, keys, cancel);
+        // Earlier releases do not review the rows that they send.
+        var wanted = donor.Facts.SchemaStep > EarlierReleases.LastStep ? keys : await deletions.NotDeletedAsync(table, keys, cancel);
         var rows = wanted.Length == 0 ? [] : await gate.FetchAsync(donor, table, wanted, settings.Name, cancel);
         if (rows is [])
             deleted?.UnionWith(keys.Select(key => (table, key)));

@@ -249,11 +249,12 @@ public sealed class TableRows(Database database, NodeSettings settings)
         database.RunAsync<IReadOnlySet<string>>(
             connection =>
             {
-                var columns = Shape(connection, table).Columns;
+                var shape = Shape(connection, table);
+                var columns = shape.Columns;
                 var assignments = string.Join(", ", columns.Select((c, i) => $"{c.Quoted} = {Value(c, i)}"));
                 var change = $"UPDATE {Quoted(settings, table)} SET {assignments} WHERE id = UNHEX(@v0)";
                 var look = $"""
-                    SELECT LOWER(HEX(id)) AS `Key`, {Shape(connection, table).Digest} AS Digest
+                    SELECT LOWER(HEX(id)) AS `Key`, {shape.Digest} AS Digest
                     FROM {Quoted(settings, table)}
                     WHERE id IN @ids
                     """;

@@ -48,7 +48,7 @@ public static class RetentionFloor
 
     /// <summary>Removes the description if the facts would be too long for a rumour.</summary>
     public static MemberFacts Fit(MemberFacts facts) =>
-        facts.Floor is { Length: > 0 } && MessageCodec.SizeOf(Rumour.Alive(facts, 0)) > WireLimits.Facts
+        facts.Floor is { Length: > 0 } && MessageCodec.SizeOf(Rumour.Alive(facts with { Unreached = NameList.None }, 0)) > WireLimits.Facts
             ? facts with
             {
                 Floor = null,

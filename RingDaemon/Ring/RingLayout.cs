@@ -12,8 +12,8 @@ public sealed record RingLayout(ImmutableArray<string> Order)
     /// <summary>The separate rings, if no order avoids the broken links; otherwise empty. A ring can be a single member.</summary>
     public ImmutableArray<ImmutableArray<string>> Rings { get; init; } = [];
 
-    /// <summary>The members of the other rings. As in a partition, the node does not wait for their posts. A single member beside a ring
-    /// gets no traffic, so it does wait.</summary>
+    /// <summary>The members of the other rings, whose posts the node does not wait for. Empty for a single member outside of a ring:
+    /// it gets no traffic until it has all posts.</summary>
     public ImmutableArray<string> ApartFrom(string node)
     {
         var own = Rings.FirstOrDefault(ring => ring.Contains(node), []);

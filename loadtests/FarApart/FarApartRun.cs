@@ -12,7 +12,7 @@ public sealed class FarApartRun(RingUnderTest ring, int rate, TextWriter progres
     private static readonly TimeSpan Healthy = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan LedgerTimeout = TimeSpan.FromMinutes(1);
 
-    /// <param name="near">The time without delay. The same time before it is not measured, because the programs are still compiled.</param>
+    /// <param name="near">How long it measures without delay, after a warm-up of the same length.</param>
     /// <param name="far">The time far apart.</param>
     /// <exception cref="MeasurementException">The ring does not have two zones and namespaces, or is not healthy.</exception>
     public async Task<FarApartReport> RunAsync(TimeSpan near, TimeSpan far, CancellationToken cancel)

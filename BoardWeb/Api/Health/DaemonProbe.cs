@@ -88,7 +88,7 @@ public sealed class DaemonProbe(
         }
     }
 
-    /// <param name="timeWentBack">Then memory lacks rows that seemed too old: ended sessions, drafts, notifications to send.</param>
+    /// <param name="timeWentBack">True if the clock was set back. Rows that seemed too old must then be read again.</param>
     private void NoteRows(NodeReport report, bool timeWentBack)
     {
         var known = database.Rows.Name;

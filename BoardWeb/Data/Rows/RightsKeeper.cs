@@ -31,7 +31,7 @@ public sealed partial class RightsKeeper(
     /// <summary>Rows must be replaced before anything is answered.</summary>
     public bool Holds => _holds;
 
-    /// <summary>Holds requests back. Accounts and tokens are read without the feed, so its later start is not enough.</summary>
+    /// <summary>Delays requests until the rights are checked. Delaying the feed is not enough: tokens are read without it.</summary>
     public Task RunAsync(HttpContext context, RequestDelegate next) =>
         (_hasRead && !_holds)
         || context.Request.Path.StartsWithSegments("/health")

@@ -125,7 +125,7 @@ internal static class FaultKinds
         new("purge-logs", (ring, f) => ring[f.Node].Server.Purge()) { Weight = 2 },
         // Operators.
         new(DeleteRows, DeleteOldRows) { Weight = 2, Most = 4 },
-        // Drawn by StoryDraw.Resets only: older seeds stay what they were.
+        // Drawn by StoryDraw.Resets only.
         new(ResetLog, (ring, f) => ring[f.Node].Server.ResetLog()) { Weight = 0 },
         // Drawn by StoryDraw.Administrator only.
         new(LockTables, (ring, f) => ring[f.Node].Server.Lock())
