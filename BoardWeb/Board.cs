@@ -18,6 +18,7 @@ using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Accounts;
 using Connect.BoardWeb.Pages.Forum;
+using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Publishing.Repeats;
 using Connect.BoardWeb.Reading.Lists;
@@ -112,6 +113,7 @@ public static class Board
         services.AddSingleton<TopicPageReader>();
         services.AddSingleton<ComponentHtml>().AddSingleton<AvatarHtml>().AddSingleton<TopicRowHtml>();
         services.AddSingleton<CompressedFragments>().AddSingleton<PageTemplates>().AddScoped<MemberParts>();
+        services.AddCoreSections();
         services.AddRateLimits(settings);
         RequestAdmission.Add(services);
         services.AddLanguages(settings);

@@ -211,7 +211,7 @@ public sealed class PasskeyTests(MariaDbStage mariaDb, MySqlStage mysql, Browser
         await page.GetByLabel("Name of the new passkey").FillAsync("My laptop");
         await page.GetByLabel("Current password").FillAsync(PlainBrowser.Password);
         await page.GetByRole(AriaRole.Button, new() { Name = "Add a passkey" }).ClickAsync();
-        await Assertions.Expect(page.Locator(".passkeys li b")).ToHaveTextAsync("My laptop");
+        await Assertions.Expect(page.Locator(".passkeys > .card-row b")).ToHaveTextAsync("My laptop");
         return name;
     }
 

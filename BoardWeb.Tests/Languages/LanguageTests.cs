@@ -49,6 +49,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
         "Audience.",
         "Badge.",
         "DigestFrequency.",
+        "Done.",
         "HookEvent.",
         "HookOutcome.",
         "WordEffect.",
@@ -102,6 +103,8 @@ public sealed partial class LanguageTests(MariaDbStage ring)
         Assert.DoesNotContain(English.Keys, k => !used.Contains(k) && !KeyPrefixes.Any(f => k.StartsWith(f, StringComparison.Ordinal)));
         foreach (var role in Roles.All)
             Assert.Contains("Role." + role, English.Keys);
+        foreach (var done in Enum.GetNames<Connect.BoardWeb.Pages.Confirmation>())
+            Assert.Contains("Done." + done, English.Keys);
         foreach (var frequency in DigestFrequency.All)
             Assert.Contains("DigestFrequency." + frequency, English.Keys);
         foreach (var name in WebhookEvent.All)

@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.Filters;
@@ -35,8 +36,10 @@ public abstract class BoardPage : PageModel
     protected virtual bool AllowsGuests => false;
 
     /// <summary>The form confirms the question of <see cref="MoreReaders"/>.</summary>
-    public bool AllowMoreReaders =>
-        Request.HasFormContentType && Request.Form[MoreReaders.Field].Contains(bool.TrueString, StringComparer.OrdinalIgnoreCase);
+    public bool AllowMoreReaders => IsTrue(MoreReaders.Field);
+
+    /// <summary>The form confirms the question of <see cref="Ask"/>.</summary>
+    protected bool IsConfirmed => IsTrue(Question.Confirmed);
 
     /// <summary>The parameter <c>id</c> of an address that requires it to be an id.</summary>
     protected Guid RouteId => Guid.Parse(Route("id"));
@@ -130,14 +133,18 @@ public abstract class BoardPage : PageModel
         if (refusal.Status == StatusCodes.Status403Forbidden)
             return Refused(refusal.Reason);
         if (refusal.Errors is [(MoreReaders.Field, var question)] && refusal.Status == StatusCodes.Status422UnprocessableEntity)
-        {
-            Response.StatusCode = refusal.Status;
-            return Partial("/Pages/Shared/_MoreReaders.cshtml", question);
-        }
+            return Ask(Question.OfMoreReaders(question), refusal.Status);
         foreach (var (field, message) in refusal.Errors)
             ModelState.AddModelError(field, message);
         refusal.SetRetryAfter(Response);
         return FormWithErrors(refusal.Status);
+    }
+
+    /// <summary>Asks before something is done that cannot be undone. The form then comes again, with <see cref="IsConfirmed"/>.</summary>
+    protected PartialViewResult Ask(Question question, int status = StatusCodes.Status200OK)
+    {
+        Response.StatusCode = status;
+        return Partial("/Pages/Shared/_Question.cshtml", question);
     }
 
     /// <summary>
@@ -150,4 +157,7 @@ public abstract class BoardPage : PageModel
 
     /// <summary>The return URL if it leads to this board, else the front page.</summary>
     protected string SafeReturn(string? url) => Url.IsLocalUrl(url) ? url! : "/";
+
+    private bool IsTrue(string field) =>
+        Request.HasFormContentType && Request.Form[field].Contains(bool.TrueString, StringComparer.OrdinalIgnoreCase);
 }

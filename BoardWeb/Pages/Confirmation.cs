@@ -1,6 +1,6 @@
 namespace Connect.BoardWeb.Pages;
 
-/// <summary>What a page tells the user after a form whose result it does not show.</summary>
+/// <summary>What a page tells the user after a form whose result it does not show. Each has a text <c>Done.NAME</c>.</summary>
 public enum Confirmation
 {
     MailSent,
@@ -12,13 +12,5 @@ public enum Confirmation
 internal static class Confirmations
 {
     /// <param name="name">From the address. Anybody can write one, so it only chooses among fixed texts.</param>
-    public static string? TextOf(string? name) =>
-        name switch
-        {
-            nameof(Confirmation.MailSent) => T["Done.MailSent"],
-            nameof(Confirmation.PasswordChanged) => T["Done.PasswordChanged"],
-            nameof(Confirmation.Restored) => T["Done.Restored"],
-            nameof(Confirmation.SettingsSaved) => T["Done.SettingsSaved"],
-            _ => null,
-        };
+    public static string? TextOf(string? name) => name is not null && Enum.IsDefined(typeof(Confirmation), name) ? T["Done." + name] : null;
 }

@@ -32,6 +32,10 @@ public enum PageSlot
 
     /// <summary>Below the form that sets the first own password of an account. The model is the reset code.</summary>
     Reset,
+
+    /// <summary>Rows on the page of the own account, about the profile and about the data. The model is its <c>AccountView</c>.</summary>
+    OwnProfile,
+    OwnData,
 }
 
 /// <summary>A partial view of a feature, registered as a service. Members share rendered topics and lists, so there it must read only
@@ -45,9 +49,6 @@ public sealed record PagePart(PageSlot Slot, string View)
 
 /// <summary>A link in the menu of all members, registered as a service.</summary>
 public sealed record MenuLink(string Address, Func<string> Text);
-
-/// <summary>A link at the top of the page of the own account, registered as a service.</summary>
-public sealed record AccountLink(string Address, Func<string> Text);
 
 public static class PageParts
 {

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Frame;
 
 namespace Connect.BoardWeb.Features.Blocks;
 
@@ -11,7 +12,7 @@ internal sealed class BlocksFeature : Feature
         services.AddSingleton<BlockWriter>();
         services.AddSingleton<BlockReader>().AddSingleton<IIgnoreLists>(p => p.GetRequiredService<BlockReader>());
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Blocks/_BlockPerson.cshtml"));
-        services.AddSingleton(new AccountLink("/account/blocks", () => T["Blocks"]));
+        services.AddSingleton(new Section(SectionGroup.Account, 45, "/account/blocks", () => T["Blocks"]));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => BlockEndpoints.Map(api);

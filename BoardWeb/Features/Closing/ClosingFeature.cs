@@ -12,7 +12,7 @@ internal sealed class ClosingFeature : Feature
     public override void AddServices(IServiceCollection services)
     {
         services.AddSingleton<AccountClosing>().AddSingleton<ClosedAccounts>().AddSingleton<Remains>().AddProjection<RemainsWatch>();
-        services.AddSingleton(new AccountLink("/account/close", () => T["Closing.Link"]));
+        services.AddSingleton(new PagePart(PageSlot.OwnData, "/Features/Closing/_CloseRow.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Closing/_CloseOther.cshtml"));
         services.AddSingleton(new LogText(Erasure.Property, Erasure.Account, about => T.Html("Log.AccountClosed", about)));
         services.AddSingleton(new LogText(DecisionProperty.PostsErased, null, about => T.Html("Log.PostsErased", about)));

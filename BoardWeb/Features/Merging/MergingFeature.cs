@@ -10,7 +10,7 @@ internal sealed class MergingFeature : Feature
     public override void AddServices(IServiceCollection services)
     {
         services.AddSingleton<AccountMerging>().AddSingleton<AccountClaims>();
-        services.AddSingleton(new AccountLink("/account/merge", () => T["Merging.Claim"]));
+        services.AddSingleton(new PagePart(PageSlot.OwnData, "/Features/Merging/_ClaimRow.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Merging/_Merges.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.Reset, "/Features/Merging/_ClaimInstead.cshtml"));
         services.AddSingleton(new LogText(AccountProperty.Merged, "", about => T.Html("Log.AccountUnmerged", about)));

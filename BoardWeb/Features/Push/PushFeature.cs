@@ -1,5 +1,5 @@
 using Connect.BoardWeb.Integrations.Callbacks;
-using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Frame;
 
 namespace Connect.BoardWeb.Features.Push;
 
@@ -10,7 +10,7 @@ internal sealed class PushFeature : Feature
     {
         services.AddSingleton<VapidKeys>().AddSingleton<PushDevices>().AddSingleton<PushDeviceWriter>();
         services.AddSingleton<PushClient>().AddSingleton<ICallbackRoute, PushRoute>();
-        services.AddSingleton(new AccountLink("/account/push", () => T["Push"]));
+        services.AddSingleton(new Section(SectionGroup.Account, 25, "/account/push", () => T["Push"]));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => PushEndpoints.Map(api);

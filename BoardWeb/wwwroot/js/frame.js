@@ -1,0 +1,44 @@
+// What scripts add to the components of the pages for settings (Pages/Frame).
+
+/** Not all browsers open the row of the form that the address names. */
+function openNamedForm() {
+  const row = document.getElementById(location.hash.slice(1))?.closest('details');
+  if (row) row.open = true;
+}
+
+/**
+ * Pages without HTTPS have no clipboard, so the text is selected and copied the older way.
+ * @param {HTMLElement} button
+ */
+async function copy(button) {
+  const text = /** @type {HTMLElement} */ (button.previousElementSibling);
+  getSelection()?.selectAllChildren(text);
+  try {
+    await navigator.clipboard.writeText(text.textContent ?? '');
+  } catch {
+    if (!document.execCommand('copy')) return;
+  }
+  button.textContent = button.dataset.copied ?? '';
+}
+
+/** @returns {NodeListOf<HTMLDetailsElement>} */
+const openMenus = () => document.querySelectorAll('details.dropdown[open]');
+
+document.addEventListener('click', event => {
+  const target = /** @type {HTMLElement} */ (event.target);
+  for (const menu of openMenus()) menu.open = menu.contains(target);
+  if (target.dataset.copied) void copy(target);
+  // A checkbox with data-selects="NAME" checks all those with this name.
+  if (target instanceof HTMLInputElement && target.dataset.selects) {
+    for (const box of document.getElementsByName(target.dataset.selects)) /** @type {HTMLInputElement} */ (box).checked = target.checked;
+  }
+});
+document.addEventListener('keydown', event => {
+  if (event.key !== 'Escape') return;
+  for (const menu of openMenus()) {
+    menu.open = false;
+    menu.querySelector('summary')?.focus();
+  }
+});
+addEventListener('hashchange', openNamedForm);
+openNamedForm();

@@ -1,0 +1,1 @@
+-- What owners set in the browser, and what they learn about members.
