@@ -26,7 +26,7 @@ public sealed class Readiness(
 {
     internal const string OtherRing = "The database server of this node has the data of another board. Run connect status.";
 
-    /// <summary>True while the node may have rows that others have erased or made private (<see cref="DaemonProbe.CaughtUpWith"/>).</summary>
+    /// <summary>True while it may have rows that are erased or private by now (<see cref="DaemonProbe.CaughtUpWith"/>).</summary>
     public bool MayBeOutdated => renewal.Completed < daemon.CaughtUpWith;
 
     /// <summary>Why this node should get no traffic; empty if it should.</summary>
