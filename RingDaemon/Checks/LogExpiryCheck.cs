@@ -16,7 +16,8 @@ public sealed record PausedExpiry(uint Seconds)
 /// <summary>Keeps binary logs from expiring while the machine's clock may be ahead. The server deletes them by that clock whenever it
 /// begins a new log.</summary>
 /// <param name="database">This node's server.</param>
-public sealed class LogExpiryCheck(Database database, StoredNote<PausedExpiry> paused, LostRows lost, IAudit audit, NodeClock clock) : INodeCheck
+public sealed class LogExpiryCheck(Database database, StoredNote<PausedExpiry> paused, LostRows lost, IAudit audit, NodeClock clock)
+    : INodeCheck
 {
     /// <summary>Logs are kept for days, so a smaller error does not matter.</summary>
     private static readonly TimeSpan MaxAhead = TimeSpan.FromMinutes(30);

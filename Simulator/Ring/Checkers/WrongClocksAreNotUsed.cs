@@ -40,7 +40,9 @@ internal sealed class WrongClocksAreNotUsed(SimulatedRing ring, Story story) : C
     {
         var ahead = time - ring.World.WallClock;
         if (story.Skew == TimeSpan.Zero && ahead.Duration() > Tolerance && ring.World.Now >= _excusedUntil)
-            Violated($"{node.Name} gave a post a time that is {ahead.TotalSeconds:0} s ahead, although it reached members with right clocks");
+            Violated(
+                $"{node.Name} gave a post a time that is {ahead.TotalSeconds:0} s ahead, although it reached members with right clocks"
+            );
     }
 
     public override void Pointed(SimulatedServer server, SimulatedServer source)
