@@ -37,6 +37,44 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal("", page.QuerySelector("#body")!.TextContent.Trim());
     }
 
+    [Theory]
+    [InlineData("reply", "")]
+    [InlineData("quote", "> Which knot?")]
+    public async Task A_guest_who_wants_to_answer_a_post_signs_up_and_gets_the_form(string link, string text)
+    {
+        using var guest = new PlainBrowser(ring.A.Url);
+        var page = await guest.GoAsync($"/t/{await ring.TopicAsync("Knots", "Which knot?")}");
+        var post = page.QuerySelector("article.post")!.GetAttribute("data-id");
+        page = await guest.GoAsync(page.QuerySelector($".post-foot a[href*='{link}=']")!.GetAttribute("href")!);
+        Assert.Equal("/signin", guest.Path.Split('?')[0]);
+        await guest.GoAsync(page.QuerySelector("main a[href^='/signup']")!.GetAttribute("href")!);
+        page = await guest.SendAsync("main form", ("Name", $"Guest {PageTests.Unique()}"), ("Password", PlainBrowser.Password));
+        Assert.Equal(post, page.QuerySelector("#reply [name=InReplyTo]")!.GetAttribute("value"));
+        Assert.EndsWith(text, page.QuerySelector("#body")!.TextContent.Trim(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_draft_keeps_tags_and_a_poll_also_without_a_text_until_it_is_discarded()
+    {
+        using var reader = new PlainBrowser(ring.A.Url);
+        var name = await SignUpAsync(reader);
+        await reader.GoAsync("/new-topic");
+        reader.SetCookie("connect", "");
+        var choices = string.Join('\n', Enumerable.Range(1, 15).Select(n => $"{n} & {new string('ü', 70)}"));
+        await reader.SendAsync("main form", ("Tags", "knots"), ("PollQuestion", "Which?"), ("PollChoices", choices), ("PollSecret", "on"));
+
+        reader.MoveTo(ring.B.Url);
+        var page = await reader.SendAsync("main form", ("Name", name), ("Password", PlainBrowser.Password));
+        Assert.Equal("knots", page.QuerySelector("#tags")!.GetAttribute("value"));
+        Assert.Equal("Which?", page.QuerySelector("#new-poll[open] #poll-question")!.GetAttribute("value"));
+        Assert.Equal(choices, page.QuerySelector("#poll-choices")!.TextContent);
+        Assert.NotNull(page.QuerySelector("[name=PollSecret][checked]"));
+        var form = reader.Path;
+        Assert.Single((await reader.GoAsync("/drafts")).QuerySelectorAll("main form"));
+        await reader.SendAsync("main form");
+        Assert.Equal("", (await reader.GoAsync(form)).QuerySelector("#poll-choices")!.TextContent);
+    }
+
     [Fact]
     public async Task A_new_topic_sent_after_the_session_has_ended_keeps_its_title_channel_and_audience()
     {

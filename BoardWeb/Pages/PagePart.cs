@@ -27,6 +27,8 @@ public enum PageSlot
 
     /// <summary>Among the views of the board. <c>ViewData["Tab"]</c> is the path of the current one.</summary>
     Tabs,
+
+    /// <summary>Fields of the form for a new topic, which drafts keep. The model is an <see cref="IFormCollection"/> of values.</summary>
     NewTopic,
     Pools,
 

@@ -1,3 +1,5 @@
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
 
 namespace Connect.BoardWeb.Features.Drafts;
@@ -16,11 +18,31 @@ internal static class DraftForm
         nameof(NewTopicModel.Audience),
     ];
 
-    public static FormText Read(FormPlace place, IFormCollection form) =>
+    /// <summary>The fields that are not part of <see cref="FormText.Fields"/>, besides <see cref="About"/>.</summary>
+    private static readonly string[] Others =
+    [
+        nameof(FormText.Title),
+        nameof(FormText.Body),
+        nameof(FormText.Place),
+        nameof(BoardPage.FormKey),
+        DraftOwners.Field,
+        "About",
+        "Seen",
+        "preview",
+        "__RequestVerificationToken",
+    ];
+
+    public static FormText Read(FormPlace place, IFormCollection form, IEnumerable<ITopicField> fields) =>
         new(
             place,
             form[nameof(FormText.Title)].ToString(),
             form["About"].FirstOrDefault() ?? string.Join(' ', About.Where(form.ContainsKey).Select(name => form[name].ToString())),
             form[nameof(FormText.Body)].ToString().ReplaceLineEndings("\n")
-        );
+        )
+        {
+            Fields =
+                place.Kind == FormPlace.NewTopic && fields.Any(field => field.ValueOf(form) is not null)
+                    ? QueryString.Create(form.Where(f => !Others.Contains(f.Key) && !About.Contains(f.Key))).Value ?? ""
+                    : "",
+        };
 }

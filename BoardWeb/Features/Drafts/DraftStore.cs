@@ -141,6 +141,7 @@ public sealed class DraftStore(
     public static bool IsTooLong(FormText draft) =>
         draft.Title.Length > PostRules.MaxTitle
         || draft.About.Length > FormText.MaxAbout
+        || draft.Fields.Length > MaxBytes
         || Encoding.UTF8.GetByteCount(draft.Body) > MaxBytes;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

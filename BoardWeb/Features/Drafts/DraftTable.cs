@@ -30,6 +30,17 @@ public static class DraftTable
           AND (n.saved_at > d.saved_at OR (n.saved_at = d.saved_at AND n.node > d.node)))
         """;
 
+    /// <summary>A second row of the same version has the <see cref="FormText.Fields"/>. Its place begins with this sign instead of its
+    /// first letter, so earlier releases skip it.</summary>
+    private const string OfFields = "+";
+
+    private const string Fields = $"""
+        IFNULL((SELECT f.body FROM draft f WHERE f.account_id = d.account_id AND f.place = CONCAT('{OfFields}', SUBSTRING(d.place, 2))
+          AND f.saved_at = d.saved_at AND f.node = d.node LIMIT 1), '')
+        """;
+
+    private const string IsCurrent = $"d.account_id = @account AND d.saved_at >= @since AND d.place NOT LIKE '{OfFields}%' AND {IsLatest}";
+
     /// <summary>The latest draft for this place, which may be empty; null if there is none.</summary>
     /// <param name="since">Older drafts do not count.</param>
     public static FormText? Find(DbConnection connection, Guid account, FormPlace place, DateTimeOffset since) =>
@@ -38,7 +49,7 @@ public static class DraftTable
     /// <summary>The latest draft for each place, the latest first, without empty ones.</summary>
     /// <param name="since">Older drafts do not count.</param>
     public static List<FormText> List(DbConnection connection, Guid account, DateTimeOffset since, int limit) =>
-        Read(connection, "AND (d.title <> '' OR d.body <> '')", account, null, since, limit);
+        Read(connection, $"AND (d.title <> '' OR d.body <> '' OR {Fields} <> '')", account, null, since, limit);
 
     /// <summary>The places of an account, with the version of the latest draft if it was emptied, and null if not.</summary>
     /// <param name="since">Older drafts do not count.</param>
@@ -46,8 +57,8 @@ public static class DraftTable
         connection
             .Query<(string Place, long? Emptied)>(
                 $"""
-                SELECT d.place, IF(d.title = '' AND d.about = '' AND d.body = '', d.saved_at, NULL) FROM draft d
-                WHERE d.account_id = @account AND d.saved_at >= @since AND {IsLatest} LIMIT {limit}
+                SELECT d.place, IF(d.title = '' AND d.about = '' AND d.body = '' AND {Fields} = '', d.saved_at, NULL) FROM draft d
+                WHERE {IsCurrent} LIMIT {limit}
                 """,
                 new { account = Ids.Bytes(account), since = since.ToUnixTimeMilliseconds() }
             )
@@ -63,25 +74,9 @@ public static class DraftTable
         connection.Execute("START TRANSACTION");
         try
         {
-            // A server that has lost the row would ignore an update.
-            connection.Execute(
-                """
-                DELETE FROM draft WHERE id = @id;
-                INSERT INTO draft (id, node, account_id, place, saved_at, title, about, body)
-                VALUES (@id, @node, @account, @place, @Version, @Title, @About, @Body)
-                """,
-                new
-                {
-                    id = IdOf(node, account, place),
-                    node,
-                    account = Ids.Bytes(account),
-                    place,
-                    draft.Version,
-                    draft.Title,
-                    draft.About,
-                    draft.Body,
-                }
-            );
+            Replace(place, draft);
+            if (draft.Place.Kind == FormPlace.NewTopic)
+                Replace(OfFields + place[1..], draft with { Title = "", About = "", Body = draft.Fields });
             connection.Execute("COMMIT");
         }
         catch (DbException) when (connection.State == System.Data.ConnectionState.Open)
@@ -89,6 +84,27 @@ public static class DraftTable
             connection.Execute("ROLLBACK");
             throw;
         }
+
+        // A server that has lost the row would ignore an update.
+        void Replace(string key, FormText text) =>
+            connection.Execute(
+                """
+                DELETE FROM draft WHERE id = @id;
+                INSERT INTO draft (id, node, account_id, place, saved_at, title, about, body)
+                VALUES (@id, @node, @account, @key, @Version, @Title, @About, @Body)
+                """,
+                new
+                {
+                    id = IdOf(node, account, key),
+                    node,
+                    account = Ids.Bytes(account),
+                    key,
+                    text.Version,
+                    text.Title,
+                    text.About,
+                    text.Body,
+                }
+            );
     }
 
     /// <summary>
@@ -139,10 +155,11 @@ public static class DraftTable
     ) =>
         [
             .. connection
-                .Query<(string Place, string Title, string About, string Body, long Version)>(
+                .Query<(string Place, string Title, string About, string Body, long Version, string Fields)>(
                     $"""
-                    SELECT d.place, d.title, d.about, LEFT(d.body, {DraftStore.MaxBytes}), d.saved_at FROM draft d
-                    WHERE d.account_id = @account AND d.saved_at >= @since {which} AND {IsLatest}
+                    SELECT d.place, d.title, d.about, LEFT(d.body, {DraftStore.MaxBytes}), d.saved_at,
+                      LEFT({Fields}, {DraftStore.MaxBytes})
+                    FROM draft d WHERE {IsCurrent} {which}
                     ORDER BY d.saved_at DESC LIMIT {limit}
                     """,
                     new
@@ -153,7 +170,7 @@ public static class DraftTable
                     }
                 )
                 // A place of a later version is unknown.
-                .Select(r => FormPlace.Parse(r.Place) is { } known ? new FormText(known, r.Title, r.About, r.Body, r.Version) : null)
+                .Select(r => FormPlace.Parse(r.Place) is { } known ? new FormText(known, r.Title, r.About, r.Body, r.Version) { Fields = r.Fields } : null)
                 .OfType<FormText>(),
         ];
 

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
 using Microsoft.AspNetCore.Mvc;
@@ -28,14 +29,14 @@ internal sealed class DraftsFeature : Feature
         var form = await context.Request.ReadFormAsync(cancel);
         if (FormPlace.Parse(form["Place"]) is not { } place || !long.TryParse(form["Seen"], out var seen))
             return Results.StatusCode(StatusCodes.Status400BadRequest);
-        var draft = DraftForm.Read(place, form);
+        var draft = DraftForm.Read(place, form, context.RequestServices.GetServices<ITopicField>());
         if (DraftStore.IsTooLong(draft))
             return Results.StatusCode(StatusCodes.Status413PayloadTooLarge);
         var saved = await drafts.SaveAsync(Identity.AccountOf(context.User)!.Value, draft, seen, cancel);
         var newer = saved.Newer;
-        return Results.Ok(new DraftAnswer(saved.Version, newer?.Title, newer?.About, newer?.Body));
+        return Results.Ok(new DraftAnswer(saved.Version, newer?.Title, newer?.About, newer?.Body, newer?.Fields));
     }
 
     /// <param name="Body">Null if the draft was saved.</param>
-    private sealed record DraftAnswer(long Version, string? Title, string? About, string? Body);
+    private sealed record DraftAnswer(long Version, string? Title, string? About, string? Body, string? Fields);
 }

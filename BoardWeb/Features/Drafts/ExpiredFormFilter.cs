@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Web;
 using Connect.Node.Database;
@@ -12,7 +13,7 @@ namespace Connect.BoardWeb.Features.Drafts;
 /// Keeps the text of a form that cannot be accepted because its session or its key has ended. The text is saved as a draft. The author gets
 /// back to the filled form, after signing in if that is necessary.
 /// </summary>
-internal sealed class ExpiredFormFilter(DraftStore drafts, DraftOwners owners, LastWrite lastWrite) : IAsyncAlwaysRunResultFilter
+internal sealed class ExpiredFormFilter(DraftStore drafts, DraftOwners owners, LastWrite lastWrite, IEnumerable<ITopicField> fields) : IAsyncAlwaysRunResultFilter
 {
     public async Task OnResultExecutionAsync(ResultExecutingContext context, ResultExecutionDelegate next)
     {
@@ -47,7 +48,7 @@ internal sealed class ExpiredFormFilter(DraftStore drafts, DraftOwners owners, L
         var user = Identity.AccountOf(context.User);
         if (user is { } other && other != owner)
             return null;
-        var draft = DraftForm.Read(place, form);
+        var draft = DraftForm.Read(place, form, fields);
         if (draft.IsEmpty || DraftStore.IsTooLong(draft))
             return null;
         try

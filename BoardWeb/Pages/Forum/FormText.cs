@@ -93,13 +93,17 @@ public sealed record FormText(FormPlace Place, string Title, string About, strin
     /// <summary>The maximum length of <see cref="About"/>. 20 recipients with names of 40 characters fit.</summary>
     public const int MaxAbout = 1000;
 
+    /// <summary>What features add to the form for a new topic, such as tags and a poll, as a query string; empty if none is filled
+    /// in.</summary>
+    public string Fields { get; init; } = "";
+
     /// <summary>The text was posted or discarded, or nothing was written yet.</summary>
-    public bool IsEmpty => string.IsNullOrWhiteSpace(Title) && string.IsNullOrWhiteSpace(Body);
+    public bool IsEmpty => string.IsNullOrWhiteSpace(Title) && string.IsNullOrWhiteSpace(Body) && Fields.Length == 0;
 
     public DateTimeOffset SavedAt => DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(Version, 0, long.MaxValue / 1_000_000));
 
     /// <summary>An empty draft, which replaces the saved one.</summary>
     public static FormText Emptied(FormPlace place) => new(place, "", "", "");
 
-    public bool HasTextOf(FormText other) => (Title, About, Body) == (other.Title, other.About, other.Body);
+    public bool HasTextOf(FormText other) => (Title, About, Body, Fields) == (other.Title, other.About, other.Body, other.Fields);
 }

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.WebUtilities;
 
 namespace Connect.BoardWeb.Pages.Forum;
 
@@ -32,6 +33,9 @@ public sealed class NewTopicModel(IEnumerable<ITopicField> fields, ChannelReader
     /// <summary>One of <see cref="Audiences.NameOf"/>.</summary>
     [BindProperty]
     public string? Audience { get; set; }
+
+    /// <summary>The values for the fields of features: those of the sent form, or of the draft.</summary>
+    public IFormCollection Typed => Request.HasFormContentType ? Request.Form : new FormCollection(QueryHelpers.ParseQuery(Kept?.Fields));
 
     private FormPlace Place => FormPlace.OfNewTopic(Channel?.Slug);
 

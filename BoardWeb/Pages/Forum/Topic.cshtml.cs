@@ -85,6 +85,8 @@ public sealed class TopicModel(
             return RedirectPermanent(topic.Address + Request.QueryString);
         if (number is { } wanted && await pages.FindAsync(topic, wanted, cancel) is { } numbered)
             return LocalRedirect($"{topic.Address}?at={numbered}#p-{numbered}");
+        if (Me is null && (reply ?? quote) is not null)
+            return LocalRedirect($"/signin?returnUrl={Uri.EscapeDataString($"/t/{topic.Id}{Request.QueryString}#reply")}");
         var draft = await FindKeptAsync(FormPlace.OfReply(topic.Id), cancel);
         Body = draft?.Body;
         InReplyTo = reply ?? quote ?? (Guid.TryParse(draft?.About, out var about) ? about : null);

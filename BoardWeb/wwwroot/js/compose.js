@@ -61,9 +61,16 @@ function keepDraft(form, text, tell) {
   const about = ['In', 'InReplyTo', 'Version', 'To', 'Audience'].map(name => form.elements[name]).filter(Boolean);
   const key = `draft:${me}:${place}`;
   const [, name] = place.split('.'); // see FormPlace.Key
-  const read = () => ({ title: title?.value ?? '', about: about.map(field => field.value).join(' '), body: text.value });
-  const same = (a, b) => a.title === b.title && a.about === b.about && a.body === b.body;
-  let saved = read(), seen = Number(box.dataset.version), timer, request, sent, other;
+  const more = [...form.querySelectorAll('.fields [name]')];
+  const read = () => ({
+    title: title?.value ?? '',
+    about: about.map(field => field.value).join(' '),
+    body: text.value,
+    fields: `${new URLSearchParams(more.filter(f => f.checked || f.type !== 'checkbox').map(f => [f.name, f.value]))}`,
+  });
+  const same = (a, b) => a.title === b.title && a.about === b.about && a.body === b.body && (a.fields ?? '') === b.fields;
+  const first = read();
+  let saved = first, seen = Number(box.dataset.version), timer, request, sent, other;
 
   const show = draft => {
     if (title) title.value = draft.title;
@@ -76,13 +83,14 @@ function keepDraft(form, text, tell) {
       if (field.selectedIndex > 0) field.closest('details').open = true;
     });
     text.value = draft.body;
+    if (draft.fields) loadEditor().then(editor => editor.fill(more, draft.fields)).then(changed, () => {});
     if (about[0]?.name === 'InReplyTo') answer(form, draft.about);
   };
 
   const store = () => {
     const now = read();
     try {
-      if (now.title || now.body) localStorage.setItem(key, JSON.stringify({ ...now, seen, sent: same(now, saved) }));
+      if (now.title || now.body || now.fields !== first.fields) localStorage.setItem(key, JSON.stringify({ ...now, seen, sent: same(now, saved) }));
       else localStorage.removeItem(key);
     } catch { /* storage is full or not allowed */ }
   };
@@ -107,7 +115,9 @@ function keepDraft(form, text, tell) {
     let wait = 3000;
     request = new AbortController();
     try {
-      const reply = await send(form, 'draft', { Place: place, Title: now.title, About: now.about, Body: now.body, Seen: seen },
+      const reply = await send(form, 'draft',
+        [...Object.entries({ Place: place, Title: now.title, About: now.about, Body: now.body, Seen: seen }),
+          ...new URLSearchParams(now.fields)],
         { keepalive: leaving === true, signal: request.signal });
       if (!reply.ok) throw new Error();
       const draft = await reply.json();
@@ -116,7 +126,7 @@ function keepDraft(form, text, tell) {
         saved = now;
         store();
         tell(draftSaved);
-      } else if (draft.title || draft.body) offer(draft);
+      } else if (draft.title || draft.body || draft.fields) offer(draft);
     } catch {
       tell(onlyHere);
       wait = 15000;

@@ -35,6 +35,25 @@ export function equip(form, text, suggestions) {
 }
 
 /**
+ * Puts the values of a draft into the fields that features add to a form. A value whose checkbox is gone joins the text of that name.
+ * @param {HTMLInputElement[]} fields
+ * @param {string} query
+ */
+export function fill(fields, query) {
+  const values = new URLSearchParams(query);
+  const boxes = fields.filter(field => field.type === 'checkbox');
+  for (const box of boxes) {
+    box.checked = values.getAll(box.name).includes(box.value);
+    values.delete(box.name, box.value);
+  }
+  for (const field of fields.filter(other => !boxes.includes(other))) {
+    field.value = values.getAll(field.name).filter(Boolean).join(', ');
+    const folded = field.closest('details');
+    if (folded && field.value && field.type !== 'hidden') folded.open = true;
+  }
+}
+
+/**
  * Adds the drafts that have not reached the servers to the list of other new topics or messages (_Draft.cshtml).
  * @param {HTMLFormElement} form
  */
