@@ -208,6 +208,7 @@ public sealed class PasskeyTests(MariaDbStage mariaDb, MySqlStage mysql, Browser
         await page.Locator("main").GetByRole(AriaRole.Button, new() { Name = "Sign up" }).ClickAsync();
         await Assertions.Expect(page.Locator(".me")).ToHaveTextAsync(name);
         await page.GotoAsync(node + "/account/sign-in");
+        await page.GetByText("You have no passkeys.").ClickAsync();
         await page.GetByLabel("Name of the new passkey").FillAsync("My laptop");
         await page.GetByLabel("Current password").FillAsync(PlainBrowser.Password);
         await page.GetByRole(AriaRole.Button, new() { Name = "Add a passkey" }).ClickAsync();
