@@ -32,6 +32,7 @@ internal static class CoreServices
         services.AddSingleton<Versions>().AddSingleton<ChangeFeed>().AddSingleton<LatestRows>();
         services.AddSingleton<FeedPace>().AddHostedService(p => p.GetRequiredService<FeedPace>());
         BoardSettingsReader.Add(services);
+        ChannelModerators.Add(services);
         services.AddSingleton<ChannelReader>().AddSingleton<TopicReader>().AddSingleton<ReadAccess>().AddSingleton<MoreReaders>();
         services.AddProjection<RowDates>().AddHostedService<RowDating>();
         services.AddSingleton<RightsKeeper>().AddHostedService(p => p.GetRequiredService<RightsKeeper>());

@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
@@ -83,9 +84,9 @@ public sealed class MovedReaderTests(MariaDbStage ring, MySqlStage mysql)
         await Reader.AdminAsync(ring, $"POST topics/{source}/move", new { posts = new[] { post }, to = target });
         var copy = (Guid)(await ann.ItemsAsync($"topics/{target}/posts"))[^1]["id"]!;
         var reports = ring.B.Service<Reports>();
-        var report = await reports.FindAsync(Assert.Single(await reports.OpenAmongAsync([copy], default)), default);
+        var report = await reports.FindAsync(Assert.Single(await reports.OpenAmongAsync([copy], Viewer.Staff, default)), default);
         Assert.Equal((open, ann.Name), (report!.Reason, report.By));
-        Assert.Empty(await reports.OpenAmongAsync([post], default));
+        Assert.Empty(await reports.OpenAmongAsync([post], Viewer.Staff, default));
     }
 
     [Theory]

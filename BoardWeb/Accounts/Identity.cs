@@ -264,7 +264,8 @@ public static class Identity
         IOptionsMonitor<AuthenticationSchemeOptions> options,
         ILoggerFactory log,
         UrlEncoder encoder,
-        ApiTokens tokens
+        ApiTokens tokens,
+        IChannelModerators moderators
     ) : AuthenticationHandler<AuthenticationSchemeOptions>(options, log, encoder)
     {
         protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
@@ -274,7 +275,7 @@ public static class Identity
             var owner = await tokens.FindAsync(token, Context.RequestAborted);
             var now = TimeProvider.GetUtcNow();
             if (owner?.IsValidAt(now) == true)
-                return AuthenticateResult.Success(new(Of(owner, now), Bearer));
+                return AuthenticateResult.Success(new(await moderators.AddToAsync(Of(owner, now), Context.RequestAborted), Bearer));
             if (owner?.IsCutOffAt(now) == true)
                 Context.Items[ErrorResponses.ReasonKey] = "This token came through an administrator who is banned, demoted or has left.";
             return AuthenticateResult.Fail("This token is not valid.");

@@ -21,6 +21,7 @@ public sealed class Sessions(
     WriteBatcher writes,
     IWriteGate gate,
     RowDates dates,
+    IChannelModerators moderators,
     TimeProvider time
 )
 {
@@ -100,7 +101,7 @@ public sealed class Sessions(
         {
             return await accounts.FindAsync(id, cancel) is not { } account ? user
                 : IsTooOld(user) || await HasEndedAsync(user, account, cancel) ? Identity.Guest
-                : Identity.Of(account, user.Identity!.AuthenticationType!, time.GetUtcNow(), Identity.BeganAt(user));
+                : await CurrentAsync(user, account, user.Identity!.AuthenticationType!, cancel);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or OperationCanceledException)
         {
@@ -136,9 +137,12 @@ public sealed class Sessions(
             return;
         }
         context.ReplacePrincipal(
-            Identity.Of(account, CookieAuthenticationDefaults.AuthenticationScheme, time.GetUtcNow(), Identity.BeganAt(user))
+            await CurrentAsync(user, account, CookieAuthenticationDefaults.AuthenticationScheme, context.HttpContext.RequestAborted)
         );
     }
+
+    private ValueTask<ClaimsPrincipal> CurrentAsync(ClaimsPrincipal user, AccountView account, string scheme, CancellationToken cancel) =>
+        moderators.AddToAsync(Identity.Of(account, scheme, time.GetUtcNow(), Identity.BeganAt(user)), cancel);
 
     /// <summary>Adds a new session to the <see cref="SessionList"/>, and ends the one that it replaces in this browser.</summary>
     private async Task SaveAsync(HttpContext context, AccountView account, DateTimeOffset began)

@@ -2,6 +2,7 @@ using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Publishing;
 using static Connect.BoardWeb.Api.ApiResponses;
 
@@ -24,7 +25,8 @@ public sealed record HeldItem(string State, string Reason)
 
 /// <param name="Id">The id to approve or reject: the post, or the topic if it is the first post.</param>
 /// <param name="Kind"><c>post</c> or <c>topic</c>.</param>
-/// <param name="Word">The listed word because of which it is held; null if it is held because its author is a new member.</param>
+/// <param name="Word">The listed word because of which it is held; null if its author is a new member, and for moderators of
+/// single channels.</param>
 public sealed record HeldPostItem(Guid Id, string Kind, string? Word, string Title, PostItem Post)
 {
     public static HeldPostItem Of(HeldPost w, NodeNames names) =>
@@ -53,7 +55,7 @@ internal static class ApprovalEndpoints
     }
 
     private static async Task<IResult> ListAsync(ClaimsPrincipal user, PostReview queue, NodeNames names, CancellationToken cancel) =>
-        Identity.MayModerate(user)
+        Viewer.Of(user).ModeratesAny
             ? Listed((await queue.ListAsync(user, cancel)).Select(w => HeldPostItem.Of(w, names)))
             : OnlyModerators();
 

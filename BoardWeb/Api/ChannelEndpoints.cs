@@ -19,7 +19,7 @@ internal static class ChannelEndpoints
         api.MapPatch("/channels/{slug}", ChangeChannel)
             .NeedsScope(TokenScopes.Administer)
             .Changes<DecisionsMade>(403, 404, 422)
-            .WithSummary("Change a channel's texts, position, parent, readers or writers, or archive or delete it (administrators)");
+            .WithSummary("Change a channel's texts, position, parent or rights, or archive or delete it (administrators)");
     }
 
     private static async Task<IResult> ListChannels(ApiCall call, ChannelReader channels, GroupDirectory groups)
@@ -45,9 +45,14 @@ internal static class ChannelEndpoints
     {
         if (await channels.FindAsync(slug, call.User, call.Cancel) is not { } channel)
             return NoChannel();
-        var access = new AccessChoice(new(body.Audience, body.People, body.Groups), body.Start, body.Reply, body.Parent);
+        var access = new AccessChoice(new(body.Audience, body.People, body.Groups), body.Start, body.Reply, body.Parent)
+        {
+            Moderators = body.Moderators,
+        };
         var wanted = new ChannelChanges(access, body.Title, body.Description, body.Place, body.Archived, body.Deleted, body.TimeZone);
-        var outcome = await editing.ChangeAsync(call.User, channel, wanted, body.Reason, allowMoreReaders: true, call.Cancel);
+        // Calls that earlier releases have accepted need no confirmation.
+        var isAllowed = body.Moderators is null || body.AllowMoreReaders == true;
+        var outcome = await editing.ChangeAsync(call.User, channel, wanted, body.Reason, isAllowed, call.Cancel);
         return call.Done(outcome, null, result => new DecisionsMade(
             [.. outcome.Decided.SelectMany(FieldsOf).Distinct()],
             call.Node,
@@ -63,6 +68,7 @@ internal static class ChannelEndpoints
                 var named when NamedPeople.IsProperty(named) => ["people"],
                 var named when NamedPeople.IsProperty(named, NamedPeople.OfOpeners) => ["start"],
                 var named when NamedPeople.IsProperty(named, NamedPeople.OfWriters) => ["reply"],
+                var named when NamedPeople.IsProperty(named, NamedPeople.OfModerators) => ["moderators"],
                 DecisionProperty.ChannelAudience when ChannelRules.Parse(change.Value).Parent != channel.Rules.Parent =>
                 [
                     change.Property,

@@ -40,6 +40,8 @@ public sealed record ChannelCreated(Guid Id, string Slug, string Node, int Copie
 /// <param name="Start">Who of its readers can start topics.</param>
 /// <param name="Reply">Who of its readers can reply.</param>
 /// <param name="TimeZone">The time zone of its rides, like <c>Europe/Berlin</c>; empty for none.</param>
+/// <param name="Moderators">Who moderates it and its subchannels.</param>
+/// <param name="AllowMoreReaders">Needed to add moderators, who can read hidden topics, held and deleted posts, and reports.</param>
 public sealed record ChannelChangesBody(
     string? Title,
     string? Description,
@@ -53,8 +55,16 @@ public sealed record ChannelChangesBody(
     string? Parent = null,
     RightChoice? Start = null,
     RightChoice? Reply = null,
-    string? TimeZone = null
+    string? TimeZone = null,
+    ModeratorChoice? Moderators = null,
+    bool? AllowMoreReaders = null
 );
+
+/// <summary>The moderators that a channel names itself. Only moderators of the board get the lists.</summary>
+/// <param name="People">The ids of the accounts.</param>
+/// <param name="Groups">The ids of the groups.</param>
+/// <param name="Allowed">The user moderates the channel.</param>
+public sealed record ModeratorsItem(IReadOnlyList<Guid> People, IReadOnlyList<Guid> Groups, bool Allowed);
 
 /// <summary>Who of the readers of a channel can start topics, or reply.</summary>
 /// <param name="Audience"><c>everybody</c>, <c>people</c> or <c>moderators</c>.</param>
@@ -90,12 +100,14 @@ public sealed record ChannelItem(
     string OwnAudience,
     RightItem Start,
     RightItem Reply,
-    string? TimeZone
+    string? TimeZone,
+    ModeratorsItem Moderators
 )
 {
     public static ChannelItem Of(ChannelView c, ClaimsPrincipal user, GroupTable groups, NodeNames names)
     {
         var viewer = Viewer.Of(user);
+        var moderators = viewer.IsModerator ? new(Forum.Access.Audience.People, c.Rules.Moderators) : ChannelRight.Everybody;
         return new(
             c.Id,
             c.Slug,
@@ -113,7 +125,8 @@ public sealed record ChannelItem(
             Audiences.NameOf(c.Rules.Read.Audience),
             ItemOf(c.Rules.Start, TopicRules.ClosedReason(c, user)),
             ItemOf(c.Rules.Reply, TopicRules.WhyNoReplies(c, user)),
-            c.TimeZone
+            c.TimeZone,
+            new(PeopleOf(moderators), GroupsOf(moderators), viewer.Moderates(c.Id))
         );
 
         RightItem ItemOf(ChannelRight right, string? whyNot) =>

@@ -166,7 +166,7 @@ internal static class ModerationEndpoints
     }
 
     private static async Task<IResult> ListReports(ClaimsPrincipal user, Reports reports, CancellationToken cancel) =>
-        Identity.MayModerate(user) ? Listed((await reports.OpenAsync(cancel)).Select(ReportItem.Of)) : OnlyModerators();
+        Viewer.Of(user).ModeratesAny ? Listed((await reports.OpenAsync(user, cancel)).Select(ReportItem.Of)) : OnlyModerators();
 
     private static async Task<IResult> HandleReport(
         Guid id,
@@ -177,9 +177,9 @@ internal static class ModerationEndpoints
         DecisionWriter writer
     )
     {
-        if (!Identity.MayModerate(call.User))
+        if (!Viewer.Of(call.User).ModeratesAny)
             return OnlyModerators();
-        if (await reports.FindAsync(id, call.Cancel) is null)
+        if (await reports.ExistingAsync([id], call.User, call.Cancel) is [])
             return Problem(404, "Report not found. If it was created just now, try again in a few seconds.");
         var changes = DecisionWriter.Flag(id, await decisions.OfAsync(id, call.Cancel), DecisionProperty.Handled, wanted: true);
         return call.Decided(await writer.SaveAsync(call.User, body.Reason, changes));

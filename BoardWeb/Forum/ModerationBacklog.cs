@@ -19,6 +19,9 @@ public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, Undecide
     /// <summary>The maximum number of counted entries of each kind, and of listed posts.</summary>
     public const int MaxCounted = 100;
 
+    /// <summary>Whose queue it is. If they have an account, queries need it as <c>@me</c>.</summary>
+    public Viewer Viewer { get; init; } = Viewer.Staff;
+
     /// <summary>
     /// SQL for the posts that are held for review, oldest first: <c>subject_id</c>, <c>value</c> and <c>post</c>. A topic is represented by
     /// its first post. Posts that were deleted or removed need no decision.
@@ -28,13 +31,14 @@ public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, Undecide
             SELECT x.subject_id, x.value, x.post FROM (
               SELECT d.id, d.subject_id, d.value, COALESCE({FirstPost.In("d.subject_id")}, d.subject_id) AS post
               FROM decision d WHERE {Held.MayInclude("d.subject_id")} AND {Approval.IsWaiting}) x
-            WHERE {Topics.Shows(PostSql.Public.Without(PostFacts.Review | PostFacts.HeldTopic), "x.post")}
+            WHERE {Topics.Shows(PostSql.Public.Without(PostFacts.Review | PostFacts.HeldTopic), "x.post")} AND {IsModerated("x.post")}
             ORDER BY x.id LIMIT {MaxCounted}
             """;
 
     /// <summary>An SQL condition: the report <c>r</c> is open, and moderators can read its post, which can be a duplicate.</summary>
     public string IsOpenReport =>
-        $"{Reports.MayInclude("r.id")} AND {OpenReports.Condition} AND {Topics.Shows(new(Viewer.Staff, Facts: default), "r.post_id")}";
+        $"{Reports.MayInclude("r.id")} AND {OpenReports.Condition} AND {Topics.Shows(new(Viewer.Staff, Facts: default), "r.post_id")}"
+        + $" AND {IsModerated("r.post_id")}";
 
     /// <summary>SQL for the number of reported posts, held posts and applicants that the page shows.</summary>
     public string Count =>
@@ -45,6 +49,18 @@ public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, Undecide
               + (SELECT COUNT(*) FROM (SELECT d.id FROM decision d
                 WHERE {Applicants.MayInclude("d.subject_id")} AND {DecisionReader.IsReaderByChoice} LIMIT {MaxCounted}) c)
             """;
+
+    /// <summary>An SQL condition: the reader gets the post, and it is <see cref="Posts.PostView.IsModeratedBy"/> them. It is always true
+    /// for moderators of the board.</summary>
+    /// <param name="post">A column with its id: a constant, never input.</param>
+    public string IsModerated(string post) =>
+        Viewer.IsModerator
+            ? "TRUE"
+            : $"""
+                ({Topics.Shows(new(Viewer, PostFacts.Absence & ~PostFacts.Duplicate), post)}
+                  AND (SELECT 1 FROM post theirs WHERE theirs.id = {post} AND theirs.author_id <> @me
+                    AND {TopicSql.IsIn(Viewer.Channels, "theirs.topic_id")}) IS NOT NULL)
+                """;
 }
 
 /// <summary>The subjects of one kind.</summary>
@@ -68,7 +84,7 @@ public sealed record UndecidedIds(ImmutableHashSet<Guid> All)
 /// Knows what is <see cref="Undecided"/>. Rows never change, so no index separates it from all that was ever decided. The feed only notes
 /// which subjects have new rows, and the next moderator's request reads them (docs/adr/0064).
 /// </summary>
-public sealed class ModerationBacklog(BoardDatabase database, ChangeFeed feed) : IProjection
+public sealed class ModerationBacklog(BoardDatabase database, ChangeFeed feed, ReadAccess access) : IProjection
 {
     /// <summary>With more new rows, everything is read again.</summary>
     private const int MaxChanged = 1000;
@@ -81,17 +97,19 @@ public sealed class ModerationBacklog(BoardDatabase database, ChangeFeed feed) :
     private long _losses;
 
     /// <summary>As of the feed's last step, and with the writes of this node.</summary>
-    public async ValueTask<Undecided> RecentAsync(CancellationToken cancel)
+    /// <param name="viewer">Moderators of channels get only the posts and reports there.</param>
+    public async ValueTask<Undecided> RecentAsync(Viewer viewer, CancellationToken cancel)
     {
         await feed.IncludeAsync(feed.Own.Of(CoreTables.Decision, CoreTables.Report), cancel);
-        return (await _known.GetAsync(0, LoadAsync, cancel)).Undecided;
+        var all = (await _known.GetAsync(0, LoadAsync, cancel)).Undecided;
+        return viewer.IsModerator ? all : new(all.Held, all.Reports, new([]), await access.SqlAsync(viewer, cancel)) { Viewer = viewer };
     }
 
     /// <summary>After <see cref="ChangeFeed.CurrentAsync"/>.</summary>
-    public async Task<Undecided> CurrentAsync(CancellationToken cancel)
+    public async Task<Undecided> CurrentAsync(Viewer viewer, CancellationToken cancel)
     {
         await feed.CurrentAsync(cancel);
-        return await RecentAsync(cancel);
+        return await RecentAsync(viewer, cancel);
     }
 
     public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)

@@ -3,6 +3,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
@@ -36,19 +37,20 @@ public sealed class Reports(BoardDatabase database, ModerationBacklog backlog, T
 
     private static readonly string IsOpen = OpenReports.Condition;
 
-    /// <summary>The open reports, oldest first.</summary>
-    public async Task<List<Report>> OpenAsync(CancellationToken cancel)
+    /// <summary>The open reports that the reader handles, oldest first.</summary>
+    public async Task<List<Report>> OpenAsync(Viewer viewer, CancellationToken cancel)
     {
-        var sql = $"{Columns} WHERE {(await backlog.CurrentAsync(cancel)).IsOpenReport} ORDER BY r.id LIMIT {MaxShown}";
-        return await database.ReadAsync(c => c.QueryOnce<dynamic>(sql).ConvertAll<Report>(View), cancel);
+        var sql = $"{Columns} WHERE {(await backlog.CurrentAsync(viewer, cancel)).IsOpenReport} ORDER BY r.id LIMIT {MaxShown}";
+        return await database.ReadAsync(c => c.QueryOnce<dynamic>(sql, viewer.Account).ConvertAll<Report>(View), cancel);
     }
 
     /// <summary>The ids of the open reports that have one of these ids, or are about a post with one.</summary>
-    public Task<List<Guid>> OpenAmongAsync(IEnumerable<Guid> ids, CancellationToken cancel) =>
-        IdsAsync($"(r.id IN @ids OR r.post_id IN @ids) AND {IsOpen}", ids, cancel);
+    public Task<List<Guid>> OpenAmongAsync(IEnumerable<Guid> ids, Viewer viewer, CancellationToken cancel) =>
+        IdsAsync($"(r.id IN @ids OR r.post_id IN @ids) AND {IsOpen}", ids, viewer, cancel);
 
-    /// <summary>Those of these ids that belong to reports.</summary>
-    public Task<List<Guid>> ExistingAsync(IEnumerable<Guid> ids, CancellationToken cancel) => IdsAsync("r.id IN @ids", ids, cancel);
+    /// <summary>Those of these ids that belong to reports which the reader handles.</summary>
+    public Task<List<Guid>> ExistingAsync(IEnumerable<Guid> ids, Viewer viewer, CancellationToken cancel) =>
+        IdsAsync("r.id IN @ids", ids, viewer, cancel);
 
     public Task<Report?> FindAsync(Guid id, CancellationToken cancel) =>
         database.ReadAsync(c => c.Query($"{Columns} WHERE r.id = @id", new { id = Ids.Bytes(id) }).Select(View).FirstOrDefault(), cancel);
@@ -76,10 +78,11 @@ public sealed class Reports(BoardDatabase database, ModerationBacklog backlog, T
         );
     }
 
-    private async Task<List<Guid>> IdsAsync(string where, IEnumerable<Guid> ids, CancellationToken cancel)
+    private async Task<List<Guid>> IdsAsync(string where, IEnumerable<Guid> ids, Viewer viewer, CancellationToken cancel)
     {
-        var parameters = new { ids = ids.Select(Ids.Bytes).ToList() };
-        var sql = $"SELECT r.id FROM report r WHERE {where} ORDER BY r.id";
+        var parameters = new { ids = ids.Select(Ids.Bytes).ToList(), me = Ids.Bytes(viewer.Account ?? Guid.Empty) };
+        var isTheirs = viewer.IsModerator ? "TRUE" : (await backlog.RecentAsync(viewer, cancel)).IsModerated("r.post_id");
+        var sql = $"SELECT r.id FROM report r WHERE {where} AND {isTheirs} ORDER BY r.id";
         return parameters.ids.Count == 0
             ? []
             : [.. (await database.ReadAsync(c => c.Query<byte[]>(sql, parameters), cancel)).Select(Ids.Of)];

@@ -3,6 +3,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Web.Fragments;
@@ -56,6 +57,7 @@ public sealed class MemberParts(
                 settings,
                 gate.WhyOnlyRead,
                 page.ViewData["Behind"] is true,
+                Viewer.Of(user).ModeratesAny,
                 Identity.MayModerate(user),
                 Identity.MayAdminister(user),
                 await waiting.OfAsync(user, context.RequestAborted)
@@ -85,6 +87,7 @@ public sealed class MemberParts(
         BoardSettings Settings,
         string? Notice,
         bool IsBehind,
+        bool ModeratesAny,
         bool MayModerate,
         bool MayAdminister,
         int? Waiting

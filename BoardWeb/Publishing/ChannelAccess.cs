@@ -13,9 +13,17 @@ namespace Connect.BoardWeb.Publishing;
 /// <param name="Groups">For the audience <c>people</c>: the names or ids of all groups.</param>
 public sealed record RightChoice(string? Audience = null, IReadOnlyList<string?>? People = null, IReadOnlyList<string?>? Groups = null);
 
+/// <summary>Who moderates a channel and its subchannels. Null or missing lists stay unchanged.</summary>
+/// <param name="People">The names or ids of all accounts. They must be able to see the channel.</param>
+/// <param name="Groups">The names or ids of all groups. Of their members, those count who can see the channel.</param>
+public sealed record ModeratorChoice(IReadOnlyList<string?>? People = null, IReadOnlyList<string?>? Groups = null);
+
 /// <summary>What a user has entered about the readers and writers of a channel. Null keeps a value.</summary>
 /// <param name="Parent">The slug or id of a channel; empty for none.</param>
-public sealed record AccessChoice(RightChoice? Read = null, RightChoice? Start = null, RightChoice? Reply = null, string? Parent = null);
+public sealed record AccessChoice(RightChoice? Read = null, RightChoice? Start = null, RightChoice? Reply = null, string? Parent = null)
+{
+    public ModeratorChoice? Moderators { get; init; }
+}
 
 /// <summary>Checks an <see cref="AccessChoice"/> and turns it into <see cref="ChannelRules"/>, for new and existing channels.</summary>
 public sealed class ChannelAccess(ChannelReader channels, ChannelPeople people, GroupDirectory groups, WriteBatcher writes)
@@ -39,6 +47,12 @@ public sealed class ChannelAccess(ChannelReader channels, ChannelPeople people, 
             Reply = await RightAsync(before.Reply, wanted.Reply, "reply"),
             Parent = parent,
         };
+        if (wanted.Moderators is { } named)
+        {
+            var moderators = await RightAsync(new(Audience.People, before.Moderators), new(null, named.People, named.Groups), "moderators");
+            rules = rules with { Moderators = moderators.Named };
+            faults.Add(("moderators", await WhyNotModerateAsync(rules, before, table, cancel)));
+        }
         return (rules, [.. faults, ("parent", fault)]);
 
         // The errors of a right to write are about one field.
@@ -86,6 +100,20 @@ public sealed class ChannelAccess(ChannelReader channels, ChannelPeople people, 
             found.Add(group.Id);
         }
         return (found, null);
+    }
+
+    /// <summary>Naming a moderator opens no channel, so it would have no effect on somebody who is no reader.</summary>
+    private async Task<string?> WhyNotModerateAsync(ChannelRules rules, ChannelRules before, GroupTable table, CancellationToken cancel)
+    {
+        var parent = rules.Parent is { } above ? await channels.FindAsync(above, Viewer.Staff, cancel) : null;
+        var readers = rules.Read.With(table).Within(parent?.Readers ?? default);
+        var outsiders = rules
+            .Moderators.Except(before.Moderators)
+            .Where(id => table.Find(id) is null && !readers.Includes(new(id, IsMember: true, IsModerator: false)))
+            .ToHashSet();
+        return outsiders.Count == 0
+            ? null
+            : T["ChannelModerators.NoReaders", await people.NamesAsync(new(Audience.People, outsiders), cancel)];
     }
 
     private async Task<(Guid? Parent, string? Fault)> ParentAsync(

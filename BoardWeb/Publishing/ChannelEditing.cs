@@ -62,6 +62,11 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
             rules.IsDeleted ? new ChannelAudience(Audience.Moderators) : rules.Read.With(null).Within(above)
         );
         var question = MoreReaders.Of(before, after, T["MoreReadersOf", channel.Title]);
+        var addsModerators =
+            rules.Moderators.Except(channel.Rules.Moderators).Any()
+            || (rules.Parent != channel.Rules.Parent && parent is { Rules.Moderators.Count: > 0 });
+        if (addsModerators && !allowMoreReaders)
+            return Refusal.Invalid(MoreReaders.Field, $"{question?.Reason} {T["ChannelModerators.MoreReaders", channel.Title]}".Trim());
         if (question is not null && !allowMoreReaders)
             return question;
         var (widens, closes) = (question is not null, after.Audience > Audience.Members && before.Exceeds(after));

@@ -55,7 +55,8 @@ public sealed class PostMoving(
         CancellationToken cancel
     )
     {
-        if (!Identity.MayModerate(user))
+        var viewer = Viewer.Of(user);
+        if (!viewer.Moderates(from.Channel))
             return Refused(StatusCodes.Status403Forbidden, ("", T["OnlyModeratorsMovePosts"]));
         var target = to.Topic is { } known ? await topics.FindAsync(known, user, cancel) : null;
         var channel = (target?.Channel ?? to.Channel) is { } wanted ? await channels.FindAsync(wanted, user, cancel) : null;
@@ -80,6 +81,8 @@ public sealed class PostMoving(
             { } invalid
         )
             return new(from.Id, 0, WriteResult.Unchanged, invalid);
+        if (!viewer.Moderates(target?.Channel ?? channel!.Id))
+            return Refused(StatusCodes.Status403Forbidden, ("", T["ChannelModerators.OnlyOwnChannels"]));
         var source = from is { IsHidden: true, IsMerged: false } or { IsHeld: true }
             ? null
             : await channels.FindAsync(from.Channel, user, cancel);
@@ -88,6 +91,9 @@ public sealed class PostMoving(
         var after = (channel?.Readers ?? default).Narrowed(target?.Audience ?? kept);
         if (!to.AllowMoreReaders && MoreReaders.Of(before, after, T["MoveHasMoreReaders"]) is { } question)
             return new(from.Id, 0, WriteResult.Unchanged, question);
+        // Moderators of channels could not read a topic that only the board's moderators see.
+        if (target is null && !kept.Includes(viewer))
+            return Refused(StatusCodes.Status422UnprocessableEntity, (MoreReaders.Field, T["MoveHasMoreReaders"]));
         if (kept != Audience.Everybody && !writes.HidesPrivatePlaces)
             return Refused(StatusCodes.Status503ServiceUnavailable, (MoreReaders.Field, T["PrivateNotYet"]));
         var moved = await FindAsync(from, chosen, user, cancel);

@@ -39,11 +39,18 @@ public static class PostPermissions
     public static bool MayRestore(PostView post, ClaimsPrincipal user) =>
         !post.IsErased
         && post.State.Deleted is { Other: null } deleted
-        && (Identity.MayModerate(user) || (IsAuthorOrModerator(post, user) && deleted.ById == Identity.AccountOf(user)));
+        && (post.IsModeratedBy(user) || (IsAuthorOrModerator(post, user) && deleted.ById == Identity.AccountOf(user)));
 
-    /// <summary>Only the author and moderators can see the history of a deleted post. The history of an erased post is not shown.</summary>
+    /// <summary>Only the author and moderators can see the history of a deleted post. The history of an erased post is not shown.
+    /// A moved post can have gone where moderators of its former channel do not read.</summary>
     public static bool MaySeeHistory(PostView post, ClaimsPrincipal user) =>
-        !post.IsErased && (!post.IsDeleted || IsAuthorOrModerator(post, user));
+        !post.IsErased
+        && post.State.Deleted switch
+        {
+            null => true,
+            { Other: null } => IsAuthorOrModerator(post, user),
+            _ => Identity.AccountOf(user) == post.AuthorId || Identity.MayModerate(user),
+        };
 
     /// <summary>The entry in the moderation log for a change of another user's post, and the notification of its author.</summary>
     /// <param name="kind">One of <c>RevisionKind</c>.</param>
@@ -58,5 +65,5 @@ public static class PostPermissions
     }
 
     private static bool IsAuthorOrModerator(PostView post, ClaimsPrincipal user) =>
-        Identity.AccountOf(user) == post.AuthorId || Identity.MayModerate(user);
+        Identity.AccountOf(user) == post.AuthorId || post.IsModeratedBy(user);
 }

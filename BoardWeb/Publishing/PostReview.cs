@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -22,6 +23,15 @@ public sealed record HeldPost(Guid Subject, string Value, PostView Post, string 
 
     /// <summary>The listed word in the post; null if it is held for another reason.</summary>
     public string? Word => Approval.WordOf(Value);
+
+    /// <summary>Why it is held; empty for moderators of channels, who must not learn the word list or people's standing.</summary>
+    public string Why =>
+        (Word, Value) switch
+        {
+            ({ } word, _) => T["HeldForWord", word],
+            (_, Approval.Waiting) => "",
+            _ => T["HeldForNewMember"],
+        };
 }
 
 /// <summary>The posts that are held for review, and the decisions on them.</summary>
@@ -40,11 +50,12 @@ public sealed class PostReview(
     /// <summary>The held posts, oldest first, at most <see cref="ModerationCount.MaxCounted"/>.</summary>
     public async Task<List<HeldPost>> ListAsync(ClaimsPrincipal moderator, CancellationToken cancel)
     {
-        var sql = (await backlog.CurrentAsync(cancel)).HeldPosts;
+        var viewer = Viewer.Of(moderator);
+        var sql = (await backlog.CurrentAsync(viewer, cancel)).HeldPosts;
         var waiting = await database.ReadAsync(
             c =>
-                c.QueryOnce<(byte[] Subject, string Value, byte[] Post)>(sql)
-                    .Select(w => (Subject: Ids.Of(w.Subject), w.Value, Post: Ids.Of(w.Post)))
+                c.QueryOnce<(byte[] Subject, string Value, byte[] Post)>(sql, viewer.Account)
+                    .Select(w => (Subject: Ids.Of(w.Subject), Value: viewer.IsModerator ? w.Value : Approval.Waiting, Post: Ids.Of(w.Post)))
                     .ToList(),
             cancel
         );
@@ -70,7 +81,7 @@ public sealed class PostReview(
     {
         if (Refusal.OfFields(("reason", PostRules.Reason(reason))) is { } invalid)
             return invalid;
-        if (!Identity.MayModerate(by))
+        if (!Viewer.Of(by).ModeratesAny)
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
         return await PlanAsync(id, approve, by, reason, cancel) switch
         {
@@ -94,7 +105,7 @@ public sealed class PostReview(
     )
     {
         var opening = await database.ReadAsync(c => FirstPost.Of(c, id), cancel) ?? await moving.FollowAsync(by, id, cancel);
-        if (await posts.FindAsync(opening, by, cancel) is not { } post)
+        if (await posts.FindAsync(opening, by, cancel) is not { } post || !post.IsModeratedBy(by))
             return (false, null);
         var (subject, before) = await database.ReadAsync(c => Find(c, id, post), cancel);
         if (before is null || new Approval(before.Id, before.Value, "").IsForModerators)

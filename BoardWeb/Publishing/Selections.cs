@@ -58,8 +58,11 @@ public sealed class Selections(
 
     public async Task<Outcome> ActAsync(ClaimsPrincipal user, Selection selection, CancellationToken cancel)
     {
-        if (!Identity.MayModerate(user))
+        var viewer = Viewer.Of(user);
+        if (!(selection.Action == SelectionAction.RemoveAuthors ? Identity.MayModerate(user) : viewer.ModeratesAny))
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
+        if (selection is { Action: SelectionAction.Move, Channel: { } to } && !viewer.Moderates(to))
+            return Refusal.Forbidden(T["ChannelModerators.OnlyOwnChannels"]);
         var (plan, ids) = (new ModerationPlan(editing, readers, writer), selection.Ids.Distinct().ToList());
         var refusal = Refusal.OfFields(
             ("ids", ids.Count is 0 or > MaxIds ? T["Selection.Size", MaxIds] : null),
@@ -113,11 +116,11 @@ public sealed class Selections(
         CancellationToken cancel
     )
     {
-        var (found, deletes) = (await posts.FindAsync(ids, user, cancel), selection.Action == SelectionAction.Delete);
+        var (found, deletes) = (await ModeratedAsync(ids, user, cancel), selection.Action == SelectionAction.Delete);
         foreach (var post in found.Values)
             await plan.SetDeletedAsync(post, deletes, user, selection.Reason, cancel);
         if (deletes)
-            plan.Close(await reports.OpenAmongAsync(found.Keys, cancel));
+            plan.Close(await reports.OpenAmongAsync(found.Keys, user, cancel));
         return Missing(ids, found.Keys);
     }
 
@@ -142,8 +145,8 @@ public sealed class Selections(
 
     private async Task<Refusal?> PlanClosingAsync(ModerationPlan plan, ClaimsPrincipal user, List<Guid> ids, CancellationToken cancel)
     {
-        List<Guid> found = [.. (await posts.FindAsync(ids, user, cancel)).Keys, .. await reports.ExistingAsync(ids, cancel)];
-        plan.Close(await reports.OpenAmongAsync(found, cancel));
+        List<Guid> found = [.. (await ModeratedAsync(ids, user, cancel)).Keys, .. await reports.ExistingAsync(ids, user, cancel)];
+        plan.Close(await reports.OpenAmongAsync(found, user, cancel));
         return Missing(ids, found);
     }
 
@@ -164,6 +167,9 @@ public sealed class Selections(
         }
         return Missing(ids, found.Join(authors, f => f.Author, a => a.Id, (f, _) => f.Id));
     }
+
+    private async Task<Dictionary<Guid, PostView>> ModeratedAsync(List<Guid> ids, Viewer viewer, CancellationToken cancel) =>
+        (await posts.FindAsync(ids, viewer, cancel)).Where(post => post.Value.IsModeratedBy(viewer)).ToDictionary();
 
     private static Refusal? Missing(List<Guid> ids, IEnumerable<Guid> found) =>
         ids.Except(found).ToList() is [var first, ..] ? Refusal.Invalid("ids", T["Selection.NotFound", first]) : null;

@@ -31,7 +31,8 @@ public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, 
             && topic is { IsLocked: false, IsHidden: false, IsHeld: false }
         );
 
-    public static bool MayChange(TopicView topic, ClaimsPrincipal user) => Identity.MayModerate(user) && !topic.IsConversation;
+    public static bool MayChange(TopicView topic, ClaimsPrincipal user) =>
+        Viewer.Of(user).Moderates(topic.Channel) && !topic.IsConversation;
 
     /// <summary>Saves the changes. The author of the topic is notified of those that others make.</summary>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
@@ -47,6 +48,10 @@ public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, 
         var onlyTitle = wanted is { Locked: null, Pinned: null, Hidden: null, Channel: null, Audience: null, Title: not null };
         if (!MayChange(topic, user) && !(onlyTitle && MayRename(topic, user)))
             return Refusal.Forbidden(T["OnlyModeratorsChangeTopics"]);
+        if (wanted.Channel is { } channel && !Viewer.Of(user).Moderates(channel))
+            return Refusal.Forbidden(T["ChannelModerators.OnlyOwnChannels"]);
+        if (wanted.Audience is { } audience && audience != topic.Audience && !Identity.MayModerate(user))
+            return Refusal.Forbidden(T["ChannelModerators.NoAudience"]);
         var fault = wanted.Title is null ? null : PostRules.Title(wanted.Title);
         if (Refusal.OfFields(("title", fault), ("reason", PostRules.Reason(reason))) is { } invalid)
             return invalid;

@@ -6,6 +6,7 @@ internal static class GrantingDecisions
     public const string Condition = $"""
         NOT (x.property IN ({Descriptions}, {Endings})
           OR (x.property IN ({Restrictions}) AND x.value <> '')
+          OR (LEFT(x.property, 4) = 'mod-' AND LEFT(x.value, 1) = '-')
           OR (x.property = 'role' AND (x.value = 'reader'
             OR (x.value = 'member' AND EXISTS ({Earlier} AND e.value IN ('moderator', 'administrator')))))
           OR (x.property IN ('audience', 'topic-audience') AND (x.value = 'moderators'

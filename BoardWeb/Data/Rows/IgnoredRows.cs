@@ -129,7 +129,8 @@ public static class IgnoredRows
                     .QueryOnce<string>("SELECT LOWER(HEX(channel_id)) FROM topic WHERE id = @me", ignored.IdIn("subject_id"))
                     .FirstOrDefault(),
             // The people whom a channel names.
-            _ when property.Split('-') is ["reader" or "opener" or "writer", _] && value.StartsWith('+') => shown ?? $"-{value[1..]}",
+            _ when property.Split('-') is ["reader" or "opener" or "writer" or "mod", _] && value.StartsWith('+') => shown
+                ?? $"-{value[1..]}",
             _ => null,
         };
     }

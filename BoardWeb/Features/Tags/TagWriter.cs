@@ -121,7 +121,7 @@ public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPo
     private async Task<VisibleTags> SharedWithAsync(Guid channel, ClaimsPrincipal user, CancellationToken cancel)
     {
         var table = await topics.CurrentAsync(cancel);
-        return tags.KnownTo(Viewer.Of(user) with { IsModerator = false })
+        return tags.KnownTo(Viewer.Of(user) with { IsModerator = false, Channels = default })
             .Where(topic => topic.Channel == channel || table.Shows(Viewer.Guest, topic));
     }
 }

@@ -25,28 +25,31 @@ public static class AccessRule
             ? (viewer.Participant is { } account && people.Contains(account))
                 || (viewer.IsModerator && people.Contains(Conversations.Moderators))
             : topic.Audience.Includes(viewer) && channel.Includes(viewer);
-        return isInAudience ? OfTopic(viewer, topic.IsHiddenFrom(viewer), topic.IsRemoved, topic.HeldFor) : Visibility.Absent;
+        return isInAudience
+            ? OfTopic(viewer, topic.Channel, topic.IsHiddenFrom(viewer), topic.IsRemoved, topic.HeldFor)
+            : Visibility.Absent;
     }
 
     /// <summary>For a reader in the audience of the topic.</summary>
     /// <param name="heldFor">As in <see cref="TopicEntry"/>.</param>
-    public static Visibility OfTopic(Viewer viewer, bool isHidden, bool isRemoved, Guid? heldFor)
+    public static Visibility OfTopic(Viewer viewer, Guid channel, bool isHidden, bool isRemoved, Guid? heldFor)
     {
-        if ((isRemoved && !SeesRemoved(viewer)) || (heldFor is { } author && !SeesHeld(viewer, author)))
+        if ((isRemoved && !SeesRemoved(viewer)) || (heldFor is { } author && !SeesHeld(viewer, author, channel)))
             return Visibility.Absent;
-        return isHidden && !viewer.IsModerator ? Visibility.Placeholder : Visibility.Shown;
+        return isHidden && !viewer.Moderates(channel) ? Visibility.Placeholder : Visibility.Shown;
     }
 
     /// <summary>For a reader to whom the topic is shown.</summary>
     /// <param name="author">The account in the row of the post.</param>
     /// <param name="approval">An <see cref="Approval.Value"/>. Any that no review gives is for moderators.</param>
-    public static Visibility OfPost(Viewer viewer, Guid author, string approval, bool isDeleted)
+    /// <param name="channel">That of its topic. Without it, moderators of the channel count as members.</param>
+    public static Visibility OfPost(Viewer viewer, Guid author, string approval, bool isDeleted, Guid channel = default)
     {
         var isPresent = approval switch
         {
             Approval.Approved => true,
             Approval.Removed => SeesRemoved(viewer),
-            _ when Approval.IsOfReview(approval) => SeesHeld(viewer, author),
+            _ when Approval.IsOfReview(approval) => SeesHeld(viewer, author, channel),
             _ => viewer.IsModerator,
         };
         if (!isPresent)
@@ -56,5 +59,6 @@ public static class AccessRule
 
     internal static bool SeesRemoved(Viewer viewer) => viewer is { IsModerator: true, OnlyPublished: false };
 
-    private static bool SeesHeld(Viewer viewer, Guid author) => !viewer.OnlyPublished && (viewer.IsModerator || viewer.Account == author);
+    private static bool SeesHeld(Viewer viewer, Guid author, Guid channel) =>
+        !viewer.OnlyPublished && (viewer.Moderates(channel) || viewer.Account == author);
 }

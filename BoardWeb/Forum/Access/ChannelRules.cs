@@ -29,6 +29,9 @@ public sealed record ChannelRules(ChannelRight Read, ChannelRight Start, Channel
 
     public static readonly ChannelRules Open = new(ChannelRight.Everybody, ChannelRight.Everybody, ChannelRight.Everybody, null, false);
 
+    /// <summary>The accounts and groups that moderate the channel and its subchannels, where they can read.</summary>
+    public IReadOnlySet<Guid> Moderators { get; init; } = FrozenSet<Guid>.Empty;
+
     /// <param name="latest">The latest value of each property. Others than those of this type are ignored.</param>
     public static ChannelRules Of(IEnumerable<(string Property, string Value)> latest)
     {
@@ -42,7 +45,10 @@ public sealed record ChannelRules(ChannelRight Read, ChannelRight Start, Channel
             Right(Audiences.Of(values.GetValueOrDefault(Writers)), NamedPeople.OfWriters),
             parent,
             kept.Length > 0
-        );
+        )
+        {
+            Moderators = Right(Audience.People, NamedPeople.OfModerators).Named,
+        };
 
         ChannelRight Right(Audience who, string prefix) =>
             new(who, NamedPeople.Of(values.Where(d => NamedPeople.IsProperty(d.Key, prefix)).Select(d => d.Value)));
@@ -88,6 +94,7 @@ public sealed record ChannelRules(ChannelRight Read, ChannelRight Start, Channel
             .. NamedPeople.Changes(before.Read.Named, Read.Named),
             .. NamedPeople.Changes(before.Start.Named, Start.Named, NamedPeople.OfOpeners),
             .. NamedPeople.Changes(before.Reply.Named, Reply.Named, NamedPeople.OfWriters),
+            .. NamedPeople.Changes(before.Moderators, Moderators, NamedPeople.OfModerators),
         ];
     }
 

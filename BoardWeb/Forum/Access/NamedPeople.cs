@@ -15,10 +15,11 @@ public static class NamedPeople
     /// <summary>The maximum number of people that can be entered for a channel. Each name needs a query. Groups have no limit.</summary>
     public const int Max = BoardLimits.MaxNamedPeople;
 
-    /// <summary>The beginnings of the properties: of those who can read, start topics, and reply.</summary>
+    /// <summary>The beginnings of the properties: of those who can read, start topics, reply, and moderate.</summary>
     public const string Prefix = "reader-",
         OfOpeners = "opener-",
-        OfWriters = "writer-";
+        OfWriters = "writer-",
+        OfModerators = "mod-";
 
     /// <summary>The first character of a value. The id of the account follows.</summary>
     public const char Added = '+',

@@ -92,11 +92,16 @@ public sealed record PostSql(Viewer Viewer, PostFacts Facts, string Post = "p")
             {
                 { IsModerator: true, OnlyPublished: false } => "TRUE",
                 { IsModerator: true } => $"NOT {isOfReview}",
-                { Account: not null, OnlyPublished: false } => $"({value} = '' OR {Post}.author_id = @me AND {isOfReview})",
+                { Account: not null, OnlyPublished: false } => $"({value} = '' OR {isOfReview} AND {SeesHeld})",
                 _ => $"{value} = ''",
             };
         }
     }
+
+    private string SeesHeld =>
+        Viewer.Channels.IsEmpty
+            ? $"{Post}.author_id = @me"
+            : $"({Post}.author_id = @me OR {TopicSql.IsIn(Viewer.Channels, $"{Post}.topic_id")})";
 
     private string IsByAuthorOfTopic => $"{Post}.author_id <=> (SELECT held.author_id FROM topic held WHERE held.id = {Post}.topic_id)";
 

@@ -37,15 +37,26 @@ public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasCo
             ), {(int)Visibility.Absent})
             """;
 
+    /// <summary>A condition: the topic is in one of these channels now.</summary>
+    /// <inheritdoc cref="Is"/>
+    internal static string IsIn(ModeratedChannels channels, string topic) =>
+        $"((SELECT 1 FROM topic seen WHERE seen.id = {topic} AND {IsIn(channels)}) IS NOT NULL)";
+
+    private static string IsIn(ModeratedChannels channels) =>
+        channels.IsEmpty ? "FALSE" : $"(seen.channel_id <> X'{Conversations.Channel:N}' AND {channels.Includes(Channel)})";
+
     private string IsPresent =>
         $"IF(seen.channel_id = X'{Conversations.Channel:N}', {TakesPart}, {IsInAudience} AND {IsInOpenChannel})"
         + (AccessRule.SeesRemoved(viewer) ? "" : $" AND {Removal.Spares("seen")} AND {IsApprovedForReader}");
 
-    private string IsHidden => viewer.IsModerator ? "FALSE" : WithMerged($"{Decided(DecisionProperty.Hidden)} = '{DecisionProperty.Yes}'");
+    private string IsHidden =>
+        viewer.IsModerator
+            ? "FALSE"
+            : WithMerged($"{Decided(DecisionProperty.Hidden)} = '{DecisionProperty.Yes}'") + $" AND NOT {IsIn(viewer.Channels)}";
 
     private string IsApprovedForReader =>
         viewer is { Account: not null, OnlyPublished: false }
-            ? $"(seen.author_id = @me OR {Decided(DecisionProperty.Review)} = '')"
+            ? $"(seen.author_id = @me OR {Decided(DecisionProperty.Review)} = '' OR {IsIn(viewer.Channels)})"
             : $"{Decided(DecisionProperty.Review)} = ''";
 
     private string IsInAudience =>
@@ -57,11 +68,13 @@ public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasCo
             _ => $"{Decided(DecisionProperty.TopicAudience)} IN ('', '{Audiences.NameOf(Audience.Everybody)}')",
         };
 
-    /// <summary>The channel as in <see cref="DecisionProperty.ChannelOf"/>.</summary>
     private string IsInOpenChannel =>
         string.Join(',', closed.Order().Select(channel => $"X'{channel:N}'")) is { Length: > 0 } list
-            ? $"COALESCE(NULLIF({MovedTo}, X'{Conversations.Channel:N}'), seen.channel_id) NOT IN ({list})"
+            ? $"{Channel} NOT IN ({list})"
             : "TRUE";
+
+    /// <summary>The channel as in <see cref="DecisionProperty.ChannelOf"/>.</summary>
+    private static string Channel => $"COALESCE(NULLIF({MovedTo}, X'{Conversations.Channel:N}'), seen.channel_id)";
 
     private static string MovedTo =>
         Folding.Decision("seen.id", DecisionProperty.Channel, "IF(LENGTH(d.value) IN (32, 36), UNHEX(REPLACE(d.value, '-', '')), NULL)");

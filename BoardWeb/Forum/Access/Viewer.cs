@@ -21,13 +21,22 @@ public readonly record struct Viewer(Guid? Account, bool IsMember, bool IsModera
     /// <summary>For notifications and searches: what is held, rejected or removed is absent also for its author and moderators.</summary>
     public bool OnlyPublished { get; init; }
 
+    /// <summary>In these, a member also gets hidden topics and held posts, but nothing else that is for moderators.</summary>
+    public ModeratedChannels Channels { get; init; }
+
+    /// <summary>The reader moderates the board, or at least one channel.</summary>
+    public bool ModeratesAny => IsModerator || !Channels.IsEmpty;
+
     /// <summary>The account whose private conversations the reader can open; null if there is none.</summary>
     public Guid? Participant => WithoutConversations ? null : Account;
+
+    public bool Moderates(Guid channel) => IsModerator || Channels.Contains(channel);
 
     public static Viewer Of(ClaimsPrincipal user) =>
         new(Identity.AccountOf(user), Identity.IsMember(user), Identity.MayModerate(user))
         {
             WithoutConversations = Identity.IsExcluded(user) || Identity.MayBeDelegated(user),
+            Channels = ModeratedChannels.OfUser(user),
         };
 
     public static implicit operator Viewer(ClaimsPrincipal user) => Of(user);

@@ -283,7 +283,8 @@ public sealed class PostReader(
         var withheld = found.Where(
             (id, i) =>
                 states.GetValueOrDefault(id)?.Review is { } review
-                && AccessRule.OfPost(viewer, Ids.Of((byte[])rows[i].author_id), review.Value, isDeleted: false) == Visibility.Absent
+                && AccessRule.OfPost(viewer, Ids.Of((byte[])rows[i].author_id), review.Value, isDeleted: false, ChannelOf(i))
+                    == Visibility.Absent
         );
         if (string.Concat(withheld.Select(id => $" AND p.id <> 0x{id:N}")) is { Length: > 0 } without)
             return Query(connection, hint, where + without, backwards, limit, parameters, viewer);
@@ -305,6 +306,8 @@ public sealed class PostReader(
         // So that read marks and decisions follow the posts that they are about, if clocks differ a little.
         ids.Observe(posts.Max(p => new[] { p.Id, p.Version, p.State.Newest, p.Approval?.Id ?? Guid.Empty }.Max()));
         return posts;
+
+        Guid ChannelOf(int row) => directory.Known.ChannelOf(Ids.Of((byte[])rows[row].topic_id));
 
         List<Guid> PostsWith(string condition) =>
             [.. found.Where((_, i) => ((IDictionary<string, object?>)rows[i])[condition] is 1 or 1L or true)];
@@ -328,6 +331,7 @@ public sealed class PostReader(
         var author = (byte[])row.author_id;
         Approval? approval = ApprovalOf(row, state);
         var topic = Ids.Of((byte[])row.topic_id);
+        var channel = directory.Known.ChannelOf(topic);
         var remaining = Remaining(author);
         return new(
             id,
@@ -347,12 +351,12 @@ public sealed class PostReader(
         {
             CreatedAt = Uuid7.TimeOf(dates.Of(id)),
             StoredAuthor = Ids.Of(author),
+            Channel = channel,
             StaffRole = remaining is null ? (string?)row.staff_role : remaining.StaffRole,
             Names = names,
         };
 
-        RemainingAccount? Remaining(byte[] account) =>
-            merged.Into(Ids.Of(account), isPrivate: directory.Known.ChannelOf(topic) == Conversations.Channel);
+        RemainingAccount? Remaining(byte[] account) => merged.Into(Ids.Of(account), isPrivate: channel == Conversations.Channel);
 
         string Render()
         {

@@ -32,6 +32,9 @@ public sealed record PostView(
     /// <summary>The account in its row. It differs from <see cref="AuthorId"/> after that account was merged.</summary>
     public Guid StoredAuthor { get; init; } = AuthorId;
 
+    /// <summary>The channel of its topic when it was read; the empty id if the topic was unknown.</summary>
+    public Guid Channel { get; init; }
+
     /// <summary>The current role of the author if that is a moderator or an administrator; null otherwise.</summary>
     public string? StaffRole { get; init; }
 
@@ -66,7 +69,10 @@ public sealed record PostView(
 
     /// <summary>True if a reader of its topic gets the post or its placeholder.</summary>
     public bool IsSeenBy(Viewer viewer) =>
-        AccessRule.OfPost(viewer, StoredAuthor, Approval?.Value ?? Approval.Approved, IsDeleted) != Visibility.Absent;
+        AccessRule.OfPost(viewer, StoredAuthor, Approval?.Value ?? Approval.Approved, IsDeleted, Channel) != Visibility.Absent;
+
+    /// <summary>For their own posts, moderators of a channel are only authors. So they cannot get around a review or a report.</summary>
+    public bool IsModeratedBy(Viewer viewer) => viewer.IsModerator || (viewer.Channels.Contains(Channel) && viewer.Account != AuthorId);
 
     /// <summary>True if both are the same post in the same state.</summary>
     public bool LooksLike(PostView other) =>

@@ -146,7 +146,7 @@ public sealed class TopicDirectory(
             await Parallel.ForEachAsync(AllIdsAsync(cancel), options, async (ids, _) => await ReadAsync(ids, isRange: true));
             await Posts.ReadAllAsync((read, _) => read(), cancel);
         }
-        Known.SetAudiences(await database.ReadAsync(_entries.ReadAudiences, cancel));
+        Known.SetChannels(await database.ReadAsync(_entries.ReadChannels, cancel));
     }
 
     /// <summary>No index finds the posts of an account, so the entries in memory say what to read again.</summary>

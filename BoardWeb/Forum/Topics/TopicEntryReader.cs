@@ -12,15 +12,22 @@ using Dapper;
 
 namespace Connect.BoardWeb.Forum.Topics;
 
+/// <summary>What a <see cref="TopicTable"/> knows of channels. Those with default values can be left out.</summary>
+internal sealed record ChannelEntries(
+    Dictionary<Guid, ChannelAudience> Audiences,
+    Dictionary<Guid, Guid> Parents,
+    Dictionary<Guid, ChannelAudience> Moderators
+);
+
 /// <summary>The result of <see cref="TopicEntryReader"/>.</summary>
-/// <param name="Audiences">They are read last and set first, so that a topic in a new private channel is never public.</param>
-internal sealed record TopicEntries(List<TopicEntry> Topics, Dictionary<Guid, ChannelAudience> Audiences)
+/// <param name="Channels">They are read last and set first, so that a topic in a new private channel is never public.</param>
+internal sealed record TopicEntries(List<TopicEntry> Topics, ChannelEntries Channels)
 {
     /// <summary>Replaces the topics that were asked for. Returns those that can have changed.</summary>
     public List<Guid> Replace(IEnumerable<Guid> asked, TopicTable table)
     {
         List<Guid> gone = [.. asked.Except(Topics.Select(t => t.Id)).Where(table.Contains)];
-        table.SetAudiences(Audiences);
+        table.SetChannels(Channels);
         Topics.ForEach(table.Set);
         gone.ForEach(table.Remove);
         return [.. Topics.Select(t => t.Id), .. gone];
@@ -48,8 +55,7 @@ internal sealed class TopicEntryReader(ChangeFeed feed, GroupTable groups, RowDa
     public TopicEntries Between(DbConnection connection, Guid first, Guid last) =>
         Read(connection, "BETWEEN @first AND @last", new(new { first = Ids.Bytes(first), last = Ids.Bytes(last) }));
 
-    /// <summary>The audiences of the channels that not everybody can see.</summary>
-    public Dictionary<Guid, ChannelAudience> ReadAudiences(DbConnection connection)
+    public ChannelEntries ReadChannels(DbConnection connection)
     {
         var rows = connection
             .Query<(byte[] Channel, string Property, string Value, bool HasParent)>(
@@ -59,14 +65,23 @@ internal sealed class TopicEntryReader(ChangeFeed feed, GroupTable groups, RowDa
                   AND EXISTS (SELECT 1 FROM channel c WHERE c.id = UNHEX(RIGHT(d.value, 32)) AND {ValidId.Is("c.id")})
                 FROM decision d
                 WHERE (d.property IN ('{DecisionProperty.ChannelAudience}', '{DecisionProperty.Deleted}')
-                  OR d.property LIKE '{NamedPeople.Prefix}%') AND d.value <> ''
+                  OR d.property LIKE '{NamedPeople.Prefix}%' OR d.property LIKE '{NamedPeople.OfModerators}%') AND d.value <> ''
                   AND {RowOrder.Decisions.IsLatest("d")}
                 """
             )
             .ToList();
         var rules = rows.GroupBy(d => Ids.Of(d.Channel), d => (d.Property, d.Value)).ToDictionary(g => g.Key, ChannelRules.Of);
         var parents = rows.Where(d => d.HasParent).Select(d => ChannelRules.Parse(d.Value).Parent).ToHashSet();
-        return rules.ToDictionary(channel => channel.Key, channel => channel.Value.ReadersWith(RulesOf, groups));
+        return new(
+            rules.ToDictionary(channel => channel.Key, channel => channel.Value.ReadersWith(RulesOf, groups)),
+            // As ChannelView.Parent.
+            rules
+                .Where(channel => channel.Value.Parent is { } parent && RulesOf(parent) is { Parent: null })
+                .ToDictionary(channel => channel.Key, channel => channel.Value.Parent!.Value),
+            rules
+                .Where(channel => channel.Value.Moderators.Count > 0)
+                .ToDictionary(channel => channel.Key, channel => new ChannelAudience(Audience.People, [channel.Value.Moderators], groups))
+        );
 
         ChannelRules? RulesOf(Guid parent) => parents.Contains(parent) ? rules.GetValueOrDefault(parent, ChannelRules.Open) : null;
     }
@@ -155,7 +170,7 @@ internal sealed class TopicEntryReader(ChangeFeed feed, GroupTable groups, RowDa
             .ToList();
         if (duplicates.Count > 0)
             found.AddRange(Of(connection, duplicates).Topics);
-        return new(found, ReadAudiences(connection));
+        return new(found, ReadChannels(connection));
 
         bool Is(Guid topic, string property) => decided.GetValueOrDefault((topic, property)) == DecisionProperty.Yes;
     }

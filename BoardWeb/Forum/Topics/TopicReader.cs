@@ -128,22 +128,34 @@ public sealed class TopicReader(
     /// cref="TopicView.LastPost"/> of the last one on the previous page. Pinned topics are not included (<see cref="PinnedAsync"/>). Hidden
     /// topics are included only for moderators.
     /// </summary>
-    public Task<List<TopicView>> RecentAsync(Guid channel, Viewer viewer, Guid? before, int limit, CancellationToken cancel) =>
-        ViewsAsync(t => t.Recent(channel, viewer, before, limit), viewer, cancel);
+    public Task<List<TopicView>> RecentAsync(
+        Guid channel,
+        Viewer viewer,
+        Guid? before,
+        int limit,
+        CancellationToken cancel,
+        bool withSubchannels = false
+    ) => ViewsAsync(t => t.Recent(channel, viewer, before, limit, withSubchannels), viewer, cancel);
 
     /// <summary>
     /// The topics of a channel that are not pinned, the newest topic first. <paramref name="before"/> is the last topic on the previous
     /// page.
     /// </summary>
-    public Task<List<TopicView>> NewestAsync(Guid channel, Viewer viewer, Guid? before, int limit, CancellationToken cancel) =>
-        ViewsAsync(t => t.Newest(channel, viewer, before, limit), viewer, cancel);
+    public Task<List<TopicView>> NewestAsync(
+        Guid channel,
+        Viewer viewer,
+        Guid? before,
+        int limit,
+        CancellationToken cancel,
+        bool withSubchannels = false
+    ) => ViewsAsync(t => t.Newest(channel, viewer, before, limit, withSubchannels), viewer, cancel);
 
     /// <summary>The pinned topics of a channel, latest activity first.</summary>
-    public Task<List<TopicView>> PinnedAsync(Guid channel, Viewer viewer, CancellationToken cancel) =>
-        ViewsAsync(t => t.Pinned(channel, viewer, MaxPinned), viewer, cancel);
+    public Task<List<TopicView>> PinnedAsync(Guid channel, Viewer viewer, CancellationToken cancel, bool withSubchannels = false) =>
+        ViewsAsync(t => t.Pinned(channel, viewer, MaxPinned, withSubchannels), viewer, cancel);
 
     /// <summary>The topics of all channels, including the pinned ones, latest activity first. For the parameters see <see
-    /// cref="RecentAsync(Guid, Viewer, Guid?, int, CancellationToken)"/>.</summary>
+    /// cref="RecentAsync(Guid, Viewer, Guid?, int, CancellationToken, bool)"/>.</summary>
     public Task<List<TopicView>> RecentAsync(Viewer viewer, Guid? before, int limit, CancellationToken cancel) =>
         ViewsAsync(t => t.Recent(viewer, before, limit), viewer, cancel);
 
@@ -174,7 +186,7 @@ public sealed class TopicReader(
     private bool IsSeenBy(TopicView topic, Viewer viewer)
     {
         var isHidden = topic.IsMerged ? directory.Known.MergedEntryOf(topic.Id)?.IsHiddenFrom(viewer) != false : topic.IsHidden;
-        return AccessRule.OfTopic(viewer, isHidden, topic.Removal is not null, topic.HeldFor) == Visibility.Shown;
+        return AccessRule.OfTopic(viewer, topic.Channel, isHidden, topic.Removal is not null, topic.HeldFor) == Visibility.Shown;
     }
 
     /// <summary>

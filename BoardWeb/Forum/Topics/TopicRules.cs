@@ -17,7 +17,7 @@ public static class TopicRules
     public static string? ClosedReason(TopicView topic, ChannelView? channel, ClaimsPrincipal user) =>
         topic.Approval is { IsHeld: true } held ? ClosedReason(held)
         : topic.IsMerged && !Identity.MayModerate(user) ? T["TopicMerged"]
-        : topic.State[DecisionProperty.Locked] is { Value: DecisionProperty.Yes } locked && !Identity.MayModerate(user)
+        : topic.State[DecisionProperty.Locked] is { Value: DecisionProperty.Yes } locked && !Viewer.Of(user).Moderates(topic.Channel)
             ? locked.Reason.Length > 0 ? T["TopicLockedBecause", locked.Reason]
                 : T["TopicLocked"]
         : channel is null ? null

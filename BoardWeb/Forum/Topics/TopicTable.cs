@@ -28,6 +28,9 @@ public sealed class TopicTable
     /// <summary>The channels that not everybody can see.</summary>
     private IReadOnlyDictionary<Guid, ChannelAudience> _audiences = new Dictionary<Guid, ChannelAudience>();
 
+    /// <summary>The channels that have moderators of their own.</summary>
+    private Dictionary<Guid, ChannelAudience> _moderators = [];
+
     /// <summary>All topics in channels, also the pinned ones.</summary>
     private readonly SortedSet<TopicPlace> _everywhere = new(NewestFirst);
 
@@ -42,6 +45,9 @@ public sealed class TopicTable
 
     /// <summary>As <see cref="ReadersChanged"/>, for the title.</summary>
     public event Action<Guid>? TitleChanged;
+
+    /// <summary>It stays the same object until a parent changes.</summary>
+    public ChannelTree Tree { get; private set; } = ChannelTree.Flat;
 
     public int Count
     {
@@ -126,6 +132,26 @@ public sealed class TopicTable
             _audiences = channels;
     }
 
+    internal void SetChannels(ChannelEntries channels)
+    {
+        lock (_gate)
+        {
+            SetAudiences(channels.Audiences);
+            _moderators = channels.Moderators;
+            if (!Tree.Has(channels.Parents))
+                Tree = new(channels.Parents);
+        }
+    }
+
+    /// <summary>Those that name a member as a moderator, and their subchannels, as far as the member can see them.</summary>
+    internal List<Guid> ChannelsModeratedBy(Viewer member)
+    {
+        lock (_gate)
+            return _moderators.Count == 0
+                ? []
+                : [.. _moderators.Where(c => c.Value.Includes(member)).SelectMany(c => ChannelsOf(c.Key, member, withSubchannels: true))];
+    }
+
     public List<Guid> ChannelsClosedTo(Viewer viewer)
     {
         lock (_gate)
@@ -163,46 +189,42 @@ public sealed class TopicTable
 
     /// <summary>The topics of a channel that are not pinned, latest activity first. For the parameters see <see cref="Recent(Viewer, Guid?,
     /// int)"/>.</summary>
-    public List<TopicPlace> Recent(Guid channel, Viewer viewer, Guid? before, int limit)
+    public List<TopicPlace> Recent(Guid channel, Viewer viewer, Guid? before, int limit, bool withSubchannels = false)
     {
         lock (_gate)
-            return _channels.TryGetValue(channel, out var lists)
-                ? [.. After(lists.Recent, before).Where(p => IsSeenBy(viewer, p)).Take(limit)]
-                : [];
+            return FirstOf(ChannelsOf(channel, viewer, withSubchannels), lists => After(lists.Recent, before), NewestFirst, viewer, limit);
     }
 
     /// <summary>The pinned topics of a channel, latest activity first.</summary>
-    public List<TopicPlace> Pinned(Guid channel, Viewer viewer, int limit)
+    public List<TopicPlace> Pinned(Guid channel, Viewer viewer, int limit, bool withSubchannels = false)
     {
         lock (_gate)
-            return _channels.TryGetValue(channel, out var lists) ? [.. lists.Pinned.Where(p => IsSeenBy(viewer, p)).Take(limit)] : [];
+            return FirstOf(ChannelsOf(channel, viewer, withSubchannels), lists => lists.Pinned, NewestFirst, viewer, limit);
     }
 
-    /// <summary>The topic of a channel with the newest post that is not hidden; null if there is none.</summary>
+    /// <summary>The topic of a channel or its subchannels with the newest post that is not hidden; null if there is none.</summary>
     public TopicPlace? LatestTopic(Guid channel, Viewer viewer)
     {
         lock (_gate)
-            return _channels.TryGetValue(channel, out var lists)
-                ? new[] { lists.Recent, lists.Pinned }
-                    .Select(places => places.Where(p => _topics[p.Topic] is { Hidden: false, HeldFor: null } && IsSeenBy(viewer, p)))
-                    .SelectMany(places => places.Take(1))
-                    .OrderByDescending(p => p.Latest)
-                    .Cast<TopicPlace?>()
-                    .FirstOrDefault()
-                : null;
+            return ChannelsOf(channel, viewer, withSubchannels: true)
+                .Where(_channels.ContainsKey)
+                .SelectMany(each => new[] { _channels[each].Recent, _channels[each].Pinned })
+                .Select(places => places.Where(p => _topics[p.Topic] is { Hidden: false, HeldFor: null } && IsSeenBy(viewer, p)))
+                .SelectMany(places => places.Take(1))
+                .OrderByDescending(p => p.Latest)
+                .Cast<TopicPlace?>()
+                .FirstOrDefault();
     }
 
     /// <summary>The topics of a channel that are not pinned, the newest topic first.</summary>
     /// <param name="before">The last topic on the previous page; null for the first page.</param>
-    public List<TopicPlace> Newest(Guid channel, Viewer viewer, Guid? before, int limit)
+    public List<TopicPlace> Newest(Guid channel, Viewer viewer, Guid? before, int limit, bool withSubchannels = false)
     {
         lock (_gate)
-        {
-            if (!_channels.TryGetValue(channel, out var lists))
-                return [];
-            var rest = lists.Newest.GetViewBetween(new(before ?? Guid.AllBitsSet, Guid.Empty), Last);
-            return [.. rest.Where(p => p.Topic != before && IsSeenBy(viewer, p)).Take(limit)];
-        }
+            return FirstOf(ChannelsOf(channel, viewer, withSubchannels), Rest, NewestTopicFirst, viewer, limit);
+
+        IEnumerable<TopicPlace> Rest(Lists lists) =>
+            lists.Newest.GetViewBetween(new(before ?? Guid.AllBitsSet, Guid.Empty), Last).Where(p => p.Topic != before);
     }
 
     /// <summary>The topics in a reader's lists of channels with ids from <paramref name="first"/> to below <paramref name="end"/>, in any
@@ -356,6 +378,26 @@ public sealed class TopicTable
 
     private static IEnumerable<TopicPlace> After(SortedSet<TopicPlace> places, Guid? before) =>
         before is { } cursor ? places.GetViewBetween(new(Guid.Empty, cursor), Last).SkipWhile(p => p.Latest == cursor) : places;
+
+    /// <summary>Only those that the reader can see.</summary>
+    private IEnumerable<Guid> ChannelsOf(Guid channel, Viewer viewer, bool withSubchannels) =>
+        (withSubchannels ? Tree.SubchannelsOf(channel) : []).Prepend(channel).Where(c => _audiences.GetValueOrDefault(c).Includes(viewer));
+
+    /// <summary>The first topics that the reader can see in a list that each of these channels has, in this order.</summary>
+    private List<TopicPlace> FirstOf(
+        IEnumerable<Guid> channels,
+        Func<Lists, IEnumerable<TopicPlace>> list,
+        Comparer<TopicPlace> order,
+        Viewer viewer,
+        int limit
+    ) =>
+        [
+            .. channels
+                .Where(_channels.ContainsKey)
+                .SelectMany(channel => list(_channels[channel]).Where(p => IsSeenBy(viewer, p)).Take(limit))
+                .Order(order)
+                .Take(limit),
+        ];
 
     private bool IsSeenBy(Viewer viewer, TopicPlace place) => IsSeenBy(viewer, _topics[place.Topic]);
 

@@ -1,4 +1,3 @@
-using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api.Feeds;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
@@ -215,7 +214,7 @@ public sealed class TopicModel(
         if (Shown.Channel is { } channel)
             More =
             [
-                .. (await topics.RecentAsync(channel.Id, User, null, Identity.MayModerate(User) ? MaxRead : MaxMore + 1, cancel))
+                .. (await topics.RecentAsync(channel.Id, User, null, Viewer.Of(User).Moderates(channel.Id) ? MaxRead : MaxMore + 1, cancel))
                     .Where(t => t.Id != topic.Id && !t.IsHidden && !t.IsHeld)
                     .Take(MaxMore),
             ];

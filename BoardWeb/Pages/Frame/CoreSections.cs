@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Reading.Notifications;
 
 namespace Connect.BoardWeb.Pages.Frame;
@@ -17,14 +18,14 @@ internal static class CoreSections
         new(SectionGroup.Staff, 10, "/admin", () => T["Overview"]),
         new(SectionGroup.Staff, 20, "/moderation", () => T["Moderation"])
         {
-            IsFor = Identity.MayModerate,
+            IsFor = user => Viewer.Of(user).ModeratesAny,
             Count = c => c.RequestServices.GetRequiredService<ModerationCount>().OfAsync(c.User, c.RequestAborted),
         },
         new(SectionGroup.People, 10, "/admin/members", () => T["Section.Members"]),
         new(SectionGroup.People, 30, "/admin/invitations", () => T["Section.Invitations"]) { IsFor = Identity.MayModerate },
         new(SectionGroup.People, 40, "/admin/sign-up", () => T["Section.SignUp"]),
         new(SectionGroup.People, 50, "/admin/sign-in", () => T["Section.SignIn"]),
-        new(SectionGroup.Content, 10, "/admin/channels", () => T["Channels"]) { IsFor = Identity.MayModerate },
+        new(SectionGroup.Content, 10, "/admin/channels", () => T["Channels"]) { IsFor = Identity.MayModerate, Also = ["/new-channel"] },
         new(SectionGroup.Content, 20, "/moderation/select", () => T["Selection.Topics"]) { IsFor = Identity.MayModerate },
         new(SectionGroup.Content, 30, "/moderation/words", () => T["WordList"]) { IsFor = Identity.MayModerate },
         new(SectionGroup.Content, 40, "/admin/pages", () => T["Pages"]),

@@ -34,14 +34,16 @@ internal static class AccessLog
             ),
             (ChannelRules.Openers, var who) => T.Html("Log.Openers", about, T[$"Audience.{Audiences.Of(who)}"]),
             (ChannelRules.Writers, var who) => T.Html("Log.Writers", about, T[$"Audience.{Audiences.Of(who)}"]),
-            var (property, value) when NamedPeople.IsProperty(property) || ChannelRules.IsAboutWriting(property) => NamedPeople.AccountOf(
-                value
-            )
-                is { } id
+            var (property, value) when IsAboutNamed(property) => NamedPeople.AccountOf(value) is { } id
                 ? OfNamed(id, value[0] == NamedPeople.Added, ListOf(property, about), groups)
                 : null,
             _ => null,
         };
+
+    private static bool IsAboutNamed(string property) =>
+        NamedPeople.IsProperty(property)
+        || NamedPeople.IsProperty(property, NamedPeople.OfModerators)
+        || ChannelRules.IsAboutWriting(property);
 
     private static string OfGroup(string who) => T[$"Audience.Group.{Group.AudienceNamed(who) ?? Audience.Moderators}"];
 
@@ -49,6 +51,8 @@ internal static class AccessLog
     {
         if (NamedPeople.IsProperty(property))
             return channel;
+        if (NamedPeople.IsProperty(property, NamedPeople.OfModerators))
+            return T.Html("Log.ModeratorsOf", channel);
         return NamedPeople.IsProperty(property, NamedPeople.OfOpeners)
             ? T.Html("Log.OpenersOf", channel)
             : T.Html("Log.WritersOf", channel);

@@ -1,6 +1,8 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
@@ -11,7 +13,7 @@ using Microsoft.AspNetCore.Mvc;
 namespace Connect.BoardWeb.Pages.Moderation;
 
 /// <summary>The moderation queue: posts that are held for review and reported posts, oldest first.</summary>
-[Authorize(Roles = $"{Roles.Moderator},{Roles.Administrator}")]
+[Authorize(Policy = ChannelModerators.Policy)]
 public sealed class ModerationModel(
     PostReview approvals,
     Reports reports,
@@ -45,10 +47,10 @@ public sealed class ModerationModel(
 
     protected override async Task<bool> LoadAsync(CancellationToken cancel)
     {
-        var applicants = (await backlog.CurrentAsync(cancel)).Applicants.MayInclude("d.subject_id");
+        var applicants = (await backlog.CurrentAsync(User, cancel)).Applicants.MayInclude("d.subject_id");
         NewPeople = await database.ReadAsync(c => decisions.ReadersByChoice(c, applicants, MaxNewPeople), cancel);
         Waiting = await approvals.ListAsync(User, cancel);
-        var open = (await reports.OpenAsync(cancel)).GroupBy(r => r.Post).ToList();
+        var open = (await reports.OpenAsync(User, cancel)).GroupBy(r => r.Post).ToList();
         var found = await posts.FindAsync([.. open.Select(g => g.Key)], User, cancel);
         // A report can arrive before its post.
         Topics = (await topics.FindAsync([.. found.Values.Select(p => p.Topic).Distinct()], User, cancel)).ToDictionary(t => t.Id);
@@ -58,7 +60,7 @@ public sealed class ModerationModel(
             .. Waiting.Count > 0 ? new[] { SelectionAction.Approve, SelectionAction.Reject } : [],
             .. Queue.Count > 0 ? new[] { SelectionAction.Close } : [],
             SelectionAction.Delete,
-            SelectionAction.RemoveAuthors,
+            .. Identity.MayModerate(User) ? new[] { SelectionAction.RemoveAuthors } : [],
         ];
         return true;
     }

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
@@ -11,7 +10,7 @@ using Microsoft.AspNetCore.Mvc;
 namespace Connect.BoardWeb.Pages.Moderation;
 
 /// <summary>Moves posts of a topic to a new or an existing one, for moderators.</summary>
-[Authorize(Roles = $"{Roles.Moderator},{Roles.Administrator}")]
+[Authorize(Policy = ChannelModerators.Policy)]
 public sealed partial class MoveModel(TopicReader topics, ChannelReader channels, PostReader posts, PostMoving moving) : BoardPage
 {
     /// <summary>The number of listed posts. Later ones are on a further page.</summary>
@@ -86,10 +85,11 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
 
     private async Task<bool> LoadAsync(Guid id, Guid? after, Guid? at, CancellationToken cancel)
     {
-        if (await topics.FindAsync(id, User, cancel) is not { } topic)
+        var viewer = Viewer.Of(User);
+        if (await topics.FindAsync(id, User, cancel) is not { } topic || !viewer.Moderates(topic.Channel))
             return false;
         var all = await channels.AllAsync(User, cancel);
-        (Topic, Channels) = (topic, all.FindAll(c => !c.IsDeleted));
+        (Topic, Channels) = (topic, all.FindAll(c => !c.IsDeleted && viewer.Moderates(c.Id)));
         IsPrivate =
             topic is not { Audience: Audience.Everybody, IsHidden: false, IsHeld: false }
             || all.Find(c => c.Id == topic.Channel)?.Audience != Audience.Everybody;

@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Publishing;
@@ -100,9 +101,9 @@ public abstract class SelectionPage : BoardPage
             return await LoadAsync(cancel) ? Refused(outcome.Refusal!) : NotFound();
         if (await Undoing.WrittenAsync(User, result, cancel) is not [var first, ..] entries)
             return LocalRedirect(AddressWith(("changed", 0)));
-        // Undoing a change does not always have an opposite, so only an action offers it.
+        // Undoing a change does not always have an opposite, so only an action offers it. Moderators of channels cannot undo.
         return Written(
-            Act is null
+            Act is null || !Identity.MayModerate(User)
                 ? AddressWith(("changed", entries.Count))
                 : AddressWith(("changed", entries.Count), ("first", first), ("last", entries[^1])),
             result

@@ -17,7 +17,11 @@ namespace Connect.BoardWeb.Publishing.Files;
 /// <param name="Showing">The topics in which a post shows it now: not held, not deleted, and in its latest version.</param>
 /// <param name="Ever">The topics and galleries in which it is or was used.</param>
 /// <param name="Posts">The posts that were read to find this out.</param>
-public sealed record FilePlaces(bool IsOfBoard, IReadOnlyList<Guid> Showing, IReadOnlyList<Guid> Ever, IReadOnlyList<Guid> Posts);
+public sealed record FilePlaces(bool IsOfBoard, IReadOnlyList<Guid> Showing, IReadOnlyList<Guid> Ever, IReadOnlyList<Guid> Posts)
+{
+    /// <summary>The posts that have it in their latest version and are not deleted, but are not public.</summary>
+    public IReadOnlyList<Guid> Unpublished { get; init; } = [];
+}
 
 /// <summary>Reads the <see cref="FilePlaces"/> from the texts themselves. The rows of <c>file_use</c> only say where to look.</summary>
 public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, FileMentions mentions)
@@ -87,6 +91,7 @@ public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, Fil
         var posts = WrittenByOwner(connection, file, [file.Id, .. uses.Take(MaxUses).Select(use => use.Id)]);
         HashSet<Guid> seen = [.. posts],
             showing = [],
+            unpublished = [],
             ever = [.. uses.Select(use => use.Place)];
         while (posts.Count > 0 && seen.Count <= 2 * MaxPlaces)
         {
@@ -102,11 +107,13 @@ public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, Fil
                 ever.Add(Ids.Of(row.Topic));
                 if (hasLink && row.IsPublic && state.Deleted is null)
                     showing.Add(Ids.Of(row.Topic));
+                else if (hasLink && state.Deleted is null)
+                    unpublished.Add(Ids.Of(row.Id));
             }
             // A moved post is deleted, and names its copy.
             posts = [.. states.Values.Select(state => state.Deleted?.Other).OfType<Guid>().Where(seen.Add)];
         }
-        return new(false, [.. showing], [.. ever], [.. seen]);
+        return new(false, [.. showing], [.. ever], [.. seen]) { Unpublished = [.. unpublished] };
     }
 
     private List<(Guid Id, Guid Place)> Uses(DbConnection connection, StoredFile file)

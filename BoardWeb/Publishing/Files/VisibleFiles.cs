@@ -3,6 +3,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 
 namespace Connect.BoardWeb.Publishing.Files;
@@ -21,6 +22,7 @@ public sealed class VisibleFiles(
     FileMentions mentions,
     TopicDirectory directory,
     ChannelReader channels,
+    PostReader posts,
     IEnumerable<IFileDisplay> displays
 )
 {
@@ -57,9 +59,14 @@ public sealed class VisibleFiles(
             (file.BelongsTo(viewer.Account) && !(wasInConversation && Identity.MayBeDelegated(user)))
             || places.Showing.Any(topic => table.IsSeenBy(viewer, topic))
             || (viewer.IsModerator && await IsModeratedAsync(places.Ever, table, user, cancel))
+            || (!viewer.Channels.IsEmpty && await IsInReviewAsync(places, viewer, cancel))
             || await displays.ToAsyncEnumerable().AnyAsync(async (d, c) => await d.ShowsAsync(file, places.Ever, user, c), cancel);
         return isSeen ? file : null;
     }
+
+    /// <summary>Moderators of a channel need the files of its held posts, but not those of notes and earlier versions.</summary>
+    private async Task<bool> IsInReviewAsync(FilePlaces places, Viewer viewer, CancellationToken cancel) =>
+        (await posts.FindAsync(places.Unpublished, viewer, cancel)).Values.Any(post => post.IsModeratedBy(viewer));
 
     /// <summary>A place that has not arrived on this node does not count, because it can be a conversation.</summary>
     private async Task<bool> IsModeratedAsync(

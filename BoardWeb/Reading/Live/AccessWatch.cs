@@ -25,7 +25,7 @@ public sealed class AccessWatch(HeaderWatch pages, GroupDirectory groups) : IPro
             var theirs = pages.Open.Where(page => removed.Contains(page.Viewer.Account!.Value)).ToList();
             theirs.ForEach(page => page.CheckAccess($"repaired {theirs.Count * MillisecondsPerPage}"));
         }
-        if (decisions.Any(d => d.Key == DecisionProperty.ChannelAudience || NamedPeople.IsProperty(d.Key)))
+        if (decisions.Any(d => IsAboutReaders(d.Key)))
             foreach (var page in pages.Open)
                 page.CheckAccess(null);
         return Task.CompletedTask;
@@ -33,4 +33,9 @@ public sealed class AccessWatch(HeaderWatch pages, GroupDirectory groups) : IPro
 
     /// <summary>After a repair, all pages load their items again anyway.</summary>
     public Task ResetAsync(CancellationToken cancel) => Task.CompletedTask;
+
+    private static bool IsAboutReaders(string property) =>
+        property == DecisionProperty.ChannelAudience
+        || NamedPeople.IsProperty(property)
+        || NamedPeople.IsProperty(property, NamedPeople.OfModerators);
 }

@@ -1,0 +1,10 @@
+using System.Security.Claims;
+
+namespace Connect.BoardWeb.Accounts;
+
+/// <summary>Adds to a new user what they moderate without a role. Users who do not pass here, as for emails, moderate nothing.</summary>
+public interface IChannelModerators
+{
+    /// <param name="user">It is changed and returned, so nobody else may use it yet.</param>
+    ValueTask<ClaimsPrincipal> AddToAsync(ClaimsPrincipal user, CancellationToken cancel);
+}

@@ -1,0 +1,38 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Topics;
+
+namespace Connect.BoardWeb.Forum.Access;
+
+/// <summary>Decides which channels a user moderates (docs/moderation.md), for each request and for each event of a stream. The result is
+/// <see cref="Viewer.Channels"/>. No cookie contains it.</summary>
+public sealed class ChannelModerators(TopicDirectory directory, ChangeFeed feed) : IChannelModerators
+{
+    /// <summary>The policy of pages for moderators of the board and of channels. The page must still check each thing.</summary>
+    public const string Policy = "moderates";
+
+    public static void Add(IServiceCollection services) =>
+        services
+            .AddSingleton<IChannelModerators, ChannelModerators>()
+            .AddAuthorizationBuilder()
+            .AddPolicy(Policy, policy => policy.RequireAuthenticatedUser().RequireAssertion(c => Viewer.Of(c.User).ModeratesAny));
+
+    public async ValueTask<ClaimsPrincipal> AddToAsync(ClaimsPrincipal user, CancellationToken cancel)
+    {
+        if (
+            Viewer.Of(user) is not { IsMember: true, IsModerator: false } viewer
+            || Identity.ReadOnlyReason(user) is not null
+            || TokenScopes.WhyLacking(user, TokenScopes.Moderate) is not null
+        )
+            return user;
+        // Other members must not wait for a feed that is stuck.
+        if (!feed.IsRecent && directory.Known.ChannelsModeratedBy(viewer).Count == 0)
+            return user;
+        var step = feed.RecentAsync(cancel);
+        await step.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (step.IsCompletedSuccessfully)
+            ModeratedChannels.Of(directory.Known.ChannelsModeratedBy(viewer)).AddTo(user);
+        return user;
+    }
+}
