@@ -90,6 +90,7 @@ public static class ApiEndpoints
             "'activity' (default) or 'created'. With 'created', following the cursor returns every topic, also if people reply meanwhile."
         )]
             string? sort,
+        [Description("Also list the topics of its subchannels")] bool? subchannels,
         string? after,
         int? limit,
         ApiCall call,
@@ -105,11 +106,11 @@ public static class ApiEndpoints
             return Invalid(("sort", "Use 'activity' or 'created'."))!;
         if (await channels.FindAsync(slug, user, cancel) is not { } channel)
             return NoChannel();
-        var pinned = cursor is null ? await topics.PinnedAsync(channel.Id, user, cancel) : [];
+        var pinned = cursor is null ? await topics.PinnedAsync(channel.Id, user, cancel, subchannels == true) : [];
         var byCreation = sort == "created";
         var found = byCreation
-            ? await topics.NewestAsync(channel.Id, user, cursor, count + 1, cancel)
-            : await topics.RecentAsync(channel.Id, user, cursor, count + 1, cancel);
+            ? await topics.NewestAsync(channel.Id, user, cursor, count + 1, cancel, subchannels == true)
+            : await topics.RecentAsync(channel.Id, user, cursor, count + 1, cancel, subchannels == true);
         var shown = await parts.DescribeAsync([.. pinned, .. found.Take(count)], cancel);
         var next = Next(found, count, topic => byCreation ? topic.Id : topic.LastPost);
         return Listed(shown.Select(t => TopicItem.Of(t, call.Names)), next);

@@ -187,8 +187,8 @@ internal static class NotificationEndpoints
             return invalid;
         if (await channels.FindAsync(slug, call.User, call.Cancel) is not { } channel)
             return NoChannel();
-        var pinned = cursor is null ? await topics.PinnedAsync(channel.Id, call.User, call.Cancel) : [];
-        var found = await topics.RecentAsync(channel.Id, call.User, cursor, count + 1, call.Cancel);
+        var pinned = cursor is null ? await topics.PinnedAsync(channel.Id, call.User, call.Cancel, withSubchannels: true) : [];
+        var found = await topics.RecentAsync(channel.Id, call.User, cursor, count + 1, call.Cancel, withSubchannels: true);
         var looked = pinned.Concat(found.Take(count)).ToList();
         var posts = await unread.OfAsync(call.Me, looked, call.Cancel);
         return Listed(
@@ -199,7 +199,7 @@ internal static class NotificationEndpoints
 
     private static async Task<IResult> MarkChannel(string slug, ReadBody body, ApiCall call, ChannelReader channels, ReadMarks marks) =>
         await channels.FindAsync(slug, call.User, call.Cancel) is { } channel
-            ? Changed(channel.Id, call, await marks.MarkAsync(call.Me, [channel.Id], body.UpTo, call.Cancel))
+            ? Changed(channel.Id, call, await marks.MarkAsync(call.Me, channel.IdsWithSubchannels(call.User), body.UpTo, call.Cancel))
             : NoChannel();
 
     private static async Task<IResult> ListNotifications(string? after, int? limit, ApiCall call, NotificationReader notifications)

@@ -58,7 +58,7 @@ public static class FeedEndpoints
         if (await channels.FindAsync(slug, Identity.Guest, cancel) is not { } channel)
             return Results.NotFound();
         var root = RootOf(context, settings);
-        var recent = await topics.RecentAsync(channel.Id, Identity.Guest, null, TopicReader.PageSize, cancel);
+        var recent = await topics.RecentAsync(channel.Id, Identity.Guest, null, TopicReader.PageSize, cancel, withSubchannels: true);
         return Atom(
             root,
             $"/c/{channel.Slug}",

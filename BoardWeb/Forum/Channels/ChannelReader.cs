@@ -73,6 +73,8 @@ public sealed record ChannelView(Guid Id, string Slug, string Title, long Origin
 
     public IEnumerable<ChannelView> SubchannelsOf(Viewer viewer) => AllSubchannels.Where(channel => channel.IsOpenTo(viewer));
 
+    public List<Guid> IdsWithSubchannels(Viewer viewer) => [Id, .. SubchannelsOf(viewer).Select(channel => channel.Id)];
+
     public bool IsOpenTo(Viewer viewer) => Readers.Includes(viewer);
 
     public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);

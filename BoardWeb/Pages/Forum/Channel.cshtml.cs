@@ -12,7 +12,7 @@ using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Forum;
 
-/// <summary>The topics of a channel, latest activity first or newest topic first.</summary>
+/// <summary>The topics of a channel and its subchannels, latest activity first or newest topic first.</summary>
 [GuestPage]
 [JoinsFragments]
 public sealed class ChannelModel(ChannelReader channels, TopicReader topics, TopicRows rows, BoardOverviewReader overview, ReadMarks marks)
@@ -44,10 +44,10 @@ public sealed class ChannelModel(ChannelReader channels, TopicReader topics, Top
         Overview = await overview.ReadAsync(User, cancel);
         (IsLaterPage, IsByCreation) = (before is not null, sort == "new");
         Closed = TopicRules.ClosedReason(channel, User);
-        var pinned = IsLaterPage ? [] : await topics.PinnedAsync(channel.Id, User, cancel);
+        var pinned = IsLaterPage ? [] : await topics.PinnedAsync(channel.Id, User, cancel, withSubchannels: true);
         var found = IsByCreation
-            ? await topics.NewestAsync(channel.Id, User, before, TopicReader.PageSize + 1, cancel)
-            : await topics.RecentAsync(channel.Id, User, before, TopicReader.PageSize + 1, cancel);
+            ? await topics.NewestAsync(channel.Id, User, before, TopicReader.PageSize + 1, cancel, withSubchannels: true)
+            : await topics.RecentAsync(channel.Id, User, before, TopicReader.PageSize + 1, cancel, withSubchannels: true);
         if (found.Count > TopicReader.PageSize)
             Next = IsByCreation ? found[TopicReader.PageSize - 1].Id : found[TopicReader.PageSize - 1].LastPost;
         Topics = await rows.OfAsync([.. pinned, .. found.Take(TopicReader.PageSize)], User, cancel);
@@ -55,11 +55,11 @@ public sealed class ChannelModel(ChannelReader channels, TopicReader topics, Top
     }
 
     public Task<IActionResult> OnPostAttentionAsync(string? level, [FromServices] NotificationLevels levels, CancellationToken cancel) =>
-        ChangeAsync(channel => levels.ChooseAsync(Me!.Value, channel, level, cancel), cancel);
+        ChangeAsync(channel => levels.ChooseAsync(Me!.Value, channel.Id, level, cancel), cancel);
 
     /// <summary>Marks everything as read that was in the channel when the page was shown.</summary>
     public Task<IActionResult> OnPostReadAsync(Guid? upTo, CancellationToken cancel) =>
-        ChangeAsync(channel => marks.MarkAsync(Me!.Value, [channel], upTo, cancel), cancel);
+        ChangeAsync(channel => marks.MarkAsync(Me!.Value, channel.IdsWithSubchannels(User), upTo, cancel), cancel);
 
     async ValueTask<PageShape?> IShapedPage.ShapeAsync()
     {
@@ -79,10 +79,10 @@ public sealed class ChannelModel(ChannelReader channels, TopicReader topics, Top
         return await ListParts.ShapeAsync(this, key, Overview, Topics);
     }
 
-    private async Task<IActionResult> ChangeAsync(Func<Guid, Task<Outcome>> change, CancellationToken cancel)
+    private async Task<IActionResult> ChangeAsync(Func<ChannelView, Task<Outcome>> change, CancellationToken cancel)
     {
         if (await channels.FindAsync(Route("slug"), User, cancel) is not { } channel)
             return NotFound();
-        return (await change(channel.Id)).Result is { } result ? Written($"/c/{channel.Slug}", result) : BadRequest();
+        return (await change(channel)).Result is { } result ? Written($"/c/{channel.Slug}", result) : BadRequest();
     }
 }

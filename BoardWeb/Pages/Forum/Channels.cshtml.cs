@@ -14,14 +14,15 @@ public sealed class ChannelsModel(BoardOverviewReader overview, TopicDirectory d
 
     public BoardOverview Overview { get; private set; } = null!;
 
-    /// <summary>The topic with the latest visible post by channel. Channels without topics are left out.</summary>
+    /// <summary>The topic with the latest visible post by channel, also of its subchannels. Channels without topics are left out.</summary>
     public IReadOnlyDictionary<Guid, TopicView> Latest { get; private set; } = new Dictionary<Guid, TopicView>();
 
     public async Task OnGetAsync(CancellationToken cancel)
     {
         Overview = await overview.ReadAsync(User, cancel);
         var table = await directory.CurrentAsync(cancel);
-        var latest = Overview.Channels.Select(c => table.LatestTopic(c.Id, User)).OfType<TopicPlace>().Select(p => p.Topic).ToList();
-        Latest = (await topics.FindAsync(latest, User, cancel)).GroupBy(t => t.Channel).ToDictionary(g => g.Key, g => g.First());
+        var latest = Overview.Channels.ToLookup(c => table.LatestTopic(c.Id, User)?.Topic, c => c.Id);
+        var found = await topics.FindAsync([.. latest.Select(channels => channels.Key).OfType<Guid>()], User, cancel);
+        Latest = found.SelectMany(topic => latest[topic.Id].Select(channel => (channel, topic))).ToDictionary();
     }
 }

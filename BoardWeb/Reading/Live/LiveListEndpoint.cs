@@ -120,7 +120,7 @@ public static class LiveListEndpoint
                 if (await html.RenderAsync(topic, viewer, channel, end.Token) is not { } row)
                     continue;
                 anyVisible = true;
-                if (channel is null || row.Channel == channel)
+                if (channel is null || html.IsIn(row, channel))
                     yield return new(row.Html, "topic");
             }
             if (anyVisible && ofMember is not null)
@@ -160,7 +160,7 @@ public sealed class LiveListHtml(
                 return null;
             if (await _rows.GetAsync((topic, Language.Current), () => RenderNewAsync(topic), cancel) is not { } row)
                 return null;
-            var isMuted = row.Channel != listed && (await levels.OfAsync(viewer.Account, cancel)).Mutes(topic, row.Channel);
+            var isMuted = !IsIn(row, listed) && (await levels.OfAsync(viewer.Account, cancel)).Mutes(topic, row.Channel);
             return isMuted || Array.Exists(row.Authors, (await ignoring.OfAsync(viewer.Account, cancel)).Contains) ? null : row;
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException or OperationCanceledException)
@@ -168,6 +168,9 @@ public sealed class LiveListHtml(
             return null;
         }
     }
+
+    /// <summary>True if the topic is in this channel, or in one of its subchannels.</summary>
+    public bool IsIn(LiveRow row, Guid? channel) => channel is { } id && directory.Known.Tree.WithParent(row.Channel).Contains(id);
 
     public ValueTask<string> RenderAsync(TopicPresence here) =>
         _here.GetAsync(

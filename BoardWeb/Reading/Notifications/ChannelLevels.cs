@@ -2,6 +2,7 @@ using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
@@ -15,6 +16,9 @@ public sealed record ChannelChoices(IReadOnlyDictionary<Guid, Guid> Followed, IR
 {
     public static readonly ChannelChoices None = new(new Dictionary<Guid, Guid>(), new HashSet<Guid>(), new HashSet<Guid>());
 
+    /// <summary>The channels with a level of their own, also if that is "normal".</summary>
+    internal HashSet<Guid> Chosen { get; init; } = [];
+
     /// <summary>One of <see cref="NotificationLevel.All"/>.</summary>
     public string LevelOf(Guid channel)
     {
@@ -25,10 +29,24 @@ public sealed record ChannelChoices(IReadOnlyDictionary<Guid, Guid> Followed, IR
 
     /// <summary>True if the channel is muted, and the topic is no exception.</summary>
     public bool Mutes(Guid topic, Guid channel) => Muted.Contains(channel) && !Unmuted.Contains(topic);
+
+    /// <summary>Gives subchannels without a level of their own that of their parent.</summary>
+    internal ChannelChoices WithSubchannels(ChannelTree tree)
+    {
+        return Chosen.Any(channel => Heirs(channel).Any())
+            ? this with
+            {
+                Followed = Followed.SelectMany(own => Heirs(own.Key).Append(own.Key).Select(id => (id, own.Value))).ToDictionary(),
+                Muted = Muted.Concat(Muted.SelectMany(Heirs)).ToHashSet(),
+            }
+            : this;
+
+        IEnumerable<Guid> Heirs(Guid channel) => tree.SubchannelsOf(channel).Where(below => !Chosen.Contains(below));
+    }
 }
 
 /// <summary>Reads the notification levels of channels. <see cref="NotificationLevels"/> writes them.</summary>
-public sealed class ChannelLevels(BoardDatabase database, Versions versions)
+public sealed class ChannelLevels(BoardDatabase database, TopicDirectory directory, Versions versions)
 {
     /// <summary>16 MiB: 30,000 people with a few choices each.</summary>
     private const int MaxBytes = 16 << 20;
@@ -43,15 +61,17 @@ public sealed class ChannelLevels(BoardDatabase database, Versions versions)
         Math.Max(versions.Of(account, CoreTables.Attention), versions.Of(CoreTables.Channel))
     )
     {
-        SizeOf = choices => 500 + (40 * (choices.Followed.Count + choices.Muted.Count + choices.Unmuted.Count)),
+        SizeOf = choices => 500 + (40 * ((2 * choices.Chosen.Count) + choices.Unmuted.Count)),
     };
+
+    private ChannelTree Tree => directory.Known.Tree;
 
     /// <summary>As of the feed's last step, mostly without a query.</summary>
     /// <param name="reader">Null for a guest.</param>
-    public ValueTask<ChannelChoices> OfAsync(Guid? reader, CancellationToken cancel) =>
+    public async ValueTask<ChannelChoices> OfAsync(Guid? reader, CancellationToken cancel) =>
         reader is { } account
-            ? _known.GetAsync(account, () => database.ReadAsync(c => Read(c, account)), cancel)
-            : new(ChannelChoices.None);
+            ? (await _known.GetAsync(account, () => database.ReadAsync(c => Read(c, account)), cancel)).WithSubchannels(Tree)
+            : ChannelChoices.None;
 
     private static ChannelChoices Read(DbConnection connection, Guid account)
     {
@@ -70,7 +90,10 @@ public sealed class ChannelLevels(BoardDatabase database, Versions versions)
             levels[NotificationLevel.Follow].ToDictionary(c => c.Key, c => RowOrder.Latest(c, row => row.Id).Id),
             muted,
             topics.Where(t => NotificationLevel.Of(t) != NotificationLevel.Mute).Select(t => t.Key).ToHashSet()
-        );
+        )
+        {
+            Chosen = [.. channels.Select(c => c.Key)],
+        };
 
         List<IGrouping<Guid, (Guid Id, string Level)>> Rows(string sql) =>
             [

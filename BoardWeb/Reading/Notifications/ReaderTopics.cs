@@ -14,7 +14,8 @@ public readonly record struct TopicInChannel(Guid Topic, Guid Channel);
 /// <summary>What a reader has done about a topic.</summary>
 /// <param name="Mark">The last post that they have read: the highest mark of the topic, of its channel, of all topics, and of the account
 /// itself, because everything older than the account counts as read.</param>
-/// <param name="Level">One of <see cref="NotificationLevel.All"/>: that of the topic, else that of its channel.</param>
+/// <param name="Level">One of <see cref="NotificationLevel.All"/>: that of the topic, else that of its channel, else that of
+/// the channel's parent.</param>
 public readonly record struct ReaderTopic(Guid Mark, string Level)
 {
     /// <summary>See <see cref="MovedMarks"/>. The empty id if there is none.</summary>
@@ -56,11 +57,12 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
     internal async ValueTask<ReaderTopic[]> InOrderAsync(Guid account, List<TopicInChannel> topics, CancellationToken cancel)
     {
         await feed.CurrentAsync(cancel);
-        if (StatesOf(account, topics, subject => _known.TryGet((account, subject), out var known) ? known : null) is { } states)
+        var tree = directory.Known.Tree;
+        if (StatesOf(account, topics, tree, subject => _known.TryGet((account, subject), out var known) ? known : null) is { } states)
             return states;
-        var subjects = topics.SelectMany(t => new[] { t.Topic, t.Channel }).Append(CoreTables.AllTopics);
+        var subjects = topics.SelectMany(t => tree.WithParent(t.Channel).Prepend(t.Topic)).Append(CoreTables.AllTopics);
         var read = await OfAsync(subjects.Select(subject => (account, subject)), cancel);
-        return StatesOf(account, topics, subject => read[(account, subject)])!;
+        return StatesOf(account, topics, tree, subject => read[(account, subject)])!;
     }
 
     /// <summary>The marks and levels of just these subjects, as of the feed's last step.</summary>
@@ -84,7 +86,7 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
     }
 
     /// <returns>Null if a subject is not found.</returns>
-    private ReaderTopic[]? StatesOf(Guid account, List<TopicInChannel> topics, Func<Guid, ReaderSubject?> find)
+    private ReaderTopic[]? StatesOf(Guid account, List<TopicInChannel> topics, ChannelTree tree, Func<Guid, ReaderSubject?> find)
     {
         if (find(CoreTables.AllTopics) is not { } all)
             return null;
@@ -93,13 +95,21 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
         for (var i = 0; i < states.Length; i++)
         {
             if (i == 0 || topics[i].Channel != topics[i - 1].Channel)
-                ofChannel = find(topics[i].Channel);
+                ofChannel = WithLevelOfParent(topics[i].Channel);
             if (find(topics[i].Topic) is not { } topic || ofChannel is not { } channel)
                 return null;
             var mark = Later(Later(dates.Of(account), all.Mark), Later(topic.Mark, channel.Mark));
             states[i] = new(mark, topic.Level ?? channel.Level ?? NotificationLevel.Normal) { MovedMark = topic.MovedMark };
         }
         return states;
+
+        ReaderSubject? WithLevelOfParent(Guid id)
+        {
+            var own = find(id);
+            if (own is not { Level: null } heir || tree.ParentOf(id) is not { } parent)
+                return own;
+            return find(parent) is { } above ? heir with { Level = above.Level } : null;
+        }
 
         static Guid Later(Guid one, Guid other) => one > other ? one : other;
     }

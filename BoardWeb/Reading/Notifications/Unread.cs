@@ -22,7 +22,8 @@ public readonly record struct UnreadPosts(Guid First, int Count);
 
 /// <summary>The unread posts among the latest posts of the board.</summary>
 /// <param name="Topics">The number of topics with unread posts.</param>
-/// <param name="Channels">The number of unread posts by channel. Channels without unread posts are left out.</param>
+/// <param name="Channels">The number of unread posts by channel, with those of its subchannels. Channels without any are left
+/// out.</param>
 /// <param name="Conversations">The number of unread ones among the latest <see cref="Unread.MaxConversations"/> private
 /// conversations.</param>
 /// <param name="HasNext">There are unread posts, perhaps only older ones.</param>
@@ -110,12 +111,12 @@ public sealed class Unread(
         CancellationToken cancel
     )
     {
-        await directory.CurrentAsync(cancel);
+        var tree = (await directory.CurrentAsync(cancel)).Tree;
         var (since, candidates) = (versions.Now, topics.Select(t => new Candidate(t.Id, t.Channel, t.LastPost)).ToList());
-        if (_listed.TryGet(account, out var known) && known.Topics.SequenceEqual(candidates))
+        if (_listed.TryGet(account, out var known) && known.Tree == tree && known.Topics.SequenceEqual(candidates))
             return known.Posts;
         var posts = await OfAsync(account, candidates, int.MaxValue, countsAll: true, cancel);
-        _listed.Put(account, new(candidates, posts), since);
+        _listed.Put(account, new(candidates, tree, posts), since);
         return posts;
     }
 
@@ -155,7 +156,10 @@ public sealed class Unread(
             .ToList();
         return new UnreadSummary(
             unread.Count,
-            unread.GroupBy(t => t.Channel).ToDictionary(g => g.Key, g => g.Sum(t => t.Posts)),
+            unread
+                .SelectMany(t => table.Tree.WithParent(t.Channel), (t, channel) => (Channel: channel, t.Posts))
+                .GroupBy(t => t.Channel)
+                .ToDictionary(g => g.Key, g => g.Sum(t => t.Posts)),
             conversations.Count,
             unread.Count > 0 || conversations.Count > 0 || await AnyInChannelsAsync(user, null, cancel)
         );
@@ -364,7 +368,7 @@ public sealed class Unread(
 
     private static long VersionOfPosts(Versions versions) => versions.Of(CoreTables.Post, CoreTables.Topic, CoreTables.Decision);
 
-    private sealed record Listed(List<Candidate> Topics, Dictionary<Guid, UnreadPosts> Posts);
+    private sealed record Listed(List<Candidate> Topics, ChannelTree Tree, Dictionary<Guid, UnreadPosts> Posts);
 
     private readonly record struct Candidate(Guid Id, Guid Channel, Guid Latest)
     {

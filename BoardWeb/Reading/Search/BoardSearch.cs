@@ -78,7 +78,7 @@ public sealed class BoardSearch(
         foreach (var slug in filters.Channels)
         {
             if (await channels.FindAsync(slug.ToLowerInvariant(), user, cancel) is { } channel)
-                inside.Add(channel.Id);
+                inside.AddRange(channel.IdsWithSubchannels(user));
             else if (slug == Messages && Identity.AccountOf(user) is not null)
                 conversations =
                 [
