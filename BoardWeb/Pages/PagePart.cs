@@ -22,8 +22,11 @@ public enum PageSlot
     /// <summary>Below the lists of people.</summary>
     People,
 
-    /// <summary>Below the form with the settings of a topic. The model is its <c>TopicView</c>.</summary>
+    /// <summary>Rows in a card of the settings of a topic. The model is its <c>TopicView</c>.</summary>
     TopicSettings,
+
+    /// <summary>Rows in the first card of the settings of a channel. The model is its <c>ChannelView</c>.</summary>
+    ChannelSettings,
 
     /// <summary>Among the views of the board. <c>ViewData["Tab"]</c> is the path of the current one.</summary>
     Tabs,

@@ -33,7 +33,8 @@ public sealed class ChannelCreation(WriteBatcher writes, BoardSettingsReader set
         if (!MayCreate(user))
             return Refusal.Forbidden(T["ChannelsByModerators"]);
         var extra = kinds.FirstOrDefault(k => k.Name == kind);
-        var (rules, faults) = await access.RulesAsync(user, null, wanted, cancel);
+        // Only administrators name moderators, in the settings of the channel.
+        var (rules, faults) = await access.RulesAsync(user, null, wanted with { Moderators = null }, cancel);
         var unknown = (extra?.Name ?? "") == (kind ?? "") ? null : T["ChannelKindUnknown", string.Join(", ", kinds.Select(k => k.Name))];
         var (zone, zoneFault) = TimeZones.Read(timeZone);
         (string, string?)[] fields =

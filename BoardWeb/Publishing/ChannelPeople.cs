@@ -4,7 +4,7 @@ using Connect.BoardWeb.Forum.Access;
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>Converts between the names that users enter and the <see cref="NamedPeople"/> of a channel.</summary>
-public sealed class ChannelPeople(AccountReader accounts)
+public sealed class ChannelPeople(AccountReader accounts, GroupDirectory groups)
 {
     /// <summary>The names in a field of a form, which are separated by commas.</summary>
     public static string[] Split(string? names) =>
@@ -13,6 +13,16 @@ public sealed class ChannelPeople(AccountReader accounts)
     /// <summary>The text for the field of a form.</summary>
     public async Task<string> NamesAsync(ChannelRight right, CancellationToken cancel) =>
         string.Join(", ", (await accounts.FindAsync(right.Named, cancel)).Select(a => a.UniqueName).Order(StringComparer.CurrentCulture));
+
+    /// <summary>The names of the accounts and groups that moderate a channel itself; empty if it has none. For staff.</summary>
+    public async Task<string> ModeratorsAsync(ChannelRules rules, CancellationToken cancel)
+    {
+        if (rules.Moderators.Count == 0)
+            return "";
+        var named = groups.Known.All.Where(group => !group.IsDeleted && rules.Moderators.Contains(group.Id)).Select(group => group.Name);
+        var people = await NamesAsync(new(Audience.People, rules.Moderators), cancel);
+        return string.Join(", ", people.Length == 0 ? named : named.Append(people));
+    }
 
     /// <summary>The accounts with these names or ids, or an error.</summary>
     /// <param name="names">Null if the people stay the same. Then the result has neither.</param>

@@ -18,14 +18,17 @@ public sealed record RightFields(string Field, string Prefix, string? Audience, 
         Audience is null && People is null && Groups.Length == 0 ? null : new(Audience, ChannelPeople.Split(People), Groups);
 }
 
-/// <summary>A page with the fields of <c>_ChannelAccess.cshtml</c>: who can read and write in a channel, and its parent.</summary>
-public abstract class ChannelFormPage(ChannelReader channels) : BoardPage
+/// <summary>A page with the fields for who can read, write and moderate in a channel, and its parent.</summary>
+public abstract class ChannelFormPage(ChannelReader channels) : RowFormPage
 {
     public RightFields Read { get; private set; } = new("Audience", "", null, null, []);
 
     public RightFields Start { get; private set; } = new(nameof(Start), nameof(Start), null, null, []);
 
     public RightFields Reply { get; private set; } = new(nameof(Reply), nameof(Reply), null, null, []);
+
+    /// <summary>It has no audience.</summary>
+    public RightFields Moderators { get; private set; } = new(nameof(Moderators), nameof(Moderators), null, null, []);
 
     /// <summary>The id of the chosen parent; empty for none, and null if the form has no such field.</summary>
     public string? Parent { get; private set; }
@@ -43,7 +46,11 @@ public abstract class ChannelFormPage(ChannelReader channels) : BoardPage
     {
         var form = Request.HasFormContentType ? Request.Form : FormCollection.Empty;
         (Read, Start, Reply, Parent) = (Sent(Read), Sent(Start), Sent(Reply), form[nameof(Parent)]);
-        return new(Read.Choice, Start.Choice, Reply.Choice, Parent);
+        Moderators = Sent(Moderators);
+        return new(Read.Choice, Start.Choice, Reply.Choice, Parent)
+        {
+            Moderators = Moderators.Choice is { } named ? new(named.People, named.Groups) : null,
+        };
 
         RightFields Sent(RightFields right) =>
             right with
@@ -54,14 +61,17 @@ public abstract class ChannelFormPage(ChannelReader channels) : BoardPage
             };
     }
 
-    /// <summary>Fills the fields with the rules of a channel.</summary>
+    /// <summary>Fills the fields that were not sent with the rules of a channel.</summary>
     protected async Task ShowAsync(ChannelRules rules, ChannelPeople people, CancellationToken cancel)
     {
         (Read, Start, Reply) = (await OfAsync(Read, rules.Read), await OfAsync(Start, rules.Start), await OfAsync(Reply, rules.Reply));
-        Parent = $"{rules.Parent}";
+        Moderators = await OfAsync(Moderators, new(Audience.People, rules.Moderators));
+        Parent ??= $"{rules.Parent}";
 
         async Task<RightFields> OfAsync(RightFields fields, ChannelRight right)
         {
+            if (fields.Choice is not null)
+                return fields;
             var namesPeople = right.Audience > Audience.Members;
             return fields with
             {

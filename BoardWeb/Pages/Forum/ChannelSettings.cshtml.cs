@@ -11,7 +11,13 @@ namespace Connect.BoardWeb.Pages.Forum;
 public sealed class ChannelSettingsModel(ChannelReader channels, ChannelPeople channelPeople, ChannelEditing editing)
     : ChannelFormPage(channels)
 {
+    /// <summary>The <see cref="RowFormPage.Part"/> of the forms in the list of all channels, which lead back to it.</summary>
+    public const string OfList = "list";
+
     public ChannelView Channel { get; private set; } = null!;
+
+    /// <inheritdoc cref="ChannelPeople.ModeratorsAsync"/>
+    public string ModeratorNames { get; private set; } = "";
 
     [BindProperty]
     public string? Description { get; set; }
@@ -28,19 +34,36 @@ public sealed class ChannelSettingsModel(ChannelReader channels, ChannelPeople c
     [BindProperty]
     public string? Reason { get; set; }
 
+    /// <summary>Fills the fields that were not sent.</summary>
     public async Task OnGetAsync(CancellationToken cancel)
     {
-        (Title, Description, Place, Archived) = (Channel.Title, Channel.Description, Channel.Place, Channel.IsArchived);
-        TimeZone = Channel.TimeZone;
+        Title = Has(nameof(Title)) ? Title : Channel.Title;
+        Description = Has(nameof(Description)) ? Description : Channel.Description;
+        Place ??= Channel.Place;
+        TimeZone = Has(nameof(TimeZone)) ? TimeZone : Channel.TimeZone;
+        ModeratorNames = await channelPeople.ModeratorsAsync(Channel.Rules, cancel);
         await ShowAsync(Channel.Rules, channelPeople, cancel);
     }
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
-        var zone = Request.HasFormContentType && Request.Form.ContainsKey(nameof(TimeZone)) ? TimeZone ?? "" : null;
-        var wanted = new ChannelChanges(Entered(), Title ?? "", Description ?? "", Place, Archived, TimeZone: zone);
+        var wanted = new ChannelChanges(
+            Entered(),
+            Sets(nameof(Title)) ? Title ?? "" : null,
+            Sets(nameof(Description)) ? Description ?? "" : null,
+            Place,
+            Sets(nameof(Archived)) ? Archived : null,
+            TimeZone: Has(nameof(TimeZone)) ? TimeZone ?? "" : null
+        );
+        var next = Part switch
+        {
+            null => $"/c/{Channel.Slug}",
+            OfList => "/admin/channels",
+            _ => $"/c/{Channel.Slug}/settings",
+        };
+        await OnGetAsync(cancel);
         return ModelState.IsValid
-            ? Written($"/c/{Channel.Slug}", await editing.ChangeAsync(User, Channel, wanted, Reason, AllowMoreReaders, cancel))
+            ? Written(next, await editing.ChangeAsync(User, Channel, wanted, Reason, AllowMoreReaders, cancel))
             : FormWithErrors();
     }
 

@@ -9,10 +9,11 @@ namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>Changes a topic: moderators everything, the author the title.</summary>
 [Authorize]
-public sealed class TopicSettingsModel(TopicReader topics, ChannelReader channels, TopicEditing editing) : BoardPage
+public sealed class TopicSettingsModel(TopicReader topics, ChannelReader channels, TopicEditing editing) : RowFormPage
 {
     public TopicView Topic { get; private set; } = null!;
 
+    /// <summary>Those that the user moderates.</summary>
     public IReadOnlyList<ChannelView> Channels { get; private set; } = [];
 
     [BindProperty]
@@ -39,18 +40,28 @@ public sealed class TopicSettingsModel(TopicReader topics, ChannelReader channel
 
     public IActionResult OnGet()
     {
-        (Title, Locked, Pinned, Hidden, Channel) = (Topic.Title, Topic.IsLocked, Topic.IsPinned, Topic.IsHidden, Topic.Channel);
-        Audience = Audiences.NameOf(Topic.Audience);
+        FillOtherFields();
         return TopicEditing.MayRename(Topic, User) ? Page() : Refused(T["OnlyModeratorsChangeTopics"]);
     }
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
         var moderates = TopicEditing.MayChange(Topic, User);
-        if (moderates && Channels.All(c => c.Id != Channel))
+        if (moderates && Sets(nameof(Channel)) && Channels.All(c => c.Id != Channel))
             ModelState.AddModelError(nameof(Channel), T["NoSuchChannel"]);
         AddError(nameof(Audience), Audiences.Fault(Audience, User));
-        TopicChanges wanted = moderates ? new(Title ?? "", Locked, Pinned, Hidden, Channel, Audiences.Named(Audience)) : new(Title ?? "");
+        var wanted = new TopicChanges(Sets(nameof(Title)) ? Title ?? "" : null);
+        // The whole form of an author has only the title.
+        if (moderates || Part is not null)
+            wanted = wanted with
+            {
+                Locked = Sets(nameof(Locked)) ? Locked : null,
+                Pinned = Sets(nameof(Pinned)) ? Pinned : null,
+                Hidden = Sets(nameof(Hidden)) ? Hidden : null,
+                Channel = Sets(nameof(Channel)) ? Channel : null,
+                Audience = Audiences.Named(Audience),
+            };
+        FillOtherFields();
         return ModelState.IsValid
             ? Written($"/t/{Topic.Id}", await editing.ChangeAsync(User, Topic, wanted, Reason, AllowMoreReaders, cancel))
             : FormWithErrors();
@@ -60,7 +71,15 @@ public sealed class TopicSettingsModel(TopicReader topics, ChannelReader channel
     {
         if (await topics.FindAsync(RouteId, User, cancel) is not { } topic)
             return false;
-        (Topic, Channels) = (topic, await channels.AllAsync(User, cancel));
+        var viewer = Viewer.Of(User);
+        (Topic, Channels) = (topic, (await channels.AllAsync(viewer, cancel)).FindAll(channel => viewer.Moderates(channel.Id)));
         return true;
+    }
+
+    private void FillOtherFields()
+    {
+        Title = Has(nameof(Title)) ? Title : Topic.Title;
+        Channel = Has(nameof(Channel)) ? Channel : Topic.Channel;
+        Audience ??= Audiences.NameOf(Topic.Audience);
     }
 }

@@ -1,0 +1,20 @@
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Publishing;
+using Microsoft.AspNetCore.Authorization;
+
+namespace Connect.BoardWeb.Pages.Administration;
+
+/// <summary>All channels in their order, with their readers and moderators. Administrators can change them from here.</summary>
+[Authorize(Roles = $"{Roles.Moderator},{Roles.Administrator}")]
+public sealed class AllChannelsModel(ChannelReader channels, ChannelPeople people) : BoardPage
+{
+    /// <summary>Each with the names of its own moderators.</summary>
+    public List<(ChannelView Channel, string Moderators)> Rows { get; } = [];
+
+    public async Task OnGetAsync(CancellationToken cancel)
+    {
+        foreach (var channel in await channels.AllAsync(User, cancel))
+            Rows.Add((channel, await people.ModeratorsAsync(channel.Rules, cancel)));
+    }
+}
