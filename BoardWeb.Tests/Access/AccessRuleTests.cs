@@ -68,7 +68,7 @@ public sealed class AccessRuleTests
         var views = await node.Service<PostReader>().UncheckedAsync(posts, default);
         var (ofTopics, ofPosts) = (new HashSet<Visibility>(), new HashSet<Visibility>());
 
-        foreach (var viewer in ViewersOf(people))
+        foreach (var viewer in ViewersOf(people, [.. table.AllIds().Select(table.ChannelOf).Where(c => c != Conversations.Channel)]))
         {
             var (topicSql, shown) = (await node.Service<ReadAccess>().SqlAsync(viewer, default), new PostSql(viewer, PostFacts.All));
             foreach (var (topic, found) in await AskAsync($"SELECT t.id, {topicSql.Of("t.id")} FROM topic t", viewer))
@@ -82,7 +82,7 @@ public sealed class AccessRuleTests
             foreach (var (id, found) in await AskAsync(sql, viewer))
             {
                 var wanted = views.TryGetValue(id, out var post)
-                    ? AccessRule.OfPost(viewer, post.StoredAuthor, post.Approval?.Value ?? "", post.IsDeleted)
+                    ? AccessRule.OfPost(viewer, post.StoredAuthor, post.Approval?.Value ?? "", post.IsDeleted, post.Channel)
                     : Visibility.Absent;
                 Assert.True(wanted == found, $"SQL says {found} of {post} for {viewer}");
                 ofPosts.Add(found);
@@ -103,8 +103,15 @@ public sealed class AccessRuleTests
             );
     }
 
-    private static IEnumerable<Viewer> ViewersOf(Guid[] people)
+    private static IEnumerable<Viewer> ViewersOf(Guid[] people, SortedSet<Guid> channels)
     {
+        // Every second channel, so that each is moderated by one of the two.
+        foreach (var i in Enumerable.Range(0, 2))
+        {
+            var own = ModeratedChannels.Of([.. channels.Where((_, place) => place % 2 == i)]);
+            yield return new(people[i], true, false) { Channels = own };
+            yield return new(people[i], true, false) { Channels = own, OnlyPublished = true };
+        }
         foreach (var viewer in people.SelectMany(p => new Viewer[] { new(p, false, false), new(p, true, false), new(p, true, true) }))
         {
             yield return viewer;

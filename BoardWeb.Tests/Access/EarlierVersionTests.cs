@@ -159,7 +159,11 @@ public sealed class EarlierVersionTests(AccessBoards boards)
         var (topic, _) = await _board.TopicAsync(slug, "Hello");
         var page = await admin.GoAsync(movesTopic ? $"/t/{topic}/settings" : $"/c/{slug}/settings");
         var general = page.QuerySelectorAll("#channel option").FirstOrDefault(option => option.TextContent == "General");
-        page = await admin.SendAsync("main form", movesTopic ? ("Channel", general!.GetAttribute("value")!) : ("Audience", "members"));
+        page = await (
+            movesTopic
+                ? admin.SendAsync("#move", ("Channel", general!.GetAttribute("value")!))
+                : admin.SendAsync("#readers", ("Audience", "members"))
+        );
         Assert.NotNull(page.QuerySelector("[name=AllowMoreReaders]"));
         Assert.Equal(HttpStatusCode.NotFound, await _board.StatusAsync($"GET topics/{topic}", by: reader.Token));
         await admin.SendAsync("main form", ("AllowMoreReaders", "true"));

@@ -88,7 +88,7 @@ public sealed class MoreReadersTests(AccessBoards boards)
         await ReplyAsync();
         var browser = (await _board.PersonAsync(Roles.Moderator)).Browser;
         await browser.GoAsync($"/t/{_topic}/settings");
-        await browser.SendAsync("main form", ("Hidden", "false"));
+        await browser.SendAsync("#hide");
         await ConfirmAsync(browser);
         Assert.True(await IsPublishedAsync());
     }
@@ -125,7 +125,7 @@ public sealed class MoreReadersTests(AccessBoards boards)
         var (slug, browser) = (await _board.ChannelAsync("people", []), (await _board.PersonAsync(Roles.Administrator)).Browser);
         (_topic, _) = await _board.TopicAsync(slug, Secret);
         await browser.GoAsync($"/c/{slug}/settings");
-        await browser.SendAsync("main form", ("People", _reader.Name));
+        await browser.SendAsync("#readers", ("People", _reader.Name));
         await ConfirmAsync(browser);
         Assert.True(await IsPublishedAsync());
     }

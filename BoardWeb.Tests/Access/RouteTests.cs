@@ -66,7 +66,12 @@ public sealed class RouteTests(AccessBoards boards)
         var given = await _board.CallAsync("POST tokens", new { account = person.Name });
         await TourAsync("an administrator's token", "all account member write", null, (string)given["token"]!);
         foreach (
-            var (role, rights) in new[] { (Roles.Administrator, " moderate admin"), (Roles.Moderator, " moderate"), (Roles.Member, "") }
+            var (role, rights) in new[]
+            {
+                (Roles.Administrator, " queue moderate admin"),
+                (Roles.Moderator, " queue moderate"),
+                (Roles.Member, ""),
+            }
         )
         {
             await ChangeAsync("role", new { role });
@@ -80,6 +85,10 @@ public sealed class RouteTests(AccessBoards boards)
             await AsAsync("read-only", Reader + rights, role);
             await _board.RestrictAsync(person, "read-only", on: false);
         }
+        var named = new { moderators = new { people = new[] { person.Name } }, allowMoreReaders = true };
+        await _board.CallAsync($"PATCH channels/{await _board.ChannelAsync("everybody")}", named);
+        if (isComplete)
+            await AsAsync("member", Writer + " queue", "moderator of another channel");
         await ChangeAsync("role", new { role = Roles.Reader });
         await AsAsync("read-only", Reader, Roles.Reader);
         Assert.True(_faults.Count == 0, string.Join('\n', _faults.Order()));

@@ -388,9 +388,9 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         await admin.SignInAsync("administrator", ring.Token);
         Assert.Equal(2, (await admin.GoAsync($"/c/{place.Slug}/new")).QuerySelectorAll("#audience option").Length);
         var names = (await admin.GoAsync($"/c/{place.Slug}/settings")).QuerySelector("#named-people")!.GetAttribute("value");
-        await admin.SendAsync("main form", ("Audience", "everybody"));
+        await admin.SendAsync("#readers", ("Audience", "everybody"));
         Assert.Equal(HttpStatusCode.UnprocessableEntity, admin.Status);
-        await admin.SendAsync("main form", ("Audience", "people"), ("People", $"{names}, {place.Outsider.Account}"));
+        await admin.SendAsync("#readers", ("Audience", "people"), ("People", $"{names}, {place.Outsider.Account}"));
         await admin.SendAsync("#more-readers", ("AllowMoreReaders", "true"));
         await place.LetOutsiderWriteAsync();
         var topic = $"/t/{place.Topic}";

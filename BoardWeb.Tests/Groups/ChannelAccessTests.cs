@@ -108,7 +108,7 @@ public sealed class ChannelAccessTests(MariaDbStage ring)
 
         // Leaving a private parent publishes the posts, so the page asks first.
         await admin.Browser.GoAsync($"/c/{inner}/settings");
-        await admin.Browser.SendAsync("main form", ("Parent", ""));
+        await admin.Browser.SendAsync("#nesting", ("Parent", ""));
         Assert.Equal(HttpStatusCode.NotFound, await StatusAsync($"/t/{topic}"));
         await admin.Browser.SendAsync("main form", ("AllowMoreReaders", "true"));
         Assert.Equal(HttpStatusCode.OK, await StatusAsync($"/t/{topic}"));

@@ -64,7 +64,7 @@ public sealed class GroupTests(MariaDbStage ring, MySqlStage mysql)
 
         var slug = await ring.ChannelWithAsync("'audience':'moderators'");
         await browser.GoAsync($"/c/{slug}/settings");
-        await browser.SendAsync("main form", ("Audience", "people"), ("Groups", id), ("AllowMoreReaders", "true"));
+        await browser.SendAsync("#readers", ("Audience", "people"), ("Groups", id), ("AllowMoreReaders", "true"));
         await browser.GoAsync($"/c/{slug}/settings");
         await browser.SendAsync("main form", ("Title", "Saved again"));
         Assert.True(await ann.SeesAsync(address, $"main a[href='/c/{slug}']"));

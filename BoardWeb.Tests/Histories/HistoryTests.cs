@@ -27,6 +27,7 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
         var (there, here) = await schemas.OnAsync(seed % 2 == 1 ? mariaDb : mysql.Started());
         var actions = UserAction.All.Where(action =>
             action.RunAsync.Method.DeclaringType == typeof(GroupActions)
+            || action.RunAsync.Method.DeclaringType == typeof(ChannelModeratorActions)
             || action.Name is nameof(BoardActions.CreateChannel) or nameof(BoardActions.DeleteOrRestoreChannel)
             || action.Name is nameof(PostActions.OpenTopic) or nameof(PostActions.PostFile) or nameof(ModeratorActions.MoveTopic)
         );

@@ -277,7 +277,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
         await reader.GoAsync("/new-channel");
         foreign.AddRange(Foreign(await reader.SendAsync("main form", ("Title", ""), ("Slug", "Ä")), "a form with faults"));
         await reader.GoAsync("/c/general/settings");
-        foreign.AddRange(Foreign(await reader.SendAsync("main form", ("Place", "vorn")), "a field that the framework cannot read"));
+        foreign.AddRange(Foreign(await reader.SendAsync("#position", ("Place", "vorn")), "a field that the framework cannot read"));
         await reader.GoAsync("/account");
         foreign.AddRange(Foreign(await reader.SendAsync("#password", ("Old", "falsch"), ("New", "kurz")), "faults of a password"));
         await reader.GoAsync("/moderation/words");

@@ -414,10 +414,10 @@ public sealed class ModerationTests(MariaDbStage mariaDb, MySqlStage mysql)
         var page = await moderator.GoAsync($"/t/{topic}");
         Assert.Contains("advertising", page.QuerySelector("article.post.deleted .gone")!.TextContent, StringComparison.Ordinal);
         await moderator.FollowAsync(".head a.button");
-        page = await moderator.SendAsync("main form", ("Locked", "true"), ("Reason", "no more of this"));
+        page = await moderator.SendAsync("#lock", ("Reason", "no more of this"));
         Assert.Equal("locked", page.QuerySelector("h1 .badge")!.TextContent);
         var settings = await moderator.FollowAsync(".head a.button");
-        Assert.True(((AngleSharp.Html.Dom.IHtmlInputElement)settings.QuerySelector("[name=Locked]")!).IsChecked);
+        Assert.Equal("Unlock", settings.QuerySelector("#lock button")!.TextContent);
         await moderator.GoAsync($"/u/{await AccountAsync(mariaDb, author)}");
         var person = await moderator.SendAsync("#ban", ("Days", "3"), ("Reason", "advertising"));
         Assert.Contains("advertising", person.QuerySelector(".notice")!.TextContent, StringComparison.Ordinal);

@@ -65,8 +65,9 @@ public sealed partial class BrowserTests
         Assert.Empty(await BarriersAsync(bob, Wcag));
         await ShowAsync(bob, "ride-own");
         await ann.GotoAsync($"/c/{slug}/settings");
+        await ann.Locator("details:has(#zone) > summary").ClickAsync();
         await ann.GetByLabel("Time zone").FillAsync("Vancouver");
-        await ann.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
+        await ann.GetByRole(AriaRole.Button, new() { Name = "Change time zone" }).ClickAsync();
         await Assertions.Expect(ann.Locator("main")).ToContainTextAsync("America/Vancouver.");
         Assert.Empty(_faults);
     }

@@ -53,7 +53,8 @@ internal static class ModeratorActions
         s.Changes("/moderation", "/api/v1/reports");
         await s.SendAsync(who, s.Either($"POST /api/v1/posts/{post.Id}/reports", $"POST /p/{post.Id}/report"), ("reason", word));
         post.Topic.IsReported = true;
-        s.Model.Allow(word, p => p.Moderates);
+        var reportedIn = post.Topic;
+        s.Model.Allow(word, p => p.Moderates || (p != post.Author && (reportedIn.IsModeratedBy(p) || post.Topic.IsModeratedBy(p))));
     }
 
     [Action(3, After = nameof(Report))]

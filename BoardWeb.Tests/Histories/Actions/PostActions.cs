@@ -161,8 +161,10 @@ internal static class PostActions
         var address = $"/f/{id}/a.txt";
         var post = await Write(s, topic, who, $"[a.txt]({address})");
         var file = s.Add(new Item("file", id, who, address, $"/f/{id}", $"/t/{topic.Id}", "/files") { Place = topic.Id });
-        s.Model.Allow(word, p => !post.IsErased && (IsShown(p) || p == who || (p.Moderates && post.Topic.IsOpenTo(p))));
+        s.Model.Allow(word, p => !post.IsErased && (IsShown(p) || p == who || Moderates(p)));
         s.Model.Expect(word, address, IsShown);
+
+        bool Moderates(Person p) => p.Moderates ? post.Topic.IsOpenTo(p) : post.Topic.IsModeratedBy(p) && post.Shows(post.Versions[0], p);
 
         bool IsShown(Person p) => !file.IsRemoved && post.Shows(post.Versions[0], p) && !post.Topic.IsHeld;
     }

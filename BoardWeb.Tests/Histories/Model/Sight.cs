@@ -53,7 +53,20 @@ internal sealed class Sight(StoredRows rows, Person reader)
         rows.Find("topic", id) is { } found
         && rows.Original(found) is var topic
         && IsInAudience(topic)
-        && (Moderates || (!IsHidden(topic["id"], withNewPost) && IsApprovedOrMine(topic["id"], topic) && !IsRemoved(topic)));
+        && !IsRemoved(topic)
+        && (Moderates || ModeratesChannelOf(topic["id"]) || (!IsHidden(topic["id"], withNewPost) && IsApprovedOrMine(topic["id"], topic)));
+
+    /// <summary>The reader is named as a moderator of the channel of this topic or post, or of that channel's parent.</summary>
+    public bool ModeratesChannelOf(string id)
+    {
+        if (!reader.Writes || rows.Find("topic", rows.Find("post", id)?["topic_id"] ?? id) is not { } topic)
+            return false;
+        var channel = rows.Decided(topic["id"], "channel") is [_, ..] moved ? moved : topic["channel_id"];
+        return SeesChannel(channel) && ParentIn(rows.Decided(channel, "audience")).Append(channel).Any(each => Names(each, Now, "mod-"));
+    }
+
+    public bool HandlesReportsOf(string post) =>
+        SeesPost(post) && (Moderates || (ModeratesChannelOf(post) && rows.Find("post", post)!["author_id"] != Me));
 
     /// <summary>A topic or channel. Other ids are no places, and hide nothing.</summary>
     public bool SeesPlace(string id) => rows.Find("topic", id) is null ? SeesChannel(id) : SeesTopic(id);
@@ -64,11 +77,14 @@ internal sealed class Sight(StoredRows rows, Person reader)
         && rows.Original(found) is var post
         && SeesTopic(post["topic_id"])
         && !IsHiddenNote(post["id"])
-        && (Moderates || (IsApprovedOrMine(post["id"], post) && IsApprovedOrMine(post["topic_id"], post) && !IsRemoved(post)));
+        && !IsRemoved(post)
+        && (Moderates || ModeratesChannelOf(id) || (IsApprovedOrMine(post["id"], post) && IsApprovedOrMine(post["topic_id"], post)));
 
     /// <summary>The current text of a post, and what belongs to it.</summary>
     public bool SeesContentOf(string id) =>
-        SeesPost(id) && rows.Find("post", id) is { } post && (Moderates || post["author_id"] == Me || rows.Deletion(post) is null);
+        SeesPost(id)
+        && rows.Find("post", id) is { } post
+        && (Moderates || post["author_id"] == Me || rows.Deletion(post) is not { } gone || (gone["body"] == "" && ModeratesChannelOf(id)));
 
     /// <summary>A note for staff is hidden even from its author.</summary>
     public bool IsHiddenNote(string post) => !Moderates && rows.Decided(post, "waits") == "staff";
@@ -162,9 +178,9 @@ internal sealed class Sight(StoredRows rows, Person reader)
         && rows.Decided(channel, "audience", at).Split(" in ")[0] is var audience
         && (IsIn(audience) || (audience == "people" && reader.IsMember && Names(channel, at)));
 
-    private bool Names(string channel, string at) =>
+    private bool Names(string channel, string at, string prefix = "reader-") =>
         rows.With("decision", "subject_id", channel)
-            .Where(decision => decision["property"].StartsWith("reader-", StringComparison.Ordinal))
+            .Where(decision => decision["property"].StartsWith(prefix, StringComparison.Ordinal))
             .Any(decision => rows.Decided(channel, decision["property"], at) is ['+', .. var who] && (who == Me || IsInGroup(who)));
 
     private bool Admits(string group, string property) =>

@@ -72,6 +72,8 @@ internal sealed class Channel(string id, string slug, string? kind) : ISubject
     public IReadOnlyList<Person> People { get; set; } = [];
     public IReadOnlyList<Group> Groups { get; set; } = [];
     public Channel? Parent { get; set; }
+    public IReadOnlyList<Person> Moderators { get; set; } = [];
+    public IReadOnlyList<Group> ModeratorGroups { get; set; } = [];
 
     /// <summary>Who can <c>start</c> and <c>reply</c>, if that was ever chosen.</summary>
     public Dictionary<string, (string Audience, Group[] Groups)> Rights { get; } = [];
@@ -83,6 +85,11 @@ internal sealed class Channel(string id, string slug, string? kind) : ISubject
     public bool IsOpenTo(Person p) => Parent?.IsOpenTo(p) != false && (IsDeleted ? p.Moderates : p.IsIn(Audience) || Names(p));
 
     public bool Allows(string right, Person p) => p.IsIn(Rights[right].Audience) || Rights[right].Groups.Any(g => g.Includes(p));
+
+    /// <summary>By name, not by role.</summary>
+    public bool IsModeratedBy(Person p) => p.Writes && IsOpenTo(p) && (NamesModerator(p) || Parent?.NamesModerator(p) == true);
+
+    private bool NamesModerator(Person p) => Moderators.Contains(p) || ModeratorGroups.Any(g => g.Includes(p));
 
     private bool Names(Person p) => Audience == "people" && p.IsMember && (People.Contains(p) || Groups.Any(g => g.Includes(p)));
 }
@@ -126,12 +133,19 @@ internal sealed class Topic(string id, Person author) : ISubject
 
     public bool IsOpenTo(Person p) => IsInAudience(p) && (!author.IsRemoved || p.Moderates);
 
+    /// <summary>The person moderates its channel, and can open it.</summary>
+    public bool IsModeratedBy(Person p) => Channel?.IsModeratedBy(p) == true && IsOpenTo(p);
+
     private bool IsInAudience(Person p) =>
         Channel is null
             ? (Participants.Contains(p) && !p.IsBanned && !p.IsRefused) || (IsReported && p.Moderates)
             : Channel.IsOpenTo(p)
                 && p.IsIn(Audience)
-                && (p.Moderates || ((!IsHidden || KeepsPostFor?.Invoke(p) == true) && (!IsHeld || p == author)));
+                && (
+                    p.Moderates
+                    || Channel.IsModeratedBy(p)
+                    || ((!IsHidden || KeepsPostFor?.Invoke(p) == true) && (!IsHeld || p == author))
+                );
 }
 
 /// <summary>The original text of a post, or that of an edit.</summary>
@@ -171,7 +185,7 @@ internal sealed class Post(string id, Topic topic, Person author) : ISubject
         && Topic.IsOpenTo(p)
         && !IsDeleted
         && !IsErased
-        && (!IsHeld || p.Moderates || p == author)
+        && (!IsHeld || p.Moderates || p == author || Topic.IsModeratedBy(p))
         && (!author.IsRemoved || Topic.Author.IsRemoved);
 
     public bool Allows(PostVersion version, Person p)
@@ -179,7 +193,8 @@ internal sealed class Post(string id, Topic topic, Person author) : ISubject
         if (p.Moderates || p == author)
             return !IsErased && FormerTopics.Append(Topic).Any(topic => topic.IsOpenTo(p));
         var wasOpen = !version.IsHidden && (p != Person.Guest || !version.WasClosedToGuests);
-        return Shows(Versions[^1], p) && (version == Versions[^1] || wasOpen);
+        var reads = Shows(Versions[^1], p) || (Topic.IsModeratedBy(p) && !IsErased && !author.IsRemoved);
+        return reads && (version == Versions[^1] || wasOpen);
     }
 }
 

@@ -44,7 +44,7 @@ internal sealed partial class VisibleRows
         ("post", (v, row) => v.Post(row)),
         ("post_revision", (v, row) => v.Revision(row)),
         ("mention", (v, row) => v.Mention(row)),
-        ("report", (v, row) => v.Contribution(row, v._sight.Moderates && v._sight.SeesPost(row["post_id"]))),
+        ("report", (v, row) => v.Contribution(row, v._sight.HandlesReportsOf(row["post_id"]))),
         ("reaction", (v, row) => v.Contribution(row, v._sight.SeesPost(row["post_id"]))),
         ("accepted_answer", (v, row) => v.Contribution(row, v._sight.SeesPost(row["post_id"]) || v._known.Contains(row["post_id"]))),
         ("poll vote", (v, row) => v.Contribution(row, v._sight.SeesContentOf(row["post_id"]))),
@@ -112,7 +112,9 @@ internal sealed partial class VisibleRows
         var (subject, property) = (row["subject_id"], row["property"]);
         if (IsMine(row) || _rows.With("mention", "text_id", row["id"]).Any(_sight.IsTold))
             return row;
-        var result = _sight.Moderates || subject == _sight.Me || IsAboutOwn(subject) ? row : Replaced(row, "reason");
+        // A rejected post shows the reason to all who see it.
+        var isTheirs = subject == _sight.Me || IsAboutOwn(subject) || (property == "waits" && _sight.ModeratesChannelOf(subject));
+        var result = _sight.Moderates || isTheirs ? row : Replaced(row, "reason");
         if (property == "title" && _rows.Find("topic", subject) is { } topic && !KnowsTitle(topic, row))
             return If(_sight.SeesTopic(subject), Replaced(result, "value"));
         if (SeesSubject(subject, property))
@@ -136,7 +138,7 @@ internal sealed partial class VisibleRows
         if (_rows.Find("post", id) is not null)
             return _sight.SeesPost(id);
         if (_rows.Find("report", id) is { } report)
-            return _sight.Moderates && _sight.SeesPost(report["post_id"]);
+            return _sight.HandlesReportsOf(report["post_id"]);
         if (_rows.Find("file", id) is not null)
             return SeesFile(id) || _linked.Contains(id);
         if (_rows.Decided(id, "group") != "")

@@ -1,0 +1,165 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Tests.Pages;
+using Connect.BoardWeb.Tests.Reading;
+using Connect.BoardWeb.Tests.Stage;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Groups;
+
+/// <summary>Moderators of single channels.</summary>
+public sealed class ChannelModeratorTests(MariaDbStage mariaDb, MySqlStage mysql)
+{
+    private const string Hide = "{'hidden':true}";
+
+    [Theory, MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
+    public async Task Their_queue_has_only_the_held_posts_and_reports_of_others_in_their_channels(string engine)
+    {
+        var ring = StageOn.Of(engine, mariaDb, mysql);
+        using var ann = await Reader.NewAsync(ring);
+        using var bob = await Reader.NewAsync(ring);
+        var (own, other, word) = (await ring.ChannelWithAsync(), await ring.ChannelWithAsync(), $"w{PageTests.Unique()}");
+        var (here, there) = (await ring.TopicInAsync(await ring.ChannelWithAsync($"'parent':'{own}'")), await ring.TopicInAsync(other));
+        await ring.AdminAsync("PUT words", $"{{'word':'{word}','effect':'wait'}}");
+        Guid[] held = [await bob.PostAsync(here, word), await bob.PostAsync(there, word), await ann.PostAsync(here, word)];
+        await ring.AdminAsync($"DELETE words?word={word}");
+        Guid[] posts = [await bob.PostAsync(here), await bob.PostAsync(there), await ann.PostAsync(here)];
+        var reports = new List<Guid>();
+        foreach (var post in posts)
+            reports.Add((Guid)(await ring.AdminAsync($"POST posts/{post}/reports", "{'reason':'Rude'}"))["id"]!);
+        await ann.Api.ExpectAsync(403, "GET waiting");
+        await NameAsync(ring, own, $"'people':['{ann.Name}']");
+
+        var waiting = Assert.Single(await ann.ItemsAsync("waiting"));
+        Assert.Equal((held[0], (string?)null), ((Guid)waiting["id"]!, (string?)waiting["word"]));
+        Assert.Equal(reports[0], (Guid)Assert.Single(await ann.ItemsAsync("reports"))["id"]!);
+        var page = await ann.Browser.GoAsync("/moderation");
+        Assert.Equal([$"p-{held[0]}", $"p-{posts[0]}"], page.QuerySelectorAll("article.post").Select(p => p.Id!).Order());
+        await Wait.UntilAsync(
+            async () => (await ann.Browser.GoAsync("/")).QuerySelector("#queue .count")?.FirstChild?.TextContent == "2",
+            "the number counts only these"
+        );
+        await ann.Api.ExpectAsync(200, $"GET posts/{held[0]}");
+        await ann.Api.ExpectAsync(404, $"GET posts/{held[1]}");
+        foreach (var i in Enumerable.Range(1, 2))
+        {
+            await ann.Api.ExpectAsync(404, $"POST waiting/{held[i]}/approve", "{}");
+            await ann.Api.ExpectAsync(404, $"POST reports/{reports[i]}/handled", "{}");
+            await ann.Api.ExpectAsync(422, "POST decisions", $"{{'action':'close','ids':['{posts[i]}']}}");
+            await ring.AdminAsync("POST decisions", $"{{'action':'delete','ids':['{held[i]}','{posts[i]}']}}");
+        }
+        await ann.Api.ExpectAsync(403, "POST decisions", $"{{'action':'remove-authors','ids':['{posts[0]}']}}");
+        await ann.Api.ExpectAsync(403, "GET decisions");
+        await ann.Api.ExpectAsync(403, "GET words");
+
+        await ann.CallAsync($"POST waiting/{held[0]}/approve", new { });
+        await ann.CallAsync("POST decisions", new { action = "delete", ids = posts[..1] });
+        Assert.Empty(await ann.ItemsAsync("waiting"));
+        Assert.Empty(await ann.ItemsAsync("reports"));
+        await ann.Browser.GoAsync($"/p/{posts[0]}");
+        await ann.Browser.SendAsync("#restore");
+        Assert.Equal("A reply", (string?)(await bob.CallAsync($"GET posts/{posts[0]}"))["body"]);
+    }
+
+    [Fact]
+    public async Task They_change_only_topics_of_their_channels_and_move_only_between_these()
+    {
+        using var ann = await Reader.NewAsync(mariaDb);
+        var (own, other) = (await mariaDb.ChannelWithAsync(), await mariaDb.ChannelWithAsync());
+        var below = await mariaDb.ChannelWithAsync($"'parent':'{own}'");
+        var closed = await mariaDb.ChannelWithAsync($"'parent':'{own}','audience':'moderators'");
+        var (here, there) = (await mariaDb.TopicInAsync(own), await mariaDb.TopicInAsync(other));
+        var (inClosed, forStaff) = (await mariaDb.TopicInAsync(closed), await mariaDb.TopicInAsync(own));
+        await mariaDb.AdminAsync($"PATCH topics/{forStaff}", "{'audience':'moderators'}");
+        await NameAsync(mariaDb, own, $"'people':['{ann.Name}']");
+
+        await ann.Api.ExpectAsync(403, $"PATCH topics/{there}", Hide);
+        await ann.Api.ExpectAsync(404, $"GET topics/{inClosed}");
+        await ann.Api.ExpectAsync(404, $"GET topics/{forStaff}");
+        await ann.Api.ExpectAsync(403, $"PATCH topics/{here}", $"{{'channel':'{other}'}}");
+        await ann.Api.ExpectAsync(403, $"PATCH topics/{here}", "{'audience':'members'}");
+        await ann.Api.ExpectAsync(403, "POST decisions", $"{{'action':'move','ids':['{here}'],'channel':'{other}'}}");
+        await ann.Api.ExpectAsync(403, $"POST topics/{here}/move", $"{{'to':'{there}'}}");
+        await ann.Api.ExpectAsync(403, $"POST topics/{there}/move", $"{{'to':'{here}'}}");
+        await ann.Api.ExpectAsync(403, $"PATCH channels/{own}", "{'title':'Mine'}");
+
+        var form = await ann.Browser.GoAsync($"/t/{here}/settings");
+        Assert.Equal([own, $"{own} › {below}"], form.QuerySelectorAll("#channel option").Select(option => option.TextContent));
+        await ann.Browser.SendAsync("#lock");
+        await ann.CallAsync($"PATCH topics/{here}", new { channel = below, hidden = true });
+        await ann.PostAsync(here);
+        Assert.Equal(2, (await ann.Browser.GoAsync($"/t/{here}")).QuerySelectorAll("h1 .badge").Length);
+        using var guest = mariaDb.A.Client();
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync($"/t/{here}")).StatusCode);
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task The_right_needs_the_scope_and_ends_with_the_group_a_ban_or_read_only()
+    {
+        using var ann = await Reader.NewAsync(mariaDb);
+        var (group, slug) = (await mariaDb.GroupAsync(ann), await mariaDb.ChannelWithAsync());
+        var topic = await mariaDb.TopicInAsync(slug);
+        await mariaDb.AdminAsync($"PATCH topics/{topic}", Hide);
+        await NameAsync(mariaDb, slug, $"'groups':['{group.Name}']");
+        var token = await mariaDb.AdminAsync("POST tokens", $"{{'account':'{ann.Name}','scopes':['read','write']}}");
+        using var limited = mariaDb.A.Client((string)token["token"]!);
+        await limited.ExpectAsync(404, $"GET topics/{topic}");
+
+        foreach (var what in "read-only ban".Split(' '))
+        {
+            await ann.Api.ExpectAsync(200, $"GET topics/{topic}");
+            await Reader.AdminAsync(mariaDb, $"PUT accounts/{ann.Account.Id}/{what}", new { until = DateTimeOffset.UtcNow.AddDays(1) });
+            await ann.Api.ExpectAsync(404, $"GET topics/{topic}");
+            await mariaDb.AdminAsync($"PUT accounts/{ann.Account.Id}/{what}", "{'until':null}");
+        }
+        await mariaDb.B.StepAsync();
+        using var stream = await ann.ListenAsync($"/t/{topic}/live");
+        await mariaDb.ChangeAsync(group, "remove", ann);
+        await ann.Api.ExpectAsync(404, $"GET topics/{topic}");
+        await stream.NextAsync("reload");
+        ann.Browser.MoveTo(mariaDb.B.Url);
+        await ann.Browser.GoAsync($"/t/{topic}");
+        Assert.Equal(HttpStatusCode.NotFound, ann.Browser.Status);
+    }
+
+    [Fact]
+    public async Task Naming_asks_first_and_each_row_of_the_settings_changes_only_its_own_fields()
+    {
+        using var ann = await Reader.NewAsync(mariaDb);
+        using var admin = await Reader.NewAsync(mariaDb, Roles.Administrator);
+        var (slug, closed) = (await mariaDb.ChannelWithAsync(), await mariaDb.ChannelWithAsync("'audience':'people'"));
+        var named = $"'moderators':{{'people':['{ann.Name}']}}";
+        Assert.Contains("allowMoreReaders", await admin.Api.ExpectAsync(422, $"PATCH channels/{slug}", $"{{{named}}}"));
+        Assert.Contains(ann.Name, await admin.Api.ExpectAsync(422, $"PATCH channels/{closed}", $"{{{named},'allowMoreReaders':true}}"));
+
+        var browser = admin.Browser;
+        await browser.GoAsync("/admin/channels");
+        await browser.SendAsync($"form[action='/c/{slug}/settings']");
+        await browser.GoAsync($"/c/{slug}/settings");
+        await browser.SendAsync("#texts", ("Description", "Boats"));
+        var refused = await browser.SendAsync("#moderators", ("ModeratorsPeople", "Nobody at all"));
+        Assert.Equal("Nobody at all", refused.QuerySelector("details[open] [name=ModeratorsPeople]")!.GetAttribute("value"));
+        await browser.SendAsync("#moderators", ("ModeratorsPeople", ann.Name));
+        Assert.False((bool)(await ItemAsync(ann))["moderators"]!["allowed"]!);
+        await browser.SendAsync("#more-readers", ("AllowMoreReaders", "true"));
+        var item = await ItemAsync(ann);
+        Assert.Equal("""{"people":[],"groups":[],"allowed":true}""", item["moderators"]!.ToJsonString());
+        Assert.Equal(("Boats", true), ((string)item["description"]!, (bool)item["archived"]!));
+        Assert.Contains(ann.Name, (await browser.GoAsync("/admin/channels")).QuerySelector("#channels")!.TextContent);
+
+        // The whole form of earlier releases has neither a part nor moderators.
+        await browser.GoAsync($"/c/{slug}/settings");
+        await browser.SendAsync("#texts", ("Part", ""));
+        item = await ItemAsync(ann);
+        Assert.Equal((false, true), ((bool)item["archived"]!, (bool)item["moderators"]!["allowed"]!));
+
+        async Task<JsonNode> ItemAsync(Reader reader) => (await reader.ItemsAsync("channels")).Single(c => (string?)c["slug"] == slug);
+    }
+
+    private static async Task NameAsync(StageOn stage, string channel, string who)
+    {
+        await stage.AdminAsync($"PATCH channels/{channel}", $"{{'moderators':{{{who}}},'allowMoreReaders':true}}");
+        await stage.A.StepAsync();
+    }
+}
