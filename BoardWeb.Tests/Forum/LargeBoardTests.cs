@@ -167,16 +167,16 @@ public sealed class LargeBoardTests(MariaDbStage stage)
     public async Task A_report_is_undecided_on_another_node_until_it_is_closed()
     {
         var backlog = stage.B.Service<ModerationBacklog>();
-        await backlog.CurrentAsync(CancellationToken.None);
+        await backlog.CurrentAsync(Viewer.Staff, CancellationToken.None);
         using var admin = stage.Admin(stage.A);
         using var ann = stage.A.Client(await stage.MemberAsync($"Ann {PageTests.Unique()}"));
         var posts = await admin.GetFromJsonAsync<JsonElement>($"/api/v1/topics/{await stage.TopicAsync()}/posts");
         var post = posts.GetProperty("items")[0].GetProperty("id").GetGuid();
         using var answer = await ann.PostAsJsonAsync($"/api/v1/posts/{post}/reports", new { reason = "rude" });
         var report = (await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>()).GetProperty("id").GetGuid();
-        Assert.Contains(report, (await backlog.CurrentAsync(CancellationToken.None)).Reports.All);
+        Assert.Contains(report, (await backlog.CurrentAsync(Viewer.Staff, CancellationToken.None)).Reports.All);
         (await admin.PostAsJsonAsync($"/api/v1/reports/{report}/handled", new { })).EnsureSuccessStatusCode();
-        Assert.DoesNotContain(report, (await backlog.CurrentAsync(CancellationToken.None)).Reports.All);
+        Assert.DoesNotContain(report, (await backlog.CurrentAsync(Viewer.Staff, CancellationToken.None)).Reports.All);
     }
 
     private static Guid Id(int number) => new($"{number:x8}000070008000000000000000");
