@@ -95,6 +95,31 @@ public sealed class ChannelModeratorTests(MariaDbStage mariaDb, MySqlStage mysql
     }
 
     [Fact, Trait("Run", "all")]
+    public async Task They_neither_read_nor_restore_what_was_deleted_while_the_topic_was_closed_to_them()
+    {
+        using var ann = await Reader.NewAsync(mariaDb);
+        using var admin = await Reader.NewAsync(mariaDb, Roles.Administrator);
+        var (own, word) = (await mariaDb.ChannelWithAsync(), $"w{PageTests.Unique()}");
+        var topic = await mariaDb.TopicInAsync(await mariaDb.ChannelWithAsync("'audience':'moderators'"));
+        await NameAsync(mariaDb, own, $"'people':['{ann.Name}']");
+        var secret = await admin.PostAsync(topic, word);
+        await admin.CallAsync("POST decisions", new { action = "delete", ids = new[] { secret } });
+        await admin.CallAsync($"PATCH topics/{topic}", new { channel = own, hidden = true, allowMoreReaders = true });
+        var later = await admin.PostAsync(topic, "Written while hidden");
+        await ann.CallAsync("POST decisions", new { action = "delete", ids = new[] { later } });
+
+        Assert.Contains("Written while hidden", await HistoryAsync(later));
+        Assert.DoesNotContain(word, await HistoryAsync(secret));
+        await ann.Browser.SendAsync("#restore");
+        Assert.Equal(HttpStatusCode.Forbidden, ann.Browser.Status);
+        await ann.Api.ExpectAsync(403, "POST decisions", $"{{'action':'restore','ids':['{secret}'],'allowMoreReaders':true}}");
+        await ann.CallAsync("POST decisions", new { action = "restore", ids = new[] { later } });
+
+        async Task<string> HistoryAsync(Guid post) =>
+            (await ann.Browser.GoAsync($"/p/{post}?old=1&change={post}")).QuerySelector("#history")!.TextContent;
+    }
+
+    [Fact, Trait("Run", "all")]
     public async Task The_right_needs_the_scope_and_ends_with_the_group_a_ban_or_read_only()
     {
         using var ann = await Reader.NewAsync(mariaDb);

@@ -8,7 +8,7 @@ using Connect.BoardWeb.Forum.Posts;
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>Deletes and restores posts. Each is a row of its own, so the text is kept.</summary>
-public sealed class PostDeletion(WriteBatcher writes, MoreReaders readers)
+public sealed class PostDeletion(WriteBatcher writes, MoreReaders readers, ReadAccess access)
 {
     public async Task<Outcome> DeleteAsync(ClaimsPrincipal user, PostView post, string? reason)
     {
@@ -27,6 +27,8 @@ public sealed class PostDeletion(WriteBatcher writes, MoreReaders readers)
             return await writes.WriteAsync(Write.Nothing);
         if (!PostPermissions.MayRestore(post, user))
             return Refusal.Forbidden(post.IsErased ? T["PostErasedForever"] : T["OnlyAuthorAndModerators"]);
+        if (await access.WasDeletedUnseenAsync(post, user, cancel))
+            return Refusal.Forbidden(T["ChannelModerators.DeletedUnseen"]);
         return !allowMoreReaders && await readers.OfRestoredAsync(post.Topic, deleted.Id, cancel) is { } question
             ? question
             : await WriteAsync(post, user, RevisionKind.Restore, "");

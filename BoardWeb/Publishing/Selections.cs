@@ -47,6 +47,7 @@ public sealed class Selections(
     Reports reports,
     TopicEditing editing,
     MoreReaders readers,
+    ReadAccess access,
     PostReview review,
     AccountReader accounts,
     DecisionWriter writer,
@@ -118,7 +119,11 @@ public sealed class Selections(
     {
         var (found, deletes) = (await ModeratedAsync(ids, user, cancel), selection.Action == SelectionAction.Delete);
         foreach (var post in found.Values)
+        {
+            if (!deletes && await access.WasDeletedUnseenAsync(post, user, cancel))
+                return Refusal.Forbidden(T["ChannelModerators.DeletedUnseen"]);
             await plan.SetDeletedAsync(post, deletes, user, selection.Reason, cancel);
+        }
         if (deletes)
             plan.Close(await reports.OpenAmongAsync(found.Keys, user, cancel));
         return Missing(ids, found.Keys);

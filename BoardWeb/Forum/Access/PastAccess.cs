@@ -22,21 +22,26 @@ public sealed class PastAccess(RowDates dates)
     /// <summary>The first post if the topic is a private conversation.</summary>
     private Guid? _opening;
 
+    /// <summary>The channels in which hidden topics count as open.</summary>
+    private ModeratedChannels _own;
+
     /// <summary>The reader is a moderator, and this is no conversation that is closed to moderators.</summary>
     public bool Moderates { get; private set; }
 
     public bool IsOpen => _steps is [.., { IsOpen: true }];
 
+    /// <param name="inOwnChannels">Hiding closes no topic while it is in a channel that the reader moderates today.</param>
     public static PastAccess Read(
         DbConnection connection,
         DecisionReader decisions,
         GroupTable groups,
         RowDates dates,
         Guid topic,
-        Viewer viewer
+        Viewer viewer,
+        bool inOwnChannels = false
     )
     {
-        var past = new PastAccess(dates);
+        var past = new PastAccess(dates) { _own = inOwnChannels ? viewer.Channels : default };
         var opened = StoredRows.OfTopics(connection, topic).FirstOrDefault()?.Place;
         if (opened == Conversations.Channel)
             past.ReadConversation(connection, topic, viewer);
@@ -122,8 +127,9 @@ public sealed class PastAccess(RowDates dates)
         {
             if (decided.TryGetValue(now, out var decision))
                 state[(decision.Subject, decision.Property)] = decision.Value;
-            var readers = RulesOf(DecisionProperty.ChannelOf(Value(topic, DecisionProperty.Channel), opened)).ReadersWith(RulesOf, null);
-            var isHidden = Value(topic, DecisionProperty.Hidden) == DecisionProperty.Yes;
+            var place = DecisionProperty.ChannelOf(Value(topic, DecisionProperty.Channel), opened);
+            var readers = RulesOf(place).ReadersWith(RulesOf, null);
+            var isHidden = Value(topic, DecisionProperty.Hidden) == DecisionProperty.Yes && !_own.Contains(place);
             var own = isHidden ? Audience.Moderators : Audiences.Of(Value(topic, DecisionProperty.TopicAudience));
             _steps.Add((now, readers.Narrowed(own).Includes(viewer)));
 

@@ -61,6 +61,19 @@ public sealed class ReadAccess(
     public Task<PastAccess> PastAsync(Guid topic, Viewer viewer, CancellationToken cancel) =>
         database.ReadAsync(c => PastAccess.Read(c, decisions, groups.Known, dates, topic, viewer), cancel);
 
+    /// <summary>True if the post was deleted while its topic was closed to this moderator of its channel. Staff delete what is private
+    /// before they open a topic, so such a moderator can neither read nor restore it.</summary>
+    public async Task<bool> WasDeletedUnseenAsync(PostView post, Viewer viewer, CancellationToken cancel)
+    {
+        if (viewer.IsModerator || post.State.Deleted is not { } gone || !post.IsModeratedBy(viewer))
+            return false;
+        var past = await database.ReadAsync(
+            c => PastAccess.Read(c, decisions, groups.Known, dates, post.Topic, viewer, inOwnChannels: true),
+            cancel
+        );
+        return !past.WasOpen(gone.Id, gone.Id);
+    }
+
     /// <summary>Leaves out posts that are followed by a later one of their origin. A node that has that one has them too.</summary>
     private static IEnumerable<(long Origin, Guid Id)> LastOfOrigins(IReadOnlyList<PostView> posts)
     {

@@ -49,7 +49,11 @@ public sealed class PostHistory(PostReader posts, DecisionReader decisions, Read
             changes.RemoveAll(change => change.Id == edit.Id);
             changes.Insert(changes.FindLastIndex(change => change.Kind == RevisionKind.Edit) + 1, edit);
         }
-        return VersionAccess.Filter(post, changes, new(hidden, post.AuthorId), past, viewer);
+        var seen = VersionAccess.Filter(post, changes, new(hidden, post.AuthorId), past, viewer);
+        return await access.WasDeletedUnseenAsync(post, viewer, cancel) ? seen.ConvertAll(WithoutText) : seen;
+
+        static PostChange WithoutText(PostChange change) =>
+            new(change.Revision with { Body = null, Reason = "" }, change.Revision.Kind == RevisionKind.Edit, null);
     }
 
     /// <summary>As <see cref="ChangesAsync"/>, latest first. Each text is compared with the one before it that the user can see.</summary>
