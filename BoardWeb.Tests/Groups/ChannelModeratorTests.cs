@@ -175,7 +175,7 @@ public sealed class ChannelModeratorTests(MariaDbStage mariaDb, MySqlStage mysql
 
         // The whole form of earlier releases has neither a part nor moderators.
         await browser.GoAsync($"/c/{slug}/settings");
-        await browser.SendAsync("#texts", ("Part", ""));
+        await browser.SendAsync("#position", ("Part", ""), ("Title", slug));
         item = await ItemAsync(ann);
         Assert.Equal((false, true), ((bool)item["archived"]!, (bool)item["moderators"]!["allowed"]!));
 
