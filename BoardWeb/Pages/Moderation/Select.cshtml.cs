@@ -62,11 +62,11 @@ public sealed class SelectModel(TopicReader topics, PostReader posts, ChannelRea
             return false;
         var found = channel is null
             ? await topics.RecentAsync(User, Before, PageSize, cancel)
-            : await topics.RecentAsync(channel.Id, User, Before, PageSize, cancel);
+            : await topics.RecentAsync(channel.Id, User, Before, PageSize, cancel, withSubchannels: true);
         if (found.Count == PageSize)
             Next = $"{Request.Path}?{(channel is null ? "" : $"channel={channel.Slug}&")}before={found[^1].LastPost}";
         if (channel is not null && Before is null)
-            found.InsertRange(0, await topics.PinnedAsync(channel.Id, User, cancel));
+            found.InsertRange(0, await topics.PinnedAsync(channel.Id, User, cancel, withSubchannels: true));
         Place = channel is null ? null : (channel.Title, $"/c/{channel.Slug}");
         Items = found.ConvertAll(t => new Choice(t.Id, t.Title, t.Author, t.CreatedAt, t.Address, TopicBadges.Of(t, default)));
         Actions = [.. SelectionAction.OfTopics, SelectionAction.RemoveAuthors];
