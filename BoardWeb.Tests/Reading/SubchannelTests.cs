@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Tests.Groups;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
@@ -32,6 +33,27 @@ public sealed class SubchannelTests(MariaDbStage ring)
         Assert.Single(await ann.ItemsAsync($"channels/{parent}/unread"));
         await ann.CallAsync($"PUT channels/{parent}/read", new { upTo = await ann.FirstUnreadAsync(topic) });
         Assert.Null(await ann.FirstUnreadAsync(topic));
+    }
+
+    [Fact]
+    public async Task An_administrator_moves_a_subchannel_among_those_of_its_parent()
+    {
+        using var admin = await Reader.NewAsync(ring, Roles.Administrator);
+        var (parent, slugs) = (await ring.ChannelWithAsync(), new List<string>());
+        while (slugs.Count < 3)
+            slugs.Add(await ring.ChannelWithAsync($"'parent':'{parent}'"));
+        var last = (string)(await admin.ItemsAsync("channels")).Single(c => (string?)c["slug"] == slugs[2])["id"]!;
+
+        await MoveUpAsync(slugs[0], slugs[2], slugs[1]);
+        await MoveUpAsync(slugs[2], slugs[0], slugs[1]);
+
+        async Task MoveUpAsync(params string[] wanted)
+        {
+            await admin.Browser.GoAsync("/admin/channels");
+            var page = await admin.Browser.SendAsync($"form:has([name=Moved][value='{last}'])");
+            var listed = page.QuerySelectorAll("#channels a.channel").Select(link => link.GetAttribute("href")!["/c/".Length..]);
+            Assert.Equal(wanted, listed.Where(slugs.Contains));
+        }
     }
 
     [Fact]

@@ -88,4 +88,21 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
         ];
         return await decisions.SaveAsync(user, reason, changes);
     }
+
+    /// <summary>Puts a channel just before another one among which it is sorted, and numbers all of these. If either is gone from there
+    /// or the order is so already, nothing changes.</summary>
+    public async Task<Outcome> PutBeforeAsync(ClaimsPrincipal user, Guid moved, Guid before, CancellationToken cancel)
+    {
+        if (!Identity.MayAdminister(user))
+            return Refusal.Forbidden(T["OnlyAdministratorsDoThis"]);
+        var all = await channels.AllAsync(user, cancel);
+        var order = all.Find(c => c.Id == moved) is { } channel ? all.FindAll(channel.IsSortedWith) : [];
+        var (from, to) = (order.FindIndex(c => c.Id == moved), order.FindIndex(c => c.Id == before));
+        if (to < 0 || from <= to)
+            return await decisions.SaveAsync(user, null, []);
+        order.Insert(to, order[from]);
+        order.RemoveAt(from + 1);
+        var changes = order.SelectMany((c, i) => DecisionWriter.Text(c.Id, DecisionProperty.Place, $"{c.Place}", $"{i + 1}"));
+        return await decisions.SaveAsync(user, null, [.. changes]);
+    }
 }

@@ -75,6 +75,10 @@ public sealed record ChannelView(Guid Id, string Slug, string Title, long Origin
 
     public List<Guid> IdsWithSubchannels(Viewer viewer) => [Id, .. SubchannelsOf(viewer).Select(channel => channel.Id)];
 
+    /// <summary>True if <see cref="Place"/> decides which of the two comes first.</summary>
+    public bool IsSortedWith(ChannelView other) =>
+        (Parent?.Id, IsDeleted, IsArchived) == (other.Parent?.Id, other.IsDeleted, other.IsArchived);
+
     public bool IsOpenTo(Viewer viewer) => Readers.Includes(viewer);
 
     public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);
