@@ -104,7 +104,7 @@ public sealed class ChannelModeratorTests(MariaDbStage mariaDb, MySqlStage mysql
         await NameAsync(mariaDb, own, $"'people':['{ann.Name}']");
         var secret = await admin.PostAsync(topic, word);
         await admin.CallAsync("POST decisions", new { action = "delete", ids = new[] { secret } });
-        await admin.CallAsync($"PATCH topics/{topic}", new { channel = own, hidden = true, allowMoreReaders = true });
+        await admin.CallAsync($"PATCH topics/{topic}", new { channel = own, hidden = true });
         var later = await admin.PostAsync(topic, "Written while hidden");
         await ann.CallAsync("POST decisions", new { action = "delete", ids = new[] { later } });
 
