@@ -65,6 +65,7 @@ internal static class CoreServices
             .AddSingleton<PostHistory>()
             .AddSingleton<RepeatedForms>()
             .AddSingleton<Participants>()
+            .AddSingleton<Addressees>()
             .AddSingleton<Posting>()
             .AddSingleton<TopicEditing>()
             .AddSingleton<Selections>()

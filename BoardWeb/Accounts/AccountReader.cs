@@ -130,6 +130,10 @@ public sealed class AccountReader(
     public async Task<IReadOnlyList<AccountView>> NamedAsync(string name, CancellationToken cancel) =>
         await NamedAsync(name, MaxSharing, cancel);
 
+    /// <summary>The group that has this name, so that no account can get it; null if there is none.</summary>
+    public async Task<Guid?> GroupNamedAsync(string name, CancellationToken cancel) =>
+        (await database.ReadAsync(GroupNames.ByKey, cancel))[AccountName.KeyOf(name)].Select(id => (Guid?)id).FirstOrDefault();
+
     /// <summary>The accounts that somebody can mean who signs in with this name, the most likely first.</summary>
     public async Task<IReadOnlyList<AccountView>> SigningInAsync(string typed, CancellationToken cancel)
     {

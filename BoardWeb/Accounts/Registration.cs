@@ -164,6 +164,8 @@ public sealed class Registration(
     {
         if (await accounts.NamedAsync(name, CancellationToken.None) is [{ } renamed, ..] && renamed.NameKey != AccountName.KeyOf(name))
             return WriteResult.Unchanged with { Existing = renamed.Id }; // the writer checks only first names
+        if (await accounts.GroupNamedAsync(name, CancellationToken.None) is { } group)
+            return WriteResult.Unchanged with { Existing = group };
         return await writes.WriteAsync(New(name, more));
     }
 }

@@ -77,6 +77,8 @@ internal static class AccessEndpoints
         var unlimited = body.Unlimited ?? false;
         if (!Identity.MayAdminister(user) && (name != own || unlimited))
             return Problem(403, "Only administrators can create tokens for other accounts, or tokens without limits.");
+        if (name != own && await accounts.GroupNamedAsync(name, cancel) is not null && await accounts.NamedAsync(name, cancel) is [])
+            return Invalid(("account", T["Groups.NameOfGroup", name]))!;
         if (TokenScopes.Of(user) is { } has && (body.Scopes is null || body.Scopes.Except(has.Names).Any()))
             return Problem(403, $"A token cannot create a token with more permissions than its own. Name scopes from '{has}'.");
         if (TokenScopes.Of(user)?.ExpiresAt is { } end && !(body.ExpiresAt <= end))

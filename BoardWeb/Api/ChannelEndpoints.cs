@@ -46,7 +46,10 @@ internal static class ChannelEndpoints
         if (await channels.FindAsync(slug, call.User, call.Cancel) is not { } channel)
             return NoChannel();
         var access = new AccessChoice(new(body.Audience, body.People, body.Groups), body.Start, body.Reply, body.Parent);
-        var wanted = new ChannelChanges(access, body.Title, body.Description, body.Place, body.Archived, body.Deleted, body.TimeZone);
+        var wanted = new ChannelChanges(access, body.Title, body.Description, body.Place, body.Archived, body.Deleted, body.TimeZone)
+        {
+            AsksAboutOpenGroups = body.AllowMoreReaders != true,
+        };
         var outcome = await editing.ChangeAsync(call.User, channel, wanted, body.Reason, allowMoreReaders: true, call.Cancel);
         return call.Done(outcome, null, result => new DecisionsMade(
             [.. outcome.Decided.SelectMany(FieldsOf).Distinct()],

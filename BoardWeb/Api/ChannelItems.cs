@@ -40,6 +40,7 @@ public sealed record ChannelCreated(Guid Id, string Slug, string Node, int Copie
 /// <param name="Start">Who of its readers can start topics.</param>
 /// <param name="Reply">Who of its readers can reply.</param>
 /// <param name="TimeZone">The time zone of its rides, like <c>Europe/Berlin</c>; empty for none.</param>
+/// <param name="AllowMoreReaders">Needed to give the channel to a group that is open to join.</param>
 public sealed record ChannelChangesBody(
     string? Title,
     string? Description,
@@ -53,7 +54,8 @@ public sealed record ChannelChangesBody(
     string? Parent = null,
     RightChoice? Start = null,
     RightChoice? Reply = null,
-    string? TimeZone = null
+    string? TimeZone = null,
+    bool? AllowMoreReaders = null
 );
 
 /// <summary>Who of the readers of a channel can start topics, or reply.</summary>

@@ -8,11 +8,11 @@ using static Connect.BoardWeb.Api.ApiResponses;
 
 namespace Connect.BoardWeb.Api;
 
-/// <param name="To">The names of the recipients, at most 19.</param>
+/// <param name="To">The names of people and groups, at most 19.</param>
 /// <param name="Moderators">All moderators can read the conversation too.</param>
 public sealed record NewConversationBody(IReadOnlyList<string>? To, bool? Moderators, string? Title, string? Body);
 
-/// <param name="To">The names of the people to add.</param>
+/// <param name="To">The names of the people and groups to add.</param>
 public sealed record PeopleBody(IReadOnlyList<string>? To);
 
 /// <param name="Id">The id of the topic. Its posts are read and written like those of other topics.</param>

@@ -61,7 +61,7 @@ public sealed partial class NewMembers : IDisposable
     /// <summary>
     /// Why a member cannot post this now; null if it is allowed. Each call for a new post counts towards the hourly limit.
     /// </summary>
-    /// <param name="isNew">False for an edit.</param>
+    /// <param name="isNew">False for an edit that mentions no further people.</param>
     public async Task<Refusal?> WhyNotAsync(ClaimsPrincipal user, string body, bool isNew, CancellationToken cancel)
     {
         var limits = Limits;
@@ -71,19 +71,20 @@ public sealed partial class NewMembers : IDisposable
             return Refusal.OfBody(T["NewMemberLinks", AtMost("Links", limits.Links), links, until]);
         if (MarkdownText.MentionsIn(body).Count is var people && people > limits.Mentions)
             return Refusal.OfBody(T["NewMemberMentions", AtMost("People", limits.Mentions), people, until]);
-        if (!isNew)
-            return null;
-        using var lease = _hourly.AttemptAcquire((Identity.AccountOf(user)!.Value, limits.PostsPerHour));
-        if (lease.IsAcquired)
-            return null;
-        var wait = lease.TryGetMetadata(MetadataName.RetryAfter, out var after) ? after : TimeSpan.FromHours(1);
-        var minutes = Math.Max(1, (int)Math.Ceiling(wait.TotalMinutes));
-        return new(
-            StatusCodes.Status429TooManyRequests,
-            [("body", T["NewMemberPosts", AtMost("Times", limits.PostsPerHour), minutes, until])],
-            wait
-        );
+        return isNew ? Count(user, "body", until) : null;
     }
+
+    /// <summary>Why a member cannot notify so many people at once; null if they can. The limit is that of mentions, but one person can
+    /// always be reached.</summary>
+    public async Task<string?> WhyTooManyAsync(ClaimsPrincipal user, int people, CancellationToken cancel)
+    {
+        var limit = Math.Max(1, Limits.Mentions);
+        return people > limit && await UntilAsync(user, cancel) is { } until ? T["NewMemberReach", AtMost("People", limit), until] : null;
+    }
+
+    /// <summary>Counts something that notifies people like a post. Null if it is within the hourly limit.</summary>
+    public async Task<Refusal?> CountAsync(ClaimsPrincipal user, string field, CancellationToken cancel) =>
+        await UntilAsync(user, cancel) is { } until ? Count(user, field, until) : null;
 
     /// <summary>
     /// Whether a post is held for review, because too few posts of its author are published. While the search index of this node is
@@ -121,6 +122,17 @@ public sealed partial class NewMembers : IDisposable
     /// The number of links in the rendered text, including images of other sites. Links to files of this board do not count.
     /// </summary>
     private static int LinksIn(string body) => Link().Count(MarkdownText.ToHtml(body));
+
+    private Refusal? Count(ClaimsPrincipal user, string field, string until)
+    {
+        var limit = Limits.PostsPerHour;
+        using var lease = _hourly.AttemptAcquire((Identity.AccountOf(user)!.Value, limit));
+        if (lease.IsAcquired)
+            return null;
+        var wait = lease.TryGetMetadata(MetadataName.RetryAfter, out var after) ? after : TimeSpan.FromHours(1);
+        var minutes = Math.Max(1, (int)Math.Ceiling(wait.TotalMinutes));
+        return new(StatusCodes.Status429TooManyRequests, [(field, T["NewMemberPosts", AtMost("Times", limit), minutes, until])], wait);
+    }
 
     /// <summary>A sentence that says until when the user is new; null if they are not.</summary>
     private async Task<string?> UntilAsync(ClaimsPrincipal user, CancellationToken cancel)

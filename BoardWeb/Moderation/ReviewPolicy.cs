@@ -11,13 +11,15 @@ namespace Connect.BoardWeb.Moderation;
 public readonly record struct ReviewResult(Refusal? Refusal, string? HeldFor);
 
 /// <summary>Applies the word list, and the limits for new members, for mentions of groups and for text per day: a text is
-/// published, held for review or refused. None of them applies to moderators.</summary>
+/// published, held for review or refused. None of them applies to moderators. Ambiguous mentions are refused for everybody.</summary>
 public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota quota, GroupMentions mentions)
 {
     /// <param name="title">The title of a new topic; null for a reply.</param>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<ReviewResult> ReviewPostAsync(ClaimsPrincipal user, string? title, string body, CancellationToken cancel)
     {
+        if (await mentions.WhyAmbiguousAsync(user, "", body, cancel) is { } ambiguous)
+            return new(ambiguous, null);
         if (Identity.MayModerate(user))
             return default;
         var listed = await words.InAsync(cancel, title, body);
@@ -34,6 +36,8 @@ public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota q
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<Refusal?> ReviewEditAsync(ClaimsPrincipal user, string before, string body, CancellationToken cancel)
     {
+        if (await mentions.WhyAmbiguousAsync(user, before, body, cancel) is { } ambiguous)
+            return ambiguous;
         if (Identity.MayModerate(user))
             return null;
         var listed = await words.InAsync(cancel, body);
@@ -52,12 +56,18 @@ public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota q
         string body,
         string? before,
         CancellationToken cancel
-    ) =>
-        FirstOf(listed, WordEffect.Refuse) is { } word
-            ? Refusal.OfBody(T["WordRefused", word.Text])
-            : await members.WhyNotAsync(user, body, isNew: before is null, cancel)
-                ?? await mentions.WhyNotAsync(user, before ?? "", body, cancel)
-                ?? quota.Add(user, body);
+    )
+    {
+        if (FirstOf(listed, WordEffect.Refuse) is { } word)
+            return Refusal.OfBody(T["WordRefused", word.Text]);
+        if (await members.WhyTooManyAsync(user, await mentions.ReachAsync(user, before ?? "", body, cancel), cancel) is { } tooMany)
+            return Refusal.OfBody(tooMany);
+        // An edit that mentions further people notifies them as a new post does.
+        var isNew = before is null || GroupMentions.AddedTo(before, body).Count > 0;
+        return await members.WhyNotAsync(user, body, isNew, cancel)
+            ?? await mentions.WhyNotAsync(user, before ?? "", body, cancel)
+            ?? quota.Add(user, body);
+    }
 
     private static ListedWord? FirstOf(IEnumerable<ListedWord> listed, string effect) => listed.FirstOrDefault(w => w.Effect == effect);
 }

@@ -3,6 +3,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Publishing;
@@ -50,6 +51,7 @@ public sealed class ChannelAccess(ChannelReader channels, ChannelPeople people, 
             if (field is not null && audience == Audience.Members)
                 audience = Audience.Everybody; // only members can write
             var (accounts, ofPeople) = await people.FindAsync(choice.People, cancel);
+            ofPeople ??= await people.WhyAmbiguousAsync(choice.People, right.Named, table, user, cancel);
             var (chosen, ofGroups) = GroupsOf(table, choice.Groups, Viewer.Of(user));
             // The user expects a restriction.
             var hint = field is null ? T["ChannelPeopleUnused"] : T["ChannelWritersUnused"];
@@ -62,6 +64,10 @@ public sealed class ChannelAccess(ChannelReader channels, ChannelPeople people, 
             return new(audience, kept.Concat(accounts ?? []).Concat(chosen ?? []).ToHashSet());
         }
     }
+
+    /// <inheritdoc cref="MoreReaders.OfOpenGroup"/>
+    public Refusal? AboutOpenGroup(ChannelView channel, ChannelAudience after) =>
+        MoreReaders.OfOpenGroup(channel.Readers, after, groups.Known, channel.FullTitle);
 
     /// <summary>Why these rules cannot be saved yet; null if they can. Earlier releases let all readers write.</summary>
     public string? WhyNotYet(ChannelRules rules) =>

@@ -19,7 +19,11 @@ public sealed record ChannelChanges(
     bool? Archived = null,
     bool? Deleted = null,
     string? TimeZone = null
-);
+)
+{
+    /// <summary>For programs, which are asked no other question: one about a group that is open to join is not confirmed.</summary>
+    public bool AsksAboutOpenGroups { get; init; }
+}
 
 /// <summary>Changes, deletes and restores channels, for administrators.</summary>
 public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access, IWriteGate gate, DecisionWriter decisions)
@@ -61,6 +65,8 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
             channel.Readers,
             rules.IsDeleted ? new ChannelAudience(Audience.Moderators) : rules.Read.With(null).Within(above)
         );
+        if ((!allowMoreReaders || wanted.AsksAboutOpenGroups) && access.AboutOpenGroup(channel, after) is { } open)
+            return open;
         var question = MoreReaders.Of(before, after, T["MoreReadersOf", channel.Title]);
         if (question is not null && !allowMoreReaders)
             return question;

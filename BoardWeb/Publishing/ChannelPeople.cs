@@ -32,4 +32,24 @@ public sealed class ChannelPeople(AccountReader accounts)
         }
         return (people, null);
     }
+
+    /// <summary>An error if one of the names is also that of a group which the user can see.</summary>
+    /// <param name="named">Who has the right already. Forms send their names again.</param>
+    public async Task<string?> WhyAmbiguousAsync(
+        IReadOnlyList<string?>? names,
+        IReadOnlySet<Guid> named,
+        GroupTable groups,
+        Viewer viewer,
+        CancellationToken cancel
+    )
+    {
+        foreach (var name in (names ?? []).Select(n => (n ?? "").TrimStart('@')))
+            if (
+                groups.Named(name, viewer) is { } group
+                && await accounts.NamedAsync(name, cancel) is [var person, ..]
+                && !named.Contains(person.Id)
+            )
+                return T["Groups.AmbiguousReader", group.Name, group.NameOfNamesake(person.Id)];
+        return null;
+    }
 }

@@ -1,30 +1,28 @@
 using System.Security.Claims;
-using System.Text.RegularExpressions;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Reading.Messages;
 using Connect.BoardWeb.Reading.Notifications;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>Finds and changes the participants of private conversations. Only participants can add others, and only themselves can
 /// leave. Somebody who has left can only be asked back.</summary>
-public sealed partial class Participants(
+public sealed class Participants(
     AccountReader accounts,
     TopicReader topics,
     ReadAccess access,
     ParticipantHistory history,
+    Addressees addressees,
+    NewMembers members,
     WriteBatcher writes
 )
 {
-    /// <summary>The maximum number of people in a conversation.</summary>
-    public const int MaxPeople = BoardLimits.MaxParticipants;
-
     /// <summary>Asks somebody back into a conversation. It shows nothing of it, because they cannot read it yet.</summary>
     public static readonly NoticeKind Invitation = new(
         "invited",
@@ -36,35 +34,16 @@ public sealed partial class Participants(
         IsPersonal = true,
     };
 
-    /// <summary>How an account is written in a list of recipients. Imported names can contain commas.</summary>
-    public static string EntryOf(AccountView account) =>
-        account.Name.Contains(',') || account.Name.StartsWith('@') ? $"\"{account.UniqueName}\"" : account.UniqueName;
-
-    /// <summary>Finds the accounts with these names, except the user.</summary>
-    /// <param name="names">Names separated by commas, as <see cref="EntryOf"/> writes them.</param>
-    /// <returns>The accounts, or an error if there is none, if one does not exist, or if there are too many.</returns>
-    public async Task<(IReadOnlyList<AccountView> People, string? Fault)> NamedAsync(
+    /// <summary>The recipients of a new conversation, as <see cref="Addressees.NamedAsync"/> finds them.</summary>
+    public Task<(IReadOnlyList<AccountView> People, string? Fault)> NamedAsync(
         string? names,
         ClaimsPrincipal user,
         CancellationToken cancel
-    )
-    {
-        var wanted = Entries().Matches(names ?? "").Select(entry => entry.Groups["name"].Value.Trim()).Distinct().ToList();
-        if (wanted.Count >= MaxPeople)
-            return ([], T["TooManyPeople", MaxPeople]);
-        var people = new List<AccountView>();
-        foreach (var name in wanted)
-        {
-            var found = (await accounts.NamedAsync(name, cancel)).Where(a => !a.IsUnclaimed).ToList();
-            // Two accounts can be shown with the same name, and the message must not go to the wrong one.
-            if (found is not [var person, ..] || found.Count(a => a.Name == person.Name) > 1)
-                return ([], T["SearchNoPerson", name]);
-            if (person.MergedInto is { } into)
-                return ([], T["AccountWasMerged", person.Name, into.Name]);
-            people.Add(person);
-        }
-        return ([.. people.Where(p => p.Id != Identity.AccountOf(user)).DistinctBy(p => p.Id)], null);
-    }
+    ) => addressees.NamedAsync(names, user, [], cancel);
+
+    /// <inheritdoc cref="Addressees.WhyNotHeldAsync"/>
+    public Task<Refusal?> WhyNotWriteAsync(ClaimsPrincipal user, IEnumerable<Guid> people, CancellationToken cancel) =>
+        addressees.WhyNotHeldAsync(user, "body", people, cancel);
 
     /// <summary>The participants of a conversation, also <see cref="Conversations.Moderators"/>; empty for other topics.</summary>
     public Task<IReadOnlySet<Guid>> PeopleAsync(Guid topic, CancellationToken cancel) => access.PeopleAsync(topic, cancel);
@@ -84,17 +63,19 @@ public sealed partial class Participants(
         var (there, me) = (await access.PeopleAsync(topic.Id, cancel), Viewer.Of(user).Participant);
         if (me is not { } by || !there.Contains(by))
             return Refusal.Forbidden(T["OnlyParticipants"]);
-        var (people, fault) = await NamedAsync(names, user, cancel);
+        var (people, fault) = await addressees.NamedAsync(names, user, there, cancel);
         List<Guid> added = [.. people.Select(p => p.Id).Where(p => !there.Contains(p))];
         fault ??= people.Count == 0 ? T["NobodyNamed"] : null;
-        if (there.Count + added.Count > MaxPeople)
-            fault = T["TooManyPeople", MaxPeople];
         if (fault is not null)
             return Refusal.Invalid("to", fault);
+        if (await addressees.WhyNotHeldAsync(user, "to", added, cancel) is { } held)
+            return held;
         var left = (await history.CurrentAsync(topic.Id, cancel)).Where(p => !p.IsPresent && added.Remove(p.Person)).ToList();
         left.RemoveAll(p => p.IsInvited);
         if (added.Count + left.Count == 0)
             return await writes.WriteAsync(Write.Nothing);
+        if (await members.CountAsync(user, "to", cancel) is { } tooOften)
+            return tooOften;
         var first = (await topics.OpeningAsync(topic.Id, cancel))?.Post ?? topic.Id;
         return await writes.WriteAsync(
             new(next =>
@@ -137,8 +118,9 @@ public sealed partial class Participants(
             return Refusal.NotFound(T["TopicNotFound"]);
         if (own.IsPresent)
             return await writes.WriteAsync(Write.Nothing);
-        if ((await history.CurrentAsync(topic, cancel)).Count(p => p.IsPresent) >= MaxPeople)
-            return Refusal.Conflict(T["TooManyPeople", MaxPeople]);
+        var present = (await history.CurrentAsync(topic, cancel)).Count(p => p.IsPresent);
+        if (present >= Addressees.LimitOf(present))
+            return Refusal.Conflict(T["TooManyPeople", Addressees.LimitOf(present)]);
         return await writes.WriteAsync(
             new(next =>
                 [
@@ -161,7 +143,4 @@ public sealed partial class Participants(
         yield return new NewMention(next(), firstPost, firstPost, topic, person, by, NotificationKind.Conversation, "");
         yield return new NewNotificationLevel(next(), person, topic, NotificationLevel.Joined);
     }
-
-    [GeneratedRegex("""(?=[^,\s])@*(?:"(?<name>[^"]+)"\s*(?=,|\z)|(?<name>[^,]+))""")]
-    private static partial Regex Entries();
 }

@@ -162,7 +162,7 @@ public sealed class Posting(
         if (!writes.HidesPrivatePlaces)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, T["PrivateNotYet"]);
         var reviewed = await review.ReviewPostAsync(user, title, body!, cancel);
-        if ((reviewed.Refusal ?? WhyNotPrivate(people, reviewed)) is { } refused)
+        if ((reviewed.Refusal ?? await WhyNotPrivateAsync(user, people, reviewed, cancel)) is { } refused)
             return refused;
         var author = AuthorOf(user);
         return await SaveTopicAsync(
@@ -209,7 +209,8 @@ public sealed class Posting(
         var reviewed = await review.ReviewPostAsync(user, null, body!, cancel);
         if (target.IsConversation)
         {
-            if ((reviewed.Refusal ?? WhyNotPrivate(await participants.PeopleAsync(target.Id, cancel), reviewed)) is { } refused)
+            var people = await participants.PeopleAsync(target.Id, cancel);
+            if ((reviewed.Refusal ?? await WhyNotPrivateAsync(user, people, reviewed, cancel)) is { } refused)
                 return refused;
             reviewed = default;
         }
@@ -429,10 +430,19 @@ public sealed class Posting(
     private static Refusal KeyUsed() => new(StatusCodes.Status422UnprocessableEntity, [(KeyField, T["KeyUsed"])]);
 
     /// <summary>Moderators cannot review a text that they cannot read. So it is refused instead of held, unless they take part.</summary>
-    private static Refusal? WhyNotPrivate(IReadOnlyCollection<Guid> people, ReviewResult reviewed) =>
-        reviewed.HeldFor is { } held && !people.Contains(Conversations.Moderators)
-            ? Refusal.OfBody(Approval.WordOf(held) is { } word ? T["WordRefused", word] : T["NewMemberNotPrivate"])
-            : null;
+    private async Task<Refusal?> WhyNotPrivateAsync(
+        ClaimsPrincipal user,
+        IReadOnlyCollection<Guid> people,
+        ReviewResult reviewed,
+        CancellationToken cancel
+    )
+    {
+        if (reviewed.HeldFor is not { } held)
+            return null;
+        return people.Contains(Conversations.Moderators)
+            ? await participants.WhyNotWriteAsync(user, people, cancel)
+            : Refusal.OfBody(Approval.WordOf(held) is { } word ? T["WordRefused", word] : T["NewMemberNotPrivate"]);
+    }
 
     /// <summary>Only readers of the topic can download the files that its author uses in it.</summary>
     private IEnumerable<NewRow> Files(Func<Guid> next, string body, Guid topic, Guid author) =>

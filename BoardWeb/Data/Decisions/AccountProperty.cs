@@ -3,7 +3,7 @@ namespace Connect.BoardWeb.Data.Decisions;
 /// <summary>The properties that imports and merges give to accounts. The others are in <see cref="DecisionProperty"/>.</summary>
 public static class AccountProperty
 {
-    /// <summary>Another account had its name when it was imported, and keeps it. The value is empty. It sorts before
+    /// <summary>Another account or a group had its name when it was imported, and keeps it. The value is empty. It sorts before
     /// <see cref="DecisionProperty.Name"/>, which <see cref="NameQueries.Shown"/> needs.</summary>
     public const string Homonym = "account-homonym";
 

@@ -11,6 +11,19 @@ public static class GroupProperty
         MemberList = "group-member-list",
         Mention = "group-mention";
 
+    /// <summary>Who can send it a private message, with the same values.</summary>
+    public const string Messages = "group-messages";
+
+    /// <summary>How people get in: <c>closed</c>, <c>request</c> or <c>open</c>.</summary>
+    public const string Joining = "group-joining";
+
+    /// <summary>What stands beside the names of its members; empty for nothing.</summary>
+    public const string Title = "group-title";
+
+    /// <summary>The beginnings of the properties for each owner, and for each person who asks to join, as in <c>NamedPeople</c>.</summary>
+    public const string OfOwners = "owner-",
+        OfRequests = "asker-";
+
     /// <summary><see cref="DecisionProperty.Yes"/>; empty if it was restored.</summary>
     public const string Deleted = "group-deleted";
 
@@ -19,5 +32,22 @@ public static class GroupProperty
     public const string Members = "group-members";
 
     /// <summary>Those that describe the group.</summary>
-    public static readonly IReadOnlyList<string> Settings = [Name, Description, Visibility, MemberList, Mention, Deleted];
+    public static readonly IReadOnlyList<string> Settings =
+    [
+        Name,
+        Description,
+        Visibility,
+        MemberList,
+        Mention,
+        Messages,
+        Joining,
+        Title,
+        Deleted,
+    ];
+
+    /// <summary>True for the <see cref="Settings"/>, owners and requests.</summary>
+    public static bool IsOfGroup(string property) =>
+        Settings.Contains(property)
+        || property.StartsWith(OfOwners, StringComparison.Ordinal)
+        || property.StartsWith(OfRequests, StringComparison.Ordinal);
 }

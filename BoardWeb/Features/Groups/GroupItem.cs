@@ -8,6 +8,11 @@ namespace Connect.BoardWeb.Features.Groups;
 /// <param name="Mention">Who of them can mention it.</param>
 /// <param name="Members">Their number; null if the user cannot see them.</param>
 /// <param name="Member">The user is in it.</param>
+/// <param name="Joining"><c>closed</c>, <c>request</c> or <c>open</c>.</param>
+/// <param name="Messages">Who of those who can see its members can send it a private message.</param>
+/// <param name="Title">What stands beside the names of its members; empty for nothing.</param>
+/// <param name="Owner">The user has the rights of its owners.</param>
+/// <param name="Asked">The user has asked to join, and waits for an answer.</param>
 public sealed record GroupItem(
     Guid Id,
     string Name,
@@ -17,7 +22,12 @@ public sealed record GroupItem(
     string Mention,
     bool Deleted,
     int? Members,
-    bool Member
+    bool Member,
+    string Joining,
+    string Messages,
+    string Title,
+    bool Owner,
+    bool Asked
 )
 {
     /// <summary>The groups that the user can see, by name; deleted ones last.</summary>
@@ -34,6 +44,11 @@ public sealed record GroupItem(
             Group.NameOf(group.Mention),
             group.IsDeleted,
             table.MaySeeMembers(viewer, group) ? table.CountOf(group.Id) : null,
-            viewer.Account is { } me && table.MembershipOf(group.Id, me).IsPresent
+            viewer.Account is { } me && table.MembershipOf(group.Id, me).IsPresent,
+            Group.NameOf(group.Admission),
+            Group.NameOf(group.Messages),
+            group.Title,
+            table.ActsAsOwner(viewer, group),
+            viewer.Account is { } asker && table.HasAsked(group, asker)
         );
 }

@@ -1,18 +1,38 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Pages;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.Groups;
 
-/// <summary>A group with its members and channels. Administrators clear a list faster than they may post.</summary>
+/// <summary>A group with its members, requests and channels. Owners clear a list faster than they may post.</summary>
 [RateLimit("group", burst: PageSize, everySeconds: 2)]
-public sealed class GroupPageModel(GroupDirectory groups, MemberReader reader, MemberWriter writer, ChannelReader channels) : BoardPage
+public sealed class GroupPageModel(
+    GroupDirectory groups,
+    MemberReader reader,
+    MemberWriter writer,
+    JoinWriter joins,
+    OwnerWriter ownership,
+    GroupWriter settings,
+    ChannelReader channels
+) : BoardPage
 {
     public const int PageSize = 60;
 
     public GroupItem Item { get; private set; } = null!;
+
+    public Joining Admission { get; private set; }
+
+    /// <summary>The reader can send the group a private message.</summary>
+    public bool MayWrite { get; private set; }
+
+    /// <summary>Empty unless the reader can answer them.</summary>
+    public IReadOnlyList<JoinRequestItem> Requests { get; private set; } = [];
+
+    /// <summary>Empty unless the reader is an administrator.</summary>
+    public string OwnerNames { get; private set; } = "";
 
     /// <summary>What the reader types to mention the group; null if they cannot.</summary>
     public string? Mention { get; private set; }
@@ -32,8 +52,17 @@ public sealed class GroupPageModel(GroupDirectory groups, MemberReader reader, M
     [BindProperty]
     public string? People { get; set; }
 
+    /// <inheritdoc cref="People"/>
+    [BindProperty]
+    public string? Owners { get; set; }
+
+    [BindProperty]
+    public string? Description { get; set; }
+
     /// <summary>People who cannot write still get the mentions of a group, so they can leave it.</summary>
     protected override bool AllowsReadOnlyUsers => true;
+
+    public bool HasFault(string name) => ModelState[name]?.Errors.Count > 0;
 
     public async Task<IActionResult> OnGetAsync(Guid id, CancellationToken cancel) => await LoadAsync(id, cancel) ? Page() : NotFound();
 
@@ -48,14 +77,44 @@ public sealed class GroupPageModel(GroupDirectory groups, MemberReader reader, M
         return await writer.LeaveAsync(User, id, cancel) is { } left ? Written("/groups", left.Write) : NotFound();
     }
 
-    private async Task<IActionResult> ChangeAsync(Guid id, GroupMembersBody wanted, CancellationToken cancel)
+    public Task<IActionResult> OnPostJoinAsync(Guid id, CancellationToken cancel) =>
+        WriteAsync(id, "", () => joins.JoinAsync(User, id, cancel), cancel);
+
+    /// <summary>Declines a request, or withdraws the own one.</summary>
+    public async Task<IActionResult> OnPostDeclineAsync(Guid id, Guid account, CancellationToken cancel) =>
+        account != Me && Identity.ReadOnlyReason(User) is { } why
+            ? Refused(why)
+            : WrittenOrErrorPage(Group.AddressOf(id), await joins.EndRequestAsync(User, id, account, cancel));
+
+    public Task<IActionResult> OnPostDescribeAsync(Guid id, CancellationToken cancel) =>
+        WriteAsync(id, nameof(Description), () => settings.SaveAsync(User, id, new(Description: Description ?? ""), cancel), cancel);
+
+    public Task<IActionResult> OnPostAddOwnerAsync(Guid id, CancellationToken cancel) =>
+        WriteAsync(id, nameof(Owners), () => ownership.ChangeAsync(User, id, new(Add: PeopleList.Split(Owners)), cancel), cancel);
+
+    public Task<IActionResult> OnPostRemoveOwnerAsync(Guid id, CancellationToken cancel) =>
+        WriteAsync(id, nameof(Owners), () => ownership.ChangeAsync(User, id, new(Remove: PeopleList.Split(Owners)), cancel), cancel);
+
+    private Task<IActionResult> ChangeAsync(Guid id, GroupMembersBody wanted, CancellationToken cancel)
+    {
+        return WriteAsync(id, nameof(People), SaveAsync, cancel);
+
+        async Task<Outcome> SaveAsync()
+        {
+            var (result, refusal) = await writer.ChangeAsync(User, id, wanted, cancel);
+            return new(result?.Write, refusal);
+        }
+    }
+
+    /// <param name="name">The field that shows an error; empty for the page.</param>
+    private async Task<IActionResult> WriteAsync(Guid id, string name, Func<Task<Outcome>> action, CancellationToken cancel)
     {
         if (Identity.ReadOnlyReason(User) is { } why)
             return Refused(why);
-        var (result, refusal) = await writer.ChangeAsync(User, id, wanted, cancel);
+        var (result, refusal) = await action();
         if (result is not null)
-            return Written(Group.AddressOf(id), result.Write);
-        return await LoadAsync(id, cancel) ? Refused(refusal! with { Errors = [(nameof(People), refusal.Reason)] }) : NotFound();
+            return Written(Group.AddressOf(id), result);
+        return await LoadAsync(id, cancel) ? Refused(refusal! with { Errors = [(name, refusal.Reason)] }) : NotFound();
     }
 
     private async Task<bool> LoadAsync(Guid id, CancellationToken cancel)
@@ -64,8 +123,14 @@ public sealed class GroupPageModel(GroupDirectory groups, MemberReader reader, M
         if (table.Find(id) is not { } group || !table.MaySee(viewer, group))
             return false;
         Item = GroupItem.Of(group, table, viewer);
+        Admission = group.Admission;
+        MayWrite = viewer.IsMember && Identity.ReadOnlyReason(User) is null && table.MayWriteTo(viewer, group);
+        if (Item.Owner || Identity.MayAdminister(User))
+            Requests = [.. (await reader.RequestsAsync([group], cancel))[id].Take(MemberReader.MaxRequests)];
+        if (Identity.MayAdminister(User))
+            OwnerNames = MemberReader.NamesOf((await reader.OwnersAsync([group], cancel))[id]);
         if (viewer.IsMember && table.MayMention(viewer, group))
-            Mention = group.Name.Contains(' ') ? $"@\"{group.Name}\"" : $"@{group.Name}";
+            Mention = GroupMentions.TextOf(group.Name);
         Channels = (await channels.AllAsync(User, cancel)).FindAll(c => !c.IsDeleted && c.Rules.Names(id));
         if (Item.Members is not null)
             (Members, Next) = await reader.PageAsync(group, viewer, Before, PageSize, cancel);

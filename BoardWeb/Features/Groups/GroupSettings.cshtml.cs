@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Pages;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
@@ -23,18 +24,17 @@ public sealed class GroupSettingsModel(GroupDirectory groups, GroupWriter writer
 
     /// <summary>Deletes the group, or restores it.</summary>
     public Task<IActionResult> OnPostDeleteAsync(Guid id, bool deleted, CancellationToken cancel) =>
-        SaveAsync(id, new(Deleted: deleted), cancel);
+        SaveAsync(id, new(Deleted: deleted, AllowMoreReaders: AllowMoreReaders), cancel);
 
     private async Task<IActionResult> SaveAsync(Guid id, GroupBody wanted, CancellationToken cancel)
     {
         var (result, refusal) = await writer.SaveAsync(User, id, wanted, cancel);
         if (result is not null)
-            return Written(Group.AddressOf(id), result);
+            return Written($"{Group.AddressOf(id)}/settings", result, Confirmation.SettingsSaved);
         if (groups.Known.Find(id) is not { } group)
             return NotFound();
         Shown = group;
-        if (wanted.Name is null)
-            Show(group);
+        Show(group);
         return Refused(refusal!);
     }
 }

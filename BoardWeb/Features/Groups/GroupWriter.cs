@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Groups;
@@ -15,6 +16,10 @@ namespace Connect.BoardWeb.Features.Groups;
 /// <param name="MemberList">Who of them can see its members. The default is <c>group</c>.</param>
 /// <param name="Mention">Who of them can mention it. The default is <c>group</c>.</param>
 /// <param name="Deleted">A deleted group counts as empty. False restores it.</param>
+/// <param name="Joining">How people get in: <c>closed</c> (default), <c>request</c> or <c>open</c>.</param>
+/// <param name="Messages">Who of those who can see its members can send it a private message. The default is <c>group</c>.</param>
+/// <param name="Title">What stands beside the names of its members; empty for nothing.</param>
+/// <param name="AllowMoreReaders">Needed to open a group that has a channel.</param>
 public sealed record GroupBody(
     string? Name = null,
     string? Description = null,
@@ -22,17 +27,29 @@ public sealed record GroupBody(
     string? MemberList = null,
     string? Mention = null,
     bool? Deleted = null,
-    string? Reason = null
+    string? Reason = null,
+    string? Joining = null,
+    string? Messages = null,
+    string? Title = null,
+    bool? AllowMoreReaders = null
 );
 
-/// <summary>Creates, changes and deletes groups, for administrators. Pages and the API share these rules.</summary>
-public sealed class GroupWriter(GroupDirectory groups, AccountReader accounts, WriteBatcher writes) : IDisposable
+/// <summary>Creates, changes and deletes groups, for administrators. Owners change only the description. Pages and the API share
+/// these rules.</summary>
+public sealed class GroupWriter(GroupDirectory groups, AccountReader accounts, MoreReaders readers, WordList words, WriteBatcher writes)
+    : IDisposable
 {
+    /// <summary>In characters. It fits into one line of a phone.</summary>
+    public const int MaxTitle = 30;
+
     /// <summary>Without deleted ones. Lists and forms show all groups at once.</summary>
     public const int MaxGroups = 1000;
 
     /// <summary>The settings of a new group, unless others are chosen.</summary>
     public static readonly Group Usual = new(Guid.Empty, "", "", Audience.Members, Audience.People, Audience.People);
+
+    /// <summary>A new group gets these also if they are as usual, because a missing one counts as the smallest audience.</summary>
+    private static readonly string[] Required = [GroupProperty.Visibility, GroupProperty.MemberList, GroupProperty.Mention];
 
     /// <summary>The longest wait for another change. A write is answered within about 4 s.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
@@ -45,8 +62,8 @@ public sealed class GroupWriter(GroupDirectory groups, AccountReader accounts, W
     /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have groups yet.</exception>
     public async Task<Outcome> SaveAsync(ClaimsPrincipal user, Guid? id, GroupBody wanted, CancellationToken cancel)
     {
-        if (!Identity.MayAdminister(user))
-            return Refusal.Forbidden(T["OnlyAdministratorsDoThis"]);
+        if (!Identity.MayAdminister(user) && await WhyNotOwnerAsync(user, id, wanted, cancel) is { } forbidden)
+            return forbidden;
         if (writes.WhyNotWritable(CoreTables.GroupMember.Step) is { } why)
             throw new NodeBusyException(why);
         if (!await _turn.WaitAsync(MaxWait, cancel))
@@ -63,11 +80,16 @@ public sealed class GroupWriter(GroupDirectory groups, AccountReader accounts, W
                 Visibility = Group.AudienceNamed(wanted.Visibility) ?? before.Visibility,
                 MemberList = Group.AudienceNamed(wanted.MemberList) ?? before.MemberList,
                 Mention = Group.AudienceNamed(wanted.Mention) ?? before.Mention,
+                Messages = Group.AudienceNamed(wanted.Messages) ?? before.Messages,
+                Joining = Group.JoiningNamed(wanted.Joining) ?? before.Joining,
+                Title = wanted.Title?.Trim() ?? before.Title,
                 IsDeleted = wanted.Deleted ?? before.IsDeleted,
             };
             if ((Invalid(wanted, before, after) ?? await ConflictAsync(table, before, after, cancel)) is { } refusal)
                 return refusal;
-            var known = id is null ? [(GroupProperty.Description, ""), (GroupProperty.Deleted, "")] : ValuesOf(before);
+            if (wanted.AllowMoreReaders != true && await readers.OfGroupAsync(before, after, cancel) is { } question)
+                return question;
+            var known = ValuesOf(before).Where(value => id is not null || !Required.Contains(value.Property));
             if (ValuesOf(after).Except(known).ToList() is not { Count: > 0 } changes)
                 return await writes.WriteAsync(Write.Nothing);
             var (by, reason) = (Identity.AccountOf(user)!.Value, wanted.Reason ?? "");
@@ -76,7 +98,8 @@ public sealed class GroupWriter(GroupDirectory groups, AccountReader accounts, W
                 var rows = changes.ConvertAll(change => (Id: next(), change.Property, change.Value));
                 return [.. rows.Select(row => new NewDecision(row.Id, id ?? rows[0].Id, row.Property, row.Value, by, reason))];
             });
-            return await writes.WriteAsync(write);
+            // Everywhere, so that nobody can sign up with the name on another node afterwards.
+            return await writes.WriteAsync(write with { Everywhere = after.Name != before.Name || (before.IsDeleted && !after.IsDeleted) });
         }
         finally
         {
@@ -93,6 +116,9 @@ public sealed class GroupWriter(GroupDirectory groups, AccountReader accounts, W
             (GroupProperty.Visibility, Group.NameOf(group.Visibility)),
             (GroupProperty.MemberList, Group.NameOf(group.MemberList)),
             (GroupProperty.Mention, Group.NameOf(group.Mention)),
+            (GroupProperty.Messages, Group.NameOf(group.Messages)),
+            (GroupProperty.Joining, Group.NameOf(group.Joining)),
+            (GroupProperty.Title, group.Title),
             (GroupProperty.Deleted, group.IsDeleted ? DecisionProperty.Yes : ""),
         ];
 
@@ -106,13 +132,44 @@ public sealed class GroupWriter(GroupDirectory groups, AccountReader accounts, W
             ("visibility", Fault(wanted.Visibility)),
             ("memberList", Fault(wanted.MemberList)),
             ("mention", Fault(wanted.Mention)),
+            ("messages", Fault(wanted.Messages) ?? (after.Messages == before.Messages ? null : MessagesFault(after))),
+            ("joining", JoiningFault(wanted.Joining, before, after)),
+            ("title", after.Title == before.Title || after.Title.Length == 0 ? null : TitleFault(after.Title)),
             ("reason", PostRules.Reason(wanted.Reason))
         );
 
         static string? Fault(string? audience) =>
             audience is null || Group.AudienceNamed(audience) is not null
                 ? null
-                : T["AudienceUnknown", string.Join(", ", Enum.GetValues<Audience>().Select(Group.NameOf))];
+                : T["AudienceUnknown", string.Join(", ", Enum.GetValues<Audience>().Select(a => Group.NameOf(a)))];
+    }
+
+    private static string? MessagesFault(Group group) =>
+        group.Messages <= Audience.Members && (group.Visibility > Audience.Members || group.MemberList > Audience.Members)
+            ? T["Groups.MessagesNeedList"]
+            : null;
+
+    private static string? JoiningFault(string? wanted, Group before, Group after)
+    {
+        if (wanted is not null && Group.JoiningNamed(wanted) is null)
+            return T["Groups.JoiningUnknown"];
+        var opens = after.Joining != before.Joining && after.Joining != Joining.Closed;
+        return opens && after.Visibility > Audience.Members ? T["Groups.JoiningNeedsVisible"] : null;
+    }
+
+    private static string? TitleFault(string title) =>
+        title.Length > MaxTitle ? T["Groups.TitleTooLong", MaxTitle] : PostRules.Title(title);
+
+    private async Task<Refusal?> WhyNotOwnerAsync(ClaimsPrincipal user, Guid? id, GroupBody wanted, CancellationToken cancel)
+    {
+        if (id is null || wanted with { Description = null, Reason = null } != new GroupBody())
+            return Refusal.Forbidden(T["OnlyAdministratorsDoThis"]);
+        if (MemberWriter.WhyNotManage(user, await groups.CurrentAsync(cancel), id.Value) is { } refusal)
+            return refusal;
+        // A description cannot be held for review, so every listed word is refused.
+        return !Identity.MayModerate(user) && await words.InAsync(cancel, wanted.Description) is [var word, ..]
+            ? Refusal.Invalid("description", T["WordRefused", word.Text])
+            : null;
     }
 
     private async Task<Refusal?> ConflictAsync(GroupTable table, Group before, Group after, CancellationToken cancel)

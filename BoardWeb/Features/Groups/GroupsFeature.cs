@@ -1,5 +1,10 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Frame;
+using Connect.BoardWeb.Pages.Moderation;
+using Connect.BoardWeb.Reading.Notifications;
 
 namespace Connect.BoardWeb.Features.Groups;
 
@@ -10,6 +15,15 @@ internal sealed class GroupsFeature : Feature
     {
         services.AddSingleton<GroupWriter>().AddSingleton<MemberReader>().AddSingleton<PeopleList>();
         services.AddSingleton<MemberWriter>().AddSingleton<IClosingStep>(p => p.GetRequiredService<MemberWriter>());
+        services.AddSingleton<JoinWriter>().AddSingleton<OwnerWriter>().AddSingleton<TitleWriter>();
+        services.AddProjection<GroupTitles>().AddSingleton<IPostPart>(p => p.GetRequiredService<GroupTitles>());
+        services.AddSingleton<INoticeDetails, GroupNotices>();
+        foreach (var kind in GroupNotices.Kinds)
+            services.AddSingleton(kind);
+        services.AddSingleton(new LogText(GroupTitles.Property, null, _ => T.Html("Log.TitleChosen")));
+        services.AddSingleton(new Section(SectionGroup.People, 20, "/admin/groups", () => T["Groups"]) { Also = ["/new-group", "/g"] });
+        services.AddSingleton(new PagePart(PageSlot.BesideName, "/Features/Groups/_Title.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.OwnProfile, "/Features/Groups/_TitleRow.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Groups/_OfPerson.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.People, "/Features/Groups/_GroupsLink.cshtml"));
     }

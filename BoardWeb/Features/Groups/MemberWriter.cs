@@ -24,7 +24,17 @@ public sealed class MemberWriter(GroupDirectory groups, PeopleList people, Write
     /// <summary>In one request and one transaction. So many ids fit into <see cref="Web.RequestLimits.Bytes"/>.</summary>
     public const int MaxAtOnce = 5000;
 
-    /// <summary>For administrators. If a name is wrong, nothing changes.</summary>
+    /// <summary>Null for administrators and the owners of the group. Others get the same answer whether it exists or not.</summary>
+    public static Refusal? WhyNotManage(ClaimsPrincipal user, GroupTable table, Guid id)
+    {
+        if (Identity.MayAdminister(user))
+            return null;
+        if (table.Find(id) is not { } group || !table.ActsAsOwner(user, group))
+            return Refusal.Forbidden(T["Groups.OnlyOwners"]);
+        return Identity.ReadOnlyReason(user) is { } why ? Refusal.Forbidden(why) : null;
+    }
+
+    /// <summary>For administrators and owners. If a name is wrong, nothing changes. People who have asked to join are told.</summary>
     /// <returns>Either the result or a refusal.</returns>
     public async Task<(MembersWritten? Result, Refusal? Refusal)> ChangeAsync(
         ClaimsPrincipal user,
@@ -33,14 +43,17 @@ public sealed class MemberWriter(GroupDirectory groups, PeopleList people, Write
         CancellationToken cancel
     )
     {
-        if (!Identity.MayAdminister(user))
-            return (null, Refusal.Forbidden(T["OnlyAdministratorsDoThis"]));
-        if ((await groups.CurrentAsync(cancel)).Find(id) is null)
+        var table = await groups.CurrentAsync(cancel);
+        if (WhyNotManage(user, table, id) is { } forbidden)
+            return (null, forbidden);
+        if (table.Find(id) is not { } group)
             return (null, Refusal.NotFound(T["Groups.NotFound"]));
         if ((wanted.Add?.Count ?? 0) + (wanted.Remove?.Count ?? 0) is > MaxAtOnce and var count)
             return (null, Refusal.Invalid("add", T["Groups.TooManyAtOnce", MaxAtOnce, count]));
         var (added, notAdded) = await people.FindAsync(wanted.Add ?? [], _ => false, cancel);
         var (removed, notRemoved) = await people.FindAsync(wanted.Remove ?? [], a => groups.Known.MembershipOf(id, a).IsPresent, cancel);
+        if (!Identity.MayAdminister(user) && removed.Any(a => a != Identity.AccountOf(user) && table.IsOwner(group, a)))
+            return (null, Refusal.Forbidden(T["Groups.OwnersByAdministrators"]));
         var refusal = Refusal.OfFields(
             ("add", notAdded),
             ("remove", notRemoved ?? (added.Overlaps(removed) ? T["Groups.AddedAndRemoved"] : null)),
@@ -69,7 +82,8 @@ public sealed class MemberWriter(GroupDirectory groups, PeopleList people, Write
             await WriteAsync(group.Id, [], [account], account, DecisionProperty.AccountClosed);
     }
 
-    private async Task<MembersWritten> WriteAsync(Guid group, IEnumerable<Guid> added, IEnumerable<Guid> removed, Guid by, string? reason)
+    /// <summary>The caller has checked who can do this.</summary>
+    internal async Task<MembersWritten> WriteAsync(Guid group, IEnumerable<Guid> added, IEnumerable<Guid> removed, Guid by, string? reason)
     {
         var rows = added
             .Select(account => (Account: account, IsPresent: true))
@@ -82,14 +96,25 @@ public sealed class MemberWriter(GroupDirectory groups, PeopleList people, Write
             throw new NodeBusyException(why);
         var joined = rows.Count(row => row.IsPresent);
         var logged = $"{joined} {rows.Count - joined}{(rows is [var only] ? $" {only.Account}" : "")}";
-        var result = await writes.WriteAsync(
-            new(next =>
-                [
-                    .. rows.Select(row => new NewRow(next(), CoreTables.GroupMember, [group, row.Account, row.IsPresent, by])),
-                    new NewDecision(next(), group, GroupProperty.Members, logged, by, reason ?? ""),
-                ]
-            )
+        var known = groups.Known.Find(group);
+        var told = rows.Select(row => row.Account).Where(a => a != by && known is not null && groups.Known.HasAsked(known, a)).ToHashSet();
+        // Requests and appointments count only until the next row about their account.
+        var latest = rows.Max(row =>
+            new[] { known?.Requests.GetValueOrDefault(row.Account), known?.Appointments.GetValueOrDefault(row.Account) }.Max()
         );
+        var result = await writes.WriteAsync(new(next => [.. Rows(next)]) { After = latest ?? Guid.Empty });
         return new(joined, rows.Count - joined, result);
+
+        IEnumerable<NewRow> Rows(Func<Guid> next)
+        {
+            foreach (var (account, isPresent) in rows)
+            {
+                var membership = new NewRow(next(), CoreTables.GroupMember, [group, account, isPresent, by]);
+                yield return membership;
+                if (told.Contains(account))
+                    yield return GroupNotices.Row(next(), GroupNotices.Accepted, membership.Id, group, account);
+            }
+            yield return new NewDecision(next(), group, GroupProperty.Members, logged, by, reason ?? "");
+        }
     }
 }

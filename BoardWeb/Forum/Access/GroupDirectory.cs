@@ -47,7 +47,7 @@ public sealed class GroupDirectory(BoardDatabase database, ChangeFeed feed) : IP
     public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
         var hasImport = changes.Any(c => c.Table == CoreTables.ImportNote);
-        if (hasImport || changes.Any(c => c.Table == CoreTables.Decision && GroupProperty.Settings.Contains(c.TextIn("property"))))
+        if (hasImport || changes.Any(c => c.Table == CoreTables.Decision && GroupProperty.IsOfGroup(c.TextIn("property"))))
             Known.SetGroups(await database.ReadAsync(ReadGroups, cancel));
         List<Membership> rows = [.. MembershipsIn(changes)];
         var imported = hasImport ? await CountImportedAsync(cancel) : _imported;
@@ -78,7 +78,8 @@ public sealed class GroupDirectory(BoardDatabase database, ChangeFeed feed) : IP
                     .Query<(byte[] Id, byte[] Group, string Property, string Value)>(
                         $"""
                         SELECT d.id, d.subject_id, d.property, d.value FROM decision d
-                        WHERE d.property IN @Settings AND {RowOrder.Decisions.IsLatest("d")}
+                        WHERE (d.property IN @Settings OR d.property LIKE '{GroupProperty.OfOwners}%'
+                          OR d.property LIKE '{GroupProperty.OfRequests}%') AND {RowOrder.Decisions.IsLatest("d")}
                         """,
                         new { GroupProperty.Settings }
                     )

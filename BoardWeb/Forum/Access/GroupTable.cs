@@ -15,6 +15,9 @@ public sealed class GroupTable
     /// <summary>Also the deleted ones, by name.</summary>
     public IReadOnlyList<Group> All { get; private set; } = [];
 
+    /// <summary>Any group has a <see cref="Group.Title"/>.</summary>
+    public bool HasTitles { get; private set; }
+
     public Group? Find(Guid id)
     {
         lock (_gate)
@@ -28,12 +31,37 @@ public sealed class GroupTable
             return _byKey.GetValueOrDefault(AccountName.KeyOf(name));
     }
 
+    /// <summary>The same, if the reader can see it.</summary>
+    public Group? Named(string name, Viewer viewer) => Named(name) is { } group && MaySee(viewer, group) ? group : null;
+
     public bool MaySee(Viewer viewer, Group group) => group.IsDeleted ? viewer.IsModerator : Includes(group.Visibility, group, viewer);
 
     public bool MaySeeMembers(Viewer viewer, Group group) => MaySee(viewer, group) && Includes(group.MemberList, group, viewer);
 
     public bool MayMention(Viewer viewer, Group group) =>
         !group.IsDeleted && MaySee(viewer, group) && Includes(group.Mention, group, viewer);
+
+    /// <summary>A conversation shows its people to each other. So the writer and the members must be allowed to see the members.</summary>
+    public bool MayWriteTo(Viewer viewer, Group group) =>
+        group is { IsDeleted: false, Visibility: < Audience.Moderators, MemberList: < Audience.Moderators }
+        && MaySeeMembers(viewer, group)
+        && Includes(group.Messages, group, viewer);
+
+    /// <summary>An appointment ends with the membership, and does not come back with a later one.</summary>
+    public bool IsOwner(Group group, Guid account) =>
+        group.Appointments.TryGetValue(account, out var appointed)
+        && MembershipOf(group.Id, account) is { IsPresent: true } membership
+        && RowOrder.IsAfter(appointed, membership.Id);
+
+    /// <summary>The reader has the rights of an owner now. They show no list that is hidden from members of the group.</summary>
+    public bool ActsAsOwner(Viewer viewer, Group group) =>
+        viewer is { IsMember: true, Account: { } account } && !group.IsDeleted && IsOwner(group, account) && MaySeeMembers(viewer, group);
+
+    /// <summary>The account waits for an answer. Adding it, in any way, answers its request.</summary>
+    public bool HasAsked(Group group, Guid account) =>
+        group.Requests.TryGetValue(account, out var asked)
+        && MembershipOf(group.Id, account) is { IsPresent: false } membership
+        && RowOrder.IsAfter(asked, membership.Id);
 
     /// <summary>The latest row about the account, also in a deleted group; the default if there is none.</summary>
     public Membership MembershipOf(Guid group, Guid account)
@@ -85,10 +113,14 @@ public sealed class GroupTable
         var byId = groups.ToDictionary(group => group.Id);
         var byKey = new Dictionary<string, Group>();
         foreach (var group in byId.Values.Where(group => !group.IsDeleted))
+        {
             byKey.TryAdd(AccountName.KeyOf(group.Name), group);
+            byKey.TryAdd(AccountName.KeyOf(group.UniqueName), group);
+        }
         List<Group> all = [.. byId.Values.OrderBy(group => group.Name, StringComparer.OrdinalIgnoreCase).ThenBy(group => group.Id)];
         lock (_gate)
             (_groups, _byKey, All) = (byId, byKey, all);
+        HasTitles = all.Exists(group => group.Title.Length > 0);
     }
 
     /// <summary>Rows can come in any order, and twice.</summary>

@@ -23,6 +23,28 @@ public sealed class MoreReaders(TopicReader topics, ChannelReader channels, Read
     public static Refusal? Of(ChannelAudience before, ChannelAudience after, string question) =>
         after.Exceeds(before) ? Refusal.Invalid(Field, question) : null;
 
+    /// <summary>For a channel that gets further readers, if a group among them is open to join.</summary>
+    public static Refusal? OfOpenGroup(ChannelAudience before, ChannelAudience after, GroupTable groups, string channel)
+    {
+        var had = before.Audience == Audience.People ? before.Lists : null;
+        var added = (after.Lists ?? []).SelectMany(named => named).Except((had ?? []).SelectMany(named => named));
+        var open = added.Select(groups.Find).FirstOrDefault(group => group?.Admission == Joining.Open);
+        return open is null || after.Audience != Audience.People ? null : Of(before, after, T["Groups.MoreReaders", open.Name, channel]);
+    }
+
+    /// <summary>For a group that becomes open to join: by its setting, by becoming visible, or by its restoration.</summary>
+    public async Task<Refusal?> OfGroupAsync(Group before, Group after, CancellationToken cancel)
+    {
+        if (before.Admission == Joining.Open || after.Admission != Joining.Open)
+            return null;
+        // Also deleted channels, because they can be restored.
+        var given = (await channels.AllAsync(Viewer.Staff, cancel)).FindAll(c =>
+            c.Rules.Read.Audience == Audience.People && c.Rules.Read.Named.Contains(after.Id)
+        );
+        var titles = string.Join(", ", given.Select(channel => channel.FullTitle));
+        return given.Count == 0 ? null : Refusal.Invalid(Field, T["Groups.MoreReaders", after.Name, titles]);
+    }
+
     /// <summary>For a topic that gets a channel or an audience. A hidden one counts as shown, because that can follow.</summary>
     public async Task<Refusal?> OfPlaceAsync(TopicView topic, Guid channel, Audience audience, CancellationToken cancel) =>
         Of(

@@ -17,7 +17,7 @@ public sealed class GroupMentions(GroupDirectory groups, AccountReader accounts,
 
     public static readonly TimeSpan Period = TimeSpan.FromHours(1);
 
-    /// <summary>Adds the groups that the author can mention. Such a group wins over a person with the same name.</summary>
+    /// <summary>Adds the groups that the author can mention. A name that can mean a group or a person mentions neither.</summary>
     /// <param name="keys">Those of the text, as in <see cref="Mentions.KeyOf"/>.</param>
     /// <param name="people">The result of <see cref="Mentions.Find"/>.</param>
     public async Task<IReadOnlyDictionary<string, Guid>> AddAsync(
@@ -34,7 +34,10 @@ public sealed class GroupMentions(GroupDirectory groups, AccountReader accounts,
         foreach (var key in keys)
         foreach (var name in Mentions.Candidates(key))
         {
-            if (table.Named(name) is { } group && table.MayMention(viewer, group))
+            var group = table.Named(name, viewer);
+            if (group is not null && people.ContainsKey(name))
+                break;
+            if (group is not null && table.MayMention(viewer, group))
                 found[Mentions.OfGroup + name] = group.Id;
             else if (people.TryGetValue(name, out var person))
                 found[name] = person;
@@ -44,6 +47,44 @@ public sealed class GroupMentions(GroupDirectory groups, AccountReader accounts,
         }
         return found;
     }
+
+    /// <summary>An error if the text adds a name that a person shares with a group which the user can see.</summary>
+    /// <param name="before">The text that it replaces; empty for a new post.</param>
+    public async Task<Refusal?> WhyAmbiguousAsync(ClaimsPrincipal user, string before, string body, CancellationToken cancel)
+    {
+        if (!Mentions.MayBeIn(body) || await groups.DecidedAsync(cancel) is not { All.Count: > 0 } table)
+            return null;
+        foreach (var key in AddedTo(before, body).Where(added => GroupsIn(table, [added]).Any()))
+        {
+            var people = await database.ReadAsync(c => Mentions.Find(c, [key]), cancel);
+            var name = Mentions.Candidates(key).FirstOrDefault(each => people.ContainsKey(each) || table.Named(each, user) is not null);
+            if (name is not null && table.Named(name, user) is { } group && people.TryGetValue(name, out var person))
+                return Refusal.OfBody(T["Groups.Ambiguous", group.Name, TextOf(group.NameOfNamesake(person)), TextOf(group.UniqueName)]);
+        }
+        return null;
+    }
+
+    /// <summary>How many people the mentions of a text can notify; 0 unless it adds a group. A group whose members the user cannot see
+    /// counts as large.</summary>
+    /// <param name="before">The text that it replaces; empty for a new post.</param>
+    public async Task<int> ReachAsync(ClaimsPrincipal user, string before, string body, CancellationToken cancel)
+    {
+        if (!Mentions.MayBeIn(body) || await groups.DecidedAsync(cancel) is not { All.Count: > 0 } table)
+            return 0;
+        var (viewer, keys) = (Viewer.Of(user), AddedTo(before, body));
+        var named = GroupsIn(table, keys).Where(group => table.MayMention(viewer, group)).ToList();
+        if (named.Exists(group => !table.MaySeeMembers(viewer, group)))
+            return int.MaxValue;
+        var members = named.SelectMany(group => table.MembersOf(group.Id)).Select(row => row.Account).Where(id => id != viewer.Account);
+        return named.Count == 0 ? 0 : members.Distinct().Count() + keys.Count - named.Count;
+    }
+
+    /// <summary>What somebody types to mention this name.</summary>
+    public static string TextOf(string name) => name.Contains(' ') ? $"@\"{name}\"" : $"@{name}";
+
+    /// <summary>The keys of the mentions that an earlier text did not have.</summary>
+    public static List<string> AddedTo(string before, string body) =>
+        [.. MarkdownText.MentionsIn(body).Except(MarkdownText.MentionsIn(before))];
 
     /// <summary>Why a member cannot save this text now; null if they can.</summary>
     /// <param name="before">The text that it replaces; empty for a new post. The groups in it are not notified again.</param>

@@ -13,6 +13,9 @@ public interface IPostPart
     /// <summary>As <see cref="Component"/>, for a block below the text. It is rendered only for posts that have details.</summary>
     Type? Below => null;
 
+    /// <summary>As <see cref="Below"/>, for something beside the name of the author.</summary>
+    Type? BesideName => null;
+
     /// <summary>An SQL condition for the posts <c>p</c> that <see cref="Read"/> gets; null for all. It is part of the query for the posts,
     /// so other pages need no statement for this part.</summary>
     string? Condition => null;

@@ -33,13 +33,14 @@ internal static class ImportedAuthors
             .Chunk(NamesAtOnce)
             .SelectMany(keys => NameQueries.WithKey(connection, keys))
             .ToLookup(owner => owner.Key, owner => owner.Account);
+        var taken = owners.Select(o => o.Key).Concat(added.Count == 0 ? [] : GroupNames.ByKey(connection).Select(g => g.Key)).ToHashSet();
         var authors = rows.Where(r => r.Table.Owner is not null).Select(r => r.IdIn(r.Table.Owner!)).Union(owners.SelectMany(o => o));
         var opened = rows.Where(r => r.Table == CoreTables.LoginKey || r.Table == CoreTables.MailAddress).ToList();
         var existing = opened.Select(r => r.IdIn("account_id")).Except(added.Select(r => r.Id)).ToList();
         var hasMessages = $"a.id IN (SELECT p.account_id FROM participant p WHERE p.node > {ImportedRow.Origin})";
         return
         [
-            .. added.Where(r => owners.Contains((string)r["name_key"]!)).Select(r => (r.Id, AccountProperty.Homonym, "")),
+            .. added.Where(r => taken.Contains((string)r["name_key"]!)).Select(r => (r.Id, AccountProperty.Homonym, "")),
             .. Unlogged(DecisionProperty.Imported, authors.Except([by]), Delegation.IsUsed(feed))
                 .Union(Unlogged(DecisionProperty.Imported, existing, feed.Has(CoreTables.Participant) ? hasMessages : "FALSE")),
             .. Unlogged(AccountProperty.ImportedSignIn, opened.Count > 0 ? [by] : [], "TRUE"),

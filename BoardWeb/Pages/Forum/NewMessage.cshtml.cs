@@ -1,4 +1,3 @@
-using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
@@ -10,9 +9,9 @@ namespace Connect.BoardWeb.Pages.Forum;
 /// <summary>Starts a private conversation.</summary>
 [Authorize]
 [TakesFiles]
-public sealed class NewMessageModel(Participants participants, AccountReader accounts, Posting posting) : WritingPage
+public sealed class NewMessageModel(Participants participants, Addressees addressees, Posting posting) : WritingPage
 {
-    /// <summary>The recipient that the address names; null if the user enters the names.</summary>
+    /// <summary>The person or group that the address names; null if the user enters the names.</summary>
     [BindProperty(SupportsGet = true)]
     public Guid? Person { get; set; }
 
@@ -36,7 +35,7 @@ public sealed class NewMessageModel(Participants participants, AccountReader acc
         if (await FindKeptAsync(Place, cancel) is { } draft)
             (To, Title, Body) = (draft.About, draft.Title, draft.Body);
         else if (Person is { } person)
-            To = await accounts.FindAsync(person, cancel) is { } account ? Participants.EntryOf(account) : null;
+            To = await addressees.EntryAsync(person, User, cancel);
     }
 
     public async Task<IActionResult> OnPostAsync(string? preview, List<IFormFile>? files, CancellationToken cancel)

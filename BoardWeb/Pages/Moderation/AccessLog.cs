@@ -17,10 +17,20 @@ internal static class AccessLog
             (GroupProperty.Visibility, var who) => T.Html("Log.Audience", about, OfGroup(who)),
             (GroupProperty.MemberList, var who) => T.Html("Log.GroupMemberList", about, OfGroup(who)),
             (GroupProperty.Mention, var who) => T.Html("Log.GroupMention", about, OfGroup(who)),
+            (GroupProperty.Messages, var who) => T.Html("Log.GroupMessages", about, OfGroup(who)),
+            (GroupProperty.Joining, var how) => T.Html("Log.GroupJoining", about, Group.TextOf(Group.JoiningNamed(how) ?? Joining.Closed)),
+            (GroupProperty.Title, "") => T.Html("Log.GroupNoTitle", about),
+            (GroupProperty.Title, var title) => T.Html("Log.GroupTitle", about, title),
+            var (property, value) when GroupProperty.IsOfGroup(property) && NamedPeople.AccountOf(value) is { } account => OfPerson(
+                decision,
+                account,
+                about
+            ),
             (GroupProperty.Deleted, "") => T.Html("Log.Restored", about),
             (GroupProperty.Deleted, _) => T.Html("Log.Deleted", about),
             (GroupProperty.Members, var value) => value.Split(' ') switch
             {
+                ["1", "0", var person] when person == $"{decision.ById}" => T.Html("Log.GroupJoined", about),
                 ["1", "0", var person] => T.Html("Log.PersonAdded", about, person),
                 ["0", "1", var person] when person == $"{decision.ById}" => T.Html("Log.GroupLeft", about),
                 ["0", "1", var person] => T.Html("Log.PersonRemoved", about, person),
@@ -41,6 +51,17 @@ internal static class AccessLog
                 ? OfNamed(id, value[0] == NamedPeople.Added, ListOf(property, about), groups)
                 : null,
             _ => null,
+        };
+
+    /// <summary>For a decision on an owner, or on a request to join.</summary>
+    private static IHtmlContent OfPerson(Decision decision, Guid account, object about) =>
+        (NamedPeople.IsProperty(decision.Property, GroupProperty.OfOwners), decision.Value[0] == NamedPeople.Added) switch
+        {
+            (true, true) => T.Html("Log.GroupOwnerAdded", about, account),
+            (true, false) => T.Html("Log.GroupOwnerRemoved", about, account),
+            (false, true) => T.Html("Log.GroupAsked", about),
+            _ when account == decision.ById => T.Html("Log.GroupWithdrawn", about),
+            _ => T.Html("Log.GroupDeclined", about, account),
         };
 
     private static string OfGroup(string who) => T[$"Audience.Group.{Group.AudienceNamed(who) ?? Audience.Moderators}"];

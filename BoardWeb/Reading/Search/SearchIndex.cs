@@ -292,7 +292,8 @@ public sealed class SearchIndex : IDisposable
     public Task<List<Guid>> FindAsync(SearchQuery query, SearchScope scope, Guid? before, int limit, CancellationToken cancel) =>
         ReadAsync(c => new MatchFinder(c, query, scope).Before(before, cancel).Take(limit).Select(post => post.Id).ToList(), cancel);
 
-    /// <summary>The number of posts of an author, at most <paramref name="limit"/>. Deleted posts are not counted.</summary>
+    /// <summary>The number of posts of an author, at most <paramref name="limit"/>. Deleted posts are not counted. Nor are
+    /// private messages, with which a new member could end the review of their own posts.</summary>
     /// <exception cref="OperationCanceledException">The query took too long.</exception>
     public Task<int> CountOfAsync(Guid author, int limit, CancellationToken cancel) =>
         ReadAsync(
@@ -302,7 +303,7 @@ public sealed class SearchIndex : IDisposable
                         Scalar(
                             connection,
                             "SELECT COUNT(*) FROM (SELECT 1 FROM word WHERE word MATCH @match AND rowid >= 0 LIMIT @limit)",
-                            ("@match", $"author : \"{author:N}\""),
+                            ("@match", $"author : \"{author:N}\" NOT channel : \"{Conversations.Channel:N}\""),
                             ("@limit", limit)
                         )!,
             cancel

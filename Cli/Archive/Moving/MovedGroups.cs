@@ -28,6 +28,10 @@ internal sealed partial class MovedGroups
         _present = board.Groups.DistinctBy(g => g.Id).ToDictionary(g => g.Id, g => g.Name);
         foreach (var (_, name) in board.Groups.Where(g => !own.Contains(g.Id)))
             _names.TryAdd(NameKeys.Of(name), 1);
+        // People and groups share one set of names. A group of an earlier dump keeps its name.
+        var ofPeople = forum.People().Select(person => NameKeys.Of(person.Name)).Concat(board.Accounts.SelectMany(a => a.Keys));
+        foreach (var key in ofPeople.Except(_present.Values.Select(NameKeys.Of)))
+            _names.TryAdd(key, 1);
         foreach (var group in groups)
         {
             var name = OldText.Unique(NameOf(group.Name), ' ', MaxName, _names);

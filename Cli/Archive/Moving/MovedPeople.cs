@@ -56,6 +56,7 @@ internal sealed class MovedPeople
     {
         var own = _people.Keys.Select(key => _ids.Account(key)!.Value).ToHashSet();
         var taken = board.Accounts.Where(a => !own.Contains(a.Id)).SelectMany(a => a.Keys).ToHashSet();
+        taken.UnionWith(board.Groups.Select(group => NameKeys.Of(group.Name)));
         // They were here first, or have another name by now.
         var plain = board.Accounts.Where(a => !a.IsHomonym || a.Keys.Count > 1).Select(a => a.Id).ToHashSet();
         _tally.Renamed.InsertRange(

@@ -207,7 +207,7 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, M
             );
         if (people.Count > MaxParticipants)
             tally.Note(
-                $"The conversation {topic.Key} has {people.Count:N0} people. All stay, but nobody can be added above {MaxParticipants}."
+                $"The conversation {topic.Key} has {people.Count:N0} people. All stay, although a new one names at most {MaxParticipants}."
             );
         yield return Topic(topic, topic.Key, id, place.Title, author) with
         {

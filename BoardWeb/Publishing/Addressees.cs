@@ -1,0 +1,125 @@
+using System.Security.Claims;
+using System.Text.RegularExpressions;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation;
+using Connect.Node.Tables;
+using Group = Connect.BoardWeb.Forum.Access.Group;
+
+namespace Connect.BoardWeb.Publishing;
+
+/// <summary>Finds the people whom somebody names for a private conversation, and checks that the writer may reach them. A group stands for
+/// those who are in it now. So joining a group opens no conversation, and the list of participants is always complete.</summary>
+public sealed partial class Addressees(AccountReader accounts, GroupDirectory groups, NewMembers members, TimeProvider time)
+{
+    /// <summary>The maximum number of people in a conversation with a group. Its page lists all of them.</summary>
+    public const int MaxWithGroups = 250;
+
+    private const int MaxNamed = BoardLimits.MaxParticipants;
+
+    /// <summary>How many people fit into a conversation that has so many now.</summary>
+    public static int LimitOf(int present) => present > MaxNamed ? MaxWithGroups : MaxNamed;
+
+    /// <summary>How an account or a group is written in a list of recipients; null if the user knows none with this id.</summary>
+    public async Task<string?> EntryAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        var table = await groups.CurrentAsync(cancel);
+        if (table.Find(id) is { IsDeleted: false } group && table.MaySee(user, group))
+            return await accounts.NamedAsync(group.Name, cancel) is [] ? group.Name : group.UniqueName;
+        if (await accounts.FindAsync(id, cancel) is not { } account)
+            return null;
+        var name = table.Named(account.UniqueName, user) is null ? account.UniqueName : $"{account.Name}~{Ids.SuffixOf(id)}";
+        // Imported names can contain commas.
+        return name.Contains(',') || name.StartsWith('@') ? $"\"{name}\"" : name;
+    }
+
+    /// <summary>Finds the accounts with these names and the members of the groups with these names, except the user.</summary>
+    /// <param name="names">Separated by commas, as <see cref="EntryAsync"/> writes them.</param>
+    /// <param name="there">Who takes part already; empty for a new conversation.</param>
+    /// <returns>The accounts, or an error.</returns>
+    public async Task<(IReadOnlyList<AccountView> People, string? Fault)> NamedAsync(
+        string? names,
+        ClaimsPrincipal user,
+        IReadOnlyCollection<Guid> there,
+        CancellationToken cancel
+    )
+    {
+        var wanted = Entries().Matches(names ?? "").Select(entry => entry.Groups["name"].Value.Trim()).Distinct().ToList();
+        if (wanted.Count >= MaxNamed)
+            return ([], T["TooManyPeople", MaxNamed]);
+        var (table, me) = (await groups.CurrentAsync(cancel), Identity.AccountOf(user)!.Value);
+        var (people, named) = (new List<AccountView>(), new List<Group>());
+        foreach (var name in wanted)
+        {
+            var found = (await accounts.NamedAsync(name, cancel)).Where(a => !a.IsUnclaimed).ToList();
+            var group = table.Named(name, user);
+            if ((group is null ? WhyNotPerson(name, found) : WhyNotGroup(table, group, found, user)) is { } fault)
+                return ([], fault);
+            if (group is null)
+            {
+                people.Add(found[0]);
+                continue;
+            }
+            var inside = await accounts.FindAsync(table.MembersOf(group.Id).ConvertAll(row => row.Account), cancel);
+            var others = inside.Where(a => a.Id != me && !a.IsUnclaimed && Standings.Of(a, time.GetUtcNow()).IsMember()).ToList();
+            if (others.Count == 0)
+                return ([], T["Groups.NobodyElse", group.Name]);
+            people.AddRange(others);
+            named.Add(group);
+        }
+        people = [.. people.Where(p => p.Id != me).DistinctBy(p => p.Id)];
+        List<Guid> added = [.. people.Select(p => p.Id).Except(there)];
+        List<Guid> all = [.. there.Append(me).Union(added)];
+        var limit = named.Count > 0 ? MaxWithGroups : LimitOf(there.Count);
+        if (all.Count > limit)
+            return ([], T["TooManyPeople", limit]);
+        var why = await WhyNotTogetherAsync(table, named, all, cancel) ?? await members.WhyTooManyAsync(user, added.Count, cancel);
+        return why is null ? (people, null) : ([], why);
+    }
+
+    /// <summary>Somebody whose posts are held for review reaches only moderators, whoever else takes part. Null if the user can write to
+    /// these people.</summary>
+    public async Task<Refusal?> WhyNotHeldAsync(ClaimsPrincipal user, string field, IEnumerable<Guid> people, CancellationToken cancel)
+    {
+        List<Guid> others = [.. people.Where(p => p != Conversations.Moderators && p != Identity.AccountOf(user))];
+        if (others.Count == 0 || !await members.IsHeldAsync(user, cancel))
+            return null;
+        var staff = (await accounts.FindAsync(others, cancel)).Count(account => ViewerOf(account).IsModerator);
+        return staff == others.Count ? null : Refusal.Invalid(field, T["NewMemberNotPrivate"]);
+    }
+
+    private static string? WhyNotPerson(string name, List<AccountView> found)
+    {
+        // Two accounts can be shown with the same name, and the message must not go to the wrong one.
+        if (found is not [var person, ..] || found.Count(a => a.Name == person.Name) > 1)
+            return T["SearchNoPerson", name];
+        return person.MergedInto is { } into ? T["AccountWasMerged", person.Name, into.Name] : null;
+    }
+
+    /// <param name="found">The accounts with the same name.</param>
+    private static string? WhyNotGroup(GroupTable table, Group group, List<AccountView> found, ClaimsPrincipal user)
+    {
+        if (found is [var person, ..])
+            return T["Groups.Ambiguous", group.Name, group.NameOfNamesake(person.Id), group.UniqueName];
+        if (!table.MayWriteTo(user, group))
+            return T["Groups.NoMessages", group.Name];
+        return table.CountOf(group.Id) > MaxWithGroups ? T["Groups.TooLarge", group.Name, MaxWithGroups] : null;
+    }
+
+    /// <summary>Participants see each other, so each of them must be allowed to see the members of the groups.</summary>
+    private async Task<string?> WhyNotTogetherAsync(GroupTable table, List<Group> named, List<Guid> all, CancellationToken cancel)
+    {
+        if (named.Count == 0)
+            return null;
+        var readers = (await accounts.FindAsync(all, cancel)).Select(ViewerOf).ToList();
+        var hidden = named.Find(group => readers.Exists(reader => !table.MaySeeMembers(reader, group)));
+        return hidden is null ? null : T["Groups.WouldShowMembers", hidden.Name];
+    }
+
+    private Viewer ViewerOf(AccountView account) => Viewer.Of(Identity.Of(account, "message", time.GetUtcNow()));
+
+    [GeneratedRegex("""(?=[^,\s])@*(?:"(?<name>[^"]+)"\s*(?=,|\z)|(?<name>[^,]+))""")]
+    private static partial Regex Entries();
+}
