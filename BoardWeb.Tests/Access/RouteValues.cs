@@ -98,6 +98,7 @@ internal sealed partial class RouteValues(AccessBoard board, Person person, Pers
             "newDeletedFile" => await DeletedAsync("files", await FileAsync(place)),
             "poll" or "newPoll" => await PollAsync(place),
             "group" or "newGroup" => await GroupAsync("members", "members"),
+            "joinGroup" => await IdAsync("POST groups", new { name = $"g{PageTests.Unique()}", joining = "open" }),
             "openGroup" => await GroupAsync("everybody", "moderators"),
             "hiddenGroup" => await GroupAsync("group", "everybody"),
             "administrator" => board.Administrator,

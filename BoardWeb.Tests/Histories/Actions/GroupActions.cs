@@ -41,7 +41,7 @@ internal static class GroupActions
         var group = WithChannel(s, s.Any<Group>());
         FormattableString form = $"POST /g/{group.Id}/settings?handler=delete&deleted={!group.IsDeleted}";
         var delete = s.Either(form, $"DELETE /api/v1/groups/{group.Id}"); // also when restoring, so that both routes count as offered
-        await s.SendAsync(s.Administrator, group.IsDeleted ? form : delete);
+        await s.SendAsync(s.Administrator, group.IsDeleted ? form : delete, ("allowMoreReaders", group.IsDeleted ? "true" : null));
         group.IsDeleted = !group.IsDeleted;
     }
 
@@ -73,6 +73,51 @@ internal static class GroupActions
         group.People.Remove(who);
     }
 
+    [Action(1, After = nameof(CreateGroup))]
+    public static async Task JoinGroup(Scene s)
+    {
+        var group = await VisibleGroup(s, "joining", "open");
+        var who = s.Writer(p => !group.People.Contains(p));
+        await s.SendAsync(who, s.Either($"PUT /api/v1/groups/{group.Id}/membership", $"POST /g/{group.Id}?handler=join"));
+        group.People.Add(who);
+    }
+
+    /// <summary>The request stays open, or is withdrawn or declined.</summary>
+    [Action(1, After = nameof(CreateGroup))]
+    public static async Task AskToJoinGroup(Scene s)
+    {
+        var group = await VisibleGroup(s, "joining", "request");
+        var who = s.Writer(p => !group.People.Contains(p));
+        var end = s.Either($"DELETE /api/v1/groups/{group.Id}/requests/{who.Id}", $"POST /g/{group.Id}?handler=decline&account={who.Id}");
+        s.Changes("/notifications", "/admin/groups");
+        await s.SendAsync(who, $"PUT /api/v1/groups/{group.Id}/membership");
+        if (s.Chance(70))
+            await s.SendAsync(s.Chance() ? who : s.Administrator, end);
+    }
+
+    [Action(1, After = nameof(CreateGroup))]
+    public static async Task AppointOwnerOfGroup(Scene s)
+    {
+        var (group, who) = (await VisibleGroup(s, "messages", "group"), s.Writer(p => p != s.Administrator));
+        var dismiss = s.Either($"POST /g/{group.Id}?handler=removeOwner");
+        var call = s.Either($"PATCH /api/v1/groups/{group.Id}/owners", $"POST /g/{group.Id}?handler=addOwner");
+        await s.SendAsync(s.Administrator, call, call.Format.Contains("/api/") ? ("add", new[] { who.Id }) : ("owners", (object)who.Id));
+        group.People.Add(who);
+        var description = (await s.GetAsync(s.Administrator, $"/api/v1/groups/{group.Id}"))["description"];
+        await s.SendAsync(who, $"POST /g/{group.Id}?handler=describe", ("description", description));
+        if (s.Chance())
+            await s.SendAsync(who, dismiss, ("owners", who.Id));
+    }
+
+    [Action(1, After = nameof(CreateGroup))]
+    public static async Task ChooseTitleOfGroup(Scene s)
+    {
+        var (group, who) = (await VisibleGroup(s, "title", "Skipper"), s.Writer(p => p != s.Administrator));
+        await ChangeMembers(s, $"PATCH /api/v1/groups/{group.Id}/members", "add", who);
+        group.People.Add(who);
+        await s.SendAsync(who, $"POST /groups?handler=title", ("group", s.Chance(70) ? group.Id : $"{Guid.Empty}"));
+    }
+
     [Action(2, Needs.Nothing, After = nameof(AddToGroup))]
     public static Task MentionGroup(Scene s)
     {
@@ -86,7 +131,8 @@ internal static class GroupActions
     public static async Task GiveChannelToGroup(Scene s)
     {
         var (channel, group) = (BoardActions.WithTopic(s), s.Any<Group>(g => !g.IsDeleted));
-        await Change(s, channel, ("audience", "people"), ("people", Array.Empty<string>()), ("groups", new[] { group.Id }));
+        (string, object?) confirms = ("allowMoreReaders", true);
+        await Change(s, channel, ("audience", "people"), ("people", Array.Empty<string>()), ("groups", new[] { group.Id }), confirms);
         (channel.Audience, channel.People, channel.Groups) = ("people", [], [group, .. channel.Groups.Where(g => g.IsDeleted)]);
     }
 
@@ -124,6 +170,16 @@ internal static class GroupActions
     }
 
     private static string Visibility(Scene s) => s.OneOf("everybody", "members", "group", "moderators");
+
+    /// <summary>Changes a setting of a group, and shows the group to members.</summary>
+    private static async Task<Group> VisibleGroup(Scene s, string setting, string value)
+    {
+        var group = WithChannel(s, s.Any<Group>(g => !g.IsDeleted));
+        FormattableString call = $"PATCH /api/v1/groups/{group.Id}";
+        await s.SendAsync(s.Administrator, call, (setting, value), ("visibility", "members"), ("allowMoreReaders", true));
+        group.Visibility = "members";
+        return group;
+    }
 
     private static Task<Answer> Change(Scene s, Channel channel, params (string, object?)[] fields) =>
         s.SendAsync(s.Administrator, $"PATCH /api/v1/channels/{channel.Slug}", fields);

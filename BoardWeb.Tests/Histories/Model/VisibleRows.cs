@@ -115,6 +115,8 @@ internal sealed partial class VisibleRows
         var result = _sight.Moderates || subject == _sight.Me || IsAboutOwn(subject) ? row : Replaced(row, "reason");
         if (property == "title" && _rows.Find("topic", subject) is { } topic && !KnowsTitle(topic, row))
             return If(_sight.SeesTopic(subject), Replaced(result, "value"));
+        if (property.Split('-') is ["owner" or "asker", _] && _rows.Decided(subject, "group") != "")
+            return If(SeesOwnerOrRequest(row), result);
         if (SeesSubject(subject, property))
             return result;
         if (property == "group" && !KnownThings.HasTakenName(_sight, row))
@@ -125,6 +127,20 @@ internal sealed partial class VisibleRows
             || (property == "erased" && _inOwnRows.Contains(subject));
         return If(isNeeded, Replaced(result, "reason"));
     }
+
+    /// <summary>Owners are as hidden as members. A request is for its person, the owners and moderators.</summary>
+    private bool SeesOwnerOrRequest(Row row) =>
+        row["value"][1..] == _sight.Me
+        || (
+            _sight.SeesMembersOf(row["subject_id"])
+            && (
+                _sight.Moderates
+                || IsAboutOwner(row)
+                || _rows.With("decision", "subject_id", row["subject_id"]).Any(d => IsAboutOwner(d) && d["value"] == $"+{_sight.Me}")
+            )
+        );
+
+    private static bool IsAboutOwner(Row decision) => decision["property"].StartsWith("owner-", StringComparison.Ordinal);
 
     private bool IsAboutOwn(string subject) =>
         (_rows.Find("post", subject) ?? _rows.Find("topic", subject) ?? _rows.Find("file", subject)) is { } row && IsMine(row);
