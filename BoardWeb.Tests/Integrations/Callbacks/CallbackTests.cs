@@ -73,6 +73,25 @@ public sealed class CallbackTests(CallbackStage stage) : IClassFixture<CallbackS
     }
 
     [Fact]
+    public async Task A_request_to_join_calls_back_the_owner_and_the_answer_calls_back_who_asked()
+    {
+        var (ann, bob) = (await stage.PersonAsync(), await stage.PersonAsync());
+        var group = (await stage.CallAsync("POST groups", new { name = "askers", joining = "request" })).GetProperty("id").GetGuid();
+        await stage.CallAsync($"PATCH groups/{group}/owners", new { add = new[] { ann.Account.Id } });
+
+        await stage.CallAsync($"PUT groups/{group}/membership", null, bob);
+        var asked = await stage.ReceivedAsync(ann, "has asked to join");
+        Assert.Equal("[Connect] askers", asked.Subject);
+        Assert.Contains($"{CallbackStage.Board}/g/{group}", asked.TextBody, StringComparison.Ordinal);
+
+        await stage.CallAsync($"PATCH groups/{group}/members", new { add = new[] { bob.Account.Id } }, ann);
+        await stage.ReceivedAsync(bob, "was accepted");
+        await CallbackStage.RecordedAsync(A, bob, 2);
+        Assert.Equal((1, 1), (stage.Sink.To(bob.Address).Count, stage.Push.To(bob.Device).Count));
+        Assert.Null(await A.Service<MailComposer>().OfAsync(bob.Account, DigestFrequency.Daily, null, default));
+    }
+
+    [Fact]
     public async Task Every_message_of_a_conversation_calls_back()
     {
         var (ann, bob) = (await stage.PersonAsync(), await stage.PersonAsync());

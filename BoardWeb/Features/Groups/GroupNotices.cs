@@ -29,7 +29,8 @@ internal sealed class GroupNotices(GroupDirectory groups) : INoticeDetails
         );
     }
 
-    private static NoticeKind Kind(string name, Func<string> text) => new(name, () => T["Groups"], text, (id, _) => Group.AddressOf(id));
+    private static NoticeKind Kind(string name, Func<string> text) =>
+        new(name, () => T["Groups"], text, (id, _) => Group.AddressOf(id)) { CallsBack = true };
 
     private static bool IsAboutGroup(Notification item) => item.Notice is { } kind && Kinds.Contains(kind);
 }

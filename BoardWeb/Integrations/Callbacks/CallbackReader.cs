@@ -10,7 +10,7 @@ using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Integrations.Callbacks;
 
-/// <summary>An unseen message, mention or reply, without its content.</summary>
+/// <summary>An unseen message, mention, reply or notice, without its content.</summary>
 /// <param name="Id">The <see cref="RowDates.Of"/> of the notification.</param>
 /// <param name="Began">When the first of the posts that it stands for was written.</param>
 /// <param name="IsFurtherMessage">It stands for all unread posts of a conversation or of an own topic, and <paramref name="Post"/> is the
@@ -33,12 +33,17 @@ public sealed record CallbackMessage(
     string Title,
     string Text,
     string Address
-);
+)
+{
+    /// <summary>It is about no post, so it has no text and nobody can reply.</summary>
+    public bool IsNotice { get; init; }
+}
 
 /// <summary>Chooses from a person's notifications those that call them back. <see cref="NotificationReader"/> decides what they are told,
 /// so access, blocks and muted topics count as on the board.</summary>
 public sealed class CallbackReader(
     NotificationReader notifications,
+    IEnumerable<INoticeDetails> details,
     TopicReader topics,
     PostReader posts,
     ClosedBoard closed,
@@ -50,13 +55,14 @@ public sealed class CallbackReader(
     private const int PageSize = 200,
         MaxPages = 5;
 
-    /// <summary>The post that is sent for a notification; null for kinds that are never sent.</summary>
+    /// <summary>The post that is sent for a notification, or the cause of a notice; null for kinds that are never sent.</summary>
     public static Guid? PostOf(Notification notification) =>
         notification.Kind switch
         {
             NotificationKind.Reply or NotificationKind.Mention or NotificationKind.Conversation => notification.Post,
             NotificationKind.Moderators => notification.Post,
             NotificationKind.Topic when notification.IsPrivate || notification.IsOwnTopic => notification.Id,
+            _ when notification.Notice is { CallsBack: true } => notification.Post,
             _ => null,
         };
 
@@ -79,14 +85,13 @@ public sealed class CallbackReader(
         [
             .. from n in unseen
             let post = written.GetValueOrDefault(PostOf(n)!.Value)
-            where post is { IsDeleted: false }
+            where n.Notice is not null || post is { IsDeleted: false }
             orderby dates.Of(n.Id)
             let first = dates.Of(IsOfTopic(n) ? n.Post : n.Id)
             let began = first > dates.Horizon ? time.GetUtcNow() : Uuid7.TimeOf(first)
-            select (
-                new Callback(dates.Of(n.Id), began, n.Topic, post.Id, post.AuthorId, IsOfTopic(n), post.Origin == ImportedRow.Origin),
-                n
-            ),
+            let author = post?.AuthorId ?? n.Author
+            let isMoved = post?.Origin == ImportedRow.Origin
+            select (new Callback(dates.Of(n.Id), began, n.Topic, PostOf(n)!.Value, author, IsOfTopic(n), isMoved), n),
         ];
     }
 
@@ -94,6 +99,15 @@ public sealed class CallbackReader(
     public async Task<CallbackMessage> MessageAsync(AccountView account, Callback call, Notification source, CancellationToken cancel)
     {
         var member = Identity.Of(account, "callback", time.GetUtcNow(), scopes: TokenScopes.Of([TokenScopes.Reading]));
+        if (source.Notice is { } notice)
+        {
+            List<Notification> described = [source with { Title = notice.Title(), Details = null }];
+            foreach (var detail in details)
+                described = await detail.AddAsync(described, member, cancel);
+            var title = UserText.OneLine(described[0].Title);
+            // Each notice is a thread of its own.
+            return new(call.Post, call.Post, null, IsFirst: true, described[0].Text, title, "", source.Address) { IsNotice = true };
+        }
         var isFirst = (await topics.OpeningAsync(call.Topic, cancel))?.Post == call.Post;
         if (
             await topics.FindAsync(call.Topic, member, cancel) is not { } topic

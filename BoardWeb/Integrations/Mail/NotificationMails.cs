@@ -63,7 +63,8 @@ public sealed class NotificationMails(
         // Quoted, so that no post can pass for the lines of the board below it.
         if (call.Text.Length > 0)
             text.Append("> ").Append(UserText.Cut(call.Text, MaxText).TrimEnd().ReplaceLineEndings("\n> ")).Append("\n\n");
-        text.AppendJoin('\n', T["Callback.Open", board + call.Address], "", "-- ", T["Callback.Because", composer.BoardName]);
+        var link = call.IsNotice ? T["Callback.OpenNotice", board + call.Address] : T["Callback.Open", board + call.Address];
+        text.AppendJoin('\n', link, "", "-- ", T["Callback.Because", composer.BoardName]);
         text.AppendJoin('\n', "", T["DigestEnd", unsubscribe], T["Callback.Settings", board + "/account/mail"], "");
 
         var subject = $"{(call.IsFirst ? "" : "Re: ")}[{composer.BoardName}] {call.Title}";

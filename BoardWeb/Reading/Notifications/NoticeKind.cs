@@ -7,4 +7,7 @@ public sealed record NoticeKind(string Name, Func<string> Title, Func<string> Te
 {
     /// <summary>It is a request of its author, so it does not reach people who ignore them.</summary>
     public bool IsPersonal { get; init; }
+
+    /// <summary>It is also sent by email and push while it is unseen.</summary>
+    public bool CallsBack { get; init; }
 }
