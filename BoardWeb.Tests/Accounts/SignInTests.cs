@@ -7,6 +7,7 @@ using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Tests.Api;
+using Connect.BoardWeb.Tests.Groups;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
@@ -264,6 +265,7 @@ public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
         var taken = $"Taken {PageTests.Unique()}";
         using (var first = new PlainBrowser(mariaDb.A.Url))
             await first.SignUpAsync(taken);
+        var group = await mariaDb.GroupAsync();
         Person(mariaDb, "example", "<script>alert(1)</script> 🎈 x@mail.example");
         using var browser = Browser(mariaDb, mariaDb.A);
         var page = await browser.GoAsync("/signin/with/example");
@@ -275,6 +277,7 @@ public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
                 ("x\u202Ey", HttpStatusCode.UnprocessableEntity),
                 ("<b>", HttpStatusCode.UnprocessableEntity),
                 (taken, HttpStatusCode.Conflict),
+                (group.Name, HttpStatusCode.Conflict),
                 (taken.ToUpperInvariant().Replace(' ', '_'), HttpStatusCode.Conflict),
             }
         )

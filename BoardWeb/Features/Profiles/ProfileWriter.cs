@@ -102,8 +102,11 @@ public sealed class ProfileWriter(
 
     private async Task<Refusal?> WhyNotRenameAsync(ClaimsPrincipal user, AccountView account, string name, CancellationToken cancel)
     {
-        var owners = await accounts.NamedAsync(name, cancel);
-        if (owners is [var owner, ..] ? owner.Id != account.Id : await accounts.GroupNamedAsync(name, cancel) is not null)
+        var isOther = AccountName.KeyOf(name) != AccountName.KeyOf(account.Name);
+        if (
+            (await accounts.NamedAsync(name, cancel) is [var owner, ..] && owner.Id != account.Id)
+            || (isOther && await accounts.GroupNamedAsync(name, cancel) is not null)
+        )
             return new(StatusCodes.Status409Conflict, [("name", T["NameTaken"])]);
         if (Identity.MayModerate(user))
             return null;

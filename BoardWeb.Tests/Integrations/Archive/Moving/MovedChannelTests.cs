@@ -152,6 +152,21 @@ public sealed class MovedChannelTests
     }
 
     [Fact]
+    public void Imported_groups_and_people_get_no_name_that_the_other_kind_has()
+    {
+        var forum = new MemoryForum { People = { Person("Crew"), Person("Jury") }, Groups = { new("1", "Crew", []), new("2", "Mo", []) } };
+        var board = new PresentBoard([], [(Guid.NewGuid(), "Jury")])
+        {
+            Accounts = [new(Guid.NewGuid(), "Mo", ["mo"], IsHomonym: false, IsStaff: false)],
+        };
+
+        var renamed = forum.Convert(board: board).Tally.Renamed;
+
+        Assert.Equal("Crew 2, Mo 2", string.Join(", ", renamed.Where(r => r.Kind == OldKind.Group).Select(r => r.New)));
+        Assert.StartsWith("Jury~", Assert.Single(renamed, r => r.Kind == OldKind.Person).New, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Closed_channels_are_for_moderators_and_remember_their_readers()
     {
         var forum = new MemoryForum

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Tests.Features;
+using Connect.BoardWeb.Tests.Groups;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Security;
@@ -71,6 +72,17 @@ public sealed class ImportedPeopleTests(MariaDbStage mariaDb, MySqlStage mysql)
             c.Execute($"INSERT INTO account SELECT 0x{unseen:N}, 0, name, name_key FROM account WHERE id = 0x{ben.Id:N}")
         );
         Assert.Equal([ben.Name, $"{ben.Name}~{Ids.SuffixOf(unseen)}"], (await reader.NamedAsync(ben.Name, default)).Select(a => a.Name));
+    }
+
+    [Fact]
+    public async Task An_imported_person_does_not_get_the_name_of_a_group_and_cannot_take_it_later()
+    {
+        var group = await mariaDb.GroupAsync();
+        var id = await new OldPeople(mariaDb.A, mariaDb.Token).AddAsync(group.Name, "tea");
+        Assert.Equal($"{group.Name}~{Ids.SuffixOf(id)}", (await mariaDb.A.Service<AccountReader>().FindAsync(id, default))!.Name);
+
+        using var admin = mariaDb.Admin(mariaDb.A);
+        await admin.ExpectAsync(409, $"PATCH accounts/{id}", $"{{'name':'{group.Name}'}}");
     }
 
     [Fact]
