@@ -72,8 +72,8 @@ public abstract class GroupFormPage : BoardPage
     /// <summary>Fills the fields that were not sent.</summary>
     protected void Show(Group group)
     {
-        Name ??= group.Name;
-        Description ??= group.Description;
+        Name = Sent(nameof(Name)) ?? group.Name;
+        Description = Sent(nameof(Description)) ?? group.Description;
         Visibility ??= Group.NameOf(group.Visibility);
         MemberList ??= Group.NameOf(group.MemberList);
         Mention ??= Group.NameOf(group.Mention);
