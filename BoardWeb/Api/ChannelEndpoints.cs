@@ -49,7 +49,10 @@ internal static class ChannelEndpoints
         {
             Moderators = body.Moderators,
         };
-        var wanted = new ChannelChanges(access, body.Title, body.Description, body.Place, body.Archived, body.Deleted, body.TimeZone);
+        var wanted = new ChannelChanges(access, body.Title, body.Description, body.Place, body.Archived, body.Deleted, body.TimeZone)
+        {
+            AsksAboutOpenGroups = body.AllowMoreReaders != true,
+        };
         // Calls that earlier releases have accepted need no confirmation.
         var isAllowed = body.Moderators is null || body.AllowMoreReaders == true;
         var outcome = await editing.ChangeAsync(call.User, channel, wanted, body.Reason, isAllowed, call.Cancel);

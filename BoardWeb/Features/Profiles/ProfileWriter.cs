@@ -102,7 +102,11 @@ public sealed class ProfileWriter(
 
     private async Task<Refusal?> WhyNotRenameAsync(ClaimsPrincipal user, AccountView account, string name, CancellationToken cancel)
     {
-        if (await accounts.NamedAsync(name, cancel) is [var owner, ..] && owner.Id != account.Id)
+        var isOther = AccountName.KeyOf(name) != AccountName.KeyOf(account.Name);
+        if (
+            (await accounts.NamedAsync(name, cancel) is [var owner, ..] && owner.Id != account.Id)
+            || (isOther && await accounts.GroupNamedAsync(name, cancel) is not null)
+        )
             return new(StatusCodes.Status409Conflict, [("name", T["NameTaken"])]);
         if (Identity.MayModerate(user))
             return null;
