@@ -5,6 +5,7 @@ using Connect.Cli.Machines;
 using Connect.Cli.Output;
 using Connect.Cli.Targets;
 using Connect.Node.Ring;
+using Connect.Node.Security;
 using Connect.Node.Settings;
 
 namespace Connect.Cli.Verbs;
@@ -21,6 +22,7 @@ internal static class SettingsVerb
         {
             Set(),
             Unset(),
+            Code(),
             Apply(),
         };
         var options = RingTargetOptions.AddTo(command);
@@ -87,6 +89,31 @@ internal static class SettingsVerb
                     _ => new(null, parse.GetValue(names), null, parse.GetValue(noCheck), parse.GetValue(dryRun)),
                     cancel
                 )
+        );
+        return command;
+    }
+
+    private static Command Code()
+    {
+        var command = new Command("code", "Print a code that lets an administrator change mail or a sign-in provider in the browser.");
+        var options = RingTargetOptions.AddTo(command);
+        Examples.Add(command, ("./connect settings code", "print a code for one change; the previous code ends"));
+        command.SetAction(
+            async (parse, cancel) =>
+            {
+                var daemon = await options.Connect(parse).AnyDaemonAsync(cancel);
+                var answer = await daemon.PostAsync("/v1/settings/code", new JsonObject(), cancel);
+                var output = parse.InvocationConfiguration.Output;
+                if (options.Json(parse))
+                {
+                    Terminal.WriteJson(output, answer);
+                    return ExitCodes.Done;
+                }
+                output.WriteLine($"{answer.Read<OperatorCode>().Code}\n");
+                output.WriteLine($"The code is valid for {OperatorCode.Lifetime.TotalMinutes:0} minutes, for tests and for one change.");
+                output.WriteLine("With a mail server or a sign-in provider of their own, an administrator can get into others' accounts.");
+                return ExitCodes.Done;
+            }
         );
         return command;
     }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Connect.Node.Ring;
 
 /// <summary>The body of <c>POST /v1/settings</c>.</summary>
@@ -12,7 +14,36 @@ public sealed record SettingsChange(
     string? TestTo = null,
     bool NoCheck = false,
     bool DryRun = false
-);
+)
+{
+    /// <summary>It comes from a form of the board, by <c>POST /v1/settings/browser</c>. An empty value then removes that value.</summary>
+    [JsonIgnore]
+    public bool FromBrowser { get; init; }
+}
+
+/// <summary>The answer to <c>POST /v1/settings/browser</c>.</summary>
+/// <param name="Report">Null if the change was refused.</param>
+public sealed record SettingsAnswer(SettingsReport? Report, Trial Trial);
+
+/// <summary>The result of a check of new settings.</summary>
+/// <param name="Fault">What went wrong, in English; null if nothing did.</param>
+/// <param name="Cause">One of <see cref="TrialCause"/>; null for others.</param>
+public sealed record Trial(string? Fault, string? Cause = null)
+{
+    public static Trial Passed { get; } = new(Fault: null);
+}
+
+/// <summary>Kinds of failed trials, for which pages have advice.</summary>
+public static class TrialCause
+{
+    public const string Unreachable = "unreachable",
+        Encryption = "encryption",
+        Account = "account",
+        Sender = "sender",
+        Recipient = "recipient",
+        NoProvider = "no-provider",
+        Client = "client";
+}
 
 /// <summary>The settings of the ring: the answer to <c>GET</c> and <c>POST /v1/settings</c>.</summary>
 /// <param name="Values">By name. A secret has the value null.</param>

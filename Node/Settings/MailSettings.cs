@@ -24,6 +24,9 @@ public sealed class MailSettings
     /// <summary>The password, also if it comes from <see cref="PasswordFile"/>. It is not accepted from a settings file.</summary>
     public string Password { get; set; } = "";
 
+    /// <summary>The beginning of links in emails. Empty by default: <see cref="WebSettings.LinksBegin"/>.</summary>
+    public string BoardUrl { get; set; } = "";
+
     /// <summary>The hour at which digests are sent, in UTC. 6.</summary>
     public int DigestHour { get; set; } = 6;
 
@@ -56,6 +59,8 @@ public sealed class MailSettings
             yield return "mail:from must be the sender's email address";
         if (Account.Length > 0 && Password.Length == 0 && PasswordFile.Length == 0)
             yield return "mail:account has no password: name a file with mail:passwordFile, or remove the account";
+        if (BoardUrl.Length > 0 && !(Uri.TryCreate(BoardUrl, UriKind.Absolute, out var board) && board.Scheme is "http" or "https"))
+            yield return "mail:boardUrl must be the address that users type, like https://board.example";
         if (DigestHour is < 0 or > 23)
             yield return "mail:digestHour must be 0 to 23";
         if (RetrySeconds is < 1 or > 3600)

@@ -158,6 +158,9 @@ public sealed partial class NodeSettings
             old.Length == next.Length && old.Zip(next).All(pair => pair.First.IsSameAs(pair.Second)) ? old : next;
     }
 
+    /// <summary>The beginning of links in emails, without a slash at the end.</summary>
+    public string MailLinksBegin() => Mail.BoardUrl is { Length: > 0 } url ? url.TrimEnd('/') : Web.LinksBegin;
+
     /// <summary>What this node would use with other settings of the ring. Nothing is changed.</summary>
     public OptionalSettings With(RingSettings ring) => new(_own ?? OwnSettings.None, ring);
 

@@ -25,6 +25,8 @@ public sealed class OptionalSettings
     /// <summary>What belongs to one mail server, and is not used for another.</summary>
     private static readonly string[] OfMailServer = ["port", "tls", "account", "password"];
 
+    private static readonly string[] OfMailAccount = ["account", "password", "passwordFile"];
+
     private readonly OwnSettings _own;
     private readonly RingSettings _ring;
     private readonly List<IgnoredSetting> _faults = [];
@@ -104,6 +106,8 @@ public sealed class OptionalSettings
     private MailSettings ReadMail()
     {
         var (own, shared) = (_own.ValuesOf(RingSettings.Mail, typeof(MailSettings)), _ring.ValuesOf(RingSettings.Mail));
+        if (shared.ContainsKey(RingSettings.HostFromBrowser) && !own.ContainsKey("host"))
+            Array.ForEach(OfMailAccount, key => own.Remove(key));
         if (shared.Count > 0)
             _overrides.AddRange(own.Keys.Select(key => $"{RingSettings.Mail}:{key}"));
         if (own.TryGetValue("host", out var host) && !host.Equals(shared.GetValueOrDefault("host"), StringComparison.OrdinalIgnoreCase))

@@ -18,6 +18,9 @@ public sealed record RingSettings(ImmutableDictionary<string, SettingGroup> Grou
     /// <summary>The key of a group that has only one value.</summary>
     public const string OnlyValue = "";
 
+    /// <summary>A key of <see cref="Mail"/>: its host was set in the browser, so it must not get the password of a node.</summary>
+    public const string HostFromBrowser = "hostFromBrowser";
+
     public static RingSettings Empty { get; } = new(ImmutableDictionary<string, SettingGroup>.Empty);
 
     /// <summary>Equal on nodes with the same settings. It has no secrets.</summary>

@@ -3,9 +3,14 @@ namespace Connect.Node.Settings;
 /// <summary>Another site with which people can sign in.</summary>
 public sealed class SignInSettings
 {
-    /// <summary>The protocols: OpenID Connect, and Facebook's own version of OAuth.</summary>
+    /// <summary>The protocols: OpenID Connect, and the versions of OAuth that these sites have.</summary>
     public const string Oidc = "oidc",
-        Facebook = "facebook";
+        Facebook = "facebook",
+        GitHub = "github",
+        Discord = "discord";
+
+    /// <summary>In characters. More do not fit on a button.</summary>
+    public const int MaxTitle = 40;
 
     /// <summary>1 to 32 of a-z, 0-9 and '-'. It is part of the address to which the site returns people:
     /// <c>/signin/callback/NAME</c>.</summary>
@@ -14,11 +19,12 @@ public sealed class SignInSettings
     /// <summary>The text on the button, at most 40 characters; the name by default.</summary>
     public string Title { get; set; } = "";
 
-    /// <summary>The protocol: <see cref="Oidc"/>, the default, or <see cref="Facebook"/>.</summary>
+    /// <summary>The protocol: <see cref="Oidc"/>, the default, <see cref="Facebook"/>, <see cref="GitHub"/> or
+    /// <see cref="Discord"/>.</summary>
     public string Kind { get; set; } = Oidc;
 
-    /// <summary>The issuer for OpenID Connect: an https address, or http on this machine. Usually empty for Facebook; otherwise the address
-    /// below which <c>/dialog/oauth</c>, <c>/oauth/access_token</c> and <c>/me</c> are requested, for a proxy or a test.</summary>
+    /// <summary>The issuer for OpenID Connect: an https address, or http on this machine. Usually empty for other kinds; otherwise the
+    /// beginning of their <see cref="OAuthEndpoints"/>, for GitHub Enterprise, a proxy or a test.</summary>
     public string Authority { get; set; } = "";
 
     public string ClientId { get; set; } = "";
@@ -30,15 +36,36 @@ public sealed class SignInSettings
     /// file.</summary>
     public string ClientSecret { get; set; } = "";
 
-    /// <summary>The requested scopes. By default <c>openid</c> and <c>profile</c>; for Facebook <c>public_profile</c>.</summary>
+    /// <summary>The requested scopes. By default <c>openid</c> and <c>profile</c>; for other kinds only the public profile.</summary>
     public string[] Scopes { get; set; } = [];
+
+    /// <summary>If the authority names another issuer than itself, it does not get the linked accounts of that issuer. False by default,
+    /// because earlier releases stored links by issuer. Each new authority in the settings of the ring gets true.</summary>
+    public bool SeparateLinks { get; set; }
 
     public string ShownAs => Title.Length > 0 ? Title : Name;
 
     public bool IsSameAs(SignInSettings other) =>
         (Name, Title, Kind, Authority) == (other.Name, other.Title, other.Kind, other.Authority)
-        && (ClientId, ClientSecret) == (other.ClientId, other.ClientSecret)
+        && (ClientId, ClientSecret, SeparateLinks) == (other.ClientId, other.ClientSecret, other.SeparateLinks)
         && Scopes.SequenceEqual(other.Scopes);
+
+    /// <summary>Who identifies people: the authority, or the usual site of this kind. It has no slash at the end.</summary>
+    public string Site() => SiteOf(Kind, Authority);
+
+    /// <inheritdoc cref="Site"/>
+    public static string SiteOf(string? kind, string? authority) =>
+        kind switch
+        {
+            _ when Uri.TryCreate(authority, UriKind.Absolute, out var url) => url.AbsoluteUri.TrimEnd('/'),
+            Facebook => "https://www.facebook.com",
+            GitHub => "https://github.com",
+            Discord => "https://discord.com",
+            _ => "",
+        };
+
+    /// <summary>The text under which links to people of an issuer are stored. Any authority can claim any issuer.</summary>
+    public string LinksOf(string issuer) => SeparateLinks && issuer.TrimEnd('/') != Site() ? $"{Site()}\n{issuer}" : issuer;
 
     /// <summary>Describes invalid values, for an operator.</summary>
     /// <param name="where">The path of these settings, like <c>web:signIn:0</c>.</param>
@@ -46,19 +73,20 @@ public sealed class SignInSettings
     {
         if (!NodeSettings.IsName(Name))
             yield return $"{where}:name must be 1 to 32 characters: a-z, 0-9 and '-'";
-        if (Title.Length > 40)
-            yield return $"{where}:title can have at most 40 characters";
-        if (Kind is not (Oidc or Facebook))
-            yield return $"{where}:kind must be oidc or facebook";
+        if (Title.Length > MaxTitle)
+            yield return $"{where}:title can have at most {MaxTitle} characters";
+        if (Kind is not (Oidc or Facebook or GitHub or Discord))
+            yield return $"{where}:kind must be oidc, facebook, github or discord";
         if (ClientId.Length == 0)
             yield return $"{where}:clientId is missing";
         if (ClientSecret.Length == 0 && ClientSecretFile.Length == 0)
             yield return $"{where} has no secret. Name a file in {where}:clientSecretFile";
-        if (!(Kind == Facebook && Authority.Length == 0) && !IsSound(Authority))
+        if ((Kind == Oidc || Authority.Length > 0) && !IsSecure(Authority))
             yield return $"{where}:authority must be an https address (http is allowed only on this machine), because it identifies users";
     }
 
-    private static bool IsSound(string authority) =>
-        Uri.TryCreate(authority, UriKind.Absolute, out var url)
+    /// <summary>Whether a text is an https address, or an http address on this machine.</summary>
+    public static bool IsSecure(string address) =>
+        Uri.TryCreate(address, UriKind.Absolute, out var url)
         && (url.Scheme == Uri.UriSchemeHttps || (url.Scheme == Uri.UriSchemeHttp && url.IsLoopback));
 }

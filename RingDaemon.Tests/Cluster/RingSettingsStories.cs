@@ -45,6 +45,7 @@ public sealed class MariaDbRingSettingsStories(MariaDbRing ring)
         ).EnsureSuccessStatusCode();
         await Eventually.IsTrueAsync(() => Task.FromResult(sink.To("ben@example.org").Count == 1));
 
+        await RunAsync(0, "valid for 30 minutes", ["settings", "code"]);
         await RunAsync(0, "key is now", ["key", "rotate"]);
         var files = ring.Names.Select(node => new RingSettingsFile(NodeSettings.Load(ring.Local.Folder.Node(node).SettingsFile)));
         foreach (var file in files)

@@ -1,5 +1,6 @@
 using Connect.Cli.Output;
 using Connect.Cli.Verbs;
+using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Daemon;
@@ -56,6 +57,58 @@ public sealed class RingSettingsTests : IDisposable
         Assert.Equal(MailTls.StartTls, OptionalSettings.Of(Set(ring, "mail:port=587")).Mail.Tls);
         var refusal = Assert.Throws<SettingsException>(() => Set(ring, "mail:host=smtp.exmaple"));
         Assert.Contains("has no password", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_client_secret_does_not_follow_a_change_of_the_kind_to_another_site()
+    {
+        var ring = Set(RingSettings.Empty, "signIn:x:kind=github signIn:x:clientId=id signIn:x:clientSecret=s3");
+        var refusal = Assert.Throws<SettingsException>(() => Set(ring, "signIn:x:kind=discord"));
+        Assert.Contains("has no secret", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_mail_server_from_the_browser_does_not_get_the_password_of_a_node()
+    {
+        SecretFile.Write(_folder.At("secret"), "own\n");
+        var settings = Load(""" "mail": { "account": "node", "passwordFile": "secret" } """);
+        var ring = Set(RingSettings.Empty, "mail:host=smtp.example mail:from=board@example.org");
+        Assert.Equal("own", settings.With(ring).Mail.Password);
+        var change = new SettingsChange(new Dictionary<string, string> { ["mail:host"] = "other.example" }) { FromBrowser = true };
+        ring = ring.Merge(RingSettingsEdit.Apply(ring, change, "n1", Now));
+        Assert.True(settings.With(ring).Mail is { Host: "other.example", Account: "", Password: "" });
+    }
+
+    [Fact]
+    public void A_provider_of_an_earlier_release_keeps_its_links_until_it_gets_another_authority()
+    {
+        const string Issuer = "https://login.example/tenant-a";
+        var stored = new Dictionary<string, string>
+        {
+            ["authority"] = "https://login.example/common",
+            ["clientId"] = "id",
+            ["clientSecret"] = "s3",
+        };
+        var ring = RingSettings.Empty.With("web:signIn:work", stored, "n1", Now);
+        Assert.Equal(Issuer, LinksAfter("signIn:work:clientId=new signIn:work:authority=https://login.example/common/"));
+        const string Move = "signIn:work:authority=https://login.example/tenant-b signIn:work:clientSecret=s4";
+        Assert.NotEqual(Issuer, LinksAfter(Move));
+        Assert.Equal(Issuer, LinksAfter($"{Move} signIn:work:separateLinks=false"));
+
+        string LinksAfter(string words) => OptionalSettings.Of(Set(ring, words)).SignIn[0].LinksOf(Issuer);
+    }
+
+    [Fact]
+    public void An_operators_code_ends_with_its_time_its_use_or_the_next_code()
+    {
+        var code = OperatorCode.New(Now);
+        var ring = RingSettings.Empty.With(OperatorCode.Group, code.Values(), "n1", Now);
+        Assert.True(OperatorCode.IsValid(ring, code.Code.Replace('-', ' '), Now.AddMinutes(29)));
+        Assert.False(OperatorCode.IsValid(ring, code.Code, Now.AddMinutes(30)));
+        Assert.False(OperatorCode.IsValid(ring, null, Now));
+        var spent = ring.Merge(RingSettingsEdit.Apply(ring, new(null, [OperatorCode.Group]), "n2", Now));
+        Assert.False(OperatorCode.IsValid(spent, code.Code, Now));
+        Assert.False(OperatorCode.IsValid(ring.With(OperatorCode.Group, OperatorCode.New(Now).Values(), "n1", Now), code.Code, Now));
     }
 
     [Fact]

@@ -23,14 +23,21 @@ internal static class SettingsEndpoints
         ));
     }
 
-    public static void MapRingSettings(this WebApplication app)
+    public static void MapSettings(this RouteGroupBuilder v1)
     {
-        var v1 = app.MapGroup("/v1");
         v1.MapGet("/settings", (RingSettingsCommands commands, CancellationToken cancel) => commands.ShowAsync(cancel));
         v1.MapPost("/settings", ChangeAsync);
+        v1.MapPost("/settings/browser", ChangeForBrowserAsync);
+        v1.MapPost("/settings/code", (RingSettingsCommands commands, CancellationToken cancel) => commands.NewCodeAsync(cancel));
         v1.MapGet("/settings/own", (RingSettingsExchange exchange) => exchange.Own);
         v1.MapPost("/settings/exchange", Exchange);
         v1.MapPost("/settings/try-mail", TryMailAsync);
+    }
+
+    public static void MapRingSettings(this WebApplication app)
+    {
+        var v1 = app.MapGroup("/v1");
+        v1.MapSettings();
         v1.MapGet("/certificate", (CertificateRenewal renewal, TimeProvider time) =>
             renewal.State?.Report(time.GetUtcNow()) ?? new(null, false, null)
         );
@@ -50,11 +57,34 @@ internal static class SettingsEndpoints
     {
         try
         {
-            return Results.Ok(await commands.ChangeAsync(change, cancel));
+            var (report, (fault, cause)) = await commands.ChangeAsync(change, cancel);
+            if (report is not null)
+                return Results.Ok(report);
+            var advice = cause == TrialCause.Recipient ? " Name another one with --test-to." : "";
+            return Results.Problem(
+                $"Nothing was changed. {fault}.{advice} To save the settings all the same, add --no-check.",
+                statusCode: 409
+            );
         }
         catch (SettingsException e)
         {
             return Results.Problem(e.Message, statusCode: 409);
+        }
+    }
+
+    private static async Task<SettingsAnswer> ChangeForBrowserAsync(
+        RingSettingsCommands commands,
+        SettingsChange change,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            return await commands.ChangeAsync(change with { FromBrowser = true }, cancel);
+        }
+        catch (SettingsException e)
+        {
+            return new(null, new(e.Message.TrimEnd('.')));
         }
     }
 

@@ -9,8 +9,8 @@ namespace Connect.BoardWeb.Accounts.External;
 /// The identity of a user at another site. Only a hash and a suggested name are used; no address, token or picture is stored.
 /// </summary>
 /// <param name="Provider">The name of the site in the settings.</param>
-/// <param name="SubjectHash">SHA-256 of issuer and subject. It stays the same if the site is renamed in the settings, and changes if the
-/// issuer changes.</param>
+/// <param name="SubjectHash">SHA-256 of issuer and subject. It stays the same if the site is renamed in the settings, and changes with its
+/// authority (<see cref="Node.Settings.SignInSettings.LinksOf"/>).</param>
 /// <param name="ProposedName">A valid account name, or empty.</param>
 public sealed record ExternalIdentity(string Provider, byte[] SubjectHash, string ProposedName)
 {

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.Node.Settings;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
@@ -56,13 +57,14 @@ public static class SignInErrors
     {
         // An invalid grant is a code that is too old or was used before. The user only has to start again.
         if (
-            failure is not OpenIdConnectProtocolException
-            || failure.Data["error"] is not string { Length: > 0 } error
-            || error == "invalid_grant"
+            (failure is not OpenIdConnectProtocolException && provider.Kind is not (SignInSettings.GitHub or SignInSettings.Discord))
+            || failure?.Data["error"] is not string { Length: > 0 } error
+            || error is "invalid_grant" or "bad_verification_code"
         )
             return false;
         // The framework fills in a sentence for a missing description.
-        var text = failure.Data["error_description"] is string more and not "error_description is null" ? $"{error}: {more}" : error;
+        var more = $"{failure.Data["error_description"]}";
+        var text = more is "" or "error_description is null" ? error : $"{error}: {more}";
         var cause = UserText.Cut(UserText.OneLine(text), MaxCause);
         context
             .RequestServices.GetRequiredService<ILogger<SignInProviders>>()

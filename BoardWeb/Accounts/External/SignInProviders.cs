@@ -2,6 +2,8 @@ using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using AspNet.Security.OAuth.Discord;
+using AspNet.Security.OAuth.GitHub;
 using Connect.Node;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Authentication;
@@ -17,7 +19,7 @@ namespace Connect.BoardWeb.Accounts.External;
 /// <summary>A site that users can sign in with.</summary>
 /// <param name="Name">The name in the settings.</param>
 /// <param name="Title">The name on the button.</param>
-/// <param name="Kind">The protocol: OpenID Connect or Facebook.</param>
+/// <param name="Kind">The protocol: see <see cref="SignInSettings.Kind"/>.</param>
 public sealed record SignInProvider(string Name, string Title, string Kind)
 {
     /// <summary>The name of the authentication scheme.</summary>
@@ -49,9 +51,7 @@ public sealed class SignInProviders(NodeSettings settings)
     /// <summary>The maximum size of a response in bytes: keys, a token or a profile.</summary>
     internal const int MaxAnswer = 1 << 20;
 
-    private const string Facebook = "https://www.facebook.com/v23.0",
-        FacebookGraph = "https://graph.facebook.com/v23.0",
-        FacebookIssuer = "https://www.facebook.com";
+    private const string FacebookIssuer = "https://www.facebook.com";
 
     /// <summary>Accepted signatures: only asymmetric ones, so that only the issuer can sign.</summary>
     private static readonly string[] Signatures = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512"];
@@ -79,10 +79,11 @@ public sealed class SignInProviders(NodeSettings settings)
         services
             .AddSingleton<SignInProviders>()
             .AddSingleton<IPostConfigureOptions<OpenIdConnectOptions>>(p => p.GetRequiredService<SignInProviders>())
-            .AddSingleton<IPostConfigureOptions<OAuthOptions>>(p => p.GetRequiredService<SignInProviders>())
             .AddSingleton<IPostConfigureOptions<OpenIdConnectOptions>, OpenIdConnectPostConfigureOptions>()
-            .AddSingleton<IPostConfigureOptions<OAuthOptions>, OAuthPostConfigureOptions<OAuthOptions, OAuthHandler<OAuthOptions>>>();
-        services.AddTransient<OpenIdConnectHandler>().AddTransient<OAuthHandler<OAuthOptions>>();
+            .AddTransient<OpenIdConnectHandler>();
+        AddOAuth<OAuthOptions, OAuthHandler<OAuthOptions>>(services);
+        AddOAuth<GitHubAuthenticationOptions, GitHubAuthenticationHandler>(services);
+        AddOAuth<DiscordAuthenticationOptions, DiscordAuthenticationHandler>(services);
         services.AddSingleton<ExternalLogins>().AddSingleton<SignInMethods>().AddSingleton<LinkTokens>();
     }
 
@@ -97,6 +98,14 @@ public sealed class SignInProviders(NodeSettings settings)
         if (EntryOf(name) is { } entry)
             Configure(options, entry, entry.ClientSecret, SignInProvider.Of(entry));
     }
+
+    private static void AddOAuth<TOptions, THandler>(IServiceCollection services)
+        where TOptions : OAuthOptions, new()
+        where THandler : OAuthHandler<TOptions> =>
+        services
+            .AddSingleton<IPostConfigureOptions<TOptions>>(p => p.GetRequiredService<SignInProviders>())
+            .AddSingleton<IPostConfigureOptions<TOptions>, OAuthPostConfigureOptions<TOptions, THandler>>()
+            .AddTransient<THandler>();
 
     /// <summary>Null if the provider was removed during this request.</summary>
     private SignInSettings? EntryOf(string? scheme) => Array.Find(settings.Web.SignIn, entry => SignInProvider.Of(entry).Scheme == scheme);
@@ -132,7 +141,7 @@ public sealed class SignInProviders(NodeSettings settings)
                 context.Principal = ExternalIdentity
                     .Of(
                         provider.Name,
-                        issuer,
+                        entry.LinksOf(issuer),
                         subject,
                         token.FindFirstValue("preferred_username"),
                         token.FindFirstValue("nickname"),
@@ -148,21 +157,22 @@ public sealed class SignInProviders(NodeSettings settings)
     private static void Configure(OAuthOptions options, SignInSettings entry, string secret, SignInProvider provider)
     {
         Configure(options, provider, Sockets());
-        var (site, graph) =
-            entry.Authority.Length > 0 ? (entry.Authority.TrimEnd('/'), entry.Authority.TrimEnd('/')) : (Facebook, FacebookGraph);
-        (options.AuthorizationEndpoint, options.TokenEndpoint, options.UserInformationEndpoint) = (
-            $"{site}/dialog/oauth",
-            $"{graph}/oauth/access_token",
-            $"{graph}/me"
-        );
+        (options.AuthorizationEndpoint, options.TokenEndpoint, options.UserInformationEndpoint) = OAuthEndpoints.Of(entry);
         (options.ClientId, options.ClientSecret, options.UsePkce) = (entry.ClientId, secret, true);
         options.Scope.Clear();
-        foreach (var scope in entry.Scopes.Length > 0 ? entry.Scopes : ["public_profile"])
+        foreach (var scope in entry.Scopes.Length > 0 ? entry.Scopes : ProfileScopes(entry.Kind))
             options.Scope.Add(scope);
         options.Events.OnAccessDenied = context => SignInErrors.SendAsync(context, SignInErrors.Cancelled, provider);
         options.Events.OnRemoteFailure = context => SignInErrors.SendAsync(context, provider);
+        if (options is GitHubAuthenticationOptions github)
+            github.UserEmailsEndpoint = ""; // the board needs no address
         options.Events.OnCreatingTicket = async context =>
         {
+            if (entry.Kind != SignInSettings.Facebook)
+            {
+                context.Principal = OfProfile(entry, context.User).ToPrincipal();
+                return;
+            }
             // The proof shows that the token was issued to this application.
             var proof = Convert.ToHexStringLower(
                 HMACSHA256.HashData(Encoding.ASCII.GetBytes(secret), Encoding.ASCII.GetBytes(context.AccessToken ?? ""))
@@ -179,9 +189,24 @@ public sealed class SignInProviders(NodeSettings settings)
             using var person = JsonDocument.Parse(await answer.Content.ReadAsStringAsync(context.HttpContext.RequestAborted));
             if (Text(person, "id") is not { Length: > 0 } id)
                 throw new AuthenticationFailureException("The profile has no id.");
-            context.Principal = ExternalIdentity.Of(provider.Name, FacebookIssuer, id, Text(person, "name")).ToPrincipal();
+            context.Principal = ExternalIdentity.Of(provider.Name, entry.LinksOf(FacebookIssuer), id, Text(person, "name")).ToPrincipal();
         };
     }
+
+    /// <summary>GitHub shows the public profile without a scope.</summary>
+    private static string[] ProfileScopes(string kind) =>
+        kind switch
+        {
+            SignInSettings.Facebook => ["public_profile"],
+            SignInSettings.Discord => ["identify"],
+            _ => [],
+        };
+
+    /// <summary>The person in a profile of GitHub or Discord. Names can pass to other people there, ids cannot.</summary>
+    private static ExternalIdentity OfProfile(SignInSettings entry, JsonElement profile) =>
+        profile.GetString("id") is { Length: > 0 } id
+            ? ExternalIdentity.Of(entry.Name, entry.Site(), id, profile.GetString("login"), profile.GetString("username"))
+            : throw new AuthenticationFailureException("The profile has no id.");
 
     /// <summary>
     /// Requires a signature on every ID token. The framework accepts unsigned tokens from the token endpoint, because TLS proves their

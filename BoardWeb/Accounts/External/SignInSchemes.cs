@@ -1,3 +1,5 @@
+using AspNet.Security.OAuth.Discord;
+using AspNet.Security.OAuth.GitHub;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OAuth;
@@ -12,7 +14,9 @@ internal sealed class SignInSchemes(
     NodeSettings settings,
     IAuthenticationSchemeProvider schemes,
     IOptionsMonitorCache<OpenIdConnectOptions> oidcOptions,
-    IOptionsMonitorCache<OAuthOptions> oauthOptions
+    IOptionsMonitorCache<OAuthOptions> oauthOptions,
+    IOptionsMonitorCache<GitHubAuthenticationOptions> gitHubOptions,
+    IOptionsMonitorCache<DiscordAuthenticationOptions> discordOptions
 )
 {
     private readonly Lock _gate = new();
@@ -36,9 +40,17 @@ internal sealed class SignInSchemes(
                 schemes.RemoveScheme(SignInProvider.Of(entry).Scheme);
             oidcOptions.Clear();
             oauthOptions.Clear();
+            gitHubOptions.Clear();
+            discordOptions.Clear();
             foreach (var provider in wanted.Select(SignInProvider.Of))
             {
-                var handler = provider.Kind == SignInSettings.Oidc ? typeof(OpenIdConnectHandler) : typeof(OAuthHandler<OAuthOptions>);
+                var handler = provider.Kind switch
+                {
+                    SignInSettings.Oidc => typeof(OpenIdConnectHandler),
+                    SignInSettings.GitHub => typeof(GitHubAuthenticationHandler),
+                    SignInSettings.Discord => typeof(DiscordAuthenticationHandler),
+                    _ => typeof(OAuthHandler<OAuthOptions>),
+                };
                 schemes.AddScheme(new(provider.Scheme, provider.Title, handler));
             }
             _registered = wanted;

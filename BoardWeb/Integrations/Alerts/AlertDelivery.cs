@@ -30,7 +30,7 @@ public sealed class AlertDelivery(
     /// <summary>Makes this the alert that <see cref="SendDueAsync"/> sends.</summary>
     public void Begin(Alert alert)
     {
-        var (id, board, subject) = (ids.Next(), settings.Web.LinksBegin, alert.Subject(settings.Cluster));
+        var (id, board, subject) = (ids.Next(), settings.MailLinksBegin(), alert.Subject(settings.Cluster));
         var text = alert.Text(settings.Name, board);
         var body = WebhookPayloads.Text(WebhookEvent.RingHealth, time.GetUtcNow(), alert.Data(settings.Name, board));
         log.LogInformation("Sending an alert: {Subject}", subject);

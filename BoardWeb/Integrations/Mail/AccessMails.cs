@@ -33,7 +33,7 @@ public sealed class AccessMails(
             var message = Language.RunIn(mail.DefaultLanguage, () =>
             {
                 var what = AccountNotices.TextOf(property, actor.Name);
-                return mail.Plain(owner.Name, address, what, T["AccessMail", what, settings.Web.LinksBegin + "/account"]);
+                return mail.Plain(owner.Name, address, what, T["AccessMail", what, settings.MailLinksBegin() + "/account"]);
             });
             if (!outbox.TryPost(_ => Task.FromResult<MimeKit.MimeMessage?>(message)))
                 log.LogWarning("Account {Account} gets no email about access to it, because too many emails wait.", account);

@@ -29,5 +29,5 @@ public sealed class LinkMails(MailComposer mail, MailTokens tokens, BoardSetting
             return mail.Plain(account.Name, address, T["ResetMailSubject"], text);
         });
 
-    private string Text(string beginning, string link, string end) => $"{beginning}\n\n{settings.Web.LinksBegin}{link}\n\n{end}\n";
+    private string Text(string beginning, string link, string end) => $"{beginning}\n\n{settings.MailLinksBegin()}{link}\n\n{end}\n";
 }

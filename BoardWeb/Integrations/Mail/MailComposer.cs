@@ -43,7 +43,7 @@ public sealed class MailComposer(
 
     public string BoardName => UserText.OneLine(board.Current.Title);
 
-    private string Board => settings.Web.LinksBegin;
+    private string Board => settings.MailLinksBegin();
 
     /// <summary>Creates the digest of an account; null if there is nothing new.</summary>
     /// <param name="sent">When the previous digest was created; null if there is none.</param>

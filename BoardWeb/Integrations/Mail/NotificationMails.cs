@@ -57,7 +57,7 @@ public sealed class NotificationMails(
 
     private MimeMessage Make(AccountView account, string address, CallbackMessage call)
     {
-        var board = settings.Web.LinksBegin;
+        var board = settings.MailLinksBegin();
         var unsubscribe = $"{board}/mail/unsubscribe?token={tokens.ForEndingNotifications(account.Id)}";
         var text = new StringBuilder(UserText.OneLine(call.What)).Append("\n\n");
         // Quoted, so that no post can pass for the lines of the board below it.

@@ -1,16 +1,13 @@
 using Connect.Node.Mail;
 using Connect.Node.Ring;
+using Connect.Node.Security;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership;
 
 namespace Connect.RingDaemon.Daemon;
 
-/// <summary>The answer to <c>POST /v1/settings/try-mail</c>.</summary>
-/// <param name="Fault">Why the node cannot use the mail server; null if it can.</param>
-public sealed record MailTrial(string? Fault);
-
-/// <summary>Shows and changes the settings of the ring for <c>connect settings</c>.</summary>
+/// <summary>Shows and changes the settings of the ring for <c>connect settings</c> and for the board.</summary>
 public sealed class RingSettingsCommands(
     NodeSettings settings,
     RingSettingsKeeper keeper,
@@ -27,8 +24,19 @@ public sealed class RingSettingsCommands(
         return new(Shown(keeper.Current), nodes, []);
     }
 
-    /// <exception cref="SettingsException">The change is not valid, or a trial failed. Nothing was changed.</exception>
-    public async Task<SettingsReport> ChangeAsync(SettingsChange change, CancellationToken cancel)
+    /// <summary>Replaces the ring's code, and gives it to all members that answer.</summary>
+    public async Task<OperatorCode> NewCodeAsync(CancellationToken cancel)
+    {
+        await exchange.WithAllAsync(cancel); // the new one must be later than all others
+        var code = OperatorCode.New(time.GetUtcNow());
+        keeper.Set(OperatorCode.Group, code.Values());
+        await exchange.WithAllAsync(cancel);
+        return code;
+    }
+
+    /// <returns>The settings, or the trial that failed. Then nothing was changed.</returns>
+    /// <exception cref="SettingsException">The change is not valid. Nothing was changed.</exception>
+    public async Task<SettingsAnswer> ChangeAsync(SettingsChange change, CancellationToken cancel)
     {
         if (change.TestTo is { } to && !OptionalSettings.IsAddress(to))
             throw new SettingsException($"'{to}' is not an email address.");
@@ -38,22 +46,24 @@ public sealed class RingSettingsCommands(
             throw new SettingsException("Only machines with Connect's own HAProxy get a certificate by themselves.");
         // Without a change, the test email tries the settings that the ring has.
         var tried = change.TestTo is null || changed.Groups.ContainsKey(RingSettings.Mail) ? changed : WithMail(changed);
-        List<string> notes = change.NoCheck ? [] : await TryAsync(tried, change.TestTo, cancel);
+        var notes = new List<string>();
+        if (!change.NoCheck && await TryAsync(tried, change, notes, cancel) is { Fault: not null } failed)
+            return new(null, failed);
         if (changed.Groups.ContainsKey(RingSettings.Acme) && AcmeSettings.In(changed) is null)
             notes.Add("Without acme, nothing renews the board's certificate. Give each machine your own, before this one expires.");
         if (change.DryRun)
-            return new(Shown(keeper.Current.Merge(changed)), nodes, notes);
+            return new(new(Shown(keeper.Current.Merge(changed)), nodes, notes), Trial.Passed);
         foreach (var (name, group) in changed.Groups)
             keeper.Set(name, group.Values);
-        return await ShowAsync(CancellationToken.None) with { Checked = notes };
+        return new(await ShowAsync(CancellationToken.None) with { Checked = notes }, Trial.Passed);
     }
 
     /// <summary>Connects to the mail server as this node would with these settings. Its own values win here too.</summary>
-    public async Task<MailTrial> TryMailAsync(RingSettings ring, string? to, CancellationToken cancel)
+    public Task<Trial> TryMailAsync(RingSettings ring, string? to, CancellationToken cancel)
     {
         var (shared, own) = (OptionalSettings.Of(ring).Mail, settings.With(ring).Mail);
         // With another server of its own, or a wrong value, this node says nothing about the ring's server.
-        return new(await ServiceTrials.MailAsync(own.Host == shared.Host ? own : shared, settings.Web.LinksBegin, to, cancel));
+        return MailTrial.RunAsync(own.Host == shared.Host ? own : shared, settings.Web.LinksBegin, to, cancel);
     }
 
     private RingSettings WithMail(RingSettings changed) =>
@@ -61,43 +71,34 @@ public sealed class RingSettingsCommands(
             ? throw new SettingsException("The ring has no mail server for a test email. Set mail:host and mail:from.")
             : new(changed.Groups.Add(RingSettings.Mail, keeper.Current.Groups[RingSettings.Mail]));
 
-    /// <returns>What was tried.</returns>
-    private async Task<List<string>> TryAsync(RingSettings changed, string? to, CancellationToken cancel)
+    /// <param name="notes">Gets what was tried with success.</param>
+    private async Task<Trial> TryAsync(RingSettings changed, SettingsChange change, List<string> notes, CancellationToken cancel)
     {
-        var (parts, notes) = (OptionalSettings.Of(changed), new List<string>());
+        var parts = OptionalSettings.Of(changed);
         foreach (var provider in parts.SignIn)
         {
-            if (provider.Kind == SignInSettings.Oidc)
-                Require(await ServiceTrials.ProviderAsync(provider, cancel));
-            notes.Add($"Register {settings.Web.LinksBegin}/signin/callback/{provider.Name} at the provider, and sign in once to try it.");
+            var callback = $"{settings.Web.LinksBegin}/signin/callback/{provider.Name}";
+            // Scripts rely on the command to accept a secret that the provider does not know yet.
+            if (await ProviderTrial.RunAsync(provider, change.FromBrowser ? callback : null, cancel) is { Fault: not null } failed)
+                return failed;
+            notes.Add($"Register {callback} at the provider, and sign in once to try it.");
         }
         if (!parts.Mail.IsSetUp)
-            return notes;
-        to ??= parts.Mail.From;
-        Require((await TryMailAsync(changed, to, cancel)).Fault);
+            return Trial.Passed;
+        var to = change.TestTo ?? parts.Mail.From;
+        if (await TryMailAsync(changed, to, cancel) is { Fault: not null } own)
+            return own;
         notes.Add($"The mail server has accepted a test email to {to}.");
         // Any node can become the sender, and a firewall or a relay can let in only some.
-        var faults = await Task.WhenAll(exchange.Others.Select(member => TryMailOnAsync(member, changed, cancel)));
-        Require(faults.Any(fault => fault is not null) ? string.Join(". ", faults.OfType<string>()) : null);
-        return notes;
+        var trials = await Task.WhenAll(exchange.Others.Select(member => TryMailOnAsync(member, changed, cancel)));
+        var faults = Array.FindAll(trials, trial => trial.Fault is not null);
+        return faults is [var first, ..] ? new(string.Join(". ", faults.Select(trial => trial.Fault)), first.Cause) : Trial.Passed;
     }
 
-    private async Task<string?> TryMailOnAsync(Member member, RingSettings ring, CancellationToken cancel)
+    private async Task<Trial> TryMailOnAsync(Member member, RingSettings ring, CancellationToken cancel)
     {
-        var trial = await client.PostAsync<MailTrial>(
-            member.Facts.DaemonUrl,
-            "/v1/settings/try-mail",
-            exchange.Seal(ring),
-            TrialTakes,
-            cancel
-        );
-        return trial?.Fault is { } fault ? $"On {member.Name}, {fault}" : null;
-    }
-
-    private static void Require(string? fault)
-    {
-        if (fault is not null)
-            throw new SettingsException($"Nothing was changed. {fault}. To save the settings all the same, add --no-check.");
+        var trial = await client.PostAsync<Trial>(member.Facts.DaemonUrl, "/v1/settings/try-mail", exchange.Seal(ring), TrialTakes, cancel);
+        return trial is { Fault: { } fault } ? trial with { Fault = $"On {member.Name}, {fault}" } : Trial.Passed;
     }
 
     private static OrderedDictionary<string, string?> Shown(RingSettings ring) =>

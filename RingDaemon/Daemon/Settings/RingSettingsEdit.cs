@@ -13,6 +13,8 @@ public static class RingSettingsEdit
     /// <summary>Characters in all values. Members exchange them in one request.</summary>
     private const int MaxAll = 256_000;
 
+    private const string SeparateLinks = "separateLinks";
+
     /// <returns>The groups that the change names, with all their values.</returns>
     /// <exception cref="SettingsException">The change or its result is not valid.</exception>
     public static RingSettings Apply(RingSettings ring, SettingsChange change, string node, DateTimeOffset now)
@@ -20,9 +22,7 @@ public static class RingSettingsEdit
         var groups = new Dictionary<string, Dictionary<string, string>>();
         Dictionary<string, string> GroupOf(RingSettingName name) =>
             groups.GetValueOrDefault(name.Group) ?? (groups[name.Group] = new(ring.ValuesOf(name.Group)));
-        foreach (
-            var name in (change.Unset ?? []).Select(text => text == RingCertificate.Group ? new(text, null) : RingSettingName.Parse(text))
-        )
+        foreach (var name in (change.Unset ?? []).Select(NameToUnset))
         {
             if (name.Key is null ? ring.ValuesOf(name.Group).IsEmpty : !ring.ValuesOf(name.Group).ContainsKey(name.Key))
                 throw new SettingsException($"The ring has no {name}, so nothing was changed. Values in node.json are not removed here.");
@@ -33,7 +33,13 @@ public static class RingSettingsEdit
         }
         var set = (change.Set ?? new Dictionary<string, string>()).Select(v => (Name: RingSettingName.Parse(v.Key), v.Value)).ToList();
         foreach (var (name, value) in set)
-            GroupOf(name)[name.Key ?? throw NeedsKey(name)] = Clean(name, value);
+        {
+            var key = name.Key ?? throw NeedsKey(name);
+            if (change.FromBrowser && string.IsNullOrEmpty(value))
+                GroupOf(name).Remove(key);
+            else
+                GroupOf(name)[key] = Clean(name, value);
+        }
         // Port 465 begins with TLS, and the others without.
         if (groups.TryGetValue(RingSettings.Mail, out var mail) && !set.Exists(v => v.Name.Key == "tls"))
             FitToPort(mail, ring.ValuesOf(RingSettings.Mail).GetValueOrDefault("port"));
@@ -41,12 +47,35 @@ public static class RingSettingsEdit
         foreach (var (group, values) in groups)
         {
             DropOldSecret(group, values, ring.ValuesOf(group), set.Exists(v => v.Name.Group == group && v.Name.IsSecret));
+            if (values.Count > 0 && ServerOf(group, values) != ServerOf(group, ring.ValuesOf(group)))
+                MarkNewServer(group, values, change.FromBrowser, set.Exists(v => v.Name == new RingSettingName(group, SeparateLinks)));
             changed = new(changed.Groups.Add(group, ring.With(group, values, node, now).Groups[group]));
         }
         var faults = Faults(changed).ToList();
         if (ring.Merge(changed).Groups.Values.Sum(group => group.Values.Values.Sum(value => value.Length)) > MaxAll)
             faults.Add($"All settings together can have at most {MaxAll:N0} characters");
         return faults.Count == 0 ? changed : throw new SettingsException($"Nothing was changed. {string.Join(". ", faults)}.");
+    }
+
+    private static RingSettingName NameToUnset(string text) =>
+        text is RingCertificate.Group or OperatorCode.Group ? new(text, null) : RingSettingName.Parse(text);
+
+    /// <summary>Who gets the secret of a group; null or empty if nobody does.</summary>
+    internal static string? ServerOf(string group, IReadOnlyDictionary<string, string> values) =>
+        group == RingSettings.Mail
+            ? values.GetValueOrDefault("host")
+            : SignInSettings.SiteOf(values.GetValueOrDefault("kind"), values.GetValueOrDefault("authority"));
+
+    /// <summary>A new server gets nothing that was meant for another one: no linked accounts, and no password of a node.</summary>
+    /// <param name="namesLinks">The operator has decided about the links.</param>
+    private static void MarkNewServer(string group, Dictionary<string, string> values, bool fromBrowser, bool namesLinks)
+    {
+        if (group == RingSettings.Mail && fromBrowser)
+            values[RingSettings.HostFromBrowser] = "true";
+        else if (group == RingSettings.Mail)
+            values.Remove(RingSettings.HostFromBrowser);
+        else if (!namesLinks)
+            values[SeparateLinks] = "true";
     }
 
     private static SettingsException NeedsKey(RingSettingName name) =>
@@ -71,8 +100,8 @@ public static class RingSettingsEdit
         bool hasSecret
     )
     {
-        var (server, secret) = group == RingSettings.Mail ? ("host", "password") : ("authority", "clientSecret");
-        if (!hasSecret && values.GetValueOrDefault(server) != old.GetValueOrDefault(server))
+        var secret = group == RingSettings.Mail ? "password" : "clientSecret";
+        if (!hasSecret && ServerOf(group, values) != ServerOf(group, old))
             values.Remove(secret);
         if (group == RingSettings.Mail && !values.ContainsKey("account") && !hasSecret)
             values.Remove(secret);

@@ -34,10 +34,10 @@ public sealed class RingSettingsKeeper
 
     /// <summary>Replaces a group, as a change that was made on this node.</summary>
     public void Set(string group, IEnumerable<KeyValuePair<string, string>> values) =>
-        Change(ring => ring.With(group, values, _settings.Name, _settings.Clock.GetUtcNow()));
+        Change(ring => ring.With(group, values, _settings.Name, _settings.Clock.GetUtcNow()), $", {Requester.Reason}");
 
     /// <summary>Takes the groups that are later than this node's.</summary>
-    public void Merge(RingSettings other) => Change(ring => ring.Merge(other));
+    public void Merge(RingSettings other) => Change(ring => ring.Merge(other), "");
 
     /// <summary>Writes the file if its content or the cluster's key has changed. A failure is repeated by the next call.</summary>
     public void Save()
@@ -61,18 +61,21 @@ public sealed class RingSettingsKeeper
         }
     }
 
-    private void Change(Func<RingSettings, RingSettings> change)
+    /// <param name="by">The end of the evidence in the audit log.</param>
+    private void Change(Func<RingSettings, RingSettings> change, string by)
     {
         lock (_gate)
         {
             var before = _current;
             _current = change(before);
             Save();
-            // The values are left out, because some are secret.
+            // Only servers are named, because other values can be secret.
             foreach (var (name, group) in _current.Groups.Where(g => g.Value.Stamp != before.Groups.GetValueOrDefault(g.Key)?.Stamp))
             {
-                if (RingSettingName.In(name).Any())
-                    _audit.Add($"{(group.Values.IsEmpty ? "unset" : "set")} {name}", $"it was changed on {group.Node}", _fault ?? "saved");
+                var (verb, evidence) = (group.Values.IsEmpty ? "unset" : "set", $"it was changed on {group.Node}{by}");
+                var server = RingSettingsEdit.ServerOf(name, group.Values) is { Length: > 0 } known ? $" with {known}" : "";
+                if (name == OperatorCode.Group || RingSettingName.In(name).Any())
+                    _audit.Add($"{verb} {name}", evidence, _fault ?? $"saved{server}");
             }
         }
     }
