@@ -17,6 +17,7 @@ using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Accounts;
+using Connect.BoardWeb.Pages.Administration;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Publishing.Files;
@@ -91,7 +92,7 @@ public static class Board
             var log = p.GetRequiredService<ILogger<ClusterKeyFile>>();
             return new ClusterKeyFile(settings.Resolve(settings.KeyFile), settings.Clock, fault => log.LogWarning("{Fault}", fault));
         });
-        services.AddHostedService<RingSettingsWatch>();
+        services.AddSingleton<RingSettingsWatch>().AddHostedService(p => p.GetRequiredService<RingSettingsWatch>());
         services.AddSingleton<BoardDatabase>().AddSingleton<IRingDaemonClient, RingDaemonClient>().AddSingleton<NodeNames>();
         services.AddSingleton<WriteBatcher>().AddHostedService(p => p.GetRequiredService<WriteBatcher>());
         services.AddKeyRing();
@@ -108,6 +109,7 @@ public static class Board
         services.AddSingleton<SenderSelection>();
         services.AddMail();
         services.AddSingleton<LinkMails>();
+        services.AddGuardedSettings();
         services.AddWebhooks();
         services.AddSingleton<AlertReceivers>().AddSingleton<AlertDelivery>().AddHostedService<AlertWatch>();
         services.AddSingleton<TopicPageReader>();

@@ -132,6 +132,7 @@ public sealed partial class FakeDaemon : IAsyncDisposable
                 .AddSingleton(_ => new HttpClient(new SocketsHttpHandler { UseProxy = false }.WrapSocketErrors()))
                 .AddSingleton<MemberClient>();
             services.AddPresence();
+            AddSettings(services);
             services.AddSingleton<ILatestRevisions, ReportedRevisions>().AddSingleton<DocumentLocks>();
             services.AddSingleton<BoardHeartbeats>().AddConsole();
         });
@@ -199,6 +200,7 @@ public sealed partial class FakeDaemon : IAsyncDisposable
         app.MapLocks();
         app.MapGroup("/v1").MapPresence();
         app.MapGroup("/v1").MapConsole();
+        app.MapGroup("/v1").MapSettings();
         await app.StartAsync();
         return daemon;
     }

@@ -4,7 +4,9 @@ namespace Connect.BoardWeb.Pages;
 public enum Confirmation
 {
     MailSent,
+    MailServerSet,
     PasswordChanged,
+    ProviderSet,
     Restored,
     SettingsSaved,
 }

@@ -17,6 +17,9 @@ public sealed class ConsoleClient(NodeSettings settings, IClusterKeys keys) : ID
     /// <summary>The daemon records a step 1.5 s after its end.</summary>
     private static readonly TimeSpan TrafficDeadline = TimeSpan.FromSeconds(1);
 
+    /// <summary>Two trials of a mail server of up to 35 s each. HAProxy waits 90 s for the page.</summary>
+    private static readonly TimeSpan SettingsDeadline = TimeSpan.FromSeconds(80);
+
     private readonly RingDaemonClient _daemon = new(settings, keys);
 
     /// <summary>The state of the ring, without waiting for the nodes to converge.</summary>
@@ -54,6 +57,20 @@ public sealed class ConsoleClient(NodeSettings settings, IClusterKeys keys) : ID
                     Headers = { { OperatorName.Header, by } },
                 },
             ConsoleOrder.Deadline + ReadDeadline,
+            cancel
+        );
+
+    /// <summary>Checks or changes settings of the ring. Only <c>GuardedSettings</c> may call it.</summary>
+    /// <param name="by">The name for the audit log (<see cref="OperatorName"/>).</param>
+    public Task<SettingsAnswer> ChangeSettingsAsync(SettingsChange change, string by, CancellationToken cancel) =>
+        _daemon.AskAsync<SettingsAnswer>(
+            () =>
+                new(HttpMethod.Post, "/v1/settings/browser")
+                {
+                    Content = JsonContent.Create(change),
+                    Headers = { { OperatorName.Header, by } },
+                },
+            SettingsDeadline,
             cancel
         );
 

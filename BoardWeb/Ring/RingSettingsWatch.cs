@@ -12,6 +12,8 @@ public sealed class RingSettingsWatch(NodeSettings settings, IClusterKeys keys, 
     private const int LooksUntilAgain = 10;
 
     private readonly RingSettingsFile _file = new(settings);
+    private readonly Lock _gate = new();
+    private RingSettings _ring = RingSettings.Empty;
     private DateTime _written;
     private string _logged = "";
 
@@ -20,6 +22,9 @@ public sealed class RingSettingsWatch(NodeSettings settings, IClusterKeys keys, 
         Look(again: true); // before the first request
         return base.StartAsync(cancellationToken);
     }
+
+    /// <summary>The settings of the ring, which the board uses from now on.</summary>
+    public RingSettings ReadNow() => Look(again: true);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -38,14 +43,23 @@ public sealed class RingSettingsWatch(NodeSettings settings, IClusterKeys keys, 
     }
 
     /// <summary>If the file cannot be read, the previous settings stay. The daemon reports that.</summary>
-    private void Look(bool again)
+    private RingSettings Look(bool again)
+    {
+        lock (_gate)
+        {
+            Read(again);
+            return _ring;
+        }
+    }
+
+    private void Read(bool again)
     {
         var file = new FileInfo(_file.Path);
         var written = file.Exists ? file.LastWriteTimeUtc : default;
         if ((again || written != _written) && _file.TryRead(keys.Current) is { } ring)
         {
             settings.Use(ring);
-            _written = written;
+            (_ring, _written) = (ring, written);
         }
         var ignored = string.Join(". ", settings.Ignored.Select(part => $"The board runs without {part.What}: {part.Reason}"));
         if (ignored != _logged && ignored.Length > 0)

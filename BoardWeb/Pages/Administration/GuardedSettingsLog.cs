@@ -1,0 +1,21 @@
+using Connect.BoardWeb.Integrations;
+using Connect.BoardWeb.Pages.Moderation;
+
+namespace Connect.BoardWeb.Pages.Administration;
+
+/// <summary>The decisions that record changes of <see cref="GuardedSettings"/>. Nothing reads them as settings.</summary>
+internal static class GuardedSettingsLog
+{
+    /// <summary>The value of the first one is empty if email was turned off.</summary>
+    public const string MailServer = "mail-server",
+        Provider = "sign-in-provider",
+        ProviderRemoved = "sign-in-removed";
+
+    public static void AddGuardedSettings(this IServiceCollection services) =>
+        services
+            .AddSingleton<GuardedSettings>()
+            .AddSingleton(new LogText(MailServer, "", _ => T.Html("Log.MailOff")))
+            .AddSingleton(new LogText(MailServer, null, server => T.Html("Log.MailServer", server)) { About = d => d.Value })
+            .AddSingleton(new LogText(Provider, null, site => T.Html("Log.Provider", site)) { About = d => d.Value })
+            .AddSingleton(new LogText(ProviderRemoved, null, site => T.Html("Log.ProviderRemoved", site)) { About = d => d.Value });
+}

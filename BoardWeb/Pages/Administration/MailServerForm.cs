@@ -1,0 +1,126 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Mail;
+using Connect.Node.Settings;
+
+namespace Connect.BoardWeb.Pages.Administration;
+
+/// <summary>The fields of the form for the mail server.</summary>
+public sealed class MailServerForm
+{
+    private const string PortWithTls = "465",
+        UsualPort = "587";
+
+    public string? Host { get; set; }
+
+    public string? Port { get; set; }
+
+    /// <summary>As <c>mail:tls</c>; null for what fits host and port.</summary>
+    public string? Tls { get; set; }
+
+    public string? Account { get; set; }
+
+    /// <summary>Null keeps the stored one.</summary>
+    public string? Password { get; set; }
+
+    public string? From { get; set; }
+
+    public string? BoardUrl { get; set; }
+
+    /// <summary>The recipient of the test email; null for the sender.</summary>
+    public string? TestTo { get; set; }
+
+    /// <summary>The form for the ring's settings, without the password.</summary>
+    public static MailServerForm Of(IReadOnlyDictionary<string, string> stored)
+    {
+        var form = new MailServerForm
+        {
+            Host = stored.GetValueOrDefault("host"),
+            Port = stored.GetValueOrDefault("port", UsualPort),
+            Account = stored.GetValueOrDefault("account"),
+            From = stored.GetValueOrDefault("from"),
+            BoardUrl = stored.GetValueOrDefault("boardUrl"),
+        };
+        var tls = stored.GetValueOrDefault("tls", "starttls").ToLowerInvariant();
+        form.Tls = tls == form.UsualTls() ? null : tls;
+        return form;
+    }
+
+    /// <summary>The address in a text like <c>Ann &lt;ann@example.org&gt;</c>, or the text itself.</summary>
+    public static string? AddressIn(string? text) => MailAddress.TryCreate(text, out var address) ? address.Address : text?.Trim();
+
+    /// <summary>Reads values as providers print them, like <c>smtps://mail.example:465</c>.</summary>
+    public void Tidy()
+    {
+        (Host, Port) = (Host?.Split("://")[^1].Trim().TrimEnd('/'), Port?.Trim() ?? UsualPort);
+        if (Host?.Split(':') is [var host, var port])
+            (Host, Port) = (host, port);
+        (Account, Password, From, TestTo) = (Account?.Trim(), Password?.Trim(), AddressIn(From), AddressIn(TestTo));
+        BoardUrl = BoardUrl?.Trim();
+        if (BoardUrl?.Contains("://", StringComparison.Ordinal) == false)
+            BoardUrl = $"https://{BoardUrl}";
+        if (WebAddress() is { } url)
+            BoardUrl = url.GetLeftPart(UriPartial.Authority);
+    }
+
+    /// <param name="stored">The ring's settings.</param>
+    public IEnumerable<string> Faults(IReadOnlyDictionary<string, string> stored)
+    {
+        if (Uri.CheckHostName(Host) == UriHostNameType.Unknown)
+            yield return T["Relay.HostFault"];
+        if (!ushort.TryParse(Port, NumberStyles.None, CultureInfo.InvariantCulture, out var port) || port == 0)
+            yield return T["Relay.PortFault"];
+        if (Tls == "none" && !IsLocal())
+            yield return T["Relay.TlsFault"];
+        if (Account is null && Password is not null)
+            yield return T["Relay.AccountFault"];
+        if (Account is not null && Password is null && !HasPasswordIn(stored))
+            yield return T["Relay.PasswordFault"];
+        if (!OptionalSettings.IsAddress(From ?? ""))
+            yield return T["Relay.FromFault"];
+        if (BoardUrl is not null && WebAddress() is null)
+            yield return T["Relay.BoardUrlFault"];
+        if (TestTo is not null && !OptionalSettings.IsAddress(TestTo))
+            yield return T["Relay.TestToFault"];
+    }
+
+    /// <param name="usualBoardUrl">It is not stored, so that links follow a later change of <c>web:publicUrl</c>.</param>
+    public Dictionary<string, string> Values(string usualBoardUrl)
+    {
+        var values = new Dictionary<string, string>
+        {
+            ["mail:host"] = Host ?? "",
+            ["mail:port"] = Port ?? "",
+            ["mail:tls"] = Tls ?? UsualTls(),
+            ["mail:account"] = Account ?? "",
+            ["mail:from"] = From ?? "",
+            ["mail:boardUrl"] = BoardUrl is null || BoardUrl == usualBoardUrl ? "" : BoardUrl,
+        };
+        if (Password is not null)
+            values["mail:password"] = Password;
+        return values;
+    }
+
+    /// <summary>Another port can be another program, and without TLS others could read the password.</summary>
+    private bool HasPasswordIn(IReadOnlyDictionary<string, string> stored)
+    {
+        var old = Of(stored);
+        return stored.ContainsKey("password")
+            && (Host, Port, Account, Tls ?? UsualTls()) == (old.Host, old.Port, old.Account, old.Tls ?? old.UsualTls());
+    }
+
+    private string UsualTls() =>
+        Port switch
+        {
+            PortWithTls => "tls",
+            _ when IsLocal() => "none",
+            _ => "starttls",
+        };
+
+    private bool IsLocal() =>
+        string.Equals(Host, "localhost", StringComparison.OrdinalIgnoreCase)
+        || (IPAddress.TryParse(Host, out var address) && IPAddress.IsLoopback(address));
+
+    private Uri? WebAddress() =>
+        Uri.TryCreate(BoardUrl, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", UserInfo: "" } ? url : null;
+}
