@@ -11,6 +11,8 @@ namespace Connect.BoardWeb.Tests.Accounts;
 /// <summary>Sign-in providers that are set in the browser or by the command, on a further node.</summary>
 public sealed class ProviderPageTests(MariaDbStage stage)
 {
+    private const string DeadLink = "no longer signs you in";
+
     public static TheoryData<string, string> Kinds =>
         new()
         {
@@ -44,6 +46,9 @@ public sealed class ProviderPageTests(MariaDbStage stage)
         await SignUpAsync(node, kind, name);
         site.Person = (site.Person.Id, "renamed");
         Assert.Equal(name, await SignedInAsync(node, kind));
+        using var member = new PlainBrowser(node.Url) { MapRedirect = to => to };
+        await member.GoAsync($"/signin/with/{kind}");
+        Assert.DoesNotContain(DeadLink, (await member.GoAsync("/account/sign-in")).Body!.TextContent, StringComparison.Ordinal);
 
         site.ClientSecret = "replaced at the provider";
         AssertHas(await SendAsync("test"), "#refusal", "does not accept this client ID");
@@ -54,6 +59,12 @@ public sealed class ProviderPageTests(MariaDbStage stage)
         Assert.Empty(other.Secrets);
         Assert.NotNull((await SendAsync("change", ("ClientSecret", FakeOAuthSite.Secret))).QuerySelector("#confirmation"));
         Assert.Null(await SignedInAsync(node, kind));
+        AssertHas(await member.GoAsync("/account/sign-in"), "main", DeadLink);
+
+        // A link at the new address is the only method now, so it stays.
+        await member.FollowAsync($".sign-in-with a[href*='/with/{kind}']");
+        await member.SendAsync(".card-row:not(:has(.notice)) form[action$='unlink']");
+        Assert.Equal(HttpStatusCode.Conflict, member.Status);
 
         await SendAsync("remove");
         await visitor.GoAsync($"/signin/with/{kind}");

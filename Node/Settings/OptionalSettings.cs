@@ -170,6 +170,7 @@ public sealed class OptionalSettings
         var values = _ring.ValuesOf(group);
         var provider = Bind<SignInSettings>(group, values.Remove("scopes"));
         (provider.Name, provider.Scopes) = (name, RingSettings.Items(values.GetValueOrDefault("scopes")));
+        provider.Former = FormerSites.Of(_ring, name);
         Require(provider.Faults(group));
         return provider;
     }

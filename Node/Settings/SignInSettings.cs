@@ -43,12 +43,20 @@ public sealed class SignInSettings
     /// because earlier releases stored links by issuer. Each new authority in the settings of the ring gets true.</summary>
     public bool SeparateLinks { get; set; }
 
+    /// <summary>See <see cref="FormerSites"/>. Empty for a node's own provider.</summary>
+    internal (long Until, string Site)[] Former { get; set; } = [];
+
     public string ShownAs => Title.Length > 0 ? Title : Name;
 
     public bool IsSameAs(SignInSettings other) =>
         (Name, Title, Kind, Authority) == (other.Name, other.Title, other.Kind, other.Authority)
         && (ClientId, ClientSecret, SeparateLinks) == (other.ClientId, other.ClientSecret, other.SeparateLinks)
-        && Scopes.SequenceEqual(other.Scopes);
+        && Scopes.SequenceEqual(other.Scopes)
+        && Former.SequenceEqual(other.Former);
+
+    /// <summary>False if the provider had another site at that time, so that the link signs nobody in.</summary>
+    public bool KeepsLinkFrom(DateTimeOffset linked) =>
+        !SeparateLinks || Array.Find(Former, site => linked.ToUnixTimeMilliseconds() < site.Until).Site is not { } then || then == Site();
 
     /// <summary>Who identifies people: the authority, or the usual site of this kind. It has no slash at the end.</summary>
     public string Site() => SiteOf(Kind, Authority);

@@ -99,6 +99,24 @@ public sealed class RingSettingsTests : IDisposable
     }
 
     [Fact]
+    public void A_link_counts_only_while_its_provider_has_the_site_of_that_time()
+    {
+        const string Client = "signIn:x:clientId=id signIn:x:clientSecret=s3";
+        var ring = Set(RingSettings.Empty, $"signIn:x:kind=github {Client}");
+        ring = Set(ring, $"signIn:x:kind=discord {Client}", at: Now.AddDays(2));
+        Assert.Equal((false, true), Kept());
+        ring = ring.Merge(RingSettingsEdit.Apply(ring, new(null, ["signIn:x"]), "n1", Now.AddDays(4)));
+        ring = Set(ring, $"signIn:x:kind=github {Client}", at: Now.AddDays(5));
+        Assert.Equal((true, false), Kept());
+
+        (bool AtGitHub, bool AtDiscord) Kept()
+        {
+            var provider = OptionalSettings.Of(ring).SignIn[0];
+            return (provider.KeepsLinkFrom(Now.AddDays(1)), provider.KeepsLinkFrom(Now.AddDays(3)));
+        }
+    }
+
+    [Fact]
     public void An_operators_code_ends_with_its_time_its_use_or_the_next_code()
     {
         var code = OperatorCode.New(Now);

@@ -68,7 +68,7 @@ public sealed class SignInMethods(ExternalLogins logins, PasskeyService passkeys
     public void Dispose() => _turn.Dispose();
 
     /// <summary>The login signs in to this account, and its site is still in the settings.</summary>
-    private bool IsUsable(ExternalLogin login) => login.IsActive && providers.Named(login.Provider) is not null;
+    private bool IsUsable(ExternalLogin login) => login.IsActive && providers.Offers(login);
 
     /// <param name="choose">Creates the row that removes the method, or null if it does not exist; and says whether other methods besides a
     /// password remain.</param>

@@ -60,6 +60,10 @@ public sealed class SignInProviders(NodeSettings settings)
 
     public SignInProvider? Named(string? name) => All.FirstOrDefault(p => p.Name == name);
 
+    /// <summary>The provider of this link is still in the settings, with the site that it had then.</summary>
+    public bool Offers(ExternalLogin login) =>
+        Array.Exists(settings.Web.SignIn, entry => entry.Name == login.Provider && entry.KeepsLinkFrom(login.LinkedAt));
+
     /// <summary>The pipeline also needs <see cref="SignInSchemes"/>.</summary>
     public static void Add(IServiceCollection services)
     {

@@ -45,6 +45,8 @@ public sealed class AccountSignInModel(
 
     public string TitleOf(ExternalLogin login) => providers.Named(login.Provider)?.Title ?? login.Provider;
 
+    public bool IsOffered(ExternalLogin login) => providers.Offers(login);
+
     public async Task<IActionResult> OnPostUnlinkAsync(Guid link, CancellationToken cancel) =>
         await RemovedAsync(await methods.UnlinkAsync(Account, link, cancel), cancel);
 

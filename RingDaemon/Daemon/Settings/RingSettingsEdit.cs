@@ -44,12 +44,18 @@ public static class RingSettingsEdit
         if (groups.TryGetValue(RingSettings.Mail, out var mail) && !set.Exists(v => v.Name.Key == "tls"))
             FitToPort(mail, ring.ValuesOf(RingSettings.Mail).GetValueOrDefault("port"));
         var changed = RingSettings.Empty;
+        void Add(string group, IEnumerable<KeyValuePair<string, string>> values) =>
+            changed = new(changed.Groups.Add(group, ring.With(group, values, node, now).Groups[group]));
         foreach (var (group, values) in groups)
         {
             DropOldSecret(group, values, ring.ValuesOf(group), set.Exists(v => v.Name.Group == group && v.Name.IsSecret));
-            if (values.Count > 0 && ServerOf(group, values) != ServerOf(group, ring.ValuesOf(group)))
+            var before = ServerOf(group, ring.ValuesOf(group));
+            var hasMoved = ServerOf(group, values) != before;
+            if (hasMoved && values.Count > 0)
                 MarkNewServer(group, values, change.FromBrowser, set.Exists(v => v.Name == new RingSettingName(group, SeparateLinks)));
-            changed = new(changed.Groups.Add(group, ring.With(group, values, node, now).Groups[group]));
+            if (hasMoved && before is { Length: > 0 } && RingSettingName.ProviderOf(group) is { } provider)
+                Add(FormerSites.GroupOf(provider), FormerSites.After(ring, provider, before, now));
+            Add(group, values);
         }
         var faults = Faults(changed).ToList();
         if (ring.Merge(changed).Groups.Values.Sum(group => group.Values.Values.Sum(value => value.Length)) > MaxAll)
