@@ -112,6 +112,7 @@ public static class Board
         services.AddSingleton<AlertReceivers>().AddSingleton<AlertDelivery>().AddHostedService<AlertWatch>();
         services.AddSingleton<TopicPageReader>();
         services.AddSingleton<ComponentHtml>().AddSingleton<AvatarHtml>().AddSingleton<TopicRowHtml>();
+        services.AddScoped<PageLook>().AddSingleton(new PagePart(PageSlot.ChannelSettings, "/Pages/Administration/_ChannelColor.cshtml"));
         services.AddSingleton<CompressedFragments>().AddSingleton<PageTemplates>().AddScoped<MemberParts>();
         services.AddCoreSections();
         services.AddRateLimits(settings);
@@ -210,6 +211,7 @@ public static class Board
         app.MapLiveList();
         app.MapFeeds();
         app.MapApp();
+        app.MapLook();
         app.MapSitemaps();
         FileServing.Map(app);
         app.MapRazorPages();

@@ -40,6 +40,7 @@ internal static class CoreServices
             .AddProjection<NameChanges>()
             .AddProjection<GroupDirectory>()
             .AddProjection<TopicDirectory>();
+        services.AddProjection<ChannelColors>().AddSingleton<AppearanceTexts>().AddSingleton<AppearanceEditing>();
         services.AddSingleton<TopicRenewal>().AddHostedService(p => p.GetRequiredService<TopicRenewal>());
         services
             .AddSingleton<TopicActivityReader>()

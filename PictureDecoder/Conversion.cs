@@ -17,11 +17,14 @@ internal static class Conversion
     /// <summary>The longer side of a stored panorama in pixels. Many graphics processors cannot show more.</summary>
     private const int MaxStoredSide = 16_384;
 
+    /// <summary>The longer side at which an SVG file is drawn, in pixels. A logo can take only a small part of its page.</summary>
+    private const double SvgSide = 3000;
+
     /// <summary>How libvips, libjpeg and libheif report the memory limit.</summary>
     private static readonly string[] MemoryErrors = ["out of memory", "insufficient memory", "memory allocation"];
 
     /// <param name="square">The side of a square from the middle in pixels; 0 keeps the whole picture.</param>
-    public static PictureResult Run(byte[] bytes, FileKind kind, int square)
+    public static PictureResult Run(byte[] bytes, FileKind kind, int square, PictureBox? box)
     {
         try
         {
@@ -37,7 +40,13 @@ internal static class Conversion
             (int Width, int Height) size = square > 0 ? (square, square) : Fit(image, Pictures.WholeSide);
             if (kind == FileKind.Jpeg || kind == FileKind.WebP)
                 image = Open(bytes, kind, Math.Max(1, Math.Min(width / size.Width, height / size.Height)));
-            var clean = Versions(Scale(square > 0 ? Middle(image) : image, size).Autorot(), kind);
+            var upright = Scale(square > 0 ? Middle(image) : image, size).Autorot();
+            (Image, bool)? fitted = box is null ? (upright, false) : Boxing.Fit(upright, box);
+            if (fitted is not var (result, isLight))
+                return new(null, PictureFault.Unreadable);
+            var isIcon = box?.Fit is PictureFit.OnGround or PictureFit.InCircle;
+            var clean = Versions(result, isIcon || kind == FileKind.Svg ? FileKind.Png : kind);
+            clean = clean is null ? null : clean with { IsLight = isLight };
             return new(clean, clean is null ? PictureFault.StaysTooLarge : PictureFault.None, width, height);
         }
         catch (Exception e) when (e is VipsException or InvalidDataException)
@@ -54,6 +63,11 @@ internal static class Conversion
         var source = Source.NewFromMemory(bytes);
         if (kind == FileKind.Jpeg)
             return Image.JpegloadSource(source, shrink: ShrinkOf(excess), access: Access.Sequential, failOn: FailOn.Truncated);
+        if (kind == FileKind.Svg)
+        {
+            var page = Image.SvgloadSource(source);
+            return Image.SvgloadSource(Source.NewFromMemory(bytes), scale: SvgSide / Math.Max(page.Width, page.Height));
+        }
         if (kind == FileKind.Png)
             return Image.PngloadSource(source, access: Access.Sequential, failOn: FailOn.Truncated);
         return kind == FileKind.Gif
@@ -88,7 +102,7 @@ internal static class Conversion
     }
 
     /// <summary>The pixels at this size in memory. They are in sRGB, which browsers assume for a file without a profile.</summary>
-    private static Image Scale(Image image, (int Width, int Height) size)
+    public static Image Scale(Image image, (int Width, int Height) size)
     {
         var profile = image.Contains(ProfileField) || image.Interpretation == Interpretation.Cmyk ? "srgb" : null;
         return image

@@ -10,12 +10,14 @@ internal static class Program
 {
     private static int Main(string[] args)
     {
-        if (args is not [var type, var length, var square])
+        if (args is not [var type, var length, var shape])
         {
-            Console.Error.WriteLine("Usage: PictureDecoder MEDIA-TYPE BYTES SQUARE-SIDE|0 <picture >answer");
+            Console.Error.WriteLine("Usage: PictureDecoder MEDIA-TYPE BYTES SQUARE-SIDE|0|BOX <picture >answer");
             return 2;
         }
-        var kind = FileKind.Named(type) ?? FileKind.Heic;
+        var kind = FileKind.Named(type) ?? (type == FileKind.Svg.Type ? FileKind.Svg : FileKind.Heic);
+        var box = PictureBox.Of(shape);
+        var square = box is null ? int.Parse(shape) : 0;
         // Console would start a thread for signals.
         using var input = new FileStream(new SafeFileHandle(0, ownsHandle: false), FileAccess.Read, bufferSize: 0);
         using var output = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
@@ -26,7 +28,7 @@ internal static class Program
 
         var bytes = GC.AllocateArray<byte>(int.Parse(length) + (kind == FileKind.Jpeg ? Conversion.JpegPaddingBytes : 0), pinned: true);
         input.ReadExactly(bytes, 0, int.Parse(length));
-        DecoderAnswer.Write(output, missing == PictureFault.None ? Conversion.Run(bytes, kind, int.Parse(square)) : new(null, missing));
+        DecoderAnswer.Write(output, missing == PictureFault.None ? Conversion.Run(bytes, kind, square, box) : new(null, missing));
         GC.KeepAlive(bytes); // libvips reads them in place
         return 0;
     }

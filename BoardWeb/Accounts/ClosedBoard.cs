@@ -39,6 +39,7 @@ public sealed class ClosedBoard(BoardSettingsReader settings, ChangeFeed feed, S
         "/error",
         "/offline",
         "/manifest.webmanifest",
+        ColorSheet.Route,
         "/robots.txt",
         "/openapi",
         "/health",
@@ -77,7 +78,7 @@ public sealed class ClosedBoard(BoardSettingsReader settings, ChangeFeed feed, S
     private bool IsOpen(PathString path) =>
         Array.Exists(Open, path.StartsWithSegments)
         || path.Value!.StartsWith("/icon-", StringComparison.Ordinal)
-        || (settings.Current.Logo is { } logo && path.Value == Uri.UnescapeDataString(logo));
+        || settings.Current.Look.IsPublic(path.Value);
 
     /// <summary>Programs read files and feeds with a token, although these are not part of the API.</summary>
     private static async Task<bool> HasMembersTokenAsync(HttpContext context) =>

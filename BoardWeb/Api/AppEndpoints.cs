@@ -3,12 +3,13 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Files;
 
 namespace Connect.BoardWeb.Api;
 
 /// <summary>
-/// <c>GET /manifest.webmanifest</c> and <c>GET /icon-SIZE.png</c>: browsers offer to install the board as an app, with its name and color.
+/// <c>GET /manifest.webmanifest</c> and <c>GET /icon-SIZE.png</c>: browsers offer to install the board as an app, with its name and logo.
 /// </summary>
 public static class AppEndpoints
 {
@@ -19,7 +20,12 @@ public static class AppEndpoints
     private const int MaxShortName = 12;
 
     /// <summary>A maskable icon can be cut to a circle.</summary>
-    private static readonly string[] Purposes = ["any", "maskable"];
+    private const string Maskable = "maskable";
+
+    private static readonly string[] Purposes = ["any", Maskable];
+
+    /// <summary>The size that other sites expect for the picture of a link.</summary>
+    private static readonly PictureBox Shared = new(1200, 630, PictureFit.OnGround);
 
     private const string CacheControl = "public, max-age=3600";
 
@@ -37,14 +43,33 @@ public static class AppEndpoints
                 return Results.Json(ManifestOf(board.Current), JsonSerializerOptions.Web, "application/manifest+json");
             })
             .ExcludeFromDescription();
-        app.MapGet("/icon-{size:int}.png", (int size, HttpContext context, BoardSettingsReader board) =>
-            {
-                if (!Sizes.Contains(size))
-                    return Results.NotFound();
-                context.Response.Headers.CacheControl = CacheControl;
-                return Results.Bytes(Icons.GetOrAdd((size, board.Current.Color), key => Draw(key.Size, key.Color)), "image/png");
-            })
+        app.MapGet("/icon-{size:int}.png", async (int size, string? purpose, HttpContext context, LogoIcons icons) =>
+                Sizes.Contains(size)
+                    ? await SendIconAsync(context, icons, new(size, size, purpose == Maskable ? PictureFit.InCircle : PictureFit.OnGround))
+                    : Results.NotFound()
+            )
             .ExcludeFromDescription();
+        app.MapGet("/icon-shared.png", SendSharedAsync)
+            .ExcludeFromDescription();
+    }
+
+    /// <summary>The address of an icon. It changes with the logo or the color, so that browsers get the new one.</summary>
+    /// <param name="name">One of <see cref="Sizes"/>, or "shared" for the picture of shared links.</param>
+    public static string AddressOf(BoardSettings board, string name) => $"/icon-{name}.png?c={VersionOf(board)}";
+
+    private static string VersionOf(BoardSettings board) => board.Look.Logo?.File.ToString("N") ?? board.Color[1..];
+
+    private static Task<IResult> SendSharedAsync(HttpContext context, LogoIcons icons) => SendIconAsync(context, icons, Shared);
+
+    private static async Task<IResult> SendIconAsync(HttpContext context, LogoIcons icons, PictureBox box)
+    {
+        var board = context.RequestServices.GetRequiredService<BoardSettingsReader>().Current;
+        var png = board.Look.Logo is { } logo ? await icons.FindAsync(logo, box, context.User, context.RequestAborted) : null;
+        // A node that lacks the logo must not give browsers another icon to keep.
+        var version = VersionOf(board);
+        if ((png is not null || !board.HasLogo) && (context.Request.Query["c"].FirstOrDefault() ?? version) == version)
+            context.Response.Headers.CacheControl = CacheControl;
+        return Results.Bytes(png ?? Icons.GetOrAdd((box.Height, board.Color), key => Draw(key.Size, key.Color)), "image/png");
     }
 
     private static Manifest ManifestOf(BoardSettings board) =>
@@ -61,8 +86,12 @@ public static class AppEndpoints
                 .. Sizes
                     .Skip(1)
                     .SelectMany(size => Purposes.Select(purpose => (size, purpose)))
-                    // The address changes with the color, so that installed apps get the new icon.
-                    .Select(i => new Icon($"/icon-{i.size}.png?c={board.Color[1..]}", $"{i.size}x{i.size}", "image/png", i.purpose)),
+                    .Select(i => new Icon(
+                        $"{AddressOf(board, $"{i.size}")}&purpose={i.purpose}",
+                        $"{i.size}x{i.size}",
+                        "image/png",
+                        i.purpose
+                    )),
             ]
         );
 

@@ -17,6 +17,7 @@ public sealed class MemberParts(
     NotificationCount notifications,
     ModerationCount waiting,
     BoardSettings settings,
+    PageLook look,
     IWriteGate gate
 )
 {
@@ -54,6 +55,7 @@ public sealed class MemberParts(
                 Language.Current,
                 request.PathBase + request.Path + request.QueryString,
                 settings,
+                look.Of(context),
                 gate.WhyOnlyRead,
                 page.ViewData["Behind"] is true,
                 Identity.MayModerate(user),
@@ -83,6 +85,7 @@ public sealed class MemberParts(
         string Language,
         string Address,
         BoardSettings Settings,
+        ShownLook Look,
         string? Notice,
         bool IsBehind,
         bool MayModerate,

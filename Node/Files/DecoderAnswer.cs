@@ -23,6 +23,8 @@ public static class DecoderAnswer
             writer.Write((ushort)(version?.Height ?? 0));
             writer.Write(version?.Bytes ?? []);
         }
+        if (result.Picture is { IsLight: true })
+            writer.Write(true);
     }
 
     /// <exception cref="IOException">The answer is incomplete or not valid.</exception>
@@ -40,7 +42,7 @@ public static class DecoderAnswer
         return (kind == FileKind.Jpeg || kind == FileKind.Png) && (shown is null || FileKind.Of(shown.Bytes) == kind)
             ? result with
             {
-                Picture = new(kind!, whole!, shown),
+                Picture = new(kind!, whole!, shown) { IsLight = stream.ReadByte() == 1 },
             }
             : throw new IOException("The decoder sent neither JPEG nor PNG.");
     }

@@ -15,11 +15,11 @@ public static class DecoderProcess
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(55);
 
     /// <summary>The command for a picture with this number of bytes. It inherits no environment, which can contain secrets.</summary>
-    public static ProcessStartInfo Command(FileKind kind, int length, int? square)
+    public static ProcessStartInfo Command(FileKind kind, int length, int? square, PictureBox? box = null)
     {
         var start = new ProcessStartInfo(
             Path.GetFullPath("../../../dotnet", RuntimeEnvironment.GetRuntimeDirectory()),
-            [Path.Combine(AppContext.BaseDirectory, "PictureDecoder.dll"), kind.Type, $"{length}", $"{square ?? 0}"]
+            [Path.Combine(AppContext.BaseDirectory, "PictureDecoder.dll"), kind.Type, $"{length}", box?.Argument ?? $"{square ?? 0}"]
         )
         {
             RedirectStandardInput = true,

@@ -18,6 +18,9 @@ public sealed record FileKind(string Type, bool IsPicture, IReadOnlyList<string>
     /// <summary>It is never stored as it is, so it is not in <see cref="All"/>.</summary>
     public static readonly FileKind Heic = new("image/heic", true, ["heic", "heif", "hif"]);
 
+    /// <summary>Only a logo is decoded as this kind. <see cref="Of"/> never finds it, and it is not in <see cref="All"/>.</summary>
+    public static readonly FileKind Svg = new("image/svg+xml", true, ["svg"]);
+
     /// <summary>Includes HTML, SVG and scripts. They are served as plain text, with an ending that no program executes.</summary>
     public static readonly FileKind Text = new(
         "text/plain; charset=utf-8",

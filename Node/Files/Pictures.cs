@@ -8,6 +8,9 @@ public sealed record Drawn(byte[] Bytes, int Width, int Height);
 public sealed record CleanPicture(FileKind Kind, Drawn Whole, Drawn? Shown)
 {
     public Drawn InPosts => Shown ?? Whole;
+
+    /// <summary>Most of it cannot be seen on white. Only known for a <see cref="PictureBox"/>.</summary>
+    public bool IsLight { get; init; }
 }
 
 /// <summary>Why a picture is refused.</summary>
@@ -84,4 +87,8 @@ public static class Pictures
     /// </param>
     public static Task<PictureResult> DrawAsync(byte[] bytes, FileKind kind, int? square = null) =>
         DecoderProcess.RunAsync(DecoderProcess.Command(kind, bytes.Length, square), bytes);
+
+    /// <summary>As <see cref="DrawAsync"/>, for a logo.</summary>
+    public static Task<PictureResult> FitAsync(byte[] bytes, FileKind kind, PictureBox box) =>
+        DecoderProcess.RunAsync(DecoderProcess.Command(kind, bytes.Length, null, box), bytes);
 }

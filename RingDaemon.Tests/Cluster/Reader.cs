@@ -19,8 +19,9 @@ public sealed class Reader(IBrowserContext context, IPage page) : IAsyncDisposab
     /// <summary>The node that serves the page's live stream; null before the stream is connected.</summary>
     public string? Stream => _stream;
 
-    /// <summary>The node that served the current page.</summary>
-    public Task<string> NodeAsync() => page.Locator("footer.bottom b").InnerTextAsync();
+    /// <summary>The node that serves this browser. The load balancer's cookie keeps it on the node of its last page.</summary>
+    public Task<string> NodeAsync() =>
+        page.EvaluateAsync<string>("fetch('/offline', { cache: 'no-store' }).then(answer => answer.headers.get('X-Connect-Node'))");
 
     /// <summary>A second tab of the same browser, with the same cookies.</summary>
     public async Task<Reader> TabAsync() => new(context, await context.NewPageAsync());

@@ -84,7 +84,7 @@ public sealed class ReaderStories(MariaDbRing ring, Chromium chromium) : IClassF
         var name = Named("Cleo");
         await using var cleo = await chromium.ReaderAsync(ring.Balancer);
         await cleo.SignUpAsync(name);
-        var topic = await cleo.OpenTopicAsync($"Who serves this? ({what})", "The footer says it.");
+        var topic = await cleo.OpenTopicAsync($"Who serves this? ({what})", "A header says it.");
         await cleo.ReplyAsync("Written before the node died.");
         var dying = await cleo.NodeAsync();
         var tab = await cleo.TabAsync(); // the load balancer's cookie sends it to the same node

@@ -42,6 +42,7 @@ internal sealed partial class VisibleRows
         ("topic_tag", (v, row) => v.Contribution(row, v._sight.SeesTopic(row["topic_id"]))),
         ("drawing_edit", (v, row) => v.DrawingEdit(row)),
         ("post", (v, row) => v.Post(row)),
+        ("appearance_text", (v, row) => If(v._sight.Administers || v.SeesAppearanceText(row["id"]), row)),
         ("post_revision", (v, row) => v.Revision(row)),
         ("mention", (v, row) => v.Mention(row)),
         ("report", (v, row) => v.Contribution(row, v._sight.Moderates && v._sight.SeesPost(row["post_id"]))),
@@ -229,6 +230,14 @@ internal sealed partial class VisibleRows
             $"{next["op"]}" == "clear"
             || ($"{next["key"]}" == $"{edit["key"]}" && ($"{next["op"]}" == "remove" || next["text"] is not null));
     }
+
+    /// <summary>The current CSS or text of a page. Guests get none that is for members.</summary>
+    private bool SeesAppearanceText(string id) =>
+        _rows
+            .Of("decision")
+            .Where(row => row["property"].StartsWith("board-", StringComparison.Ordinal))
+            .Select(row => _rows.Decided(row["subject_id"], row["property"]).Split(' '))
+            .Any(value => value[0] == id && (_sight.Me != "nobody" || value is not [_, "Members", ..]));
 
     private bool SeesDocument(Row row) =>
         row["collection"].Split(':') switch

@@ -136,7 +136,8 @@ public sealed class DaemonProbe(
                 Database.RenewSessions();
             _sessionRenewals = report.SessionRenewals;
             Interlocked.Exchange(ref _answered, Stopwatch.GetTimestamp());
-            _readOnly = report.ReadOnly is { } why ? () => T["NodeReadOnly", report.Name, why] : null;
+            // Readers see this text. The rest of the daemon's reason can name a node.
+            _readOnly = report.ReadOnly is { } why ? () => T["NodeReadOnly", why.Split(',')[0]] : null;
             _closed = report.Writable ? null : _readOnly ?? (() => T["NodeNotWritable", report.State.Word()]);
             _fault = report.Serving
                 ? null

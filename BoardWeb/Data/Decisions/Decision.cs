@@ -76,6 +76,9 @@ public static class DecisionProperty
     /// <summary>Channel: the name of a <c>ChannelKind</c>. It is written with the channel, and never changes.</summary>
     public const string Kind = "kind";
 
+    /// <summary>Channel: its color as <c>#rrggbb</c>; empty for the default.</summary>
+    public const string ChannelColor = "channel-color";
+
     /// <summary>Channel: the name of its time zone, like <c>Europe/Berlin</c>; empty for none.</summary>
     public const string TimeZone = "time-zone";
 
@@ -117,6 +120,11 @@ public static class DecisionProperty
         BoardChannels = "board-channels",
         BoardLanguage = "board-language",
         BoardLogo = "board-logo",
+        BoardDarkLogo = "board-dark-logo",
+        BoardSvg = "board-svg",
+        BoardDarkSvg = "board-dark-svg",
+        BoardLogoAlone = "board-logo-alone",
+        BoardCss = "board-css",
         BoardRules = "board-rules",
         BoardNewMembers = "board-new-members",
         BoardStarted = "board-started";

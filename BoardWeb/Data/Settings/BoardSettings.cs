@@ -22,11 +22,11 @@ public enum SignUpPolicy
 /// <summary>The settings that administrators change on the board. They are replicated, unlike the settings file of a node.</summary>
 /// <param name="Name">The name of the board; null until an administrator chose one.</param>
 /// <param name="Welcome">A text for guests on the front page; may be empty.</param>
-/// <param name="Accent">The number of the color of links and buttons; null for the default.</param>
+/// <param name="Accent">The number of a color in the stylesheet, as earlier releases chose it; null for none.</param>
 /// <param name="SignUp">Who can create an account.</param>
 /// <param name="MembersCreateChannels">False if only moderators can create channels.</param>
 /// <param name="DefaultLanguage">For readers whose browser asks for no supported language; null for the one in the node's settings.</param>
-/// <param name="Logo">The address of a square picture, as <c>/f/ID/NAME</c>; null for the default.</param>
+/// <param name="Logo">The address of the logo for light colors, as <c>/f/ID/NAME</c>; null for the default.</param>
 /// <param name="NewMembers">The limits for new members as JSON; null for those in the node's settings.</param>
 /// <param name="HasRules">The board has a page with rules.</param>
 /// <param name="HasStarted">An administrator has closed the list of first steps.</param>
@@ -81,6 +81,14 @@ public sealed record BoardSettings(
     /// <summary>The owner has created an account of their own.</summary>
     public bool HasOwner { get; init; }
 
+    /// <summary>It is not part of <see cref="Values"/>, and neither are <see cref="Accent"/> and <see cref="Logo"/>.</summary>
+    public Appearance Look { get; init; } = Appearance.Default;
+
+    public bool HasLogo => Look.Logo is not null;
+
+    /// <summary>The board has an imprint or a privacy page. Under another address, it is a page that guests can always read.</summary>
+    public bool HasPages => Look.Pages.Any(p => p.Slug is FreePage.Imprint or FreePage.Privacy || p.Readers == PageReaders.Everybody);
+
     /// <summary>The welcome text for places that everybody can read, also if the board is for members only.</summary>
     public string PublicWelcome => Entry.MembersOnly ? "" : Welcome;
 
@@ -88,7 +96,7 @@ public sealed record BoardSettings(
     public string Title => Name ?? "Connect";
 
     /// <summary>The color of links and buttons, for icons and other places without the stylesheet.</summary>
-    public string Color => Colors[Accent ?? Accents];
+    public string Color => Look.Accent?.InLight.ToString() ?? Colors[Accent ?? Accents];
 
     /// <summary>The class of the chosen color in the stylesheet; null for the default.</summary>
     public string? AccentClass => Accent is null ? null : $"accent-{Accent}";
@@ -115,6 +123,7 @@ public sealed record BoardSettings(
         )
         {
             Entry = EntrySettings.Of(state),
+            Look = Appearance.Of(state),
             HasOwner = state.Is(OwnerProperty),
         };
 
@@ -138,11 +147,9 @@ public sealed record BoardSettings(
         [
             (DecisionProperty.BoardName, Name ?? ""),
             (DecisionProperty.BoardWelcome, Welcome),
-            (DecisionProperty.BoardAccent, Accent?.ToString(CultureInfo.InvariantCulture) ?? ""),
             (DecisionProperty.BoardSignUp, SignUp.ToString()),
             (DecisionProperty.BoardChannels, MembersCreateChannels ? DecisionProperty.Yes : ""),
             (DecisionProperty.BoardLanguage, DefaultLanguage ?? ""),
-            (DecisionProperty.BoardLogo, Logo ?? ""),
             (DecisionProperty.BoardNewMembers, NewMembers ?? ""),
         ];
 }

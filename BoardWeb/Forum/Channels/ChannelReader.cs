@@ -3,6 +3,7 @@ using System.Globalization;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
 using Connect.Node.Tables;
@@ -17,9 +18,14 @@ public sealed record ParentChannel(Guid Id, string Slug, string Title);
 /// <param name="State">Title, position and other decisions.</param>
 public sealed record ChannelView(Guid Id, string Slug, string Title, long Origin, SubjectState State)
 {
-    /// <summary>The color of the channel in lists. The first public channels all have different ones. Others get theirs from
+    /// <summary>The color of the channel if none was chosen. The first public channels all have different ones. Others get theirs from
     /// their id, so that no color tells of a channel that the reader cannot see.</summary>
-    public int Hue { get; init; } = Ids.Bytes(Id)[^1] % Avatar.Hues;
+    public int DefaultHue { get; init; } = Ids.Bytes(Id)[^1] % Avatar.Hues;
+
+    public BoardColor? Color { get; } = BoardColor.OfStored(State.Text(DecisionProperty.ChannelColor));
+
+    /// <summary>The value of <c>data-hue</c>, by which the stylesheets color the channel.</summary>
+    public string Hue => Color?.Hex ?? $"{DefaultHue}";
 
     public string Description => State.Text(DecisionProperty.Description) ?? "";
 
@@ -181,7 +187,7 @@ public sealed class ChannelReader(
         {
             var open = 0;
             var all = Views(c, $"ORDER BY c.id LIMIT {MaxShown}", new { })
-                .ConvertAll(v => v.IsOpenTo(Viewer.Guest) ? v with { Hue = open++ % Avatar.Hues } : v);
+                .ConvertAll(v => v.IsOpenTo(Viewer.Guest) ? v with { DefaultHue = open++ % Avatar.Hues } : v);
             var below = Sorted(all).ToLookup(v => v.Parent?.Id);
             all = all.ConvertAll(v => below.Contains(v.Id) ? v with { AllSubchannels = [.. below[v.Id]] } : v);
             return new(all, [.. Sorted(all.Where(v => !v.IsReplaced))], all.Exists(v => v.Parent is not null));

@@ -55,6 +55,8 @@ public sealed class ModerationLogModel(ModerationLog log, GroupDirectory groups,
             return own.Words(own.About?.Invoke(entry.Decision) ?? about);
         if (AccessLog.Words(entry.Decision, about, groups.Known) is { } access)
             return access;
+        if (AppearanceLog.Words(entry.Decision, about) is { } look)
+            return look;
         return (entry.Decision.Property, entry.Decision.Value) switch
         {
             (DecisionProperty.Role, var role) => T.Html("Log.Role", about, T["Role." + role]),

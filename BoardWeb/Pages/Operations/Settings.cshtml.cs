@@ -7,6 +7,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Authorization;
@@ -22,12 +23,10 @@ public sealed class SettingsModel(
     DecisionWriter decisions,
     BoardRules boardRules,
     NewMembers newMembers,
-    AvatarStorage pictures,
+    AppearanceEditing appearance,
     WriteBatcher writes
 ) : BoardPage
 {
-    public string? CurrentLogo => settings.Current.Logo;
-
     /// <summary>A new logo; null keeps the current one.</summary>
     [BindProperty]
     public IFormFile? Logo { get; set; }
@@ -48,9 +47,6 @@ public sealed class SettingsModel(
 
     [BindProperty]
     public string? Welcome { get; set; }
-
-    [BindProperty]
-    public int? Accent { get; set; }
 
     [BindProperty]
     public SignUpPolicy SignUp { get; set; }
@@ -82,7 +78,7 @@ public sealed class SettingsModel(
     {
         await settings.ReadAsync(cancel);
         var current = settings.Current;
-        (Name, Welcome, Accent) = (current.Title, current.Welcome, current.Accent);
+        (Name, Welcome) = (current.Title, current.Welcome);
         (SignUp, MembersCreateChannels, DefaultLanguage) = (current.SignUp, current.MembersCreateChannels, current.DefaultLanguage);
         (var membersOnly, Contact, SignUpQuestion, SignUpAnswers) = current.Entry;
         MembersOnly = WasMembersOnly = membersOnly;
@@ -110,29 +106,24 @@ public sealed class SettingsModel(
         );
         foreach (var (field, message) in entry.Faults())
             ModelState.AddModelError(field, message);
-        var logo = RemoveLogo ? null : CurrentLogo;
-        if (ModelState.IsValid && Logo is not null)
-        {
-            (var address, var fault) = await pictures.StoreAsync(User, Logo, "logo", cancel);
-            logo = address;
-            AddError(nameof(Logo), fault);
-        }
         if (!ModelState.IsValid)
             return FormWithErrors();
+        var (ofLook, lookFault) = await appearance.OfSettingsFormAsync(User, Logo, RemoveLogo, Sent("Accent"), cancel);
+        if (lookFault is not null)
+            return Refused(Refusal.Invalid(nameof(Logo), lookFault));
         // The question sends the form again without its logo, so everything else is saved first.
         var question = AllowMoreReaders ? null : MoreReaders.Of(ReadersOf(before), ReadersOf(entry), T["MoreReadersOfBoard"]);
         var ofEntry = EntryEndpoints.ChangesOf(before, question is null ? entry : entry with { MembersOnly = true }, writes);
-        var accent = Accent is >= 0 and < BoardSettings.Accents ? Accent : null;
         // Limits that were not changed stay in the settings of each node.
         var limits = JsonSerializer.Serialize(NewMembers);
         var wanted = new BoardSettings(
             name,
             welcome,
-            accent,
+            null,
             SignUp,
             MembersCreateChannels,
             Language.Named(DefaultLanguage)?.Name,
-            logo,
+            null,
             limits == JsonSerializer.Serialize(newMembers.Limits) ? settings.Current.NewMembers : limits
         );
         if (Sent(nameof(Rules))?.Trim() is { } text && text != await boardRules.ReadAsync(cancel))
@@ -140,7 +131,8 @@ public sealed class SettingsModel(
         var changes = wanted
             .Values.Except(settings.Current.Values)
             .Select(v => new Change(BoardSettings.Subject, v.Property, v.Value))
-            .Concat(ofEntry);
+            .Concat(ofEntry)
+            .Concat(ofLook);
         var result = (await decisions.SaveAsync(User, null, [.. changes])).Result!;
         await settings.ReadAsync(cancel);
         return question is null ? Written("/", result, result.Ids.Count == 0 ? null : Confirmation.SettingsSaved) : Refused(question);

@@ -7,7 +7,7 @@ using Connect.Node.Files;
 
 namespace Connect.BoardWeb.Publishing.Files;
 
-/// <summary>Saves the pictures that people choose for their profiles (<see cref="Avatars"/>), and the logo of the board.</summary>
+/// <summary>Saves the pictures that people choose for their profiles (<see cref="Avatars"/>).</summary>
 public sealed class AvatarStorage(FileStorage files, DecisionWriter decisions)
 {
     /// <summary>Uses the middle of a picture as the user's avatar.</summary>

@@ -33,7 +33,8 @@ public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, Fil
 
     private const string IsBoardPlace = $"""
         (d.subject_id = @owner AND d.property = '{DecisionProperty.Avatar}'
-          OR d.subject_id = @board AND d.property IN ('{DecisionProperty.BoardLogo}', '{DecisionProperty.BoardWelcome}'))
+          OR d.subject_id = @board AND d.property IN ('{DecisionProperty.BoardLogo}', '{DecisionProperty.BoardWelcome}',
+            '{DecisionProperty.BoardDarkLogo}', '{DecisionProperty.BoardSvg}', '{DecisionProperty.BoardDarkSvg}'))
         """;
 
     private static readonly string IsOfBoard = $"""

@@ -18,6 +18,8 @@ internal static class FileServices
             .AddSingleton<FileDeletion>()
             .AddSingleton<FormFiles>()
             .AddSingleton<AvatarStorage>()
+            .AddSingleton<LogoStorage>()
+            .AddSingleton<LogoIcons>()
             .AddSingleton<Uploads>()
             .AddSingleton<FileServing>();
 }

@@ -17,13 +17,22 @@ public sealed partial class PictureConverter(ILogger<PictureConverter> log) : ID
     /// <param name="square">As in <see cref="Pictures"/>.</param>
     /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="NodeBusyException">Too many uploads are waiting.</exception>
-    public async Task<(CleanPicture? Picture, string? Fault)> DrawAsync(byte[] bytes, FileKind kind, int? square, CancellationToken cancel)
+    public Task<(CleanPicture? Picture, string? Fault)> DrawAsync(byte[] bytes, FileKind kind, int? square, CancellationToken cancel) =>
+        InTurnAsync(kind, () => Pictures.DrawAsync(bytes, kind, square), cancel);
+
+    /// <summary>As <see cref="DrawAsync"/>, for a logo.</summary>
+    public Task<(CleanPicture? Picture, string? Fault)> FitAsync(byte[] bytes, FileKind kind, PictureBox box, CancellationToken cancel) =>
+        InTurnAsync(kind, () => Pictures.FitAsync(bytes, kind, box), cancel);
+
+    public void Dispose() => _turn.Dispose();
+
+    private async Task<(CleanPicture?, string?)> InTurnAsync(FileKind kind, Func<Task<PictureResult>> draw, CancellationToken cancel)
     {
         if (!await _turn.WaitAsync(MaxWait, cancel))
             throw new NodeBusyException(T["BusyPictures"]);
         try
         {
-            var result = await Pictures.DrawAsync(bytes, kind, square);
+            var result = await draw();
             if (result.MissingPackage is { } package)
                 LogMissingPackage(package);
             if (result.Detail is { } detail)
@@ -36,8 +45,6 @@ public sealed partial class PictureConverter(ILogger<PictureConverter> log) : ID
         }
     }
 
-    public void Dispose() => _turn.Dispose();
-
     private static string? FaultOf(PictureResult result, FileKind kind) =>
         result.Fault switch
         {
@@ -47,6 +54,7 @@ public sealed partial class PictureConverter(ILogger<PictureConverter> log) : ID
             PictureFault.StaysTooLarge => T["PictureStaysTooLarge"],
             PictureFault.TooComplex => T["PictureTooComplex"],
             PictureFault.NoDecoder => T["PictureDecoderFailed"],
+            _ when kind == FileKind.Svg => T["Look.EmptySvg"],
             _ => result.MissingPackage is { } package ? T["PictureNeedsLibheif", package] : T["PictureUnreadable", kind.Type],
         };
 

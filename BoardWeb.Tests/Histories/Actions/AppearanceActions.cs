@@ -1,0 +1,64 @@
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Tests.Publishing;
+
+namespace Connect.BoardWeb.Tests.Histories.Actions;
+
+/// <summary>Logos, colors, CSS, links and pages.</summary>
+internal static class AppearanceActions
+{
+    [Action(1)]
+    public static async Task ChangeLogo(Scene s)
+    {
+        s.Changes("/", "/manifest.webmanifest", "/admin/appearance");
+        using var picture = Photos.Plain(40 + s.Number(40), 20, 10, 60, 160);
+        await s.SendAsync(s.Administrator, $"POST /admin/appearance?handler=logo", ("logo", picture.PngsaveBuffer()), ("dark", s.Chance()));
+        await s.SendAsync(s.Administrator, $"POST /admin/appearance?handler=name", ("showsName", s.Chance()));
+        await s.SendAsync(s.Administrator, $"POST /admin/appearance?handler=remove", ("dark", s.Chance()));
+    }
+
+    [Action(1)]
+    public static async Task ChangeColors(Scene s)
+    {
+        var channel = BoardActions.WithTopic(s);
+        s.Changes("/", "/channels");
+        await s.SendAsync(s.Administrator, $"POST /c/{channel.Slug}/color", ("color", $"#{s.Number(4096):x3}"));
+        await s.SendAsync(s.Administrator, $"POST /admin/appearance?handler=accent", ("color", s.OneOf("", "#fc0", "navy")));
+    }
+
+    [Action(1)]
+    public static async Task ChangeCss(Scene s)
+    {
+        s.Changes("/", "/admin/appearance/css");
+        await s.SendAsync(s.Administrator, $"POST /admin/appearance/css?handler=use");
+        await s.SendAsync(s.Administrator, $"POST /admin/appearance/css", ("css", $"h1 {{ order: {s.Number(100)} }}"));
+    }
+
+    [Action(1)]
+    public static async Task ChangeLinks(Scene s)
+    {
+        s.Changes("/");
+        var (added, removed) = (new BoardLink(s.Chance(), 1, "/people", "Crew"), new BoardLink(s.Chance(), 1, "/people", "Crew"));
+        (string, object?)[] fields = [("inHeader", added.IsInHeader), ("address", added.Address), ("label", added.Text)];
+        await s.SendAsync(s.Administrator, $"POST /admin/appearance/links", fields);
+        await s.SendAsync(s.Administrator, $"POST /admin/appearance/links?handler=remove", ("replaces", removed.Property));
+    }
+
+    [Action(1)]
+    public static async Task ChangePages(Scene s)
+    {
+        s.Changes("/", "/pages/imprint");
+        var (slug, deleted) = (s.OneOf("imprint", "privacy"), s.OneOf("imprint", "privacy"));
+        await s.SendAsync(s.Administrator, $"POST /admin/pages?handler=delete", ("slug", deleted), ("confirmed", true));
+        await s.SendAsync(
+            s.Administrator,
+            $"POST /admin/pages/edit",
+            ("replaces", slug),
+            ("slug", slug),
+            ("title", "About us"),
+            ("body", $"Version {s.Number(100)}"),
+            ("readers", s.OneOf("Everybody", "Board", "Members")),
+            ("inFooter", true),
+            ("allowMoreReaders", true)
+        );
+    }
+}

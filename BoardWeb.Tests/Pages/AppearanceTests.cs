@@ -1,0 +1,217 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text;
+using System.Text.Json;
+using AngleSharp.Html.Dom;
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Tests.Stage;
+using NetVips;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Pages;
+
+/// <summary>An administrator changes the appearance on one node, and others see it on another. Each test has a ring of its own.</summary>
+public sealed class AppearanceTests : IAsyncLifetime
+{
+    private const string OwnSheet = "link[href^='/look/own/']",
+        Colors = "link[href^='/look/colors.css']";
+
+    private readonly MariaDbStage _stage = new();
+    private readonly List<PlainBrowser> _browsers = [];
+    private PlainBrowser _admin = null!,
+        _member = null!,
+        _guest = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        await _stage.InitializeAsync();
+        _browsers.AddRange([_admin = new(_stage.A.Url), _member = new(_stage.B.Url), _guest = new(_stage.B.Url)]);
+        await _admin.SignInAsync("administrator", _stage.Token);
+        await _member.SignUpAsync("Mia");
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _browsers.ForEach(browser => browser.Dispose());
+        return _stage.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Readers_get_the_colors_CSS_links_and_pages_that_are_for_them_and_no_node_names()
+    {
+        var unchanged = await SeenAsync(_guest, "/");
+        Assert.Single(unchanged.QuerySelectorAll("link[rel=stylesheet]"));
+        foreach (var path in new[] { "/", "/nothing" })
+        {
+            Assert.DoesNotContain("Served by", (await _guest.GoAsync(path)).Body!.TextContent, StringComparison.Ordinal);
+            Assert.DoesNotContain("Served by", (await _member.GoAsync(path)).Body!.TextContent, StringComparison.Ordinal);
+        }
+        Assert.Equal("n1", (await _admin.GoAsync("/")).QuerySelector(".bottom b")!.TextContent);
+        await ColorsAsync();
+        await CssAsync();
+        await LinksAsync();
+        await PagesAsync();
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_wide_logo_is_whole_everywhere_also_for_the_guests_of_a_closed_board()
+    {
+        await _admin.GoAsync("/admin/appearance");
+        var refused = await _admin.SendFilesAsync("#logo", [("logo.svg", "<svg><g></svg>"u8.ToArray())]);
+        Assert.Contains("line 1", refused.QuerySelector("details[open] #logo .fault")!.TextContent, StringComparison.Ordinal);
+        await _admin.SendFilesAsync("#logo", [("logo.svg", Encoding.UTF8.GetBytes(AppearanceRuleTests.Illustrator))]);
+        await _admin.SendAsync("#name");
+        await CloseAsync();
+        using var http = _stage.B.Client();
+        foreach (var path in new[] { "/signin", "/error/500" })
+        {
+            var page = await SeenAsync(_guest, path);
+            var logo = page.QuerySelector(".brand .needs-light img")!;
+            Assert.Equal(("144", "36", "Connect"), (logo.GetAttribute("width"), logo.GetAttribute("height"), logo.GetAttribute("alt")));
+            Assert.Null(page.QuerySelector(".brand span"));
+            using var picture = Image.NewFromBuffer(await http.GetByteArrayAsync(logo.GetAttribute("src")));
+            Assert.Equal((1024, 256, true), (picture.Width, picture.Height, picture.HasAlpha()));
+        }
+        var head = await _guest.GoAsync("/signin");
+        var manifest = await http.GetFromJsonAsync<JsonElement>("/manifest.webmanifest");
+        string?[] icons =
+        [
+            head.QuerySelector("link[rel=icon]")!.GetAttribute("href"),
+            head.QuerySelector("link[rel=apple-touch-icon]")!.GetAttribute("href"),
+            new Uri(head.QuerySelector("meta[property='og:image']")!.GetAttribute("content")!).PathAndQuery,
+            manifest.GetProperty("icons")[3].GetProperty("src").GetString(),
+        ];
+        foreach (var address in icons)
+        {
+            using var icon = Image.NewFromBuffer(await http.GetByteArrayAsync(address));
+            Assert.InRange(icon.Getpoint(icon.Width / 2, icon.Height / 2)[2], 0x50, 0x58);
+            Assert.Equal(255, icon.Getpoint(0, 0)[0]);
+        }
+
+        await _admin.GoAsync("/admin/appearance");
+        await _admin.SendFilesAsync("#dark-logo", [("dark.svg", Encoding.UTF8.GetBytes(AppearanceRuleTests.WithTextAndScripts))]);
+        var both = await SeenAsync(_guest, "/signin");
+        Assert.Null(both.QuerySelector(".needs-light"));
+        using var svg = await http.GetAsync(both.QuerySelector(".brand source")!.GetAttribute("srcset"));
+        Assert.Equal("image/svg+xml", svg.Content.Headers.ContentType!.MediaType);
+        Assert.EndsWith("sandbox", svg.Headers.GetValues("Content-Security-Policy").Single(), StringComparison.Ordinal);
+        Assert.DoesNotContain("alert", await svg.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+
+        // The fields of earlier releases.
+        await _admin.GoAsync("/settings");
+        await _admin.SendAsync("main form", ("RemoveLogo", "true"), ("Accent", "4"));
+        var plain = await SeenAsync(_guest, "/signin");
+        Assert.Equal(("accent-4", "Connect"), (plain.DocumentElement.ClassName, plain.QuerySelector(".brand svg + span")!.TextContent));
+    }
+
+    private async Task ColorsAsync()
+    {
+        using var api = _stage.Admin(_stage.A);
+        var crew = new { slug = "crew", title = "Crew", audience = "members" };
+        (await api.PostAsJsonAsync("/api/v1/channels", crew)).EnsureSuccessStatusCode();
+        await _admin.GoAsync("/admin/appearance");
+        var refused = await _admin.SendAsync("#accent", ("Color", "sea"));
+        Assert.Equal("sea", refused.QuerySelector("details[open] #color-text")!.GetAttribute("value"));
+        await _admin.SendAsync("#accent", ("Color", "FC0"));
+        await _admin.GoAsync("/c/crew/color");
+        await _admin.SendAsync("#color", ("Picked", "#123456"));
+
+        var (ofGuest, ofMember) = (await SeenAsync(_guest, "/channels"), await SeenAsync(_member, "/channels"));
+        Assert.DoesNotContain("123456", ofGuest.DocumentElement.OuterHtml, StringComparison.Ordinal);
+        Assert.Equal("123456", ofMember.QuerySelector("a.channel[href='/c/crew']")!.GetAttribute("data-hue"));
+        using var http = _stage.B.Client();
+        using var sheet = await http.GetAsync(ofMember.QuerySelector(Colors)!.GetAttribute("href"));
+        var css = await sheet.Content.ReadAsStringAsync();
+        Assert.Contains($"--accent:{BoardColor.Of("fc0")!.Value.InLight}", css, StringComparison.Ordinal);
+        Assert.Contains("[data-hue=\"123456\"]", css, StringComparison.Ordinal);
+        Assert.Equal(TimeSpan.FromDays(365), sheet.Headers.CacheControl!.MaxAge);
+    }
+
+    private async Task CssAsync()
+    {
+        using var http = _stage.B.Client();
+        await _admin.GoAsync("/admin/appearance/css");
+        var refused = await _admin.SendAsync("#css", ("Css", "a { background: url(/a) }"));
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, _admin.Status);
+        Assert.Equal("a { background: url(/a) }", refused.QuerySelector("#css-text")!.TextContent.Trim());
+        await _admin.SendAsync("#css", ("Css", "h1 { color: navy }"));
+        await _admin.SendAsync("#css", ("Css", "body { display: none }"));
+        Assert.Equal("body { display: none }", await CurrentAsync());
+        Assert.Null((await _guest.GoAsync("/signin")).QuerySelector(OwnSheet));
+
+        using var api = _stage.Admin(_stage.A);
+        using var sent = await api.PostAsJsonAsync("/api/v1/conversations", new { to = "Mia".Split(','), title = "Psst", body = "Hello" });
+        var conversation = (await sent.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("id").GetGuid();
+        Assert.Null((await SeenAsync(_member, $"/t/{conversation}")).QuerySelector(OwnSheet));
+        Assert.Equal(HttpStatusCode.OK, _member.Status);
+
+        Assert.Null((await _admin.GoAsync("/admin/appearance/css")).QuerySelector(OwnSheet));
+        await _admin.SendAsync("#versions form:not(#css-off)");
+        Assert.Equal("h1 { color: navy }", await CurrentAsync());
+        await _admin.SendAsync("#css-off");
+        Assert.Null((await SeenAsync(_guest, "/")).QuerySelector(OwnSheet));
+
+        async Task<string> CurrentAsync() =>
+            await http.GetStringAsync((await SeenAsync(_guest, "/")).QuerySelector(OwnSheet)!.GetAttribute("href"));
+    }
+
+    private async Task LinksAsync()
+    {
+        await _admin.GoAsync("/admin/appearance/links");
+        await _admin.SendAsync("#add-header", ("Label", "Club"), ("Address", "javascript:alert(1)"));
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, _admin.Status);
+        await _admin.SendAsync("#add-header", ("Label", "<b>Club</b>"), ("Address", "www.club.example"));
+        await _admin.SendAsync("#add-footer", ("Label", "Write to us"), ("Address", "olga@club.example"));
+        var page = await SeenAsync(_guest, "/");
+        Assert.Equal("<b>Club</b>", page.QuerySelector("header a[href='http://www.club.example']")!.TextContent);
+        Assert.NotNull(page.QuerySelector("footer a[href='mailto:olga@club.example']"));
+    }
+
+    private async Task PagesAsync()
+    {
+        await _admin.GoAsync("/admin/pages");
+        await _admin.FollowAsync("#write-imprint");
+        await _admin.SendAsync("#page", ("Body", "# Owner\n\nOlga <script>alert(1)</script>"), ("InFooter", "true"));
+        await _admin.GoAsync("/admin/pages/edit");
+        await _admin.SendAsync("#page", ("Title", "Gate"), ("Slug", "imprint"), ("Body", "1234"), ("InFooter", "true"));
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, _admin.Status);
+        await _admin.SendAsync("#page", ("Title", "Gate code"), ("Slug", ""), ("Body", "1234"), ("Readers", "Members"));
+        Assert.Equal("/pages/gate-code", _admin.Path);
+        Assert.True(_stage.A.Service<BoardSettingsReader>().Current.HasPages);
+
+        Assert.NotNull((await SeenAsync(_member, "/")).QuerySelector("footer a[href='/pages/gate-code']"));
+        Assert.Equal("1234", (await _member.GoAsync("/pages/gate-code")).QuerySelector(".prose")!.TextContent.Trim());
+        Assert.DoesNotContain("Gate code", (await _guest.GoAsync("/pages/gate-code")).Body!.TextContent, StringComparison.Ordinal);
+        Assert.Equal(HttpStatusCode.NotFound, _guest.Status);
+        await _admin.GoAsync("/admin/pages/edit?of=gate-code");
+        Assert.NotNull((await _admin.SendAsync("#page", ("Body", "1234"), ("Readers", "Board"))).QuerySelector("#more-readers"));
+
+        await CloseAsync();
+        Assert.Null((await SeenAsync(_guest, "/signin")).QuerySelector("header .own-links"));
+        var imprint = await _guest.FollowAsync("footer a[href='/pages/imprint']");
+        Assert.Equal("Owner", imprint.QuerySelector(".prose h2")!.TextContent);
+        Assert.Null(imprint.QuerySelector(".prose script"));
+        using var api = _stage.Admin(_stage.A);
+        var export = (await api.GetStringAsync("/api/v1/export")).Split('\n');
+        Assert.Contains(export, line => line.Contains("appearance-text", StringComparison.Ordinal) && line.Contains("# Owner"));
+
+        await _admin.GoAsync("/admin/pages");
+        await _admin.SendAsync("#delete-imprint");
+        await _admin.SendAsync("#confirm", ("Confirmed", "true"));
+        await SeenAsync(_member, "/pages/imprint");
+        Assert.Equal(HttpStatusCode.NotFound, _member.Status);
+    }
+
+    private async Task CloseAsync()
+    {
+        using var api = _stage.Admin(_stage.A);
+        (await api.PatchAsJsonAsync("/api/v1/settings/entry", new { membersOnly = true })).EnsureSuccessStatusCode();
+    }
+
+    /// <summary>A page with all changes so far.</summary>
+    private async Task<IHtmlDocument> SeenAsync(PlainBrowser reader, string path)
+    {
+        await _stage.StepAsync();
+        return await reader.GoAsync(path);
+    }
+}

@@ -1,0 +1,61 @@
+using System.Security.Cryptography;
+using System.Text;
+using Connect.BoardWeb.Data.Decisions;
+
+namespace Connect.BoardWeb.Data.Settings;
+
+/// <summary>The logos, color, CSS, links and pages of the board. Invalid values count as not set.</summary>
+/// <param name="Accent">Null for the default, and for <see cref="BoardSettings.Accent"/>.</param>
+/// <param name="Css">The id of the own CSS in <see cref="AppearanceTexts"/>.</param>
+public sealed record Appearance(BoardLogo? LightLogo, BoardLogo? DarkLogo, bool HidesName, BoardColor? Accent, Guid? Css)
+{
+    /// <summary>A property has 20 characters, and its prefix 11.</summary>
+    private const int KeyLetters = 9;
+
+    public static readonly Appearance Default = new(null, null, false, null, null);
+
+    /// <summary>The logo for the light color scheme and for icons.</summary>
+    public BoardLogo? Logo => LightLogo ?? DarkLogo;
+
+    public IEnumerable<BoardLogo> Logos => new[] { LightLogo, DarkLogo }.OfType<BoardLogo>();
+
+    public IReadOnlyList<BoardLink> Links { get; private init; } = [];
+
+    public IReadOnlyList<FreePage> Pages { get; private init; } = [];
+
+    public static Appearance Of(SubjectState state)
+    {
+        var links = Starting(BoardLink.Prefix).Select(BoardLink.Of).OfType<BoardLink>().ToList();
+        var pages = Starting(FreePage.Prefix).Select(FreePage.Of).OfType<FreePage>().ToList();
+        var look = new Appearance(
+            BoardLogo.Of(state, dark: false),
+            BoardLogo.Of(state, dark: true),
+            state.Is(DecisionProperty.BoardLogoAlone),
+            BoardColor.OfStored(state.Text(DecisionProperty.BoardAccent)),
+            Guid.TryParse(state.Text(DecisionProperty.BoardCss), out var css) ? css : null
+        );
+        if (links.Count + pages.Count == 0)
+            return look;
+        return look with
+        {
+            Links = [.. links.OrderBy(link => link.Position).ThenBy(link => link.Value, StringComparer.Ordinal)],
+            Pages = [.. pages.OrderBy(page => page.Slug, StringComparer.Ordinal)],
+        };
+
+        IEnumerable<Decision> Starting(string prefix) => state.All.Where(d => d.Property.StartsWith(prefix, StringComparison.Ordinal));
+    }
+
+    /// <summary>The property for one of many links or pages. Properties can have only letters and hyphens.</summary>
+    public static string PropertyOf(string prefix, string key) =>
+        prefix + string.Concat(SHA256.HashData(Encoding.UTF8.GetBytes(key)).Take(KeyLetters).Select(b => (char)('a' + (b % 26))));
+
+    public FreePage? PageAt(string? slug) => Pages.FirstOrDefault(p => string.Equals(p.Slug, slug, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>True for the addresses of logos and pages that everybody gets, also if the board is for members only.</summary>
+    public bool IsPublic(string path) =>
+        Logos.Any(logo => path == Uri.UnescapeDataString(logo.Source) || path == Uri.UnescapeDataString(logo.Address))
+        || (
+            path.StartsWith(FreePage.Folder, StringComparison.OrdinalIgnoreCase)
+            && PageAt(path[FreePage.Folder.Length..].TrimEnd('/')) is { Readers: PageReaders.Everybody }
+        );
+}

@@ -1,0 +1,85 @@
+using System.Text.RegularExpressions;
+
+namespace Connect.BoardWeb.Data.Settings;
+
+/// <summary>A color that an administrator chose, and its variants for text in the light and the dark color scheme.</summary>
+public readonly partial record struct BoardColor(byte Red, byte Green, byte Blue)
+{
+    /// <summary>WCAG 2, level AA.</summary>
+    private const double MinContrast = 4.5;
+
+    /// <summary>The share of the accent in the tint. With more, gray text would lack contrast on the tint of black.</summary>
+    private const double TintShare = 0.1;
+
+    private static readonly BoardColor Black = new(0, 0, 0),
+        White = new(255, 255, 255),
+        DarkCard = new(0x1c, 0x21, 0x24);
+
+    /// <summary>Six digits in lower case, without "#".</summary>
+    public string Hex => $"{Red:x2}{Green:x2}{Blue:x2}";
+
+    /// <summary>No ground of the light scheme is darker than the tint of black, whatever the accent is.</summary>
+    public BoardColor InLight => Readable(Black, White.Mixed(Black, TintShare));
+
+    /// <summary>No ground of the dark scheme is lighter than the tint of white.</summary>
+    public BoardColor InDark => Readable(White, DarkCard.Mixed(White, TintShare));
+
+    public BoardColor LightTint => White.Mixed(InLight, TintShare);
+
+    public BoardColor DarkTint => DarkCard.Mixed(InDark, TintShare);
+
+    /// <summary>w3.org/TR/WCAG22/#dfn-relative-luminance</summary>
+    private double Luminance => (0.2126 * Linear(Red)) + (0.7152 * Linear(Green)) + (0.0722 * Linear(Blue));
+
+    /// <summary>Reads <c>#0c6565</c>, <c>#abc</c>, both without "#", <c>rgb(12, 101, 101)</c> and <c>navy</c>. Null for other
+    /// texts.</summary>
+    public static BoardColor? Of(string? typed)
+    {
+        var text = typed?.Trim().TrimEnd(';') ?? "";
+        if (Digits().Match(text) is { Success: true } match)
+        {
+            var digits = match.Groups[1].Value;
+            var bytes = Convert.FromHexString(digits.Length == 3 ? string.Concat(digits.Select(d => $"{d}{d}")) : digits);
+            return new BoardColor(bytes[0], bytes[1], bytes[2]);
+        }
+        var parts = Rgb().Match(text).Groups;
+        if (byte.TryParse(parts[1].Value, out var red) && byte.TryParse(parts[2].Value, out var green))
+            return byte.TryParse(parts[3].Value, out var blue) ? new BoardColor(red, green, blue) : null;
+        return System.Drawing.Color.FromName(text) is { IsKnownColor: true, IsSystemColor: false, A: byte.MaxValue } named
+            ? new BoardColor(named.R, named.G, named.B)
+            : null;
+    }
+
+    /// <summary>Reads the value of a decision, which is as <see cref="ToString"/>.</summary>
+    public static BoardColor? OfStored(string? value) => value is ['#', ..] ? Of(value) : null;
+
+    public override string ToString() => $"#{Hex}";
+
+    private static double Linear(byte part) => part <= 10 ? part / 255.0 / 12.92 : Math.Pow(((part / 255.0) + 0.055) / 1.055, 2.4);
+
+    [GeneratedRegex(@"\A#?\s*([0-9a-fA-F]{6}|[0-9a-fA-F]{3})\z")]
+    private static partial Regex Digits();
+
+    [GeneratedRegex(@"\Argb\(\s*([0-9]+)[\s,]+([0-9]+)[\s,]+([0-9]+)\s*\)\z", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Rgb();
+
+    private BoardColor Mixed(BoardColor other, double share)
+    {
+        return new(Part(Red, other.Red), Part(Green, other.Green), Part(Blue, other.Blue));
+
+        byte Part(byte own, byte added) => (byte)Math.Round(double.Lerp(own, added, share));
+    }
+
+    /// <summary>The first color on the way to black or white that has enough contrast on this ground.</summary>
+    private BoardColor Readable(BoardColor end, BoardColor ground)
+    {
+        for (var percent = 0; percent < 100; percent++)
+        {
+            var color = Mixed(end, percent / 100.0);
+            var ratio = (color.Luminance + 0.05) / (ground.Luminance + 0.05);
+            if ((end == White ? ratio : 1 / ratio) >= MinContrast)
+                return color;
+        }
+        return end;
+    }
+}

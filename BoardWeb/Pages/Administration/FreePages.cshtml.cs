@@ -1,0 +1,28 @@
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Publishing;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Mvc;
+
+namespace Connect.BoardWeb.Pages.Administration;
+
+/// <summary>The list of the pages that administrators wrote.</summary>
+[Authorize(Roles = Roles.Administrator)]
+public sealed class FreePagesModel(AppearanceEditing editing) : BoardPage
+{
+    public Appearance Look { get; private set; } = Appearance.Default;
+
+    public async Task<IActionResult> OnPostDeleteAsync(string? slug, CancellationToken cancel)
+    {
+        var found = Look.PageAt(slug);
+        if (found is not null && !IsConfirmed)
+            return Ask(new(T["FreePage.DeleteTitle", found.Title], T["FreePage.DeleteEffect", found.Address], T["FreePage.Delete"]));
+        return Written("/admin/pages", await editing.DeletePageAsync(User, found, cancel));
+    }
+
+    protected override async Task<bool> FindAsync(CancellationToken cancel)
+    {
+        Look = await editing.CurrentAsync(cancel);
+        return true;
+    }
+}

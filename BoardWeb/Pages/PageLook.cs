@@ -1,0 +1,89 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Pages.Frame;
+
+namespace Connect.BoardWeb.Pages;
+
+/// <summary>What one reader gets of the <see cref="Appearance"/> on one page.</summary>
+/// <param name="Reader">The smallest group of readers that has this reader.</param>
+/// <param name="Colors">The address of the <see cref="ColorSheet"/>; null for none.</param>
+/// <param name="Css">The address of the own CSS; null for none.</param>
+public sealed record ShownLook(Appearance Look, PageReaders Reader, string? Colors, string? Css)
+{
+    public IEnumerable<(string Address, string Text)> HeaderLinks => LinksIn(header: true);
+
+    public IEnumerable<(string Address, string Text)> FooterLinks =>
+        Look.Pages.Where(p => p.IsInFooter && p.Readers <= Reader).Select(p => (p.Address, p.Title)).Concat(LinksIn(header: false));
+
+    /// <summary>The page needs <c>look.css</c>.</summary>
+    public bool HasParts => Look.Logo is not null || HeaderLinks.Any() || FooterLinks.Any();
+
+    /// <summary>For error pages, which are the same for everybody and need no database.</summary>
+    public static ShownLook Plain(BoardSettings board) =>
+        new(board.Look, ReaderOf(board, new ClaimsPrincipal()), ColorSheet.AddressOf(board.Look.Accent, []), null);
+
+    public static PageReaders ReaderOf(BoardSettings board, ClaimsPrincipal user)
+    {
+        if (Identity.IsMember(user))
+            return PageReaders.Members;
+        return board.Entry.MembersOnly ? PageReaders.Everybody : PageReaders.Board;
+    }
+
+    /// <summary>The links of a board for members only can be invitations to other places.</summary>
+    private IEnumerable<(string Address, string Text)> LinksIn(bool header) =>
+        Look.Links.Where(link => link.IsInHeader == header && Reader != PageReaders.Everybody).Select(link => (link.Address, link.Text));
+}
+
+/// <summary>Chooses the <see cref="ShownLook"/> from memory. It stays the same during a request.</summary>
+public sealed class PageLook(BoardSettings board, ChannelColors colors, TopicDirectory directory, IEnumerable<Section> sections)
+{
+    /// <summary>Besides the pages in the frame of the account and the staff, these never get the own CSS.</summary>
+    private static readonly PathString[] Unstyled =
+    [
+        // The way back from broken CSS, and forms with passwords.
+        "/signin",
+        "/signup",
+        "/signout",
+        "/invite",
+        "/reset",
+        "/mail",
+        "/account",
+        "/admin",
+        "/settings",
+        "/ops",
+        // Conversations. CSS could move a link under the reader's finger depending on what they contain.
+        "/messages",
+        "/new-message",
+        "/notifications",
+        "/drafts",
+        "/p",
+    ];
+
+    private ShownLook? _shown;
+
+    public ShownLook Of(HttpContext context) => _shown ??= Choose(context);
+
+    private ShownLook Choose(HttpContext context)
+    {
+        var (look, reader) = (board.Look, ShownLook.ReaderOf(board, context.User));
+        if (reader == PageReaders.Everybody)
+            return ShownLook.Plain(board);
+        var css = look.Css is { } id && TakesCss(context) ? OwnCss.AddressOf(id) : null;
+        return new(look, reader, ColorSheet.AddressOf(look.Accent, colors.Of(context.User)), css);
+    }
+
+    private bool TakesCss(HttpContext context)
+    {
+        var path = context.Request.Path;
+        if (Array.Exists(Unstyled, path.StartsWithSegments) || SectionMenu.Of(context, sections) is not null)
+            return false;
+        if (!path.StartsWithSegments("/t") || !Guid.TryParse(context.GetRouteValue("id") as string, out var topic))
+            return true;
+        var channel = directory.Known.ChannelOf(topic);
+        return channel != Guid.Empty && channel != Conversations.Channel;
+    }
+}
