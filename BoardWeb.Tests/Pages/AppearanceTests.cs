@@ -51,6 +51,7 @@ public sealed class AppearanceTests : IAsyncLifetime
         await CssAsync();
         await LinksAsync();
         await PagesAsync();
+        await ExportAsync();
     }
 
     [Fact, Trait("Run", "all")]
@@ -191,15 +192,25 @@ public sealed class AppearanceTests : IAsyncLifetime
         var imprint = await _guest.FollowAsync("footer a[href='/pages/imprint']");
         Assert.Equal("Owner", imprint.QuerySelector(".prose h2")!.TextContent);
         Assert.Null(imprint.QuerySelector(".prose script"));
-        using var api = _stage.Admin(_stage.A);
-        var export = (await api.GetStringAsync("/api/v1/export")).Split('\n');
-        Assert.Contains(export, line => line.Contains("appearance-text", StringComparison.Ordinal) && line.Contains("# Owner"));
 
         await _admin.GoAsync("/admin/pages");
         await _admin.SendAsync("#delete-imprint");
         await _admin.SendAsync("#confirm", ("Confirmed", "true"));
         await SeenAsync(_member, "/pages/imprint");
         Assert.Equal(HttpStatusCode.NotFound, _member.Status);
+    }
+
+    private async Task ExportAsync()
+    {
+        await _admin.GoAsync("/settings");
+        await _admin.SendAsync("main form", ("Rules", "Wear a vest."), ("Welcome", "Ahoy!\nCome aboard."));
+        using var api = _stage.Admin(_stage.A);
+        var export = (await api.GetStringAsync("/api/v1/export")).Split('\n');
+        string[] texts = ["# Owner", "Wear a vest.", "Come aboard."];
+        var lines = texts.Select(text => Assert.Single(export, line => line.Contains(text, StringComparison.Ordinal)));
+        using var content = new StringContent(string.Join('\n', lines), Encoding.UTF8, "application/jsonl");
+        using var answer = await api.PostAsync("/api/v1/import/check", content);
+        Assert.Equal(texts.Length, (await answer.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("known").GetInt32());
     }
 
     private async Task CloseAsync()

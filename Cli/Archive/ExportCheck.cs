@@ -130,6 +130,9 @@ internal sealed class ExportCheck(ImportReport report, Func<string, Guid, bool>?
             _objects++;
             if (Array.Exists(References, r => r.Target == type) && Id(item, "id") is { } id)
                 _ids.Add(id);
+            // The rules of the board are revisions without a post.
+            if (type == "revision" && Field(item, "kind", JsonValueKind.String)?.ValueEquals("rules") == true)
+                return;
             foreach (var (_, field, target) in References.Where(r => r.Type == type))
                 if (Id(item, field) is { } other && !_ids.Contains(other))
                     _unknown.TryAdd(other, (target, offset));

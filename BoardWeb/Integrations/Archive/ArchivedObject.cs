@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
@@ -68,9 +69,17 @@ internal static class ArchivedObject
             (ColumnType.Bytes, JsonValueKind.String) when json.TryGetBytesFromBase64(out var bytes) && bytes.Length <= max => bytes,
             (ColumnType.Bytes, _) => throw new FormatException($"'{name}' must be base64 of at most {max} bytes."),
             (_, not JsonValueKind.String) => throw new FormatException($"'{name}' must be text."),
+            _ when name == "value" && IsWelcome(item) && TextFault(column, json.GetString()!.Replace('\n', ' ')) is null =>
+                json.GetString(),
             _ => TextFault(column, json.GetString()!) is { } fault ? throw new FormatException($"{name}: {fault}") : json.GetString(),
         };
     }
+
+    /// <summary>True for the only decision whose value can have several lines.</summary>
+    private static bool IsWelcome(JsonElement item) =>
+        item.TryGetProperty("property", out var property)
+        && property.ValueKind == JsonValueKind.String
+        && property.ValueEquals(DecisionProperty.BoardWelcome);
 
     private static string? TextFault(Column column, string text) =>
         column.Form switch

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Tables;
 
@@ -9,6 +10,9 @@ namespace Connect.BoardWeb.Integrations.Archive;
 /// <summary>The SQL for the rows <c>x</c> of an export. Erased content is left out, even if it is still in the database.</summary>
 internal static class ExportQuery
 {
+    /// <summary>The rules of the board are revisions without a post.</summary>
+    private static readonly string OrRules = $" OR x.post_id = 0x{BoardSettings.Subject:N} AND x.kind = '{RevisionKind.Rules}'";
+
     /// <param name="has">Whether the server has a table.</param>
     public static string Select(Table table, Func<Table, bool> has) =>
         $"SELECT x.id{string.Concat(table.Columns.Select(c => $", {Value(table, c, has)} AS {c.Name}"))} FROM {table} x";
@@ -19,7 +23,7 @@ internal static class ExportQuery
         $"({table.Export!.Where})"
         + (table.Export.OmitsErased ? string.Concat(table.Erasure.Select(e => $" AND NOT ({ErasedContent.Covers(e)})")) : "")
         + (onlyOwn ? $" AND x.{table.Owner} = @owner AND ({table.Export.WhereOwn})" : "")
-        + (onlyShared ? $" AND {IsShared(table.Place)}" : "")
+        + (onlyShared ? $" AND ({IsShared(table.Place)}{(table == CoreTables.PostRevision ? OrRules : "")})" : "")
         + (onlyShared && table == CoreTables.FileUse ? $" AND {IsShared(Place.File("file_id"))}" : "");
 
     /// <summary>The rows of these accounts.</summary>
