@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
+using System.Xml.Linq;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Tests.Stage;
@@ -15,6 +16,10 @@ public sealed class AppearanceTests : IAsyncLifetime
 {
     private const string OwnSheet = "link[href^='/look/own/']",
         Colors = "link[href^='/look/colors.css']";
+
+    private const string OnlyText = """
+        <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 400 100"><text y="60" font-size="40">Sailing Club</text></svg>
+        """;
 
     private readonly MariaDbStage _stage = new();
     private readonly List<PlainBrowser> _browsers = [];
@@ -97,6 +102,17 @@ public sealed class AppearanceTests : IAsyncLifetime
         Assert.Equal("image/svg+xml", svg.Content.Headers.ContentType!.MediaType);
         Assert.EndsWith("sandbox", svg.Headers.GetValues("Content-Security-Policy").Single(), StringComparison.Ordinal);
         Assert.DoesNotContain("alert", await svg.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+
+        await _admin.SendFilesAsync("#logo", [("text.svg", Encoding.UTF8.GetBytes(OnlyText))]);
+        var tab = (await SeenAsync(_guest, "/signin")).QuerySelector("link[rel=icon][sizes=any]")!.GetAttribute("href");
+        var ofApp = (await http.GetFromJsonAsync<JsonElement>("/manifest.webmanifest")).GetProperty("icons").EnumerateArray();
+        foreach (var address in ofApp.Select(icon => icon.GetProperty("src").GetString()).Append(tab))
+        {
+            var inner = XElement.Parse(await http.GetStringAsync(address)).Elements().Last().Attribute("href")!.Value.Split(',')[1];
+            Assert.Equal("Sailing Club", XElement.Parse(Encoding.UTF8.GetString(Convert.FromBase64String(inner))).Value);
+        }
+        using var forPhones = Image.NewFromBuffer(await http.GetByteArrayAsync("/icon-180.png"));
+        Assert.Equal((180, 180), (forPhones.Width, forPhones.Height));
 
         // The fields of earlier releases.
         await _admin.GoAsync("/settings");

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Mime;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Connect.BoardWeb.Data.Settings;
@@ -20,7 +21,7 @@ public static class AppEndpoints
     private const int MaxShortName = 12;
 
     /// <summary>A maskable icon can be cut to a circle.</summary>
-    private const string Maskable = "maskable";
+    public const string Maskable = "maskable";
 
     private static readonly string[] Purposes = ["any", Maskable];
 
@@ -87,9 +88,9 @@ public static class AppEndpoints
                     .Skip(1)
                     .SelectMany(size => Purposes.Select(purpose => (size, purpose)))
                     .Select(i => new Icon(
-                        $"{AddressOf(board, $"{i.size}")}&purpose={i.purpose}",
+                        $"{board.Look.Logo?.SvgIcon ?? AddressOf(board, $"{i.size}")}&purpose={i.purpose}",
                         $"{i.size}x{i.size}",
-                        "image/png",
+                        board.Look.Logo?.Svg is null ? MediaTypeNames.Image.Png : MediaTypeNames.Image.Svg,
                         i.purpose
                     )),
             ]

@@ -46,8 +46,11 @@ public static class LookEndpoints
         return css is null || OwnCss.Fault(css) is not null ? Results.NotFound() : Stylesheet(context, css);
     }
 
+    /// <param name="ground">Asks for the <see cref="BoardLogo.SvgIcon"/>.</param>
     private static async Task<IResult> SvgAsync(
         Guid id,
+        string? ground,
+        string? purpose,
         HttpContext context,
         BoardSettingsReader board,
         VisibleFiles visible,
@@ -57,12 +60,28 @@ public static class LookEndpoints
         var file = await serving.InTurnAsync(context, () => visible.FindAsync(id, context.User, context.RequestAborted));
         if (file is not { IsForEverybody: true, IsHidden: false } || !board.Current.Look.Logos.Any(logo => logo.Svg == id))
             return Results.NotFound();
+        using var read = new MemoryStream();
+        await serving.CopyAsync(context, file.Whole, (bytes, cancel) => read.WriteAsync(bytes.AsMemory(), cancel));
         var response = context.Response;
-        response.ContentType = MediaTypeNames.Image.Svg;
         response.Headers.CacheControl = Forever;
         response.Headers.ContentSecurityPolicy = SvgPolicy;
         response.Headers.ContentDisposition = "attachment; filename=logo.svg"; // pages show it, but it never is a page itself
-        await serving.CopyAsync(context, file.Whole, (bytes, cancel) => response.Body.WriteAsync(bytes, cancel));
-        return Results.Empty;
+        return Results.Bytes(ground is null ? read.ToArray() : IconOf(read.ToArray(), ground, purpose), MediaTypeNames.Image.Svg);
+    }
+
+    /// <summary>The logo in the middle of a square. A maskable one fits into the circle that phones keep, whatever its shape is.</summary>
+    private static byte[] IconOf(byte[] logo, string ground, string? purpose)
+    {
+        var (color, margin) = (ground == BoardLogo.DarkGround ? "#1c2124" : "#fff", purpose == AppEndpoints.Maskable ? 22 : 7);
+        var side = 100 - (2 * margin);
+        return Encoding.UTF8.GetBytes(
+            $"""
+            <svg xmlns="http://www.w3.org/2000/svg" width="512" height="512" viewBox="0 0 100 100">
+            <rect width="100" height="100" fill="{color}"/>
+            <image x="{margin}" y="{margin}" width="{side}" height="{side}"
+              href="data:image/svg+xml;base64,{Convert.ToBase64String(logo)}"/>
+            </svg>
+            """
+        );
     }
 }

@@ -17,12 +17,18 @@ public sealed record BoardLogo(Guid File, string Address, int Width, int Height,
 
     public const string SvgFolder = "/look/logo";
 
+    /// <summary>The parameter <c>ground</c> of the icon of a light logo.</summary>
+    public const string DarkGround = "dark";
+
     /// <summary>The room in the header, in CSS pixels.</summary>
     private const double MaxWidth = 240,
         MaxHeight = 36;
 
     /// <summary>The address for pages.</summary>
     public string Source => Svg is { } svg ? $"{SvgFolder}/{svg}.svg" : Address;
+
+    /// <summary>The address of a square icon with the text, which the picture lacks; null if the logo has no text.</summary>
+    public string? SvgIcon => Svg is null ? null : $"{Source}?ground={(IsLight ? DarkGround : "light")}";
 
     public static (string Picture, string Svg) PropertiesOf(bool dark) =>
         dark ? (DecisionProperty.BoardDarkLogo, DecisionProperty.BoardDarkSvg) : (DecisionProperty.BoardLogo, DecisionProperty.BoardSvg);
@@ -39,7 +45,8 @@ public sealed record BoardLogo(Guid File, string Address, int Width, int Height,
         var (width, height) = file.Size ?? (1, 1); // earlier releases stored squares
         var scale = Math.Min(MaxWidth / width, MaxHeight / height);
         var svg = state.Text(properties.Svg)?.Split(' ') is [var own, var of] && of == $"{file.Id:N}" ? FileAddress.Of(own)?.Id : null;
-        var isLight = file.Name.StartsWith(LightName, StringComparison.Ordinal);
+        // The decoder does not see the color of text.
+        var isLight = file.Name.StartsWith(LightName, StringComparison.Ordinal) || (dark && svg is not null);
         return new(file.Id, address, Scaled(width), Scaled(height), isLight, svg);
 
         int Scaled(int side) => Math.Max(1, (int)Math.Round(side * scale));

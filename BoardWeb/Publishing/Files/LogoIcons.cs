@@ -6,18 +6,26 @@ using Connect.Node.Files;
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>Makes icons from the logo when they are first needed, so the logos of earlier releases get them too.</summary>
-public sealed class LogoIcons(VisibleFiles visible, FileReader files, PictureConverter pictures)
+public sealed class LogoIcons(VisibleFiles visible, FileReader files, PictureConverter pictures, TimeProvider time)
 {
     /// <summary>16 MiB: all icons of a photograph, several times.</summary>
     private const int MaxBytes = 16 << 20;
 
-    private readonly Cache<(Guid File, PictureBox Box), byte[]?> _drawn = new(MaxBytes) { SizeOf = png => png?.Length ?? 1 };
+    /// <summary>A failure can be the decoder's. But guests must not start it with each request.</summary>
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(1);
+
+    private readonly Cache<(Guid File, PictureBox Box), Attempt> _drawn = new(MaxBytes) { SizeOf = attempt => attempt.Png?.Length ?? 1 };
 
     /// <summary>A PNG. Null if the logo is empty, was deleted, or has not arrived on this node.</summary>
-    public async Task<byte[]?> FindAsync(BoardLogo logo, PictureBox box, ClaimsPrincipal user, CancellationToken cancel) =>
-        await visible.FindAsync(logo.File, user, cancel) is { IsForEverybody: true, IsHidden: false, IsPicture: true } file
-            ? await _drawn.GetAsync((file.Id, box), () => DrawAsync(file, box), cancel)
-            : null;
+    public async Task<byte[]?> FindAsync(BoardLogo logo, PictureBox box, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        if (await visible.FindAsync(logo.File, user, cancel) is not { IsForEverybody: true, IsHidden: false, IsPicture: true } file)
+            return null;
+        var key = (file.Id, box);
+        if (_drawn.Last(key) is { Png: null } failed && time.GetElapsedTime(failed.At) > RetryAfter)
+            _drawn.Remove(key);
+        return (await _drawn.GetAsync(key, async () => new Attempt(await DrawAsync(file, box), time.GetTimestamp()), cancel)).Png;
+    }
 
     private async Task<byte[]?> DrawAsync(StoredFile file, PictureBox box)
     {
@@ -27,4 +35,6 @@ public sealed class LogoIcons(VisibleFiles visible, FileReader files, PictureCon
             ? (await pictures.FitAsync(bytes, kind, box, CancellationToken.None)).Picture?.Whole.Bytes
             : null;
     }
+
+    private sealed record Attempt(byte[]? Png, long At);
 }
