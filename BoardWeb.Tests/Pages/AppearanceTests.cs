@@ -192,13 +192,13 @@ public sealed class AppearanceTests : IAsyncLifetime
         await _admin.GoAsync("/admin/pages/edit");
         await _admin.SendAsync("#page", ("Title", "Gate"), ("Slug", "imprint"), ("Body", "1234"), ("InFooter", "true"));
         Assert.Equal(HttpStatusCode.UnprocessableEntity, _admin.Status);
-        await _admin.SendAsync("#page", ("Title", "Gate code"), ("Slug", ""), ("Body", "1234"), ("Readers", "Members"));
+        await _admin.SendAsync("#page", ("Title", "Gate códe"), ("Slug", ""), ("Body", "1234"), ("Readers", "Members"));
         Assert.Equal("/pages/gate-code", _admin.Path);
         Assert.True(_stage.A.Service<BoardSettingsReader>().Current.HasPages);
 
         Assert.NotNull((await SeenAsync(_member, "/")).QuerySelector("footer a[href='/pages/gate-code']"));
         Assert.Equal("1234", (await _member.GoAsync("/pages/gate-code")).QuerySelector(".prose")!.TextContent.Trim());
-        Assert.DoesNotContain("Gate code", (await _guest.GoAsync("/pages/gate-code")).Body!.TextContent, StringComparison.Ordinal);
+        Assert.DoesNotContain("Gate códe", (await _guest.GoAsync("/pages/gate-code")).Body!.TextContent, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.NotFound, _guest.Status);
         await _admin.GoAsync("/admin/pages/edit?of=gate-code");
         Assert.NotNull((await _admin.SendAsync("#page", ("Body", "1234"), ("Readers", "Board"))).QuerySelector("#more-readers"));

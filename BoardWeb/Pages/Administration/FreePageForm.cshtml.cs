@@ -1,8 +1,10 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
+using Connect.BoardWeb.Reading.Search;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
@@ -73,11 +75,13 @@ public sealed partial class FreePageFormModel(AppearanceEditing editing, Appeara
             return FormWithErrors();
         var title = Title?.Trim() ?? "";
         var slug = string.IsNullOrWhiteSpace(Slug)
-            ? NotInSlug().Replace(title.ToLowerInvariant(), "-").Trim('-')
+            ? NotInSlug().Replace(string.Concat(title.EnumerateRunes().Select(Folded)), "-").Trim('-')
             : Slug.Trim().ToLowerInvariant().Replace(FreePage.Folder, "", StringComparison.Ordinal).Trim('/');
         var wanted = new FreePage(slug, title, Readers, InFooter, Guid.Empty);
         return Written(wanted.Address, await editing.SetPageAsync(User, wanted, Body, Replaces, AllowMoreReaders, cancel));
     }
+
+    private static string Folded(Rune rune) => FoldedLetters.IsAccent(rune) ? "" : FoldedLetters.Of(rune, out var lower) ?? $"{lower}";
 
     [GeneratedRegex("[^a-z0-9]+")]
     private static partial Regex NotInSlug();
