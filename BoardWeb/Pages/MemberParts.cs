@@ -18,6 +18,7 @@ public sealed class MemberParts(
     NotificationCount notifications,
     ModerationCount waiting,
     BoardSettings settings,
+    PageLook look,
     IWriteGate gate
 )
 {
@@ -55,6 +56,7 @@ public sealed class MemberParts(
                 Language.Current,
                 request.PathBase + request.Path + request.QueryString,
                 settings,
+                look.Of(context),
                 gate.WhyOnlyRead,
                 page.ViewData["Behind"] is true,
                 Viewer.Of(user).ModeratesAny,
@@ -85,6 +87,7 @@ public sealed class MemberParts(
         string Language,
         string Address,
         BoardSettings Settings,
+        ShownLook Look,
         string? Notice,
         bool IsBehind,
         bool ModeratesAny,
