@@ -114,6 +114,7 @@ public static class Board
         services.AddSingleton<ComponentHtml>().AddSingleton<AvatarHtml>().AddSingleton<TopicRowHtml>();
         services.AddSingleton<CompressedFragments>().AddSingleton<PageTemplates>().AddScoped<MemberParts>();
         services.AddCoreSections();
+        Pages.Administration.EntryServices.Add(services);
         services.AddRateLimits(settings);
         RequestAdmission.Add(services);
         services.AddLanguages(settings);

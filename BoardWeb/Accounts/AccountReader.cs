@@ -45,6 +45,9 @@ public sealed record AccountView(Guid Id, string Name, string? PasswordHash, Sub
     /// <summary>The end of the ban; null if there is none.</summary>
     public DateTimeOffset? BannedUntil => IsClosed ? null : EndOf(DecisionProperty.Banned);
 
+    /// <summary>The end of the ban, also of a closed account, whose names and addresses are blocked until then.</summary>
+    public DateTimeOffset? BlockedUntil => EndOf(DecisionProperty.Banned);
+
     /// <summary>The ban has no end, as imports write it.</summary>
     public bool IsBannedForGood => BannedUntil >= Uuid7.LatestTime;
 

@@ -16,7 +16,8 @@ public sealed class Registration(
     ApiTokens tokens,
     AccountTokens accountTokens,
     Passwords passwords,
-    SignUpRules rules,
+    Admission admission,
+    BlockedIdentities blocked,
     WriteBatcher writes
 )
 {
@@ -85,17 +86,13 @@ public sealed class Registration(
     }
 
     /// <summary>Creates an account with further rows. <see cref="WriteResult.Existing"/> is set if the name exists on this node.</summary>
-    /// <param name="invitation">Must be accepted by <see cref="SignUpRules.FaultAsync"/>.</param>
+    /// <param name="invitation">The code of a link; null if there is none.</param>
     /// <param name="more">Creates the further rows; it gets the source of ids and the id of the account.</param>
-    public async Task<WriteResult> SignUpAsync(string name, string? invitation, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more)
-    {
-        var waits = await rules.NeedsApprovalAsync(invitation, CancellationToken.None);
-        return await CreateAsync(name, (next, account) =>
-            waits
-                ? [.. more(next, account), new NewDecision(next(), account, DecisionProperty.Role, Roles.Reader, account, "")]
-                : more(next, account)
+    /// <returns>Null if only invited people can sign up, and the invitation does not work.</returns>
+    public Task<WriteResult?> SignUpAsync(string name, string? invitation, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more) =>
+        admission.EnterAsync(invitation, (standing, everywhere) =>
+            CreateAsync(name, (next, account) => [.. more(next, account), .. standing(next, account)], everywhere)
         );
-    }
 
     /// <summary>As <see cref="SignUpAsync"/>, for an administrator who creates a further account with that role for themselves.</summary>
     public Task<WriteResult> CreateOwnerAsync(string name, Guid by, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more) =>
@@ -160,10 +157,12 @@ public sealed class Registration(
         }
     }
 
-    private async Task<WriteResult> CreateAsync(string name, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more)
+    private async Task<WriteResult> CreateAsync(string name, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more, bool everywhere = false)
     {
         if (await accounts.NamedAsync(name, CancellationToken.None) is [{ } renamed, ..] && renamed.NameKey != AccountName.KeyOf(name))
             return WriteResult.Unchanged with { Existing = renamed.Id }; // the writer checks only first names
-        return await writes.WriteAsync(New(name, more));
+        if (await blocked.HolderOfNameAsync(name, CancellationToken.None) is { } banned)
+            return WriteResult.Unchanged with { Existing = banned };
+        return await writes.WriteAsync(New(name, more) with { Everywhere = everywhere });
     }
 }

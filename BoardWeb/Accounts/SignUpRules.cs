@@ -1,13 +1,24 @@
 using System.Security.Cryptography;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Settings;
 using Connect.Node.Database;
+using Connect.Node.Settings;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Accounts;
 
-/// <summary>Applies <see cref="BoardSettings.SignUp"/>, and creates invitations. An invitation is valid on all nodes.</summary>
-public sealed class SignUpRules(BoardSettingsReader settings, ExpiringTokens protection, AccountCache accounts, TimeProvider time)
+/// <summary>Says what new people need to sign up.</summary>
+public sealed class SignUpRules(
+    BoardSettingsReader settings,
+    Invitations invitations,
+    ExpiringTokens protection,
+    AccountCache accounts,
+    NodeSettings node,
+    ChangeFeed feed,
+    TimeProvider time
+)
 {
     /// <summary>The cookie that keeps an invitation until its owner signs up.</summary>
     public const string Cookie = "connect-invitation";
@@ -15,12 +26,19 @@ public sealed class SignUpRules(BoardSettingsReader settings, ExpiringTokens pro
     /// <summary>The maximum length of an invitation in an address. Real ones are shorter.</summary>
     private const int MaxLength = 500;
 
-    /// <summary>How long an invitation is valid. 14 days. Any number of people can use it.</summary>
+    /// <summary>How long an invitation is valid, unless its creator chooses another time. 14 days.</summary>
     public static readonly TimeSpan Validity = TimeSpan.FromDays(14);
 
     private readonly ExpiringTokens _protector = protection.For("Connect.Invitation");
 
-    /// <summary>Creates an invitation, which is part of a link. It names the latest revocation, and a later one makes it invalid.</summary>
+    /// <summary>New accounts are no members before they confirm an email address.</summary>
+    public bool NeedsAddress => settings.Current.Entry.ConfirmsAddress && node.Mail.Host.Length > 0;
+
+    /// <summary>The owner's questions. Invited people get them too.</summary>
+    public IReadOnlyList<OwnQuestion> Questions => feed.Has(CoreTables.SignUpAnswer) ? settings.Current.Entry.OwnQuestions : [];
+
+    /// <summary>Creates the long code that earlier releases know. It is not stored, and any number of people can use it. It names the
+    /// latest revocation, and a later one makes it invalid.</summary>
     public string Invite(Guid by) => _protector.Protect($"{by:N} {settings.Current.Revocation:N}", Validity);
 
     /// <summary>Why nobody can sign up with this invitation, as a message for the user; null if they can.</summary>
@@ -37,18 +55,13 @@ public sealed class SignUpRules(BoardSettingsReader settings, ExpiringTokens pro
     /// <inheritdoc cref="EntrySettings.IsRightAnswer"/>
     public bool IsRightAnswer(string? answer) => settings.Current.Entry.IsRightAnswer(answer);
 
-    /// <summary>Whether a moderator must approve a new account. Until then it can only read.</summary>
-    /// <exception cref="InvalidOperationException">Nobody can sign up with this invitation (<see cref="FaultAsync"/>).</exception>
-    public async Task<bool> NeedsApprovalAsync(string? invitation, CancellationToken cancel) =>
-        await FaultAsync(invitation, cancel) is { } fault
-            ? throw new InvalidOperationException(fault)
-            : settings.Current.SignUp == SignUpPolicy.Approval && !await IsValidAsync(invitation, cancel);
-
     /// <summary>An invitation works only while its creator has the permissions of a moderator.</summary>
-    private async Task<bool> IsValidAsync(string? invitation, CancellationToken cancel)
+    public async Task<bool> IsValidAsync(string? invitation, CancellationToken cancel)
     {
         if (invitation is null || invitation.Length > MaxLength)
             return false;
+        if (await invitations.FindAsync(invitation, cancel) is { } stored)
+            return stored.IsOpen;
         try
         {
             var parts = _protector.Unprotect(invitation, out var end).Split(' ');

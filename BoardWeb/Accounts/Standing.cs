@@ -7,7 +7,7 @@ namespace Connect.BoardWeb.Accounts;
 /// <summary>How far a person belongs to the board. Their role counts only as far as their standing allows.</summary>
 public enum Standing
 {
-    /// <summary>Waits for approval. Reads what guests read, and messages to them.</summary>
+    /// <summary>Waits for approval, or must confirm an email address. Reads what guests read, and messages to them.</summary>
     Applicant,
 
     /// <summary>Was not approved. Reads what guests read, the reason, and their own data.</summary>
@@ -53,6 +53,12 @@ public static class Standings
         return isNew ? Standing.Newcomer : Standing.Member;
     }
 
+    /// <summary>The person has signed up, is not refused, and must still confirm an email address.</summary>
+    public static bool AwaitsAddress(AccountView account) =>
+        account.State.Text(AccountProperty.Unconfirmed) is not null
+        && IsApplication(account.State[DecisionProperty.Role])
+        && RefusalOf(account) is null;
+
     /// <summary>The person reads what is for members.</summary>
     public static bool IsMember(this Standing standing) => standing is Standing.Newcomer or Standing.Member or Standing.ReadOnly;
 
@@ -88,6 +94,7 @@ public static class Standings
             Standing.Closed => T["Closing.IsClosed"],
             Standing.Merged => T["MergedAccountReads", account.MergedInto!.Name],
             Standing.Refused => WithReason(T["NotApproved"], RefusalOf(account)),
+            Standing.Applicant when AwaitsAddress(account) => T["Entry.WaitsForAddress"],
             Standing.Applicant => T["WaitsForApproval"],
             Standing.ReadOnly when account.Role == Roles.Reader => T["ReadsOnly"],
             Standing.ReadOnly => WithReason(

@@ -119,7 +119,8 @@ public sealed class ModerationBacklog(BoardDatabase database, ChangeFeed feed) :
         if (change.Table != CoreTables.Decision)
             return change.Table == CoreTables.Report ? change.Id : null;
         var property = change.TextIn("property");
-        return property is DecisionProperty.Review or DecisionProperty.Handled or DecisionProperty.Role or DecisionProperty.Refused
+        var isAboutApplicant = property is DecisionProperty.Role or DecisionProperty.Refused or AccountProperty.Unconfirmed;
+        return isAboutApplicant || property is DecisionProperty.Review or DecisionProperty.Handled
             ? change.IdIn("subject_id")
             : null;
     }

@@ -7,7 +7,7 @@ using Connect.BoardWeb.Forum.Posts;
 namespace Connect.BoardWeb.Moderation;
 
 /// <summary>Changes the role and the standing of accounts. Repeating a call changes nothing.</summary>
-public sealed class AccountModeration(DecisionWriter decisions, TimeProvider time)
+public sealed class AccountModeration(DecisionWriter decisions, SignUpRules signUp, TimeProvider time)
 {
     public async Task<Outcome> GiveRoleAsync(ClaimsPrincipal user, AccountView account, string? role, string? reason)
     {
@@ -30,7 +30,7 @@ public sealed class AccountModeration(DecisionWriter decisions, TimeProvider tim
             return Refusal.Forbidden(T["BanNotAllowed"]);
         if (until is not null && await decisions.LocksOutAsync(user, account.Id, CancellationToken.None))
             return Refusal.Forbidden(T["BanLocksOut"]);
-        return await decisions.SaveAsync(user, reason, until == account.BannedUntil ? [] : [DecisionWriter.Ban(account, until)]);
+        return await decisions.SaveAsync(user, reason, until == account.BlockedUntil ? [] : [DecisionWriter.Ban(account, until)]);
     }
 
     /// <summary>Takes away only the right to write.</summary>
@@ -60,6 +60,8 @@ public sealed class AccountModeration(DecisionWriter decisions, TimeProvider tim
             return await decisions.SaveAsync(user, reason, []);
         if (standing is not (Standing.Applicant or Standing.Refused))
             return Refusal.Conflict(T["NoApplicant", Standings.NameOf(standing)]);
+        if (approved == true && signUp.NeedsAddress && account.State.Text(AccountProperty.Unconfirmed) is not null)
+            return Refusal.Conflict(T["Entry.NotConfirmedYet"]);
         var (property, value) = approved == true ? (DecisionProperty.Role, Roles.Member) : (DecisionProperty.Refused, DecisionProperty.Yes);
         return await decisions.SaveAsync(user, reason, [new(account.Id, property, value)]);
     }

@@ -15,7 +15,7 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Moderation;
 
 /// <summary>
-/// Limits for new members (page <c>/settings</c>, or settings <c>posts:newMembers</c>): posts per hour, links and mentions in a post,
+/// Limits for new members (<c>/admin/sign-up</c>, or settings <c>posts:newMembers</c>): posts per hour, links and mentions in a post,
 /// files, and whether their posts are held for review. A member is new for some days and until some of their posts are published.
 /// Moderators and requests with an unlimited token are exempt.
 /// </summary>

@@ -22,14 +22,17 @@ public sealed record FirstSteps(IReadOnlyList<(string Address, string Text, bool
         if (settings.HasStarted || !Identity.MayAdminister(user))
             return null;
         var hasOwner = settings.HasOwner || await accounts.FindAsync(Identity.AccountOf(user)!.Value, cancel) is { PasswordHash: not null };
+        var isProtected = settings.Entry.AsksQuestion || settings.Entry.ConfirmsAddress || settings.SignUp != SignUpPolicy.Everybody;
         var steps = new FirstSteps([
             ("/settings/owner", T["FirstStep.Account"], hasOwner),
-            ("/settings", T["FirstStep.Name"], settings.Name is not null),
+            ("/settings#name", T["FirstStep.Name"], settings.Name is not null),
+            ("/admin/appearance", T["FirstStep.Logo"], settings.HasLogo),
             ("/settings#welcome", T["FirstStep.Welcome"], settings.Welcome.Length > 0 || settings.HasRules),
-            ("/settings#mail", T["FirstStep.Mail"], sendsMail || settings.Entry.Contact.Length > 0),
-            ("/settings#spam", T["FirstStep.Spam"], settings.Entry.AsksQuestion || settings.SignUp != SignUpPolicy.Everybody),
+            ("/admin/pages", T["FirstStep.Imprint"], settings.HasPages),
+            ("/admin/mail", T["FirstStep.Mail"], sendsMail || settings.Entry.Contact.Length > 0),
+            ("/admin/sign-up", T["FirstStep.Spam"], isProtected),
             ("/new-channel", T["FirstStep.Channels"], channels.Count > 1), // every board begins with one
-            ("/people#invite", T["FirstStep.Invite"], (await accounts.NewestAsync(3, cancel)).Count > (settings.HasOwner ? 2 : 1)),
+            ("/admin/invitations", T["FirstStep.Invite"], (await accounts.NewestAsync(3, cancel)).Count > (settings.HasOwner ? 2 : 1)),
         ]);
         return steps.All.All(s => s.IsDone) ? null : steps;
     }

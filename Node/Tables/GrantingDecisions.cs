@@ -6,6 +6,8 @@ internal static class GrantingDecisions
     public const string Condition = $"""
         NOT (x.property IN ({Descriptions}, {Endings})
           OR (x.property IN ({Restrictions}) AND x.value <> '')
+          OR (x.property IN ('unconfirmed', 'board-confirm') AND x.value <> '')
+          OR x.property = 'invitation-used' OR (x.property = 'invitation' AND x.value = '')
           OR (x.property = 'role' AND (x.value = 'reader'
             OR (x.value = 'member' AND EXISTS ({Earlier} AND e.value IN ('moderator', 'administrator')))))
           OR (x.property IN ('audience', 'topic-audience') AND (x.value = 'moderators'

@@ -16,6 +16,7 @@ public static class RestrictionKind
         Merges = "merged accounts",
         Removals = "removals of all posts",
         MembersOnly = "a board for members only",
+        SignUp = "requirements for signing up, and names of banned people",
         StaffNotes = "notes for staff",
         Copies = "erased copies of texts",
         Clocks = "changes with a time in the future",
@@ -26,6 +27,7 @@ public static class RestrictionKind
         kind switch
         {
             Bans or ReadOnly or Versions or Erasures or Names or Writers or Tokens or Merges or Removals or MembersOnly => 12,
+            SignUp => 20,
             StaffNotes or Copies or Clocks or ProgramAccess => 19,
             _ => BoardSchema.Steps.Count,
         };

@@ -71,10 +71,15 @@ public sealed class ExternalLogins(BoardDatabase database, Registration registra
     /// <summary>
     /// Creates an account with a linked login. <see cref="WriteResult.Existing"/> is set if the name exists on this node.
     /// </summary>
-    /// <param name="invitation">Must be accepted by <see cref="SignUpRules.FaultAsync"/>.</param>
-    public Task<WriteResult> SignUpAsync(string name, string? invitation, ExternalIdentity who) =>
+    /// <inheritdoc cref="Registration.SignUpAsync"/>
+    public Task<WriteResult?> SignUpAsync(
+        string name,
+        string? invitation,
+        ExternalIdentity who,
+        Func<Func<Guid>, Guid, IEnumerable<NewRow>> more
+    ) =>
         registration.SignUpAsync(name, invitation, (next, account) =>
-            [new NewExternalLogin(next(), account, who.Provider, who.SubjectHash, Linked: true)]
+            [new NewExternalLogin(next(), account, who.Provider, who.SubjectHash, Linked: true), .. more(next, account)]
         );
 
     public Task<WriteResult> LinkAsync(Guid account, ExternalIdentity who) =>

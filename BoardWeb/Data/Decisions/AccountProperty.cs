@@ -25,6 +25,9 @@ public static class AccountProperty
     /// is empty.</summary>
     public const string AccessEnded = "access-ended";
 
+    /// <summary>It has signed up, and is no member before it confirms an email address (<c>Admission</c>). Empty afterwards.</summary>
+    public const string Unconfirmed = "unconfirmed";
+
     /// <summary>The reason of the decision that gives the first administrator their role.</summary>
     public const string CreatedTheRing = "created the ring";
 }

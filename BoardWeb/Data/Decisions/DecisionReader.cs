@@ -19,9 +19,11 @@ public sealed class DecisionReader(BoardDatabase database, LatestRows rows, Uuid
     private static readonly string Columns =
         $"d.id, d.node, d.subject_id, d.property, d.value, d.author_id, d.reason, {NameQueries.Shown("a")} AS name";
 
-    /// <summary>An SQL condition: the decision <c>d</c> made a new person a reader until a moderator approves them.</summary>
+    /// <summary>An SQL condition: the decision <c>d</c> made a new person a reader, who now waits only for a moderator.</summary>
     public static readonly string IsReaderByChoice =
         $"d.property = '{DecisionProperty.Role}' AND d.value = '{Roles.Reader}' AND d.author_id = d.subject_id AND {IsLatest} "
+        + $"AND NOT EXISTS (SELECT 1 FROM decision u WHERE u.subject_id = d.subject_id AND u.property = '{AccountProperty.Unconfirmed}' "
+        + $"AND u.value <> '' AND {RowOrder.Decisions.IsLatest("u")}) "
         + "AND NOT EXISTS (SELECT 1 FROM decision n WHERE n.subject_id = d.subject_id "
         + $"AND n.property = '{DecisionProperty.Refused}' AND {RowOrder.IsAfter("n.id", "d.id")} AND {ValidId.Is("n.id")})";
 

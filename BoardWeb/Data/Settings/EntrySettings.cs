@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Connect.BoardWeb.Data.Decisions;
 
 namespace Connect.BoardWeb.Data.Settings;
@@ -20,11 +21,19 @@ public sealed record EntrySettings(bool MembersOnly, string Contact, string Sign
 
     public const string MembersOnlyProperty = "board-members-only";
 
+    public const string ConfirmProperty = "board-confirm";
+
     private const string ContactProperty = "board-contact",
         QuestionProperty = "board-question",
         AnswersProperty = "board-answers";
 
     public static readonly EntrySettings Default = Of(SubjectState.Empty);
+
+    /// <summary>New people must confirm an email address, if the board sends mail. It is not part of <see cref="Values"/>.</summary>
+    public bool ConfirmsAddress { get; init; }
+
+    /// <summary>In the order in which they are asked. They are not part of <see cref="Values"/>.</summary>
+    public ImmutableList<OwnQuestion> OwnQuestions { get; init; } = [];
 
     /// <summary>Both sides of a partition can have changed these settings, so a question can be left without answers.</summary>
     public bool AsksQuestion => SignUpQuestion.Length > 0 && RightAnswers.Any();
@@ -47,11 +56,21 @@ public sealed record EntrySettings(bool MembersOnly, string Contact, string Sign
             state.Text(ContactProperty) ?? "",
             state.Text(QuestionProperty) ?? "",
             state.Text(AnswersProperty) ?? ""
-        );
+        )
+        {
+            ConfirmsAddress = state.Is(ConfirmProperty),
+            OwnQuestions = [.. OwnQuestion.In(state)],
+        };
 
     /// <summary>These settings with the values that are not null.</summary>
     public EntrySettings With(bool? membersOnly, string? contact, string? question, string? answers) =>
-        new(membersOnly ?? MembersOnly, contact?.Trim() ?? Contact, question?.Trim() ?? SignUpQuestion, answers?.Trim() ?? SignUpAnswers);
+        this with
+        {
+            MembersOnly = membersOnly ?? MembersOnly,
+            Contact = contact?.Trim() ?? Contact,
+            SignUpQuestion = question?.Trim() ?? SignUpQuestion,
+            SignUpAnswers = answers?.Trim() ?? SignUpAnswers,
+        };
 
     /// <summary>Upper case, spaces and punctuation do not matter.</summary>
     public bool IsRightAnswer(string? answer) => RightAnswers.Contains(Folded(answer ?? ""));

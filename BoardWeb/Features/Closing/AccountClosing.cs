@@ -22,6 +22,7 @@ public sealed record ClosingRequest(string? Name, string? Posts)
 /// <summary>Closes accounts. One decision ends all access and hides the name, and the daemons then erase the personal rows.</summary>
 public sealed class AccountClosing(
     AccountReader accounts,
+    BlockedIdentities identities,
     DecisionWriter decisions,
     WriteBatcher writes,
     RemainsWatch remains,
@@ -60,7 +61,8 @@ public sealed class AccountClosing(
             throw new NodeBusyException(closed);
 
         var signedIn = await accounts.SignedInThroughAsync(account.Id, cancel);
-        var result = await writes.WriteAsync(new(next => [.. Rows(next)]) { Everywhere = true });
+        var blocked = await identities.OfClosingAsync(account, cancel);
+        var result = await writes.WriteAsync(new(next => [.. Rows(next), .. blocked(next)]) { Everywhere = true });
         await remains.EraseAsync(account.Id).WaitAsync(ErasureWait, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await feed.LatestAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return result;

@@ -21,6 +21,7 @@ public sealed class ProfileWriter(
     AccountReader accounts,
     DecisionReader decisions,
     WordList words,
+    BlockedIdentities blocked,
     WriteBatcher writes,
     ChangeFeed feed,
     TimeProvider time
@@ -103,6 +104,8 @@ public sealed class ProfileWriter(
     private async Task<Refusal?> WhyNotRenameAsync(ClaimsPrincipal user, AccountView account, string name, CancellationToken cancel)
     {
         if (await accounts.NamedAsync(name, cancel) is [var owner, ..] && owner.Id != account.Id)
+            return new(StatusCodes.Status409Conflict, [("name", T["NameTaken"])]);
+        if (await blocked.HolderOfNameAsync(name, cancel) is not null)
             return new(StatusCodes.Status409Conflict, [("name", T["NameTaken"])]);
         if (Identity.MayModerate(user))
             return null;

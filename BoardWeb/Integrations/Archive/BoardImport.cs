@@ -148,6 +148,7 @@ public sealed class BoardImport(
             DecisionProperty.Banned when row["value"] is not "" => NewRestriction.Bans,
             DecisionProperty.ReadOnly when row["value"] is not "" => NewRestriction.ReadOnly,
             DecisionProperty.Review when new Approval(row.Id, (string)row["value"]!, "").IsForModerators => NewRestriction.StaffNotes,
+            Data.Settings.EntrySettings.ConfirmProperty when row["value"] is not "" => RestrictionKind.SignUp,
             AccountProperty.Merged => MergedAccounts.Restriction,
             var property => ChannelAccess.RestrictionOf(property, (string)row["value"]!),
         };

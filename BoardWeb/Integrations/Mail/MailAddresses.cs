@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
@@ -27,7 +28,15 @@ public sealed record Subscriber(Guid Account, string Address, string Frequency, 
 /// Reads and saves email addresses and digest settings. The latest row of an account is valid. Before an address is confirmed, only the
 /// confirmation email is sent to it.
 /// </summary>
-public sealed class MailAddresses(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, MailChoices choices, TimeProvider time)
+public sealed class MailAddresses(
+    BoardDatabase database,
+    ChangeFeed feed,
+    WriteBatcher writes,
+    MailChoices choices,
+    Admission admission,
+    BlockedIdentities blocked,
+    TimeProvider time
+)
 {
     private static readonly string Latest = RowOrder.MailAddresses.IsLatest("m");
 
@@ -77,11 +86,19 @@ public sealed class MailAddresses(BoardDatabase database, ChangeFeed feed, Write
             cancel
         );
 
+    /// <summary>Why the account cannot ask to confirm this address, as a message for its user; null if it can.</summary>
+    public async Task<string?> WhyNotAskAsync(Guid account, string address, CancellationToken cancel)
+    {
+        if (await blocked.HasAddressAsync(address, account, cancel))
+            return T["Entry.AddressBlocked"];
+        return await MayAskAsync(account, address, cancel) ? null : T["MailAskedTooOften", MailRules.MaxConfirmations];
+    }
+
     /// <summary>Saves an unconfirmed address.</summary>
     public Task<WriteResult> GiveAsync(Guid account, string address) =>
         writes.WriteAsync(new(next => [new NewMailAddress(next(), account, address, false)]));
 
-    /// <summary>Confirms an address; null if the account has another address now, or none.</summary>
+    /// <summary>Confirms an address; null if the account has another address now, or none, or if the address is blocked.</summary>
     public async Task<WriteResult?> ConfirmAsync(Guid account, string address, CancellationToken cancel)
     {
         var choice = await OfAsync(account, cancel);
@@ -89,8 +106,10 @@ public sealed class MailAddresses(BoardDatabase database, ChangeFeed feed, Write
             return null;
         if (choice.Confirmed)
             return Unchanged(account);
+        if (await blocked.HasAddressAsync(address, account, cancel))
+            return null;
         await choices.WelcomeAsync(account, cancel);
-        return await writes.WriteAsync(new(next => [new NewMailAddress(next(), account, address, true)]));
+        return await admission.EndWaitAsync(account, next => [new NewMailAddress(next(), account, address, true)], cancel);
     }
 
     /// <summary>Removes the address.</summary>

@@ -32,8 +32,8 @@ public sealed class RequestedMails(
     {
         if (!IsSetUp)
             return (null, NotSetUp);
-        if (!await addresses.MayAskAsync(account.Id, address, cancel))
-            return (null, T["MailAskedTooOften", MailRules.MaxConfirmations]);
+        if (await addresses.WhyNotAskAsync(account.Id, address, cancel) is { } why)
+            return (null, why);
         if (!outbox.HasRoom)
             throw new NodeBusyException(T["BusyMails"]);
         var result = await addresses.GiveAsync(account.Id, address);
@@ -43,8 +43,7 @@ public sealed class RequestedMails(
 
     /// <summary>Why a new account cannot get this address, as a message for the user; null if it can.</summary>
     public async Task<string?> FaultOfFirstAsync(string address, CancellationToken cancel) =>
-        MailRules.Fault(address)
-        ?? (await addresses.MayAskAsync(Guid.Empty, address, cancel) ? null : T["MailAskedTooOften", MailRules.MaxConfirmations]);
+        MailRules.Fault(address) ?? await addresses.WhyNotAskAsync(Guid.Empty, address, cancel);
 
     /// <summary>Sends the confirmation link to an address that was just saved. If the queue is full, the user can ask again.</summary>
     public void AskToConfirm(AccountView account, string address)

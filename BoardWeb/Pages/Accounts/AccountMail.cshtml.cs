@@ -12,6 +12,7 @@ public sealed class AccountMailModel(
     Passwords passwords,
     MailAddresses addresses,
     MailChoices choices,
+    SignUpRules signUp,
     RequestedMails requestedMails
 ) : BoardPage
 {
@@ -26,6 +27,12 @@ public sealed class AccountMailModel(
     public string? Fault { get; private set; }
 
     public bool IsSetUp => requestedMails.IsSetUp;
+
+    /// <summary>The user is no member before they confirm an address.</summary>
+    public bool AwaitsAddress => Standings.AwaitsAddress(_account);
+
+    /// <summary>The board has stopped requiring an address since the user signed up, or cannot send mail any more.</summary>
+    public bool MayContinue => AwaitsAddress && (Choice.Confirmed || !signUp.NeedsAddress);
 
     public bool HasPassword => _account.PasswordHash is not null;
 
@@ -54,6 +61,18 @@ public sealed class AccountMailModel(
         (var result, Fault) = await requestedMails.GiveAsync(_account, Address!, cancel);
         return result is null ? FormWithErrors(StatusCodes.Status409Conflict) : Written("/account/mail", result);
     }
+
+    /// <summary>Sends the confirmation link again.</summary>
+    public async Task<IActionResult> OnPostAgainAsync(CancellationToken cancel)
+    {
+        if (Choice is { Confirmed: true } or { Address: "" })
+            return LocalRedirect("/account/mail");
+        (var result, Fault) = await requestedMails.GiveAsync(_account, Choice.Address, cancel);
+        return result is null ? FormWithErrors(StatusCodes.Status409Conflict) : Written("/account/mail", result, Confirmation.MailSent);
+    }
+
+    public async Task<IActionResult> OnPostContinueAsync([FromServices] Admission admission, CancellationToken cancel) =>
+        MayContinue ? Written("/", await admission.EndWaitAsync(_account.Id, _ => [], cancel)) : LocalRedirect("/account/mail");
 
     public async Task<IActionResult> OnPostRemoveAsync(CancellationToken cancel) =>
         Written("/account/mail", await addresses.RemoveAsync(Me!.Value, cancel));

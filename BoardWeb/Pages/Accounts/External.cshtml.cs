@@ -18,7 +18,7 @@ public sealed class ExternalModel(
     SignInProviders providers,
     SignUpRules rules,
     Sessions sessions
-) : BoardPage
+) : EntryPage
 {
     [BindProperty]
     public string? Name { get; set; }
@@ -62,12 +62,11 @@ public sealed class ExternalModel(
             return await SignInAsync(owner, cancel); // the form was sent twice
         Name = Name?.Trim();
         AddError(nameof(Name), AccountName.Fault(Name));
+        await CheckEntryAsync(cancel);
         if (!ModelState.IsValid)
             return FormWithErrors();
-        var invitation = Request.Cookies[SignUpRules.Cookie];
-        if (await rules.FaultAsync(invitation, cancel) is { } refusal)
-            return Stopped(refusal, StatusCodes.Status403Forbidden);
-        var result = await logins.SignUpAsync(Name!, invitation, who);
+        if (await logins.SignUpAsync(Name!, InvitationCode, who, EntryRows()) is not { } result)
+            return Stopped(await rules.FaultAsync(InvitationCode, cancel) ?? T["InvitationInvalid"], StatusCodes.Status403Forbidden);
         if (result.Existing is not null)
         {
             if (await logins.OwnerAsync(who.SubjectHash, cancel) is { } made)
@@ -76,11 +75,9 @@ public sealed class ExternalModel(
             return FormWithErrors(StatusCodes.Status409Conflict);
         }
         await HttpContext.SignOutAsync(SignInProviders.Scheme);
-        await sessions.BeginAsync(
-            HttpContext,
-            await accounts.FindAsync(result.Ids[0], cancel) ?? new(result.Ids[0], Name!, null, SubjectState.Empty)
-        );
-        return Written(SafeReturn(ReturnUrl), result);
+        var created = await accounts.FindAsync(result.Ids[0], cancel) ?? new(result.Ids[0], Name!, null, SubjectState.Empty);
+        await sessions.BeginAsync(HttpContext, created);
+        return Entered(created, SafeReturn(ReturnUrl), result);
     }
 
     private async Task<IActionResult> SignInAsync(Guid owner, CancellationToken cancel)

@@ -1,17 +1,30 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Moderation;
 using Microsoft.AspNetCore.Mvc;
-using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages.Accounts;
 
-/// <summary>The link of an invitation. It keeps the invitation in a cookie and leads to the sign-up.</summary>
-public sealed class InviteModel : PageModel
+/// <summary>The link of an invitation. For guests it keeps the invitation in a cookie and leads to the sign-up. Members can join its
+/// group.</summary>
+public sealed class InviteModel(Invitations invitations, InvitedMembers members) : BoardPage
 {
-    public IActionResult OnGet(string code)
+    public GroupOffer Offer { get; private set; } = null!;
+
+    private string Code => Route("code");
+
+    private string Here => $"/invite/{Uri.EscapeDataString(Code)}";
+
+    public async Task<IActionResult> OnGetAsync(CancellationToken cancel)
     {
+        var invitation = await invitations.FindAsync(Code, cancel);
+        if (Me is not null)
+        {
+            Offer = await members.OfferAsync(User, invitation, cancel);
+            return Page();
+        }
         Response.Cookies.Append(
             SignUpRules.Cookie,
-            code,
+            Code,
             new()
             {
                 HttpOnly = true,
@@ -21,6 +34,15 @@ public sealed class InviteModel : PageModel
                 IsEssential = true,
             }
         );
-        return LocalRedirect("/signup");
+        // Somebody who signs in instead comes back to join the group.
+        var hasGroup = invitation is { IsOpen: true, AddsTo: not null };
+        return LocalRedirect(hasGroup ? $"/signup?returnUrl={Uri.EscapeDataString(Here)}" : "/signup");
+    }
+
+    public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
+    {
+        var outcome = await members.JoinAsync(User, Code, cancel);
+        Offer = new(null, false, outcome.Refusal?.Reason);
+        return Written(Here, outcome);
     }
 }

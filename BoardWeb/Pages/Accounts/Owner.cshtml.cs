@@ -1,7 +1,6 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
-using Connect.BoardWeb.Integrations.Mail;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
@@ -13,16 +12,13 @@ namespace Connect.BoardWeb.Pages.Accounts;
 /// </summary>
 [Authorize(Roles = Roles.Administrator)]
 [RequiresRecentSignIn]
-public sealed class OwnerModel(
-    Registration registration,
-    Passwords passwords,
-    AccountReader accounts,
-    RequestedMails mails,
-    Sessions sessions
-) : NewAccountPage(passwords, accounts, mails, sessions)
+public sealed class OwnerModel(Registration registration, Passwords passwords, AccountReader accounts, Sessions sessions)
+    : NewAccountPage(passwords, accounts, sessions)
 {
+    protected override bool IsSignUp => false;
+
     public Task<IActionResult> OnPostAsync(CancellationToken cancel) => CreateAsync("/", cancel);
 
-    protected override Task<WriteResult> WriteAsync(string name, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more) =>
-        registration.CreateOwnerAsync(name, Me!.Value, more);
+    protected override async Task<WriteResult?> WriteAsync(string name, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more) =>
+        await registration.CreateOwnerAsync(name, Me!.Value, more);
 }

@@ -1,9 +1,10 @@
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Web;
+using Connect.Node.Tables;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Accounts;
@@ -20,7 +21,8 @@ public sealed class PeopleModel(
     BoardOverviewReader overview,
     SignUpRules rules,
     BoardSettingsReader settings,
-    DecisionWriter decisions
+    InvitationWriter invitations,
+    WriteBatcher writes
 ) : BoardPage
 {
     private const int MaxFound = 100,
@@ -37,28 +39,28 @@ public sealed class PeopleModel(
     /// <summary>The link of a new invitation.</summary>
     public string? Invitation { get; private set; }
 
-    /// <summary>The moderator has just revoked all invitations.</summary>
-    public bool HasRevoked { get; private set; }
-
-    /// <summary>Creates an invitation, for moderators.</summary>
+    /// <summary>For programs that moderators wrote: creates an invitation without a limit of uses. During an upgrade it has a code that
+    /// all nodes know.</summary>
     public async Task<IActionResult> OnPostInviteAsync(CancellationToken cancel)
     {
         if (!Identity.MayModerate(User))
             return Refused();
         await settings.ReadAsync(cancel); // another node may have revoked invitations just now
-        Invitation = $"{Request.Scheme}://{Request.Host}/invite/{rules.Invite(Me!.Value)}";
+        var code = writes.AllHave(CoreTables.Invitation.Step)
+            ? (await invitations.CreateAsync(User, new("", SignUpRules.Validity.Days), cancel)).Code
+            : rules.Invite(Me!.Value);
+        Invitation = $"{Request.Scheme}://{Request.Host}/invite/{code}";
         await OnGetAsync(cancel);
         return Page();
     }
 
-    /// <summary>Makes all earlier invitations invalid, for moderators.</summary>
+    /// <summary>For programs that moderators wrote: makes all earlier invitations invalid.</summary>
     public async Task<IActionResult> OnPostRevokeAsync(CancellationToken cancel)
     {
-        if (!Identity.MayModerate(User))
+        if ((await invitations.RevokeAllAsync(User, cancel)).Result is not { } result)
             return Refused();
-        Remember(await decisions.DecideAsync(User, null, [new(BoardSettings.Subject, DecisionProperty.InvitationsRevoked, "")]));
-        await settings.ReadAsync(cancel);
-        HasRevoked = true;
+        Remember(result);
+        ViewData["Confirmation"] = Confirmations.TextOf(nameof(Confirmation.InvitationsRevoked));
         await OnGetAsync(cancel);
         return Page();
     }

@@ -1,6 +1,5 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Writes;
-using Connect.BoardWeb.Integrations.Mail;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Accounts;
@@ -11,15 +10,17 @@ public sealed class SignUpModel(
     SignUpRules rules,
     Passwords passwords,
     AccountReader accounts,
-    RequestedMails mails,
     Sessions sessions
-) : NewAccountPage(passwords, accounts, mails, sessions)
+) : NewAccountPage(passwords, accounts, sessions)
 {
     /// <summary>Why this reader cannot sign up; null if they can.</summary>
     public string? Closed { get; private set; }
 
     /// <summary>What this reader must answer; null if nothing.</summary>
     public string? Question { get; private set; }
+
+    /// <summary>This reader has opened an invitation that does not work.</summary>
+    public bool HasInvalidInvitation { get; private set; }
 
     [BindProperty]
     public string? Answer { get; set; }
@@ -35,12 +36,13 @@ public sealed class SignUpModel(
         set => field = ReturnAddress.BehindWaysIn(value);
     }
 
-    private string? Invitation => Request.Cookies[SignUpRules.Cookie];
-
     protected override bool AllowsGuests => true;
 
-    public async Task OnGetAsync(CancellationToken cancel) =>
-        (Closed, Question) = (await rules.FaultAsync(Invitation, cancel), await rules.QuestionAsync(Invitation, cancel));
+    public async Task OnGetAsync(CancellationToken cancel)
+    {
+        (Closed, Question) = (await rules.FaultAsync(InvitationCode, cancel), await rules.QuestionAsync(InvitationCode, cancel));
+        HasInvalidInvitation = InvitationCode is not null && !await rules.IsValidAsync(InvitationCode, cancel);
+    }
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
@@ -54,6 +56,6 @@ public sealed class SignUpModel(
         return await CreateAsync(SafeReturn(ReturnUrl), cancel);
     }
 
-    protected override Task<WriteResult> WriteAsync(string name, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more) =>
-        registration.SignUpAsync(name, Invitation, more);
+    protected override Task<WriteResult?> WriteAsync(string name, Func<Func<Guid>, Guid, IReadOnlyList<NewRow>> more) =>
+        registration.SignUpAsync(name, InvitationCode, more);
 }

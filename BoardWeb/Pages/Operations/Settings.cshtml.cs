@@ -1,5 +1,5 @@
-using System.Text.Json;
 using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
@@ -8,24 +8,29 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
-using Connect.Node.Settings;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Operations;
 
-/// <summary>The settings of the board, for administrators. All nodes apply them within seconds.</summary>
+/// <summary>The settings of the board, for administrators. It also accepts the fields that other pages show now, because
+/// programs send them here.</summary>
 [Authorize(Roles = Roles.Administrator)]
 [TakesFiles]
 public sealed class SettingsModel(
     BoardSettingsReader settings,
     DecisionWriter decisions,
     BoardRules boardRules,
-    NewMembers newMembers,
     AvatarStorage pictures,
     WriteBatcher writes
-) : BoardPage
+) : SettingsPage
 {
+    /// <summary>How much of a text its row shows, in characters.</summary>
+    private const int MaxShown = 100;
+
+    /// <summary>The fields that show their own errors.</summary>
+    private static readonly string[] Shown = [nameof(Name), nameof(Welcome), nameof(Rules), nameof(Contact)];
+
     public string? CurrentLogo => settings.Current.Logo;
 
     /// <summary>A new logo; null keeps the current one.</summary>
@@ -39,10 +44,6 @@ public sealed class SettingsModel(
     [BindProperty]
     public string? Rules { get; set; }
 
-    /// <summary>The limits for new members.</summary>
-    [BindProperty]
-    public NewMemberSettings NewMembers { get; set; } = new();
-
     [BindProperty]
     public string? Name { get; set; }
 
@@ -53,10 +54,7 @@ public sealed class SettingsModel(
     public int? Accent { get; set; }
 
     [BindProperty]
-    public SignUpPolicy SignUp { get; set; }
-
-    [BindProperty]
-    public bool MembersCreateChannels { get; set; }
+    public bool? MembersCreateChannels { get; set; }
 
     [BindProperty]
     public string? DefaultLanguage { get; set; }
@@ -72,25 +70,23 @@ public sealed class SettingsModel(
     [BindProperty]
     public string? Contact { get; set; }
 
-    [BindProperty]
-    public string? SignUpQuestion { get; set; }
+    /// <summary>The errors of fields that have no row on this page.</summary>
+    public IEnumerable<string> OtherFaults =>
+        ModelState.Where(each => !Shown.Contains(each.Key)).SelectMany(each => each.Value!.Errors, (_, error) => error.ErrorMessage);
 
-    [BindProperty]
-    public string? SignUpAnswers { get; set; }
+    /// <summary>What the row of a text shows.</summary>
+    public static string StateOf(string text) => text.Length == 0 ? T["Entry.None"] : UserText.Cut(text, MaxShown);
 
     public async Task OnGetAsync(CancellationToken cancel)
     {
-        await settings.ReadAsync(cancel);
-        var current = settings.Current;
-        (Name, Welcome, Accent) = (current.Title, current.Welcome, current.Accent);
-        (SignUp, MembersCreateChannels, DefaultLanguage) = (current.SignUp, current.MembersCreateChannels, current.DefaultLanguage);
-        (var membersOnly, Contact, SignUpQuestion, SignUpAnswers) = current.Entry;
-        MembersOnly = WasMembersOnly = membersOnly;
-        (NewMembers, Rules) = (newMembers.Limits, await boardRules.ReadAsync(cancel));
+        await ReadSettingsAsync(cancel);
+        (Name, Welcome, Contact) = (Sent(nameof(Name)) ?? Current.Title, Sent(nameof(Welcome)) ?? Current.Welcome, Wanted.Entry.Contact);
+        Rules = Sent(nameof(Rules)) ?? await boardRules.ReadAsync(cancel);
     }
 
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
+        await OnGetAsync(cancel);
         var (name, welcome) = (Name?.Trim() ?? "", Welcome?.ReplaceLineEndings("\n").Trim() ?? "");
         if (name.Length is 0 or > BoardSettings.MaxName || name.Any(char.IsControl))
             ModelState.AddModelError(nameof(Name), T["BoardNameFault", BoardSettings.MaxName]);
@@ -98,18 +94,8 @@ public sealed class SettingsModel(
             ModelState.AddModelError(nameof(Welcome), T["BoardWelcomeFault", BoardSettings.MaxWelcome]);
         if (Rules?.Trim().Length > 0 && PostRules.Body(Rules).Fault is { } rules)
             ModelState.AddModelError(nameof(Rules), rules);
-        if (NewMembers.Faults().Any())
-            ModelState.AddModelError(nameof(NewMembers), T["NewMembersFault"]);
-        await settings.ReadAsync(cancel);
-        var before = settings.Current.Entry;
-        var entry = before.With(
-            MembersOnly == WasMembersOnly ? null : MembersOnly,
-            Sent(nameof(Contact)),
-            Sent(nameof(SignUpQuestion)),
-            Sent(nameof(SignUpAnswers))
-        );
-        foreach (var (field, message) in entry.Faults())
-            ModelState.AddModelError(field, message);
+        var before = Current.Entry;
+        var entry = Wanted.Entry.With(MembersOnly == WasMembersOnly ? null : MembersOnly, null, null, null);
         var logo = RemoveLogo ? null : CurrentLogo;
         if (ModelState.IsValid && Logo is not null)
         {
@@ -123,31 +109,22 @@ public sealed class SettingsModel(
         var question = AllowMoreReaders ? null : MoreReaders.Of(ReadersOf(before), ReadersOf(entry), T["MoreReadersOfBoard"]);
         var ofEntry = EntryEndpoints.ChangesOf(before, question is null ? entry : entry with { MembersOnly = true }, writes);
         var accent = Accent is >= 0 and < BoardSettings.Accents ? Accent : null;
-        // Limits that were not changed stay in the settings of each node.
-        var limits = JsonSerializer.Serialize(NewMembers);
-        var wanted = new BoardSettings(
-            name,
-            welcome,
-            accent,
-            SignUp,
-            MembersCreateChannels,
-            Language.Named(DefaultLanguage)?.Name,
-            logo,
-            limits == JsonSerializer.Serialize(newMembers.Limits) ? settings.Current.NewMembers : limits
-        );
+        var wanted = Wanted with
+        {
+            Name = Sent(nameof(Name)) is null ? Current.Name : name,
+            Welcome = welcome,
+            Accent = Sent(nameof(Accent)) is null ? Current.Accent : accent,
+            MembersCreateChannels = MembersCreateChannels ?? Current.MembersCreateChannels,
+            DefaultLanguage = Sent(nameof(DefaultLanguage)) is null ? Current.DefaultLanguage : Language.Named(DefaultLanguage)?.Name,
+            Logo = logo,
+        };
         if (Sent(nameof(Rules))?.Trim() is { } text && text != await boardRules.ReadAsync(cancel))
             Remember(await boardRules.SaveAsync(User, text));
-        var changes = wanted
-            .Values.Except(settings.Current.Values)
-            .Select(v => new Change(BoardSettings.Subject, v.Property, v.Value))
-            .Concat(ofEntry);
-        var result = (await decisions.SaveAsync(User, null, [.. changes])).Result!;
+        var result = (await decisions.SaveAsync(User, null, [.. ChangesTo(wanted), .. ofEntry])).Result!;
         await settings.ReadAsync(cancel);
-        return question is null ? Written("/", result, result.Ids.Count == 0 ? null : Confirmation.SettingsSaved) : Refused(question);
+        var done = result.Ids.Count == 0 && Sent(nameof(Rules)) is null ? (Confirmation?)null : Confirmation.SettingsSaved;
+        return question is null ? Written("/settings", result, done) : Refused(question);
     }
 
     private static ChannelAudience ReadersOf(EntrySettings entry) => new(entry.MembersOnly ? Audience.Members : Audience.Everybody);
-
-    /// <summary>The text of a field; null if the form does not have it. A bound property is also null for an empty one.</summary>
-    private string? Sent(string field) => Request.HasFormContentType ? Request.Form[field].FirstOrDefault() : null;
 }

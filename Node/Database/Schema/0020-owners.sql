@@ -1,1 +1,35 @@
 -- What owners set in the browser, and what they learn about members.
+
+-- New values of decision.property: invitation, invitation-used (of an invitation), unconfirmed (of an account).
+CREATE TABLE IF NOT EXISTS invitation (         -- a link; decisions say whether it is revoked, and who has used it
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  author_id BINARY(16) NOT NULL,
+  code_hash BINARY(32) NOT NULL,                -- SHA-256
+  sealed_code VARCHAR(300) NOT NULL,            -- encrypted, so that its author can copy the link again
+  label VARCHAR(80) NOT NULL,
+  expires_at BIGINT NOT NULL,                   -- milliseconds since 1970; 0: never
+  max_uses INT UNSIGNED NOT NULL,               -- 0: no limit
+  group_id BINARY(16) NULL,
+  revocation_id BINARY(16) NOT NULL,            -- the latest decision that had revoked all invitations; a later one ends it
+  KEY by_code (code_hash, id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
+CREATE TABLE IF NOT EXISTS sign_up_answer (
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  account_id BINARY(16) NOT NULL,
+  question VARCHAR(200) NOT NULL,               -- as it was asked
+  answer VARCHAR(1000) NOT NULL,
+  KEY by_account (account_id, id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
+CREATE TABLE IF NOT EXISTS blocked_identity (   -- a name or email address of an account that was closed during a ban
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  person_id BINARY(16) NOT NULL,                -- the row counts while this account's ban lasts
+  digest BINARY(32) NOT NULL,                   -- HMAC-SHA256
+  sealed_key VARCHAR(300) NOT NULL,             -- the key of the digest, encrypted; most rows have the same
+  KEY by_digest (digest, id),
+  KEY by_key (sealed_key, id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;

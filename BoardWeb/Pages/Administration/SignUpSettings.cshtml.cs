@@ -1,0 +1,94 @@
+using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Pages.Operations;
+using Connect.Node.Settings;
+using Connect.Node.Tables;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Mvc;
+
+namespace Connect.BoardWeb.Pages.Administration;
+
+/// <summary>Who can sign up, what they are asked, and the limits for new members. For administrators.</summary>
+[Authorize(Roles = Roles.Administrator)]
+public sealed class SignUpSettingsModel(BoardSettingsReader settings, DecisionWriter decisions, WriteBatcher writes, NodeSettings node)
+    : SettingsPage
+{
+    /// <summary>The question that a form is about; null for a new one.</summary>
+    [BindProperty]
+    public string? Key { get; set; }
+
+    [BindProperty]
+    public string? Text { get; set; }
+
+    /// <summary>Whether the answer to the question, or a confirmed address, is required.</summary>
+    [BindProperty]
+    public bool Required { get; set; }
+
+    public bool SendsMail => node.Mail.Host.Length > 0;
+
+    public Task OnGetAsync(CancellationToken cancel) => ReadSettingsAsync(cancel);
+
+    public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
+    {
+        await ReadSettingsAsync(cancel);
+        return ModelState.IsValid
+            ? await SaveAsync([.. ChangesTo(Wanted), .. EntryEndpoints.ChangesOf(Current.Entry, Wanted.Entry, writes)], cancel)
+            : FormWithErrors();
+    }
+
+    public async Task<IActionResult> OnPostAddressAsync(CancellationToken cancel)
+    {
+        await ReadSettingsAsync(cancel);
+        if (Required && !SendsMail)
+            AddError(nameof(Required), T["Entry.ConfirmNeedsMail"]);
+        if (!ModelState.IsValid)
+            return FormWithErrors();
+        var change = ChangeOf(EntrySettings.ConfirmProperty, Required ? DecisionProperty.Yes : "");
+        return await SaveAsync(Required == Current.Entry.ConfirmsAddress ? [] : [change], cancel);
+    }
+
+    /// <summary>Adds or changes a question. Answers keep the words that were asked.</summary>
+    public async Task<IActionResult> OnPostQuestionAsync(CancellationToken cancel)
+    {
+        await ReadSettingsAsync(cancel);
+        var (asked, text) = (Current.Entry.OwnQuestions, Text?.Trim() ?? "");
+        // Somebody else can have removed the question. Then it is added again.
+        Key = asked.Find(question => question.Key == Key)?.Key;
+        var key = Key ?? asked.Find(question => question.Text == text)?.Key ?? FreeKey([.. asked.Select(question => question.Key)]);
+        AddError(nameof(Text), OwnQuestion.Fault(text) ?? (key is null ? T["Entry.TooManyQuestions", OwnQuestion.Keys.Count] : null));
+        if (!ModelState.IsValid)
+            return FormWithErrors();
+        var wanted = new OwnQuestion(key!, text, Required);
+        return await SaveAsync(asked.Contains(wanted) ? [] : [ChangeOf(OwnQuestion.PropertyPrefix + key, wanted.Value)], cancel);
+    }
+
+    public async Task<IActionResult> OnPostRemoveAsync(CancellationToken cancel)
+    {
+        await ReadSettingsAsync(cancel);
+        var isAsked = Current.Entry.OwnQuestions.Exists(question => question.Key == Key);
+        return await SaveAsync(isAsked ? [ChangeOf(OwnQuestion.PropertyPrefix + Key, "")] : [], cancel);
+    }
+
+    /// <summary>A key after the used ones if there is one, so that a new question comes last.</summary>
+    private static string? FreeKey(List<string> used) =>
+        OwnQuestion.Keys.Reverse().TakeWhile(key => !used.Contains(key)).LastOrDefault() ?? OwnQuestion.Keys.Except(used).FirstOrDefault();
+
+    private static Change ChangeOf(string property, string value) =>
+        new(BoardSettings.Subject, property, value) { Restricts = value.Length > 0 ? RestrictionKind.SignUp : null };
+
+    private async Task<IActionResult> SaveAsync(List<Change> changes, CancellationToken cancel)
+    {
+        if (
+            changes.Exists(change => change.Restricts == RestrictionKind.SignUp)
+            && writes.WhyNotWritable(RestrictionKind.StepOf(RestrictionKind.SignUp)) is { } why
+        )
+            throw new NodeBusyException(why);
+        var result = await decisions.DecideAsync(User, null, changes);
+        await settings.ReadAsync(cancel);
+        return Written("/admin/sign-up", result, changes.Count == 0 ? null : Confirmation.SettingsSaved);
+    }
+}
