@@ -143,10 +143,10 @@ public sealed partial class ClosedBoardTests(AccessBoards boards) : IAsyncLifeti
         var admin = await _board.PersonAsync(Roles.Administrator);
         await admin.Browser.GoAsync("/settings");
         await CloseAsync();
-        await admin.Browser.SendAsync("main form", ("Welcome", "Hello"));
+        await admin.Browser.SendAsync("#readers-form", ("Welcome", "Hello"));
         Assert.Equal((true, "Hello"), (Current.Entry.MembersOnly, Current.Welcome));
         await admin.Browser.GoAsync("/settings");
-        await admin.Browser.SendAsync("main form", ("MembersOnly", "false"));
+        await admin.Browser.SendAsync("#readers-form", ("MembersOnly", "false"));
         Assert.True(Current.Entry.MembersOnly);
         await admin.Browser.SendAsync("#more-readers", ("AllowMoreReaders", "true"));
         Assert.False(Current.Entry.MembersOnly);

@@ -36,8 +36,7 @@ public sealed class ProgramAccessTests(AccessBoards boards)
         await HandOutAsync(_board.Token, "tokens", new { account = second.Name });
         var (moderator, member) = (await ProgramAsync(second, Roles.Moderator), await ProgramAsync(second, Roles.Member));
         var hook = await HandOutAsync(second.Token, "hooks", new { url = receiver.Url, events = (string[])["report.created"] }, "id");
-        await second.Browser.GoAsync("/people");
-        var invitation = new Uri((await second.Browser.SendAsync("#invite")).QuerySelector("#invite code")!.TextContent).AbsolutePath;
+        var invitation = await Accounts.InvitationTests.InviteAsync(second.Browser);
         var resets = _board.Node.Service<PasswordResets>();
         var code = await HandOutAsync(second.Token, $"accounts/{waiting.Id}/reset", new { }, "code");
         var used = await HandOutAsync(second.Token, $"accounts/{helped.Id}/reset", new { }, "code");

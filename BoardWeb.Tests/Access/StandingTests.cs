@@ -141,8 +141,7 @@ public sealed class StandingTests(AccessBoards boards)
         Assert.Contains("lock you out", (await admin.Browser.SendAsync("#ban", ("Days", "1"))).Body!.TextContent);
         var ban = new { until = DateTimeOffset.UtcNow.AddDays(1) };
         Assert.Equal(HttpStatusCode.Forbidden, await board.StatusAsync($"PUT accounts/{board.Administrator}/ban", ban, token));
-        await admin.Browser.GoAsync("/people");
-        var invitation = new Uri((await admin.Browser.SendAsync("#invite")).QuerySelector("#invite code")!.TextContent).AbsolutePath;
+        var invitation = await Accounts.InvitationTests.InviteAsync(admin.Browser);
         var code = await HandOutAsync($"accounts/{member.Id}/reset", new { }, "code");
         await board.CallAsync($"POST accounts/{member.Id}/reset"); // another administrator's code must not make the first one valid
         var hook = await HandOutAsync("hooks", new { url = receiver.Url, events = (string[])["report.created"] }, "id");

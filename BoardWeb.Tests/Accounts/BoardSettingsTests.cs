@@ -25,10 +25,10 @@ public sealed class BoardSettingsTests : IAsyncLifetime
     {
         using var admin = new PlainBrowser(_stage.A.Url);
         await admin.SignInAsync("administrator", _stage.Token);
-        Assert.Equal(7, (await admin.GoAsync("/")).QuerySelectorAll(".first-steps li:not(.done) a").Length);
+        Assert.Equal(9, (await admin.GoAsync("/")).QuerySelectorAll(".first-steps li:not(.done) a").Length);
         await admin.FollowAsync(".first-steps a");
         var own = await admin.SendAsync("main form", ("Name", "Olga"), ("Password", PlainBrowser.Password));
-        Assert.Equal(("Olga", 6), (own.QuerySelector(".me")!.TextContent, own.QuerySelectorAll(".first-steps li:not(.done) a").Length));
+        Assert.Equal(("Olga", 8), (own.QuerySelector(".me")!.TextContent, own.QuerySelectorAll(".first-steps li:not(.done) a").Length));
         using var first = new PlainBrowser(_stage.A.Url);
         Assert.NotNull((await first.SignInAsync("administrator", _stage.Token)).QuerySelector(".first-steps li.done"));
         Assert.Null((await first.SignInAsync("Olga", _stage.Token)).QuerySelector(".first-steps"));
@@ -46,7 +46,7 @@ public sealed class BoardSettingsTests : IAsyncLifetime
         Assert.Equal("Ferry House", _stage.A.Service<BoardSettingsReader>().Current.Name);
         // A page that is rendered at this moment shows only old settings.
         Assert.Same(atItsStart, request.ServiceProvider.GetRequiredService<BoardSettings>());
-        Assert.Equal(2, (await admin.GoAsync("/")).QuerySelectorAll(".first-steps li:not(.done) a").Length);
+        Assert.Equal(4, (await admin.GoAsync("/")).QuerySelectorAll(".first-steps li:not(.done) a").Length);
         Assert.Null((await admin.SendAsync("#started")).QuerySelector(".first-steps"));
 
         using var guest = new PlainBrowser(_stage.B.Url);
@@ -60,19 +60,18 @@ public sealed class BoardSettingsTests : IAsyncLifetime
         Assert.Equal("kind", rules.QuerySelector(".prose strong")!.TextContent);
         Assert.Null(rules.QuerySelector(".prose script"));
 
-        await admin.GoAsync("/people");
-        var revoked = new Uri((await admin.SendAsync("#invite")).QuerySelector("#invite code")!.TextContent);
+        var revoked = await InvitationTests.InviteAsync(admin);
         await admin.SendAsync("#revoke");
+        await admin.SendAsync("#confirm", ("Confirmed", "true"));
         await Wait.UntilAsync(
-            async () => (await guest.GoAsync(revoked.PathAndQuery)).QuerySelector("#password") is null,
+            async () => (await guest.GoAsync(revoked)).QuerySelector("#password") is null,
             "the other node refuses the revoked invitation"
         );
 
         // An invitation from one node works on another.
-        await admin.GoAsync("/people");
-        var link = new Uri((await admin.SendAsync("#invite")).QuerySelector("#invite code")!.TextContent);
-        Assert.Null((await guest.GoAsync(link.PathAndQuery[..^3])).QuerySelector("#password"));
-        await guest.GoAsync(link.PathAndQuery);
+        var link = await InvitationTests.InviteAsync(admin);
+        Assert.Null((await guest.GoAsync(link[..^3])).QuerySelector("#password"));
+        await guest.GoAsync(link);
         await guest.SendAsync("main form", ("Name", "Invited"), ("Password", PlainBrowser.Password));
         Assert.Equal(HttpStatusCode.OK, guest.Status);
 
@@ -149,11 +148,12 @@ public sealed class BoardSettingsTests : IAsyncLifetime
         Assert.Equal(BoardSettings.Default, BoardSettings.Of(state));
     }
 
+    /// <summary>Sends fields of several rows and pages at once, as programs do.</summary>
     private static async Task SaveAsync(PlainBrowser admin, params (string Name, string Value)[] fields)
     {
         await admin.GoAsync("/settings");
         await admin.SendAsync("main form", fields);
-        Assert.Equal(("/?confirm=SettingsSaved", HttpStatusCode.OK), (admin.Path, admin.Status));
+        Assert.Equal(("/settings?confirm=SettingsSaved", HttpStatusCode.OK), (admin.Path, admin.Status));
     }
 
     /// <summary>Waits for the number of entries for moderators in the header. A page leaves it out if the database is slow.</summary>

@@ -123,9 +123,8 @@ public sealed class WayInTests(AccessBoards boards) : IAsyncLifetime
         page = await browser.SendAsync("main form", ("Password", PlainBrowser.Password), ("Answer", " The  ELBE!"));
         Assert.Equal(name, page.QuerySelector(".me")!.TextContent);
 
-        await moderator.Browser.GoAsync("/people");
-        var invitation = new Uri((await moderator.Browser.SendAsync("#invite")).QuerySelector("#invite code")!.TextContent);
-        Assert.Equal("member", await _board.StandingAsync(await _board.PersonAsync(role: null, invitation.PathAndQuery)));
+        var invitation = await InvitationTests.InviteAsync(moderator.Browser);
+        Assert.Equal("member", await _board.StandingAsync(await _board.PersonAsync(role: null, invitation)));
     }
 
     [Theory]
@@ -144,7 +143,7 @@ public sealed class WayInTests(AccessBoards boards) : IAsyncLifetime
         }
         finally
         {
-            await _board.SetAsync(DecisionProperty.BoardSignUp, "");
+            await _board.SetAsync(DecisionProperty.BoardSignUp, nameof(SignUpPolicy.Approval));
         }
         Assert.Equal((name, name), (await people.SignInAsync(name, Another), await people.SignInAsync(_address, Another)));
         Assert.Equal(standing, ((string)(await _board.CallAsync($"GET accounts/{author}"))["standing"]!).Replace("newcomer", "member"));

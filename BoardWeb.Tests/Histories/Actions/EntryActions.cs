@@ -23,6 +23,44 @@ internal static class EntryActions
         return s.SendAsync(s.Administrator, $"PATCH /api/v1/settings/entry", ("contact", $"Room {s.Number(100)}"));
     }
 
+    /// <summary>The group has no channel, so the model need not know it.</summary>
+    [Action(1)]
+    public static async Task InviteToGroup(Scene s)
+    {
+        var (admin, member) = (s.Administrator, s.Writer());
+        s.Changes("/admin/invitations", "/moderation/log");
+        var group = (await s.SendAsync(admin, $"POST /api/v1/groups", ("name", $"Invited{s.Number(100_000)}"))).Id;
+        var made = await s.SendAsync(admin, $"POST /admin/invitations?handler=invite", ("group", group), ("allowMoreReaders", true));
+        var id = made.Location.Split("made=")[1][..36];
+        var code = (await s.GetAsync(admin, made.Location)).Find(@"id=""made""[\s\S]*?/invite/(\w+)");
+        await s.SendAsync(member, $"POST /invite/{code}");
+        var end = s.Either($"POST /admin/invitations?handler=revoke&invitation={id}", $"POST /admin/invitations?handler=revokeAll");
+        await s.SendAsync(admin, end, ("confirmed", true));
+    }
+
+    [Action(1)]
+    public static async Task AskQuestion(Scene s)
+    {
+        var (admin, who) = (s.Administrator, new Person($"Asked{s.Number(100_000)}"));
+        s.Changes("/admin/sign-up", "/people", "/moderation");
+        await s.SendAsync(admin, $"POST /admin/sign-up", ("signUp", s.Model.NeedsApproval ? "Approval" : "Everybody"));
+        await s.SendAsync(admin, $"POST /admin/sign-up?handler=question", ("text", "Which boat?"));
+        await s.SendAsync(who, $"POST /signup", ("name", who.Name), ("password", who.Password), ("Asked-a", "A small one"));
+        await s.SendAsync(admin, $"POST /admin/sign-up?handler=remove", ("key", "a"));
+    }
+
+    [Action(1)]
+    public static async Task CloseDuringBanAndLiftIt(Scene s)
+    {
+        var (admin, who) = (s.Administrator, new Person($"Rude{s.Number(100_000)}"));
+        await s.SendAsync(who, $"POST /signup", ("name", who.Name), ("password", who.Password));
+        var id = (await s.GetAsync(who, "/signin")).Find("href=\"/u/([^\"]+)");
+        s.Changes("/people", "/moderation", $"/u/{id}");
+        await s.SendAsync(admin, $"PUT /api/v1/accounts/{id}/ban", ("until", DateTimeOffset.UtcNow.AddDays(3)));
+        await s.SendAsync(admin, $"POST /api/v1/accounts/{id}/close", ("name", who.Name), ("posts", "anonymous"));
+        await s.SendAsync(admin, $"POST /u/{id}/unblock");
+    }
+
     [Action(1)]
     public static async Task CreateOwnAccount(Scene s)
     {

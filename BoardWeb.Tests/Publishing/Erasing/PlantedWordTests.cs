@@ -281,6 +281,7 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
                 new(next =>
                     [
                         new NewRow(next(), CoreTables.MailAddress, [ann.Id, $"{_words["MailAddressBody.address"]}@example.org", false]),
+                        new NewRow(next(), CoreTables.SignUpAnswer, [ann.Id, "Which boat?", _words["sign_up_answer.answer"]]),
                         new NewPasskey(next(), ann.Id, new byte[32], [1], [1], _words["passkey.label"], false),
                         new NewDecision(next(), ann.Id, DecisionProperty.Role, Roles.Reader, ann.Id, ""),
                     ]
