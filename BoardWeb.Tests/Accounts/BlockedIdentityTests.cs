@@ -33,7 +33,7 @@ public sealed class BlockedIdentityTests(AccessBoards boards)
         await board.CallAsync($"PATCH accounts/{ann.Id}", new { name });
         await board.RestrictAsync(ann);
         await board.WriteAsync(id => new NewMailAddress(id, ann.Id, foreign, false));
-        Assert.Equal(HttpStatusCode.Conflict, await GiveAsync(address));
+        Assert.Equal(HttpStatusCode.Conflict, await GiveAsync($"Ann{number}+new@reader.example"));
         if (byAdministrator)
             await board.CallAsync($"POST accounts/{ann.Id}/close", new { name, posts = "erased" });
         else

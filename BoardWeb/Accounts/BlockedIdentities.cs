@@ -39,14 +39,17 @@ public sealed class BlockedIdentities(
     {
         if (!MailAddressForm.IsValid(address))
             return false;
-        var values = new DynamicParameters();
-        var sql = $"""
-            SELECT DISTINCT m.account_id FROM mail_address m FORCE INDEX (by_address)
-            WHERE {AnyCase.Is("m.address", address, values)} AND m.confirmed
-            """;
-        var open = await database.ReadAsync(c => c.Query<byte[]>(sql, values).Select(Ids.Of).ToList(), cancel);
-        var holders = open.Union(await HoldersAsync(OfAddress(address), cancel)).Where(id => id != except);
-        return await BannedAmongAsync([.. holders], cancel) is not null;
+        var holders = await HoldersAsync(OfAddress(address), cancel);
+        foreach (var spelling in new[] { address, WithoutTag(address), MailboxOf(address) }.Distinct(StringComparer.OrdinalIgnoreCase))
+        {
+            var values = new DynamicParameters();
+            var sql = $"""
+                SELECT DISTINCT m.account_id FROM mail_address m FORCE INDEX (by_address)
+                WHERE {AnyCase.Is("m.address", spelling, values)} AND m.confirmed
+                """;
+            holders.AddRange(await database.ReadAsync(c => c.Query<byte[]>(sql, values).Select(Ids.Of).ToList(), cancel));
+        }
+        return await BannedAmongAsync([.. holders.Distinct().Where(id => id != except)], cancel) is not null;
     }
 
     /// <summary>The rows that go with the closing of an account, and of those that were merged into it. None if no ban covers
@@ -71,15 +74,20 @@ public sealed class BlockedIdentities(
 
     private static string OfName(string name) => $"name {AccountName.KeyOf(name)}";
 
-    /// <summary>Most mail servers ignore upper case and what follows a plus sign. Gmail also ignores dots.</summary>
-    private static string OfAddress(string address)
+    private static string OfAddress(string address) => $"address {MailboxOf(address)}";
+
+    /// <summary>Most mail servers ignore upper case and what follows a plus sign.</summary>
+    private static string WithoutTag(string address)
     {
         var parts = address.ToLowerInvariant().Split('@', 2);
-        var (mailbox, domain) = (parts[0].Split('+')[0], parts[^1]);
-        return domain is "gmail.com" or "googlemail.com"
-            ? $"address {mailbox.Replace(".", "", StringComparison.Ordinal)}@gmail.com"
-            : $"address {mailbox}@{domain}";
+        return $"{parts[0].Split('+')[0]}@{parts[^1]}";
     }
+
+    /// <summary>Gmail also ignores dots.</summary>
+    private static string MailboxOf(string address) =>
+        WithoutTag(address).Split('@') is [var mailbox, "gmail.com" or "googlemail.com"]
+            ? $"{mailbox.Replace(".", "", StringComparison.Ordinal)}@gmail.com"
+            : WithoutTag(address);
 
     private static byte[] DigestOf(string text, string key) =>
         HMACSHA256.HashData(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(text));
