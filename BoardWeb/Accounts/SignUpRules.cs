@@ -32,7 +32,7 @@ public sealed class SignUpRules(
     private readonly ExpiringTokens _protector = protection.For("Connect.Invitation");
 
     /// <summary>New accounts are no members before they confirm an email address.</summary>
-    public bool NeedsAddress => settings.Current.Entry.ConfirmsAddress && node.Mail.Host.Length > 0;
+    public bool NeedsAddress => settings.Current.Entry.ConfirmsAddress && node.Mail.IsSetUp;
 
     /// <summary>The owner's questions. Invited people get them too.</summary>
     public IReadOnlyList<OwnQuestion> Questions => feed.Has(CoreTables.SignUpAnswer) ? settings.Current.Entry.OwnQuestions : [];

@@ -28,7 +28,7 @@ public sealed class SignUpSettingsModel(BoardSettingsReader settings, DecisionWr
     [BindProperty]
     public bool Required { get; set; }
 
-    public bool SendsMail => node.Mail.Host.Length > 0;
+    public bool SendsMail => node.Mail.IsSetUp;
 
     public Task OnGetAsync(CancellationToken cancel) => ReadSettingsAsync(cancel);
 
