@@ -117,6 +117,7 @@ public static class Board
         services.AddScoped<PageLook>().AddSingleton(new PagePart(PageSlot.ChannelSettings, "/Pages/Administration/_ChannelColor.cshtml"));
         services.AddSingleton<CompressedFragments>().AddSingleton<PageTemplates>().AddScoped<MemberParts>();
         services.AddCoreSections();
+        Pages.Administration.EntryServices.Add(services);
         services.AddRateLimits(settings);
         RequestAdmission.Add(services);
         services.AddLanguages(settings);

@@ -7,6 +7,8 @@ internal static class GrantingDecisions
         NOT (x.property IN ({Descriptions}, {Endings})
           OR (x.property IN ({Restrictions}) AND x.value <> '')
           OR (LEFT(x.property, 4) = 'mod-' AND LEFT(x.value, 1) = '-')
+          OR (x.property IN ('unconfirmed', 'board-confirm') AND x.value <> '')
+          OR x.property = 'invitation-used' OR (x.property = 'invitation' AND x.value = '')
           OR (x.property = 'role' AND (x.value = 'reader'
             OR (x.value = 'member' AND EXISTS ({Earlier} AND e.value IN ('moderator', 'administrator')))))
           OR (x.property IN ('audience', 'topic-audience') AND (x.value = 'moderators'

@@ -21,6 +21,7 @@ public sealed class ProfileWriter(
     AccountReader accounts,
     DecisionReader decisions,
     WordList words,
+    BlockedIdentities blocked,
     WriteBatcher writes,
     ChangeFeed feed,
     TimeProvider time
@@ -107,6 +108,8 @@ public sealed class ProfileWriter(
             (await accounts.NamedAsync(name, cancel) is [var owner, ..] && owner.Id != account.Id)
             || (isOther && await accounts.GroupNamedAsync(name, cancel) is not null)
         )
+            return new(StatusCodes.Status409Conflict, [("name", T["NameTaken"])]);
+        if (await blocked.HolderOfNameAsync(name, cancel) is not null)
             return new(StatusCodes.Status409Conflict, [("name", T["NameTaken"])]);
         if (Identity.MayModerate(user))
             return null;
