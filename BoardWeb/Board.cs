@@ -17,6 +17,7 @@ using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Accounts;
+using Connect.BoardWeb.Pages.Administration;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Publishing.Files;
@@ -102,6 +103,7 @@ public static class Board
         LateOriginalWatch.Add(services);
         services.AddArchive();
         services.AddFiles();
+        services.AddMembers();
         foreach (var feature in FeatureList.All)
             feature.AddServices(services);
         services.AddReview();
@@ -192,6 +194,7 @@ public static class Board
         app.UseRateLimiter();
         app.UseAuthorization();
         ClosedBoard.Use(app);
+        LastVisits.Use(app);
         app.UseMiddleware<AwaitedRows>();
         GuestPageCache.Use(app);
         WriteQuota.Use(app);

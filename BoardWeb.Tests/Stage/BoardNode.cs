@@ -97,6 +97,8 @@ public sealed class BoardNode : IAsyncDisposable
                 .AddSingleton(new WorkBudget(TimeProvider.System) { OthersCountFor = TimeSpan.Zero });
             // No notification leaves a board unless its test asks for that.
             s.AddSingleton(new CallbackDelays(CallbackRules.MaxAge, CallbackRules.MaxAge));
+            // The same for visits, whose rows would arrive between any two lines of a test.
+            s.AddSingleton(new VisitDelay(Timeout.InfiniteTimeSpan));
             services?.Invoke(s);
         });
         app.Services.GetRequiredService<WriteBatcher>().Origin = name switch

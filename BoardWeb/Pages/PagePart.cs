@@ -19,6 +19,9 @@ public enum PageSlot
     /// <summary>Below the name on a profile, for every reader. The model is the <c>AccountView</c> of the profile.</summary>
     Person,
 
+    /// <summary>Rows in the panel about a person, which only moderators get. The model is the <c>AccountView</c> of the person.</summary>
+    PersonForStaff,
+
     /// <summary>Below the lists of people.</summary>
     People,
 

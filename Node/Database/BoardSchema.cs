@@ -23,6 +23,9 @@ public static class BoardSchema
     /// <summary>The table that counts wrong passwords.</summary>
     public const string WrongPassword = "wrong_password";
 
+    /// <summary>The table with the last visit of each person.</summary>
+    public const string LastVisit = "last_visit";
+
     /// <summary>The table of invalid rows that an operator has deleted.</summary>
     public const string RemovedRow = "removed_row";
 
@@ -39,7 +42,7 @@ public static class BoardSchema
     public static IReadOnlyList<string> Statements { get; } = [.. Steps.SelectMany(step => step)];
 
     /// <summary>Replicated tables whose rows change. They are no content of the board: checksum and repair leave them out.</summary>
-    public static IReadOnlyList<string> Changing { get; } = [Heartbeat, Draft, WrongPassword];
+    public static IReadOnlyList<string> Changing { get; } = [Heartbeat, Draft, WrongPassword, LastVisit];
 
     /// <summary>The tables with the board's content, in the order in which they are created. All of them are replicated, and all have a
     /// primary key <c>id</c>.</summary>

@@ -14,6 +14,7 @@ internal static class GrantingDecisions
 
     private const string Descriptions = """
         'title', 'description', 'place', 'pinned', 'kind', 'time-zone', 'about', 'avatar', 'account-name', 'handled', 'post', 'removed',
+        'warned', 'address-shown', 'address-searched', 'addresses-exported',
         'posts-moved', 'split-from', 'merged-into', 'drawing', 'drawing-edit'
         """;
 

@@ -58,7 +58,7 @@ public sealed class SnapshotTests(TestServers servers) : IDisposable
         using var to = await servers.StartAsync(second);
         await ServerOf(from).RunAsync(connection => HostileRows.Insert(connection, 1, BoardSchema.Tables.Except(["ring"])), default);
         var backup = await BackUpAsync(from, meanwhile: () => { });
-        Assert.All(backup.Header.Tables.Where(table => table.Name != BoardSchema.Draft), table => Assert.NotEqual(0, table.Rows));
+        Assert.All(backup.Header.Tables.ExceptBy(BoardSchema.Changing, table => table.Name), table => Assert.NotEqual(0, table.Rows));
         await new RestoredBoard(backup, "new", _newKeys).FillAsync(ServerOf(to), default);
         Assert.Equal(await from.DigestAsync(), await to.DigestAsync());
     }

@@ -61,7 +61,7 @@ public sealed class MariaDbSeeding(NodeSettings settings, Account daemon) : Seed
         try
         {
             var rows = BoardSchema
-                .Tables.Concat([BoardSchema.Draft, BoardSchema.WrongPassword])
+                .Tables.Concat(BoardSchema.Changing.Where(table => table != BoardSchema.Heartbeat))
                 .Where(tables.Contains)
                 .Sum(table => CopyTable(from, to, table, cancel));
             if (tables.Contains(BoardSchema.Heartbeat))

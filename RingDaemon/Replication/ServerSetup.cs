@@ -235,7 +235,7 @@ public static class ServerSetup
 
     /// <summary>The rights of each account.
     /// <list type="bullet">
-    /// <item>Board: reads and inserts the board's rows. It can change and delete only heartbeats and drafts.</item>
+    /// <item>Board: reads and inserts the board's rows. It can change and delete only in <see cref="BoardSchema.Changing"/>.</item>
     /// <item>Daemon: controls this server's replication. It reads and inserts the board's rows, and changes rows for <c>repair --trust</c>
     /// and for erased posts. It deletes them only through procedures. PROCESS and mysql.innodb_table_stats show unlogged changes.
     /// On MySQL, CONNECTION_ADMIN and SYSTEM_USER kill a blocked applier (see MySqlReplication). It can write while read_only is on. It

@@ -16,7 +16,11 @@ internal sealed partial class VisibleRows
     ];
 
     /// <summary>The properties of an account that only its owner and moderators see.</summary>
-    private static readonly string[] OfStanding = ["read-only", "refused", "token", "reset", "signed-out", "imported"];
+    private static readonly string[] OfStanding =
+    [
+        .. "read-only refused token reset signed-out imported".Split(' '),
+        .. "warned address-shown address-searched addresses-exported".Split(' '),
+    ];
 
     /// <summary>For each table, what the reader gets of a row: the row, one with other texts, or null.</summary>
     private static readonly Dictionary<string, Func<VisibleRows, Row, Row?>> Rules = new (
@@ -34,6 +38,8 @@ internal sealed partial class VisibleRows
         ("api_token_grant", (v, row) => If(v._rows.Find("api_token", row["token_id"])?["account_id"] == v._sight.Me, row)),
         ("hook hook_delivery old_forum old_address", (v, row) => If(v._sight.Administers, row)),
         ("decision", (v, row) => v.Decision(row)),
+        ("last_visit", (v, row) => If(v._sight.Administers, row)),
+        ("person_note", (v, row) => If(v._sight.Moderates && row["account_id"] != v._sight.Me, row)),
         ("group_member", (v, row) => Private(v, row) ?? If(v._sight.SeesMembersOf(row["group_id"]), row)),
         ("channel", (v, row) => v.Channel(row)),
         ("topic", (v, row) => v.Topic(row)),

@@ -282,6 +282,7 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
                     [
                         new NewRow(next(), CoreTables.MailAddress, [ann.Id, $"{_words["MailAddressBody.address"]}@example.org", false]),
                         new NewPasskey(next(), ann.Id, new byte[32], [1], [1], _words["passkey.label"], false),
+                        new NewRow(next(), CoreTables.PersonNote, [ann.Id, next(), ben.Id, _words["person_note.body"]]),
                         new NewDecision(next(), ann.Id, DecisionProperty.Role, Roles.Reader, ann.Id, ""),
                     ]
                 )

@@ -2,6 +2,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Reading.Activity;
 using Connect.BoardWeb.Reading.Live;
 
 namespace Connect.BoardWeb.Features.Answers;
@@ -15,6 +16,7 @@ internal sealed class AnswersFeature : Feature
         services.AddProjection<AnswerReader>().AddSingleton<ITopicPart>(p => p.GetRequiredService<AnswerReader>());
         services.AddSingleton<IDependentPosts>(p => p.GetRequiredService<AnswerReader>());
         services.AddSingleton<AnswerWriter>().AddSingleton(AnswerWriter.Notice).AddSingleton<IPostPart, AnswerMarks>();
+        services.AddSingleton<IContributionPart, AcceptedAnswers>();
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Answers/_Accept.cshtml"));
         AddTopicDetail(services, "answer", details => details.OfType<Answered>().FirstOrDefault()?.Post);
     }

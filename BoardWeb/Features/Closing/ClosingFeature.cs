@@ -13,7 +13,7 @@ internal sealed class ClosingFeature : Feature
     {
         services.AddSingleton<AccountClosing>().AddSingleton<ClosedAccounts>().AddSingleton<Remains>().AddProjection<RemainsWatch>();
         services.AddSingleton(new PagePart(PageSlot.OwnData, "/Features/Closing/_CloseRow.cshtml"));
-        services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Closing/_CloseOther.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.PersonForStaff, "/Features/Closing/_CloseOther.cshtml"));
         services.AddSingleton(new LogText(Erasure.Property, Erasure.Account, about => T.Html("Log.AccountClosed", about)));
         services.AddSingleton(new LogText(DecisionProperty.PostsErased, null, about => T.Html("Log.PostsErased", about)));
     }

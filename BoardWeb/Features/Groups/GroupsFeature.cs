@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Pages;
 
 namespace Connect.BoardWeb.Features.Groups;
@@ -10,6 +11,7 @@ internal sealed class GroupsFeature : Feature
     {
         services.AddSingleton<GroupWriter>().AddSingleton<MemberReader>().AddSingleton<PeopleList>();
         services.AddSingleton<MemberWriter>().AddSingleton<IClosingStep>(p => p.GetRequiredService<MemberWriter>());
+        services.AddSingleton<IMemberActions, GroupSelectionActions>();
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Groups/_OfPerson.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.People, "/Features/Groups/_GroupsLink.cshtml"));
     }

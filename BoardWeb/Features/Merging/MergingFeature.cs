@@ -12,6 +12,7 @@ internal sealed class MergingFeature : Feature
         services.AddSingleton<AccountMerging>().AddSingleton<AccountClaims>();
         services.AddSingleton(new PagePart(PageSlot.OwnData, "/Features/Merging/_ClaimRow.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Merging/_Merges.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.PersonForStaff, "/Features/Merging/_MergeRow.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.Reset, "/Features/Merging/_ClaimInstead.cshtml"));
         services.AddSingleton(new LogText(AccountProperty.Merged, "", about => T.Html("Log.AccountUnmerged", about)));
         services.AddSingleton(new LogText(AccountProperty.Merged, null, about => T.Html("Log.AccountMerged", about)));

@@ -11,6 +11,7 @@ internal sealed class ProfilesFeature : Feature
     {
         services.AddSingleton<ProfileWriter>();
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Profiles/_About.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.PersonForStaff, "/Features/Profiles/_EditOther.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.OwnProfile, "/Features/Profiles/_ProfileRow.cshtml"));
         services.AddSingleton(new LogText(DecisionProperty.Name, null, about => T.Html("Log.Renamed", about)));
         services.AddSingleton(new LogText(DecisionProperty.About, null, about => T.Html("Log.About", about)));

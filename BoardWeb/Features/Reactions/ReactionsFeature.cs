@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Reading.Activity;
 using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Features.Reactions;
@@ -11,6 +12,7 @@ internal sealed class ReactionsFeature : Feature
     {
         services.AddSingleton(ReactionTable.Declaration).AddSingleton<ReactionList>();
         services.AddSingleton<ReactionWriter>().AddSingleton(ReactionWriter.Notice).AddSingleton<IPostPart, ReactionTable>();
+        services.AddSingleton<ReactionTable>().AddSingleton<IContributionPart, ReceivedReactions>();
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Reactions/_Reactions.cshtml"));
         AddJsonField(services, ReactionEndpoints.AddField);
         services.PostConfigure<RazorPagesOptions>(o =>

@@ -17,7 +17,7 @@ internal sealed class RemovalsFeature : Feature
             .AddSingleton<RemovedPosts>()
             .AddSingleton<MergedRemovals>()
             .AddProjection<MergedRemovalWatch>();
-        services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Removals/_OfPerson.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.PersonForStaff, "/Features/Removals/_OfPerson.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Removals/_OfPost.cshtml"));
         services.AddSingleton(new LogText(Removal.Property, "", about => T.Html("Log.AllRestored", about)));
         services.AddSingleton(new LogText(Removal.Property, null, about => T.Html("Log.AllRemoved", about)));

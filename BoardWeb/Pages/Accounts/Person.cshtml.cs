@@ -5,22 +5,27 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Moderation.People;
+using Connect.BoardWeb.Pages.Administration;
 using Connect.BoardWeb.Publishing.Files;
+using Connect.BoardWeb.Reading.Activity;
 using Connect.BoardWeb.Reading.Search;
 using Microsoft.AspNetCore.Mvc;
+using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages.Accounts;
 
 /// <summary>
-/// The profile of a user with what they wrote. The address contains the id or the name. Moderators can ban users here; administrators can
-/// change roles.
+/// The profile of a user with what they wrote. The address contains the id or the name. It also gets the forms of the
+/// <see cref="PersonPanel"/>.
 /// </summary>
 public sealed class PersonModel(
     AccountReader accounts,
     BoardSearch search,
-    AvatarStorage avatarStorage,
+    Contributions contributions,
     Avatars avatars,
     AccountModeration moderation,
+    PersonWarnings warnings,
     NewMembers members,
     TimeProvider time
 ) : BoardPage
@@ -39,24 +44,25 @@ public sealed class PersonModel(
     [BindProperty]
     public string? Reason { get; set; }
 
-    /// <summary>A new password reset code.</summary>
-    public string? Code { get; private set; }
+    /// <summary>The list of members from which a form came; null if it came from the profile.</summary>
+    [BindProperty]
+    public string? Back { get; set; }
+
+    /// <summary>Null except for moderators.</summary>
+    public PersonPanel? Panel { get; private set; }
+
+    public IReadOnlyList<Contribution> Contributed { get; private set; } = [];
+
+    /// <summary>Empty except for the person.</summary>
+    public IReadOnlyList<Decision> OwnWarnings { get; private set; } = [];
 
     public bool IsMe => Me == Person.Id;
-
-    public bool MayBan => !Person.IsClosed && DecisionWriter.MayBan(User, Person);
-
-    public bool MayGiveRole => !Person.IsClosed && DecisionWriter.MayGiveRole(User, Person);
 
     /// <summary>The end of the current ban; null if there is none.</summary>
     public DateTimeOffset? BannedUntil => Person.BannedUntil > time.GetUtcNow() ? Person.BannedUntil : null;
 
     /// <summary>Empty except for the person and moderators.</summary>
     public string BanReason => Standing is null ? "" : Person.Ban?.Reason ?? "";
-
-    /// <summary>The user signed up, and the reader can approve them.</summary>
-    public bool MayApprove =>
-        Identity.MayModerate(User) && Standing is BoardWeb.Accounts.Standing.Applicant or BoardWeb.Accounts.Standing.Refused;
 
     /// <summary>Null except for the person and moderators.</summary>
     public Standing? Standing { get; private set; }
@@ -82,8 +88,7 @@ public sealed class PersonModel(
         if (Person.MergedInto is { } into && !IsMe && !Identity.MayModerate(User))
             return LocalRedirect($"/u/{into.Id}");
         IsLaterPage = before is not null;
-        await ReadPostsAsync(before, BoardSearch.PageSize, cancel);
-        return Page();
+        return await ProfileAsync(before, cancel);
     }
 
     /// <summary>A few lines about the user, which pages show when the mouse is over a name.</summary>
@@ -99,9 +104,9 @@ public sealed class PersonModel(
         WrittenOrErrorPage(Here, await moderation.AdmitAsync(User, Person, approved: refuse is null, Reason));
 
     /// <summary>Removes the picture, if a moderator finds it unsuitable.</summary>
-    public async Task<IActionResult> OnPostPictureAsync()
+    public async Task<IActionResult> OnPostPictureAsync([FromServices] AvatarStorage avatarStorage)
     {
-        if (!MayBan)
+        if (Panel is not { MayBan: true })
             return Refused();
         return PostRules.Reason(Reason) is { } fault
             ? Refused(fault)
@@ -115,7 +120,7 @@ public sealed class PersonModel(
 
     public async Task<IActionResult> OnPostRoleAsync()
     {
-        if (!MayGiveRole)
+        if (Panel is not { MayGiveRole: true })
             return Refused();
         return RequiresRecentSignInAttribute.Redirect(HttpContext)
             ?? WrittenOrErrorPage(Here, await moderation.GiveRoleAsync(User, Person, Role, Reason));
@@ -123,16 +128,57 @@ public sealed class PersonModel(
 
     public async Task<IActionResult> OnPostResetAsync([FromServices] PasswordResets resets, [FromServices] AccessMails mails)
     {
-        if (!MayGiveRole)
+        if (Panel is not { MayGiveRole: true } panel)
             return Refused();
         if (RequiresRecentSignInAttribute.Redirect(HttpContext) is { } again)
             return again;
-        (Code, _) = await resets.MakeAsync(Person, Me!.Value);
+        var (code, _) = await resets.MakeAsync(Person, Me!.Value);
+        Panel = panel with { Code = code };
         await mails.TellAsync(Person.Id, DecisionProperty.Reset, Me.Value);
-        return Page();
+        return await ProfileAsync(null, HttpContext.RequestAborted);
     }
 
-    private string Here => $"/u/{Person.Id}";
+    /// <summary>Shows the email address to an administrator, and logs this.</summary>
+    public async Task<IActionResult> OnPostAddressAsync([FromServices] MemberAddresses addresses, CancellationToken cancel)
+    {
+        if (Panel is not { } panel || !Identity.MayAdminister(User))
+            return Refused();
+        Panel = panel with { Address = await addresses.ShowAsync(User, Person, cancel) };
+        return await ProfileAsync(null, cancel);
+    }
+
+    /// <param name="remove">The note that is removed instead.</param>
+    public async Task<IActionResult> OnPostNoteAsync(string? note, Guid? remove, [FromServices] PersonNotes notes, CancellationToken cancel)
+    {
+        var outcome = remove is { } id ? notes.RemoveAsync(User, Person, id, cancel) : notes.AddAsync(User, Person, note, cancel);
+        return await AnswerAsync(await outcome);
+    }
+
+    /// <param name="withdraw">The warning that is withdrawn instead.</param>
+    public async Task<IActionResult> OnPostWarnAsync(Guid? withdraw, CancellationToken cancel)
+    {
+        var outcome = withdraw is { } id ? warnings.WithdrawAsync(User, Person, id, cancel) : warnings.WarnAsync(User, Person, Reason);
+        return await AnswerAsync(await outcome);
+    }
+
+    private string Here => Panel?.Back ?? $"/u/{Person.Id}";
+
+    /// <summary>A redirect, the profile with the errors of the form, or an error page.</summary>
+    private async Task<IActionResult> AnswerAsync(Outcome outcome)
+    {
+        var answer = Written(Here, outcome);
+        return answer is PageResult ? await ProfileAsync(null, HttpContext.RequestAborted) : answer;
+    }
+
+    private async Task<PageResult> ProfileAsync(Guid? before, CancellationToken cancel)
+    {
+        await ReadPostsAsync(before, BoardSearch.PageSize, cancel);
+        if (!Person.IsClosed)
+            Contributed = await contributions.OfAsync(Person.Id, User, cancel);
+        if (IsMe)
+            OwnWarnings = await warnings.OfAsync(User, Person, cancel);
+        return Page();
+    }
 
     /// <summary>The posts of a closed account are anonymous, so only moderators get a list of them.</summary>
     private async Task ReadPostsAsync(Guid? before, int limit, CancellationToken cancel)
@@ -149,11 +195,11 @@ public sealed class PersonModel(
         Func<ClaimsPrincipal, AccountView, DateTimeOffset?, string?, Task<Outcome>> restrict
     )
     {
-        if (!MayBan)
+        if (Panel is not { MayBan: true })
             return Refused();
-        return days is >= 0 and <= 3652
-            ? Written(Here, await restrict(User, Person, days == 0 ? null : time.GetUtcNow().AddDays(days.Value), Reason))
-            : Refused(Refusal.Invalid(invalid.Field, invalid.Message));
+        if (days is not (>= 0 and <= PersonPanel.MaxDays))
+            return await AnswerAsync(Refusal.Invalid(invalid.Field, invalid.Message));
+        return await AnswerAsync(await restrict(User, Person, days == 0 ? null : time.GetUtcNow().AddDays(days.Value), Reason));
     }
 
     protected override async Task<bool> FindAsync(CancellationToken cancel)
@@ -167,6 +213,8 @@ public sealed class PersonModel(
         Person = person;
         if (IsMe || Identity.MayModerate(User))
             Standing = await members.StandingOfAsync(person, cancel);
+        if (Identity.MayModerate(User) && Standing is { } standing)
+            Panel = new(User, person, standing) { Back = Back is null ? null : MemberQuery.In(Back).Address };
         return true;
     }
 }

@@ -4,14 +4,15 @@ using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
-/// <summary>Tells people that somebody else can act in their name. These notifications are read from the moderation log, so nothing is
-/// logged without being told.</summary>
+/// <summary>Tells people that somebody else can act in their name, or has warned them. These notifications are read from the moderation
+/// log, so nothing is logged without being told.</summary>
 public static class AccountNotices
 {
     /// <summary>An SQL condition: the decision <c>d</c> is such a notice for <c>@me</c>.</summary>
     internal static readonly string IsMine = $"""
         d.subject_id = @me AND d.property IN ('{DecisionProperty.Token}', '{DecisionProperty.Reset}', '{DecisionProperty.Imported}',
-          '{AccountProperty.Merged}', '{AccountProperty.Received}') AND (d.value <> '' OR d.property <> '{AccountProperty.Merged}')
+          '{AccountProperty.Merged}', '{AccountProperty.Received}', '{StaffProperty.Warned}')
+          AND (d.value <> '' OR d.property <> '{AccountProperty.Merged}') AND (d.value = '' OR d.property <> '{StaffProperty.Warned}')
           AND (d.author_id <> @me OR d.property = '{DecisionProperty.Token}') AND d.node <> {ImportedRow.Origin} AND {ValidId.Is("d.id")}
         """;
 

@@ -100,6 +100,7 @@ public sealed record Notification(
         Kind switch
         {
             NotificationKind.Reply => T["NotifiedReply", By],
+            NotificationKind.Account when Decision is { Property: StaffProperty.Warned } warning => T["Decided.Warned", By, warning.Reason],
             NotificationKind.Account => AccountNotices.TextOf(Decision!.Property, By),
             _ when Notice is not null => Details ?? Notice.Text(),
             NotificationKind.Mention when MentionedGroup is not null => T["NotifiedGroupMention", By, MentionedGroup],

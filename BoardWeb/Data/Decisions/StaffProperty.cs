@@ -1,0 +1,16 @@
+namespace Connect.BoardWeb.Data.Decisions;
+
+/// <summary>Decisions on accounts that change no right. They record what staff did.</summary>
+public static class StaffProperty
+{
+    /// <summary>A warning, whose text is the reason. The value is empty, or the <see cref="DecisionProperty.IdText"/> of an earlier
+    /// warning that this decision withdraws.</summary>
+    public const string Warned = "warned";
+
+    /// <summary>An administrator has seen its email address, or has found it by the address. The value is empty.</summary>
+    public const string AddressShown = "address-shown";
+
+    /// <summary>It has searched for an address that nobody has; it has exported addresses. The value is empty.</summary>
+    public const string AddressSearched = "address-searched",
+        AddressesExported = "addresses-exported";
+}

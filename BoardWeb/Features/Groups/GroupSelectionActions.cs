@@ -1,0 +1,25 @@
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation.People;
+
+namespace Connect.BoardWeb.Features.Groups;
+
+/// <summary>Adds a selection from the list of members to a group, or removes it.</summary>
+internal sealed class GroupSelectionActions(GroupDirectory groups, MemberWriter writer) : IMemberActions
+{
+    public IEnumerable<MemberAction> All => groups.Known.All.Where(group => !group.IsDeleted).SelectMany(ActionsOf);
+
+    private IEnumerable<MemberAction> ActionsOf(Group group)
+    {
+        yield return new($"add-{group.Id}", T["Members.AddToGroup", group.Name], o => ChangeAsync(o, group.Id, adds: true));
+        yield return new($"remove-{group.Id}", T["Members.RemoveFromGroup", group.Name], o => ChangeAsync(o, group.Id, adds: false));
+    }
+
+    private async Task<Outcome> ChangeAsync(MemberOrder order, Guid group, bool adds)
+    {
+        string[] person = [$"{order.Account.Id}"];
+        var wanted = new GroupMembersBody(Add: adds ? person : null, Remove: adds ? null : person, Reason: order.Reason);
+        var (result, refusal) = await writer.ChangeAsync(order.User, group, wanted, CancellationToken.None);
+        return new(result?.Write, refusal);
+    }
+}

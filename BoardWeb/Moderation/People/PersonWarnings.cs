@@ -1,0 +1,50 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Posts;
+
+namespace Connect.BoardWeb.Moderation.People;
+
+/// <summary>Warnings are decisions that take no right away. The person gets a notification, and sees them on their profile.</summary>
+public sealed class PersonWarnings(DecisionReader reader, DecisionWriter writer, TimeProvider time)
+{
+    /// <summary>The same warning within this time is a form that was sent twice. 1 minute.</summary>
+    private static readonly TimeSpan RepeatedWithin = TimeSpan.FromMinutes(1);
+
+    /// <summary>Those that were not withdrawn, the oldest first. Empty except for the person and moderators.</summary>
+    public async Task<List<Decision>> OfAsync(ClaimsPrincipal user, AccountView person, CancellationToken cancel)
+    {
+        var mayRead = Identity.MayModerate(user) || Identity.AccountOf(user) == person.Id;
+        if (!mayRead || person.IsClosed || person.State[StaffProperty.Warned] is null)
+            return [];
+        var all = await reader.HistoryAsync(person.Id, StaffProperty.Warned, cancel);
+        var withdrawn = all.Select(d => d.Value).ToHashSet();
+        return all.FindAll(d => d.Value.Length == 0 && !withdrawn.Contains(DecisionProperty.IdText(d.Id)));
+    }
+
+    public async Task<Outcome> WarnAsync(ClaimsPrincipal user, AccountView person, string? text)
+    {
+        if (WhyNot(user, person) is { } refusal)
+            return refusal;
+        if (UserText.IsInvisible(text))
+            return Refusal.Invalid("reason", T["Panel.WarningMissing"]);
+        var isRepeated =
+            person.State[StaffProperty.Warned] is { Value.Length: 0 } last
+            && last.Reason == text
+            && time.GetUtcNow() - last.At < RepeatedWithin;
+        return await writer.SaveAsync(user, text, isRepeated ? [] : [new(person.Id, StaffProperty.Warned, "")]);
+    }
+
+    /// <summary>Repeating a call changes nothing.</summary>
+    public async Task<Outcome> WithdrawAsync(ClaimsPrincipal user, AccountView person, Guid warning, CancellationToken cancel)
+    {
+        if (WhyNot(user, person) is { } refusal)
+            return refusal;
+        var counts = (await OfAsync(user, person, cancel)).Exists(d => d.Id == warning);
+        return await writer.SaveAsync(user, null, counts ? [new(person.Id, StaffProperty.Warned, DecisionProperty.IdText(warning))] : []);
+    }
+
+    private static Refusal? WhyNot(ClaimsPrincipal user, AccountView person) =>
+        !person.IsClosed && DecisionWriter.MayBan(user, person) ? null : Refusal.Forbidden(T["ReadOnlyNotAllowed"]);
+}

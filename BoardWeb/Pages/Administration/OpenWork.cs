@@ -1,0 +1,45 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Moderation.People;
+using Connect.BoardWeb.Publishing;
+using Connect.BoardWeb.Reading.Messages;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Pages.Administration;
+
+/// <summary>Things of one kind that wait for staff.</summary>
+/// <param name="Oldest">Since when the first one waits; null if that is not known.</param>
+public sealed record OpenItem(string Title, DateTimeOffset? Oldest, string Address);
+
+/// <summary>Finds what needs an administrator.</summary>
+public sealed class OpenWork(Reports reports, PostReview review, ModeratorMessages messages, MemberDirectory members, TimeProvider time)
+{
+    private const int MaxCounted = Undecided.MaxCounted;
+
+    /// <summary>Only the kinds of which something waits.</summary>
+    public async Task<List<OpenItem>> OfAsync(ClaimsPrincipal user, CancellationToken cancel)
+    {
+        var waiting = new MemberFilter(Standing: Standing.Applicant);
+        var applicants = (await members.CurrentAsync(cancel)).Find(waiting, time.GetUtcNow(), null, MaxCounted);
+        var reported = (await reports.OpenAsync(cancel)).ConvertAll(report => report.Id);
+        var held = (await review.ListAsync(user, cancel)).ConvertAll(post => post.Post.Id);
+        var unread = (await messages.UnreadAsync(user, cancel)).Count;
+        List<OpenItem> all = [];
+        Add(reported, T.Count("Overview.Reports", reported.Count), "/moderation");
+        Add(held, T.Count("Overview.Held", held.Count), "/moderation");
+        Add(applicants.ConvertAll(each => each.Id), T.Count("Overview.Applicants", applicants.Count), new MemberQuery(waiting).Address);
+        if (unread > 0)
+            all.Add(new(T.Count("Overview.Messages", unread), null, "/moderation"));
+        return all;
+
+        void Add(List<Guid> ids, string title, string address)
+        {
+            if (ids.Count >= MaxCounted)
+                all.Add(new(T["Overview.AtLeast", title], null, address));
+            else if (ids.Count > 0)
+                all.Add(new(title, Uuid7.TimeOf(ids.Min()), address));
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Reading.Search;
+using Microsoft.Data.Sqlite;
+
+namespace Connect.BoardWeb.Reading.Activity;
+
+/// <summary>A figure on a profile.</summary>
+/// <param name="IsPartial">Older posts were not counted.</param>
+public sealed record Contribution(string Title, int Count, bool IsPartial = false);
+
+/// <summary>Counts something that the posts of a person have got, registered as a service.</summary>
+public interface IContributionPart
+{
+    /// <summary>In the language of the request.</summary>
+    string Title { get; }
+
+    /// <param name="posts">Published posts that the reader can see; at least one.</param>
+    Task<int> CountAsync(IReadOnlyList<(Guid Topic, Guid Post)> posts, CancellationToken cancel);
+}
+
+/// <summary>Counts what people have written in channels, as far as a reader can see it. Only the search index finds the posts of an author,
+/// so a new post counts about a second later.</summary>
+public sealed class Contributions(
+    SearchIndexer indexer,
+    TopicDirectory directory,
+    MergedAccounts merged,
+    IEnumerable<IContributionPart> parts
+)
+{
+    /// <summary>The number of latest posts that an <see cref="IContributionPart"/> gets, because it may need a query for them.</summary>
+    private const int MaxForParts = 2000;
+
+    /// <summary>Empty while the index is not available.</summary>
+    public async Task<List<Contribution>> OfAsync(Guid account, Viewer viewer, CancellationToken cancel)
+    {
+        if (await ReadAsync([account], viewer, entries => entries.ToList(), cancel) is not { } found)
+            return [];
+        var posts = found[account];
+        var topics = posts.Count(post => post.IsFirst);
+        List<Contribution> all = [new(T["Contributed.Topics"], topics), new(T["Contributed.Posts"], posts.Count)];
+        List<(Guid Topic, Guid Post)> latest = [.. posts.Take(MaxForParts).Select(post => (post.Topic, post.Id))];
+        foreach (var part in parts)
+            all.Add(new(part.Title, latest.Count == 0 ? 0 : await part.CountAsync(latest, cancel), posts.Count > MaxForParts));
+        return all;
+    }
+
+    /// <summary>The number of posts by account; null while the index is not available.</summary>
+    public Task<Dictionary<Guid, int>?> PostsOfAsync(IReadOnlyList<Guid> accounts, Viewer viewer, CancellationToken cancel) =>
+        ReadAsync(accounts, viewer, entries => entries.Count(), cancel);
+
+    private async Task<Dictionary<Guid, TResult>?> ReadAsync<TResult>(
+        IReadOnlyList<Guid> accounts,
+        Viewer viewer,
+        Func<IEnumerable<IndexEntry>, TResult> fold,
+        CancellationToken cancel
+    )
+    {
+        if (indexer.Index is not { } index)
+            return null;
+        await directory.CurrentAsync(cancel);
+        var scope = SearchScope.Everything with { Gate = new(directory, viewer with { OnlyPublished = true }) };
+        try
+        {
+            return await index.ReadAsync(
+                c => accounts.ToDictionary(id => id, id => fold(PostsOf(c, id, cancel).Where(scope.Admits))),
+                cancel
+            );
+        }
+        catch (ObjectDisposedException)
+        {
+            return null; // the index is being replaced
+        }
+    }
+
+    /// <summary>The latest first, without notes for staff.</summary>
+    private IEnumerable<IndexEntry> PostsOf(SqliteConnection connection, Guid account, CancellationToken cancel)
+    {
+        const string Sql = """
+            SELECT number, id, entry.topic, entry.author, is_first FROM word CROSS JOIN entry ON number = word.rowid
+            WHERE word MATCH @match AND word.rowid >= 0 ORDER BY word.rowid DESC
+            """;
+        var match = string.Join(" OR ", merged.WithParts(account).Select(author => $"author : \"{author:N}\""));
+        using var command = SearchIndex.Command(connection, Sql, ("@match", match));
+        using var rows = command.ExecuteReader();
+        while (rows.Read())
+        {
+            cancel.ThrowIfCancellationRequested();
+            yield return IndexEntry.In(rows);
+        }
+    }
+}
