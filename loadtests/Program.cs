@@ -19,6 +19,7 @@ var root = new RootCommand(
     LiveVerb.Create(),
     DrawingsVerb.Create(),
     QueriesVerb.Create(),
+    MembersVerb.Create(),
     PoolsVerb.Create(),
     AbuseVerb.Create(),
     AbuseVerb.CreateAttacker(),
