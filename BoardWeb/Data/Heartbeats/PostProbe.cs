@@ -24,6 +24,9 @@ public sealed class PostProbe(Engine engine, string schema, Uuid7 ids, IReadOnly
     private const int LockWaitTimeout = 1205;
     private const int LockNotAvailable = 3572; // MySQL's answer to NOWAIT
 
+    /// <summary>Both engines refuse a join of more than 61 tables.</summary>
+    private const int JoinedAtOnce = 40;
+
     /// <summary>A statement that fails after this time has waited for a lock. Waiting again would delay the finding.</summary>
     private static readonly TimeSpan LockWait = TimeSpan.FromMilliseconds(900);
 
@@ -43,7 +46,11 @@ public sealed class PostProbe(Engine engine, string schema, Uuid7 ids, IReadOnly
     public string ReadPages =>
         field ??= string.Join(',', OfPages.Concat(_tables).Select(t => $"EXISTS (SELECT {Columns(t)} FROM {Of(t.Name)})"));
 
-    private string OpenAllTables => field ??= $"SELECT 1 FROM {string.Join(',', AllTables.Select(Of))} WHERE FALSE";
+    private string OpenAllTables =>
+        field ??= string.Join(
+            " UNION ALL ",
+            AllTables.Select(Of).Chunk(JoinedAtOnce).Select(some => $"SELECT 1 FROM {string.Join(',', some)} WHERE FALSE")
+        );
 
     private string NewestPost => $"{Of("post")} p WHERE p.id = (SELECT MAX(id) FROM {Of("post")})";
 
