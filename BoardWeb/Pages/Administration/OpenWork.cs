@@ -23,7 +23,7 @@ public sealed class OpenWork(Reports reports, PostReview review, ModeratorMessag
     {
         var waiting = new MemberFilter(Standing: Standing.Applicant);
         var applicants = (await members.CurrentAsync(cancel)).Find(waiting, time.GetUtcNow(), null, MaxCounted);
-        var reported = (await reports.OpenAsync(cancel)).ConvertAll(report => report.Id);
+        var reported = (await reports.OpenAsync(user, cancel)).ConvertAll(report => report.Id);
         var held = (await review.ListAsync(user, cancel)).ConvertAll(post => post.Post.Id);
         var unread = (await messages.UnreadAsync(user, cancel)).Count;
         List<OpenItem> all = [];
