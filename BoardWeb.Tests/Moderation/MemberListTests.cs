@@ -205,6 +205,8 @@ public sealed class MemberListTests(MariaDbStage ring, MySqlStage mysql)
         page = await admin.GoAsync("/admin");
         Assert.NotNull(page.QuerySelector("#ring .dot.bad"));
         Assert.DoesNotContain("healthy", Text(page, "main"));
+        node.Daemon.Ring = node.Daemon.Ring with { Warnings = [new("n1", ProblemKind.BackupFailed, "3 h ago: no space", "")] };
+        Assert.Equal("The last backup of n1 failed.3 h ago: no space", Text(await admin.GoAsync("/admin"), ".backup-row").Trim());
 
         async Task<string> FiguresAsync()
         {
