@@ -65,6 +65,8 @@ public sealed class MemberListTests(MariaDbStage ring, MySqlStage mysql)
         var result = await admin.Browser.SendAsync("#confirm", ("Confirmed", "true"));
         Assert.Contains("done for 1 person", Text(result, "#result"));
         Assert.StartsWith($"{admin.Name}: Moderators can ban", Text(result, "#result li"));
+        await SelectAsync("ban", "1");
+        Assert.Contains("for a longer time", Text(await admin.Browser.SendAsync("#confirm", ("Confirmed", "true")), "#result li"));
         Assert.True(await FindsAsync("standing=banned"));
 
         var list = $"/admin/members?person={bob.Id}";

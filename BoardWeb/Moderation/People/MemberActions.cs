@@ -46,7 +46,13 @@ public sealed class StandingActions(AccountModeration moderation) : IMemberActio
             NeedsRecentSignIn = true,
         };
 
-    private Task<Outcome> MakeReadOnlyAsync(MemberOrder o) => moderation.MakeReadOnlyAsync(o.User, o.Account, o.Until, o.Reason);
+    private async Task<Outcome> MakeReadOnlyAsync(MemberOrder o) =>
+        Shortens(o, o.Account.ReadOnlyUntil) ?? await moderation.MakeReadOnlyAsync(o.User, o.Account, o.Until, o.Reason);
 
-    private Task<Outcome> BanAsync(MemberOrder o) => moderation.BanAsync(o.User, o.Account, o.Until, o.Reason);
+    private async Task<Outcome> BanAsync(MemberOrder o) =>
+        Shortens(o, o.Account.BannedUntil) ?? await moderation.BanAsync(o.User, o.Account, o.Until, o.Reason);
+
+    /// <summary>The list does not show when a restriction ends, so an earlier end would be an accident.</summary>
+    private static Refusal? Shortens(MemberOrder order, DateTimeOffset? end) =>
+        order.Until < end ? Refusal.Conflict(T["Members.LastsLonger"]) : null;
 }
