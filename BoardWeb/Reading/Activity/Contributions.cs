@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Search;
@@ -26,29 +27,55 @@ public sealed class Contributions(
     SearchIndexer indexer,
     TopicDirectory directory,
     MergedAccounts merged,
-    IEnumerable<IContributionPart> parts
+    IEnumerable<IContributionPart> parts,
+    TimeProvider time
 )
 {
     /// <summary>The number of latest posts that an <see cref="IContributionPart"/> gets, because it may need a query for them.</summary>
     private const int MaxForParts = 2000;
 
+    /// <summary>Figures of more posts than this are kept for <see cref="KeptFor"/>, because every guest can ask for them.</summary>
+    private const int MaxReadAgain = 500;
+
+    private const int MaxKept = 5000;
+
+    private static readonly TimeSpan KeptFor = TimeSpan.FromMinutes(5);
+
+    private readonly Cache<(Guid Account, Viewer Viewer), Counts> _kept = new(MaxKept);
+
     /// <summary>Empty while the index is not available.</summary>
     public async Task<List<Contribution>> OfAsync(Guid account, Viewer viewer, CancellationToken cancel)
     {
-        if (await ReadAsync([account], viewer, entries => entries.ToList(), cancel) is not { } found)
+        if (await CountAsync(account, viewer, cancel) is not { } counts)
             return [];
-        var posts = found[account];
-        var topics = posts.Count(post => post.IsFirst);
-        List<Contribution> all = [new(T["Contributed.Topics"], topics), new(T["Contributed.Posts"], posts.Count)];
-        List<(Guid Topic, Guid Post)> latest = [.. posts.Take(MaxForParts).Select(post => (post.Topic, post.Id))];
-        foreach (var part in parts)
-            all.Add(new(part.Title, latest.Count == 0 ? 0 : await part.CountAsync(latest, cancel), posts.Count > MaxForParts));
-        return all;
+        return
+        [
+            new(T["Contributed.Topics"], counts.Topics),
+            new(T["Contributed.Posts"], counts.Posts),
+            .. parts.Zip(counts.OfParts, (part, count) => new Contribution(part.Title, count, counts.Posts > MaxForParts)),
+        ];
     }
 
     /// <summary>The number of posts by account; null while the index is not available.</summary>
     public Task<Dictionary<Guid, int>?> PostsOfAsync(IReadOnlyList<Guid> accounts, Viewer viewer, CancellationToken cancel) =>
         ReadAsync(accounts, viewer, entries => entries.Count(), cancel);
+
+    private async Task<Counts?> CountAsync(Guid account, Viewer viewer, CancellationToken cancel)
+    {
+        if (_kept.Last((account, viewer)) is { } kept && time.GetElapsedTime(kept.At) < KeptFor)
+            return kept;
+        var (began, isComplete) = (time.GetTimestamp(), indexer.IsComplete);
+        if (await ReadAsync([account], viewer, entries => entries.ToList(), cancel) is not { } found)
+            return null;
+        var posts = found[account];
+        var counts = new Counts(posts.Count(post => post.IsFirst), posts.Count, [], began);
+        List<(Guid Topic, Guid Post)> latest = [.. posts.Take(MaxForParts).Select(post => (post.Topic, post.Id))];
+        foreach (var part in parts)
+            counts.OfParts.Add(latest.Count == 0 ? 0 : await part.CountAsync(latest, cancel));
+        if (isComplete && posts.Count > MaxReadAgain)
+            _kept.Put((account, viewer), counts);
+        return counts;
+    }
 
     private async Task<Dictionary<Guid, TResult>?> ReadAsync<TResult>(
         IReadOnlyList<Guid> accounts,
@@ -90,4 +117,7 @@ public sealed class Contributions(
             yield return IndexEntry.In(rows);
         }
     }
+
+    /// <param name="At">The timestamp of their reading.</param>
+    private sealed record Counts(int Topics, int Posts, List<int> OfParts, long At);
 }
