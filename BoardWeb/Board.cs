@@ -103,6 +103,7 @@ public static class Board
         LateOriginalWatch.Add(services);
         services.AddArchive();
         services.AddFiles();
+        services.AddMembers();
         foreach (var feature in FeatureList.All)
             feature.AddServices(services);
         services.AddReview();
@@ -196,6 +197,7 @@ public static class Board
         app.UseRateLimiter();
         app.UseAuthorization();
         ClosedBoard.Use(app);
+        LastVisits.Use(app);
         app.UseMiddleware<AwaitedRows>();
         GuestPageCache.Use(app);
         WriteQuota.Use(app);

@@ -22,6 +22,9 @@ public enum PageSlot
     /// <summary>Beside the name on a profile and on its card, with the same model.</summary>
     BesideName,
 
+    /// <summary>Rows in the panel about a person, which only moderators get. The model is the <c>AccountView</c> of the person.</summary>
+    PersonForStaff,
+
     /// <summary>Below the lists of people.</summary>
     People,
 

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Pages.Moderation;
@@ -24,6 +25,7 @@ internal sealed class GroupsFeature : Feature
         services.AddSingleton(new Section(SectionGroup.People, 20, "/admin/groups", () => T["Groups"]) { Also = ["/new-group", "/g"] });
         services.AddSingleton(new PagePart(PageSlot.BesideName, "/Features/Groups/_Title.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.OwnProfile, "/Features/Groups/_TitleRow.cshtml"));
+        services.AddSingleton<IMemberActions, GroupSelectionActions>();
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Groups/_OfPerson.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.People, "/Features/Groups/_GroupsLink.cshtml"));
     }
