@@ -11,6 +11,7 @@ using Connect.BoardWeb.Forum.Code;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Integrations;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Moves;
@@ -52,6 +53,9 @@ internal static class CoreServices
             .AddSingleton<AccountModeration>()
             .AddSingleton<DecisionNotices>()
             .AddSingleton<Reports>()
+            .AddSingleton<ReportCopies>()
+            .AddSingleton<ReportedContent>()
+            .AddHostedService<ReportCopyWatch>()
             .AddProjection<ModerationBacklog>()
             .AddSingleton<ModerationLog>()
             .AddSingleton<BoardRules>()
@@ -67,6 +71,7 @@ internal static class CoreServices
             .AddSingleton<Participants>()
             .AddSingleton<Posting>()
             .AddSingleton<TopicEditing>()
+            .AddSingleton<TopicLocks>()
             .AddSingleton<Selections>()
             .AddSingleton<DecisionUndoing>()
             .AddSingleton<PostMoving>()

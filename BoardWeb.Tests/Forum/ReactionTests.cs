@@ -24,7 +24,8 @@ public sealed class ReactionTests(MariaDbStage mariaDb, MySqlStage mysql)
         var stage = On(engine);
         using var ann = stage.A.Client(await stage.MemberAsync($"Ann {PageTests.Unique()}"));
         using var bob = stage.B.Client(await stage.MemberAsync($"Bob {PageTests.Unique()}"));
-        var post = await FirstPostAsync(ann, await stage.TopicAsync());
+        var topic = await stage.TopicAsync();
+        var post = await FirstPostAsync(ann, topic);
         Assert.Equal("{}", await ReactionsAsync(ann, post));
         foreach (var who in new[] { ann, ann, bob })
             // Ann reacts twice; it counts once.
@@ -37,6 +38,7 @@ public sealed class ReactionTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(HttpStatusCode.UnprocessableEntity, (await ann.PutAsync($"/api/v1/posts/{post}/reactions/hate", null)).StatusCode);
         Assert.Equal(HttpStatusCode.NotFound, (await ann.PutAsync($"/api/v1/posts/{Guid.NewGuid()}/reactions/like", null)).StatusCode);
         using var admin = stage.Admin(stage.A);
+        (await admin.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "The topic stays" })).EnsureSuccessStatusCode();
         (await admin.DeleteAsync($"/api/v1/posts/{post}")).EnsureSuccessStatusCode();
         Assert.Equal(HttpStatusCode.Forbidden, (await ann.PutAsync($"/api/v1/posts/{post}/reactions/like", null)).StatusCode);
     }

@@ -21,10 +21,12 @@ public sealed class SelectionTests(MariaDbStage ring)
         await sam.ReplyAsync(topic, "Two");
 
         await mona.Browser.GoAsync($"/moderation/select?topic={topic}");
-        Assert.Contains("Select 1 to", (await mona.Browser.SendAsync("#selection")).QuerySelector("[role=alert]")!.TextContent);
+        var refused = await mona.Browser.SendAsync("#selection", ("Act", "delete"));
+        Assert.Contains("Select 1 to", refused.QuerySelector("[role=alert]")!.TextContent);
         var page = await mona.Browser.FollowAsync("#selection a");
         var fields = page.QuerySelectorAll("[name=Selected]:checked").Select((box, i) => ($"Selected[{i}]", box.GetAttribute("value")!));
-        Assert.Contains("3 changes", (await mona.Browser.SendAsync("#selection", [.. fields])).QuerySelector("#done")!.TextContent);
+        var done = await mona.Browser.SendAsync("#selection", [.. fields, ("Act", "delete")]);
+        Assert.Contains("3 changes", done.QuerySelector("#done")!.TextContent);
         Assert.Equal(["", "", ""], await sam.ListAsync($"topics/{topic}/posts", "body"));
         await mona.Browser.SendAsync("#done");
         Assert.Equal(["About Tea", "One", "Two"], await sam.ListAsync($"topics/{topic}/posts", "body"));

@@ -505,7 +505,7 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
         var list = await moderator.SendAsync("#add", ("Word", word), ("Effect", "wait"), ("act", "list"));
         Assert.Equal(
             "held for review",
-            list.QuerySelectorAll("#words li")
+            list.QuerySelectorAll("#words .card-row")
                 .Single(l => l.TextContent.Contains(word, StringComparison.Ordinal))
                 .QuerySelector(".badge")!
                 .TextContent

@@ -278,9 +278,10 @@ public sealed record AccountItem(
         new(a.Id, a.Name, a.Role, a.CreatedAt, a.BannedUntil > now ? a.BannedUntil : null, null) { About = a.AboutAt(now) };
 }
 
-public sealed record ReportItem(Guid Id, Guid Post, string By, DateTimeOffset At, string Reason)
+/// <param name="Reported">The post as it was reported; null if the report has no copy.</param>
+public sealed record ReportItem(Guid Id, Guid Post, string By, DateTimeOffset At, string Reason, ReportedPost? Reported)
 {
-    public static ReportItem Of(Report r) => new(r.Id, r.Post, r.By, r.At, r.Reason);
+    public static ReportItem Of(Report r, ReportedPost? copy) => new(r.Id, r.Post, r.By, r.At, copy?.Reason ?? r.Reason, copy);
 }
 
 /// <param name="Subject">The id of the subject.</param>

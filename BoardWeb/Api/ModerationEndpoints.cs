@@ -165,8 +165,14 @@ internal static class ModerationEndpoints
         return call.Created(outcome, null, result => new ReportCreated(result.Existing ?? result.Ids[0], call.Node, result.Copies));
     }
 
-    private static async Task<IResult> ListReports(ClaimsPrincipal user, Reports reports, CancellationToken cancel) =>
-        Identity.MayModerate(user) ? Listed((await reports.OpenAsync(cancel)).Select(ReportItem.Of)) : OnlyModerators();
+    private static async Task<IResult> ListReports(ClaimsPrincipal user, Reports reports, ReportCopies copies, CancellationToken cancel)
+    {
+        if (!Identity.MayModerate(user))
+            return OnlyModerators();
+        var open = await reports.OpenAsync(cancel);
+        var held = await copies.OfAsync(open.ConvertAll(report => report.Id), cancel);
+        return Listed(open.Select(report => ReportItem.Of(report, held.GetValueOrDefault(report.Id))));
+    }
 
     private static async Task<IResult> HandleReport(
         Guid id,

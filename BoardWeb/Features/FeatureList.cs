@@ -20,6 +20,7 @@ internal static class FeatureList
         new Tags.TagsFeature(),
         new Profiles.ProfilesFeature(),
         new Removals.RemovalsFeature(),
+        new Rewind.RewindFeature(),
         new Blocks.BlocksFeature(),
         new Push.PushFeature(),
         new OldAddresses.OldAddressesFeature(),

@@ -19,6 +19,9 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
 {
     public const int PageSize = 50;
 
+    /// <summary>The number of entries in one query, so that it meets its deadline.</summary>
+    private const int ReadAtOnce = 250;
+
     /// <summary>Moderators can also type this reason, so the erasure must have it too.</summary>
     private static readonly string IsAboutUnusedFile =
         $"x.reason = '{DecisionReader.UnusedFile}' AND "
@@ -27,13 +30,38 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
     /// <summary>The decision <c>x</c> is no private matter, no repeated review and no part of a large erasure.</summary>
     private static readonly string IsListed = $"""
         {ValidId.Is("x.id")} AND NOT {Conversations.Is("x.subject_id")} AND NOT ({IsAboutUnusedFile})
+          AND NOT ({ErasureSql.EndsCopyOfReport})
           AND NOT (x.property = '{DecisionProperty.Version}' AND {Conversations.Contain("x.subject_id")})
           AND NOT (x.property = '{DecisionProperty.Review}' AND {IdMarks.IsDerived("x.id")})
           AND (x.reason <> '{DecisionProperty.AccountClosed}' OR {NameQueries.IsOpen("x.author_id")})
         """;
 
     /// <summary>A page, the latest decision first, and the cursor of the next page.</summary>
-    public async Task<(List<LoggedDecision> Items, Guid? Next)> PageAsync(Viewer viewer, Guid? before, int limit, CancellationToken cancel)
+    public Task<(List<LoggedDecision> Items, Guid? Next)> PageAsync(Viewer viewer, Guid? before, int limit, CancellationToken cancel) =>
+        ReadAsync(viewer, "TRUE", before, limit, cancel);
+
+    /// <summary>The entries of one author from one id to another, oldest first; null if there are more than so many.</summary>
+    public async Task<List<LoggedDecision>?> OfAsync(Viewer viewer, Guid author, Guid first, Guid last, int most, CancellationToken cancel)
+    {
+        var (all, which) = (new List<LoggedDecision>(), $"x.id BETWEEN 0x{first:N} AND 0x{last:N} AND x.author_id = 0x{author:N}");
+        Guid? before = null;
+        do
+        {
+            (var page, before) = await ReadAsync(viewer, which, before, ReadAtOnce, cancel);
+            all.AddRange(page);
+        } while (before is not null && all.Count <= most);
+        all.Reverse();
+        return all.Count > most ? null : all;
+    }
+
+    /// <param name="which">An SQL condition for the decisions <c>x</c>.</param>
+    private async Task<(List<LoggedDecision> Items, Guid? Next)> ReadAsync(
+        Viewer viewer,
+        string which,
+        Guid? before,
+        int limit,
+        CancellationToken cancel
+    )
     {
         var sql = $"""
             SELECT e.id, {ErasedContent.ValueOf(CoreTables.Decision, "value", "e.id", feed.Has)} AS value,
@@ -44,7 +72,8 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
               {Folding.Decision("e.subject_id", GroupProperty.Name)} AS group_name, COALESCE(p.id, r.post_id) AS post
             FROM (
               SELECT x.id, x.subject_id FROM decision x
-              WHERE x.id < @before AND {IsListed} AND {IsOpen(await access.SqlAsync(viewer, cancel))} ORDER BY x.id DESC LIMIT {limit + 1}
+              WHERE x.id < @before AND {which} AND {IsListed} AND {IsOpen(await access.SqlAsync(viewer, cancel))}
+              ORDER BY x.id DESC LIMIT {limit + 1}
             ) e
               LEFT JOIN topic t ON t.id = e.subject_id
               LEFT JOIN account s ON s.id = e.subject_id

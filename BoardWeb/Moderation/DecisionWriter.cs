@@ -33,6 +33,7 @@ public sealed class DecisionWriter(
     DecisionNotices notices,
     AccountReader people,
     TopicRestrictions restrictions,
+    ReportCopies copies,
     BoardDatabase database,
     TimeProvider time
 )
@@ -121,6 +122,8 @@ public sealed class DecisionWriter(
             reason = $"{DecisionProperty.ReplacedByImport}.";
         changes = [.. await WithRemovalsAsync(changes), .. await EndsOfAccessAsync(changes)];
         var told = await notices.OfAsync(changes, CancellationToken.None);
+        var closed = changes.Where(c => c is { Property: DecisionProperty.Handled, Value: DecisionProperty.Yes });
+        var ended = await copies.KeptAmongAsync([.. closed.Select(c => c.Subject)]);
         var limits = new Dictionary<Change, TopicRestriction>();
         foreach (var change in changes)
             limits[change] = await restrictions.OfAsync(change.Subject, change.Property, change.Value, CancellationToken.None);
@@ -129,6 +132,7 @@ public sealed class DecisionWriter(
                 [
                     .. changes.SelectMany(c => Rows(next, c, author, reason ?? "", told[c], limits[c])),
                     .. with?.Invoke(next) ?? [],
+                    .. ended.Select(report => ReportCopies.End(next(), report)),
                     .. changes.Select(c => c.Restricts).Distinct().SelectMany(kind => NewRestriction.Of(writes, next, kind)),
                 ]
             )

@@ -1,8 +1,10 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
@@ -23,7 +25,14 @@ public sealed record Report(Guid Id, Guid Post, string By, string Reason)
 /// Reads and saves reports. A report is open until a decision closes it. Reports that arrive later from another side of a partition are
 /// open.
 /// </summary>
-public sealed class Reports(BoardDatabase database, ModerationBacklog backlog, TopicDirectory directory, WriteBatcher writes)
+public sealed class Reports(
+    BoardDatabase database,
+    ModerationBacklog backlog,
+    TopicDirectory directory,
+    ReportedContent content,
+    ReportCopies copies,
+    WriteBatcher writes
+)
 {
     /// <summary>The maximum number of listed open reports.</summary>
     public const int MaxShown = ModerationCount.MaxCounted;
@@ -36,6 +45,8 @@ public sealed class Reports(BoardDatabase database, ModerationBacklog backlog, T
 
     private static readonly string IsOpen = OpenReports.Condition;
 
+    private static readonly PostSql AllPosts = new(Viewer.Staff, Facts: default);
+
     /// <summary>The open reports, oldest first.</summary>
     public async Task<List<Report>> OpenAsync(CancellationToken cancel)
     {
@@ -46,6 +57,31 @@ public sealed class Reports(BoardDatabase database, ModerationBacklog backlog, T
     /// <summary>The ids of the open reports that have one of these ids, or are about a post with one.</summary>
     public Task<List<Guid>> OpenAmongAsync(IEnumerable<Guid> ids, CancellationToken cancel) =>
         IdsAsync($"(r.id IN @ids OR r.post_id IN @ids) AND {IsOpen}", ids, cancel);
+
+    /// <summary>The ids of the open reports about the posts of a topic.</summary>
+    public Task<List<Guid>> OpenInAsync(Guid topic, CancellationToken cancel) =>
+        IdsAsync($"r.post_id IN (SELECT p.id FROM {AllPosts.From} WHERE p.topic_id IN @ids) AND {IsOpen}", [topic], cancel);
+
+    /// <summary>The rows that close the open reports of a post, for a write that does not use <see cref="DecisionWriter"/>.</summary>
+    public async Task<Func<Func<Guid>, IEnumerable<NewRow>>> PlanClosingAsync(Guid post, Guid by)
+    {
+        var open = await OpenAmongAsync([post], CancellationToken.None);
+        var kept = await copies.KeptAmongAsync(open);
+        return next =>
+            [
+                .. open.Select(report => new NewDecision(next(), report, DecisionProperty.Handled, DecisionProperty.Yes, by, "")),
+                .. kept.Select(report => ReportCopies.End(next(), report)),
+            ];
+    }
+
+    /// <summary>The posts of these reports, by report.</summary>
+    public Task<Dictionary<Guid, Guid>> PostsOfAsync(IEnumerable<Guid> reports, CancellationToken cancel) =>
+        database.ReadAsync(
+            c =>
+                c.Query<(byte[] Id, byte[] Post)>("SELECT id, post_id FROM report WHERE id IN @of", new { of = reports.Select(Ids.Bytes) })
+                    .ToDictionary(report => Ids.Of(report.Id), report => Ids.Of(report.Post)),
+            cancel
+        );
 
     /// <summary>Those of these ids that belong to reports.</summary>
     public Task<List<Guid>> ExistingAsync(IEnumerable<Guid> ids, CancellationToken cancel) => IdsAsync("r.id IN @ids", ids, cancel);
@@ -67,11 +103,15 @@ public sealed class Reports(BoardDatabase database, ModerationBacklog backlog, T
         if (await database.ReadAsync(c => c.QueryFirstOrDefault<byte[]>(sql, parameters), cancel) is { } before)
             return await writes.WriteAsync(Write.Again("report", Ids.Of(before))) with { Existing = Ids.Of(before) };
         var isPrivate = directory.Known.ChannelOf(post.Topic) == Conversations.Channel;
+        var copy = await content.OfAsync(post, user, reason!, cancel);
         return await writes.WriteAsync(
             new(next =>
             {
                 var report = new NewReport(next(), post.Id, author, reason!);
-                return isPrivate ? [report, new NewParticipant(next(), post.Topic, Conversations.Moderators, true, author)] : [report];
+                List<NewRow> rows = [report, .. copies.Rows(next, report.Id, post.Id, post.Topic, copy)];
+                if (isPrivate)
+                    rows.Add(new NewParticipant(next(), post.Topic, Conversations.Moderators, true, author));
+                return rows;
             })
         );
     }

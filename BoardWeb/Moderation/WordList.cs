@@ -64,6 +64,9 @@ public sealed class WordList(BoardDatabase database, DecisionReader decisions, D
         : value.StartsWith(Held, StringComparison.Ordinal) ? (value[Held.Length..], WordEffect.Wait)
         : (value.StartsWith(Dropped, StringComparison.Ordinal) ? value[Dropped.Length..] : value, null);
 
+    /// <summary>The value of a decision that removes a word.</summary>
+    public static string Without(string word) => Dropped + word;
+
     /// <summary>The current list in alphabetical order.</summary>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<IReadOnlyList<ListedWord>> AllAsync(CancellationToken cancel) => (await ReadAsync(cancel)).Words;

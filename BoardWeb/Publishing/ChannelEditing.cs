@@ -50,28 +50,50 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
         if (refusal is not null)
             return refusal;
         rules = rules with { IsDeleted = wanted.Deleted ?? rules.IsDeleted };
+        return await SaveAsync(user, channel, rules, wanted with { TimeZone = zone }, reason, allowMoreReaders, cancel);
+    }
+
+    /// <summary>The question of <see cref="MoreReaders"/> for new rules, and the readers under them.</summary>
+    internal async Task<(Refusal? Question, ChannelAudience Readers)> CompareAsync(
+        ClaimsPrincipal user,
+        ChannelView channel,
+        ChannelRules rules,
+        CancellationToken cancel
+    )
+    {
+        var parent = rules.Parent is { } id ? await channels.FindAsync(id, user, cancel) : null;
+        var above = rules.Parent is null ? default : parent?.Readers ?? new ChannelAudience(Audience.Moderators);
+        var after = rules.IsDeleted ? new ChannelAudience(Audience.Moderators) : rules.Read.With(null).Within(above);
+        return (MoreReaders.Of(channel.Readers, after, T["MoreReadersOf", channel.Title]), after);
+    }
+
+    /// <summary>The caller has checked the user and the values.</summary>
+    internal async Task<Outcome> SaveAsync(
+        ClaimsPrincipal user,
+        ChannelView channel,
+        ChannelRules rules,
+        ChannelChanges wanted,
+        string? reason,
+        bool allowMoreReaders,
+        CancellationToken cancel
+    )
+    {
         if (access.WhyNotYet(rules) is { } why && access.WhyNotYet(channel.Rules) is null)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, why);
         // Parent and audience are one value, so this change and one of the audience on the other side would undo each other.
         if (rules.Parent != channel.Rules.Parent && !gate.ReachesAll)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, T["Subchannels.NeedsAllNodes"]);
-        var parent = rules.Parent is { } id ? await channels.FindAsync(id, user, cancel) : null;
-        var above = rules.Parent is null ? default : parent?.Readers ?? new ChannelAudience(Audience.Moderators);
-        var (before, after) = (
-            channel.Readers,
-            rules.IsDeleted ? new ChannelAudience(Audience.Moderators) : rules.Read.With(null).Within(above)
-        );
-        var question = MoreReaders.Of(before, after, T["MoreReadersOf", channel.Title]);
+        var (question, after) = await CompareAsync(user, channel, rules, cancel);
         if (question is not null && !allowMoreReaders)
             return question;
-        var (widens, closes) = (question is not null, after.Audience > Audience.Members && before.Exceeds(after));
+        var (widens, closes) = (question is not null, after.Audience > Audience.Members && channel.Readers.Exceeds(after));
         var place = wanted.Place?.ToString(CultureInfo.InvariantCulture);
         List<Change> changes =
         [
             .. DecisionWriter.Text(channel.Id, DecisionProperty.Title, channel.Title, wanted.Title),
             .. DecisionWriter.Text(channel.Id, DecisionProperty.Description, channel.Description, wanted.Description),
             .. DecisionWriter.Text(channel.Id, DecisionProperty.Place, channel.State.Text(DecisionProperty.Place) ?? "", place),
-            .. DecisionWriter.Text(channel.Id, DecisionProperty.TimeZone, oldZone, zone),
+            .. DecisionWriter.Text(channel.Id, DecisionProperty.TimeZone, channel.TimeZone ?? "", wanted.TimeZone),
             .. DecisionWriter.Flag(channel.Id, channel.State, DecisionProperty.Archived, wanted.Archived),
             .. rules
                 .ChangesFrom(channel.Rules)

@@ -73,11 +73,24 @@ public sealed class DecisionUndoing(
         var (found, current) = await database.ReadAsync(c => Read(c, entries), cancel);
         if (entries.Except(found).ToList() is [var missing, ..])
             return Refusal.Invalid("decisions", T["Selection.NotFound", missing]);
+        var plan = new ModerationPlan(editing, readers, writer);
+        return await PlanAsync(plan, user, current, reason, cancel) ?? await plan.SaveAsync(user, reason, allowMoreReaders);
+    }
+
+    /// <summary>Adds the opposites of decisions to a plan; a refusal if the user cannot undo one of them.</summary>
+    /// <param name="current">Decisions that nothing has replaced, with the value before each; null if there was none.</param>
+    internal async Task<Refusal?> PlanAsync(
+        ModerationPlan plan,
+        ClaimsPrincipal user,
+        List<(Decision Decision, string? Before)> current,
+        string? reason,
+        CancellationToken cancel
+    )
+    {
         List<Guid> subjects = [.. current.Select(c => c.Decision.Subject).Distinct()];
         var ofTopics = (await topics.FindAsync(subjects, user, cancel)).ToDictionary(topic => topic.Id);
         var ofPosts = await posts.FindAsync(subjects, user, cancel);
         var people = (await accounts.FindAsync(subjects, cancel)).ToDictionary(account => account.Id);
-        var plan = new ModerationPlan(editing, readers, writer);
         foreach (var (decision, before) in current)
         {
             var (subject, property) = (decision.Subject, decision.Property);
@@ -100,7 +113,7 @@ public sealed class DecisionUndoing(
             else if (ofTopics.TryGetValue(subject, out var topic) && TopicEditing.MayChange(topic, user))
                 await plan.ChangeAsync(topic, await OppositeAsync(decision, before, cancel), cancel);
         }
-        return await plan.SaveAsync(user, reason, allowMoreReaders);
+        return null;
 
         Guid? TopicOf(Guid subject) => ofTopics.ContainsKey(subject) ? subject : ofPosts.GetValueOrDefault(subject)?.Topic;
     }

@@ -11,10 +11,10 @@ using Connect.BoardWeb.Moderation;
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>Collects what a moderator changes in one transaction, and asks once if that adds readers.</summary>
-internal sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, DecisionWriter writer)
+public sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, DecisionWriter writer)
 {
     /// <summary>The first one of <see cref="MoreReaders"/>.</summary>
-    private Refusal? _question;
+    public Refusal? Question { get; private set; }
 
     public List<Change> Changes { get; } = [];
 
@@ -25,17 +25,25 @@ internal sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, 
     {
         var (changes, question) = await editing.PlanAsync(topic, wanted, cancel);
         Changes.AddRange(changes);
-        _question ??= question;
+        Ask(question);
     }
+
+    public void Ask(Refusal? question) => Question ??= question;
 
     /// <summary>Deletes or restores a post if that is possible. Own posts get an entry in the log too, so that it can be undone.</summary>
     public async Task SetDeletedAsync(PostView post, bool deleted, ClaimsPrincipal user, string? reason, CancellationToken cancel)
     {
-        var (by, kind) = (Identity.AccountOf(user)!.Value, deleted ? RevisionKind.Delete : RevisionKind.Restore);
         if (!(deleted ? PostPermissions.MayDelete(post, user) : PostPermissions.MayRestore(post, user)))
             return;
         if (!deleted)
             await BringsBackAsync(post.Topic, post.State.Deleted!.Id, cancel);
+        SetDeleted(post, deleted, user, reason);
+    }
+
+    /// <summary>As <see cref="SetDeletedAsync"/>, but the caller checks the user, and asks about readers.</summary>
+    public void SetDeleted(PostView post, bool deleted, ClaimsPrincipal user, string? reason)
+    {
+        var (by, kind) = (Identity.AccountOf(user)!.Value, deleted ? RevisionKind.Delete : RevisionKind.Restore);
         Rows.Add(next =>
             [
                 new NewPostRevision(next(), post.Id, by, kind, reason ?? ""),
@@ -46,15 +54,15 @@ internal sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, 
 
     /// <inheritdoc cref="MoreReaders.OfRestoredAsync"/>
     public async Task BringsBackAsync(Guid topic, Guid gone, CancellationToken cancel) =>
-        _question ??= await readers.OfRestoredAsync(topic, gone, cancel);
+        Question ??= await readers.OfRestoredAsync(topic, gone, cancel);
 
     public void Close(IEnumerable<Guid> reports) =>
         Changes.AddRange(reports.Select(report => new Change(report, DecisionProperty.Handled, DecisionProperty.Yes)));
 
     public async Task<Outcome> SaveAsync(ClaimsPrincipal user, string? reason, bool allowMoreReaders)
     {
-        if (_question is not null && !allowMoreReaders)
-            return _question;
+        if (Question is not null && !allowMoreReaders)
+            return Question;
         return await writer.DecideAsync(user, reason, Changes, next => Rows.SelectMany(rows => rows(next)));
     }
 }

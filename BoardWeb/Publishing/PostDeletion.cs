@@ -4,11 +4,12 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation;
 
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>Deletes and restores posts. Each is a row of its own, so the text is kept.</summary>
-public sealed class PostDeletion(WriteBatcher writes, MoreReaders readers)
+public sealed class PostDeletion(WriteBatcher writes, MoreReaders readers, TopicLocks locks, Reports reports)
 {
     public async Task<Outcome> DeleteAsync(ClaimsPrincipal user, PostView post, string? reason)
     {
@@ -27,17 +28,25 @@ public sealed class PostDeletion(WriteBatcher writes, MoreReaders readers)
             return await writes.WriteAsync(Write.Nothing);
         if (!PostPermissions.MayRestore(post, user))
             return Refusal.Forbidden(post.IsErased ? T["PostErasedForever"] : T["OnlyAuthorAndModerators"]);
+        if (await locks.WhyLockedAsync(post.Topic, user, cancel) is { } locked)
+            return Refusal.Forbidden(locked);
         return !allowMoreReaders && await readers.OfRestoredAsync(post.Topic, deleted.Id, cancel) is { } question
             ? question
             : await WriteAsync(post, user, RevisionKind.Restore, "");
     }
 
-    private Task<WriteResult> WriteAsync(PostView post, ClaimsPrincipal user, string kind, string reason)
+    /// <summary>A deletion by a moderator closes the reports of the post. One by its author does not.</summary>
+    private async Task<WriteResult> WriteAsync(PostView post, ClaimsPrincipal user, string kind, string reason)
     {
         var author = Identity.AccountOf(user)!.Value;
-        return writes.WriteAsync(
+        var closing = kind == RevisionKind.Delete && author != post.AuthorId ? await reports.PlanClosingAsync(post.Id, author) : null;
+        return await writes.WriteAsync(
             new(next =>
-                [new NewPostRevision(next(), post.Id, author, kind, reason), .. PostPermissions.Logged(next, post, author, kind, reason)]
+                [
+                    new NewPostRevision(next(), post.Id, author, kind, reason),
+                    .. closing?.Invoke(next) ?? [],
+                    .. PostPermissions.Logged(next, post, author, kind, reason),
+                ]
             )
             {
                 After = post.State.Newest,

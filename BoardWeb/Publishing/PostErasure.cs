@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Files;
 using Connect.Node.Tables;
@@ -21,7 +22,7 @@ public sealed record ErasurePlan(int Versions, IReadOnlyList<StoredFile> Files, 
 /// Erases posts permanently, while a deletion only hides them. The board's database account cannot change rows. So it records the erasure,
 /// which hides the post immediately, and the daemon of each node deletes the text when the record arrives (docs/adr/0024).
 /// </summary>
-public sealed class PostErasure(BoardDatabase database, FileReader files, WriteBatcher writes, TimeProvider time)
+public sealed class PostErasure(BoardDatabase database, FileReader files, Reports reports, WriteBatcher writes, TimeProvider time)
 {
     /// <summary>The maximum number of files of a post that are erased.</summary>
     public const int MaxFiles = 50;
@@ -67,15 +68,17 @@ public sealed class PostErasure(BoardDatabase database, FileReader files, WriteB
         );
     }
 
-    /// <summary>Erases a post and the files that only this post uses.</summary>
-    public Task<WriteResult> EraseAsync(PostView post, ErasurePlan plan, ClaimsPrincipal by, string reason)
+    /// <summary>Erases a post and the files that only this post uses, and closes its reports.</summary>
+    public async Task<WriteResult> EraseAsync(PostView post, ErasurePlan plan, ClaimsPrincipal by, string reason)
     {
         var author = Identity.AccountOf(by)!.Value;
-        return writes.WriteAsync(
+        var closing = await reports.PlanClosingAsync(post.Id, author);
+        return await writes.WriteAsync(
             new(next =>
                 [
                     // The revision hides the post on pages, in feeds and in the search. The decision is for the log and the daemons.
                     new NewPostRevision(next(), post.Id, author, RevisionKind.Erase, reason),
+                    .. closing(next),
                     .. PostPermissions.Decided(next, post, DecisionProperty.Erased, Erasure.Post, author, reason),
                     .. plan.Copies.SelectMany(copy =>
                         new NewRow[]

@@ -29,6 +29,7 @@ public sealed class Posting(
     TopicReader topics,
     PostReader posts,
     ReviewPolicy review,
+    TopicLocks locks,
     RecipientFinder recipientFinder,
     RepeatedForms repeated,
     Participants participants,
@@ -249,7 +250,7 @@ public sealed class Posting(
             return invalid;
         if (await posts.FindToWriteAsync(id, user, cancel) is not { } post)
             return new Refusal(StatusCodes.Status404NotFound, T["PostNotFound"]);
-        if (PostPermissions.WhyNotEdit(post, user) is { } why)
+        if ((PostPermissions.WhyNotEdit(post, user) ?? await locks.WhyLockedAsync(post.Topic, user, cancel)) is { } why)
             return new Refusal(StatusCodes.Status403Forbidden, why);
         // Browsers send other line endings than they were given.
         if (body!.ReplaceLineEndings() == post.Body.ReplaceLineEndings())
@@ -398,25 +399,32 @@ public sealed class Posting(
 
     private async Task<PostingResult> SaveEditAsync(PostView post, Guid author, string body, string reason, CancellationToken cancel)
     {
-        var to = await recipientFinder.OfEditAsync(author, body, cancel);
-        var result = await writes.WriteAsync(
-            new(next =>
-            {
-                var edit = next();
-                return
-                [
-                    new NewPostRevision(edit, post.Id, author, RevisionKind.Edit, reason, body),
-                    .. PostPermissions.Logged(next, post, author, RevisionKind.Edit, reason),
-                    .. Files(next, body, post.Topic, author),
-                    .. to.Rows(next, edit, post.Id, post.Topic),
-                    .. NewRestriction.Of(writes, next, author == post.AuthorId ? null : NewRestriction.Versions),
-                ];
-            })
-            {
-                After = post.State.Newest,
-            }
-        );
+        var result = await writes.WriteAsync(new(await PlanEditAsync(post, author, body, reason, cancel)) { After = post.State.Newest });
         return new Posted(post.Id, post.Topic, result.Ids[0], result);
+    }
+
+    /// <summary>The rows of an edit. The caller checks the user and the text, and saves them.</summary>
+    internal async Task<Func<Func<Guid>, IReadOnlyList<NewRow>>> PlanEditAsync(
+        PostView post,
+        Guid author,
+        string body,
+        string reason,
+        CancellationToken cancel
+    )
+    {
+        var to = await recipientFinder.OfEditAsync(author, body, cancel);
+        return next =>
+        {
+            var edit = next();
+            return
+            [
+                new NewPostRevision(edit, post.Id, author, RevisionKind.Edit, reason, body),
+                .. PostPermissions.Logged(next, post, author, RevisionKind.Edit, reason),
+                .. Files(next, body, post.Topic, author),
+                .. to.Rows(next, edit, post.Id, post.Topic),
+                .. NewRestriction.Of(writes, next, author == post.AuthorId ? null : NewRestriction.Versions),
+            ];
+        };
     }
 
     /// <summary>The key of a request, separate for each author.</summary>

@@ -21,7 +21,7 @@ public sealed record TopicChanges(
 );
 
 /// <summary>Changes topics. Moderators can change everything except private conversations, the author of a topic its title.</summary>
-public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, MoreReaders readers)
+public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, MoreReaders readers, Reports reports)
 {
     public static bool MayRename(TopicView topic, ClaimsPrincipal user) =>
         MayChange(topic, user)
@@ -58,7 +58,8 @@ public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, 
         return await decisions.SaveAsync(user, reason, changes);
     }
 
-    /// <summary>The changes to save, and the question of <see cref="MoreReaders"/>. The caller checks rights and title.</summary>
+    /// <summary>The changes to save, and the question of <see cref="MoreReaders"/>. Hiding a topic closes its reports. The
+    /// caller checks rights and title.</summary>
     internal async Task<(IReadOnlyList<Change> Changes, Refusal? Question)> PlanAsync(
         TopicView topic,
         TopicChanges wanted,
@@ -71,7 +72,9 @@ public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, 
             after == (topic.Channel, topic.Audience) ? null : await readers.OfPlaceAsync(topic, after.Channel, after.Audience, cancel);
         question ??= isShown ? await readers.OfHiddenAsync(topic, cancel) : null;
         var restricts = isShown || question is not null ? NewRestriction.Versions : null;
-        return ([.. ChangesOf(topic, wanted).Select(c => c with { Restricts = restricts })], question);
+        var settled = wanted.Hidden == true && !topic.IsHidden ? await reports.OpenInAsync(topic.Id, cancel) : [];
+        var closings = settled.Select(report => new Change(report, DecisionProperty.Handled, DecisionProperty.Yes));
+        return ([.. closings, .. ChangesOf(topic, wanted).Select(c => c with { Restricts = restricts })], question);
     }
 
     private static IReadOnlyList<Change> ChangesOf(TopicView topic, TopicChanges wanted)

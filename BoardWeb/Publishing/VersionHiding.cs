@@ -9,7 +9,7 @@ using Connect.BoardWeb.Moderation;
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>Hides earlier versions of a post, for its author and moderators.</summary>
-public sealed class VersionHiding(PostHistory history, DecisionReader log, DecisionWriter decisions)
+public sealed class VersionHiding(PostHistory history, DecisionReader log, DecisionWriter decisions, TopicLocks locks)
 {
     /// <summary>After this many choices about one post, hiding cannot be undone any more, because its history reads all of them.</summary>
     private const int MaxChoices = 500;
@@ -33,6 +33,8 @@ public sealed class VersionHiding(PostHistory history, DecisionReader log, Decis
             return Refusal.Forbidden(T["OnlyAuthorAndModerators"]);
         if (found.HiddenByReader == hidden)
             return !hidden && found.IsHidden ? Refusal.Conflict(T["VersionStaysHidden"]) : await decisions.DecideAsync(user, null, []);
+        if (!hidden && await locks.WhyLockedAsync(post.Topic, user, cancel) is { } locked)
+            return Refusal.Forbidden(locked);
         if (!hidden && (await log.HistoryAsync(post.Id, DecisionProperty.Version, cancel)).Count >= MaxChoices)
             return Refusal.Conflict(T["VersionChosenTooOften", MaxChoices]);
         var change = new Change(post.Id, DecisionProperty.Version, HiddenVersions.ValueOf(version, hidden))

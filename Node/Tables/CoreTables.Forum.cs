@@ -21,7 +21,7 @@ public static partial class CoreTables
         Key = ["subject_id", "property"],
         Owner = "author_id",
         Place = Place.Subject("subject_id"),
-        Export = new("decision"),
+        Export = new("decision") { Where = $"NOT ({ErasureSql.EndsCopyOfReport})" },
         Erasure =
         [
             new(Erasure.Account, "id", ("value", "IF(x.property IN ('account-name', 'about'), '', x.value)"), ("reason", "''"))
@@ -207,6 +207,36 @@ public static partial class CoreTables
         Erasure = [new(Erasure.Post, "post_id")],
         Move = Move.Stays,
         Followed = [],
+        Grants = Table.Never,
+    };
+
+    /// <summary>The only exception to erasure: it outlasts the closing of the author's account, until the report is decided.</summary>
+    public static readonly Table ReportCopy = new()
+    {
+        Name = "report_copy",
+        Step = 20,
+        Columns =
+        [
+            Id("report_id"),
+            Id("post_id"),
+            Id("topic_id"),
+            Text("name", byte.MaxValue).Copy(),
+            Text("title", byte.MaxValue).Copy(),
+            Text("body", MaxBody).Copy(),
+            Text("details", MaxBody).Copy(),
+            Text("reason", BoardLimits.MaxReason).Copy(),
+        ],
+        Owner = null,
+        Place = Place.Internal,
+        Export = null,
+        Erasure =
+        [
+            new(Erasure.Report, "report_id"),
+            new(Erasure.Post, "post_id") { Where = ErasureSql.IsOfPostErasedByStaff },
+            new(Erasure.Drawing, "topic_id", ("details", "''")),
+        ],
+        Move = Move.Stays,
+        Followed = null,
         Grants = Table.Never,
     };
 

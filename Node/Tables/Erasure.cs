@@ -22,6 +22,9 @@ public sealed record Erasure(string Of, string Column, params (string Column, st
     public const string Account = "account",
         Title = "title";
 
+    /// <summary>The subject is a report, which loses its copy of the post.</summary>
+    public const string Report = "report";
+
     /// <summary>What remains of an erased title.</summary>
     public const string NoTitle = "…";
 
@@ -73,6 +76,7 @@ public sealed record Erasure(string Of, string Column, params (string Column, st
         {
             Post or File => 1,
             Account or Title => 15,
+            Report => 20,
             _ => 13,
         };
 

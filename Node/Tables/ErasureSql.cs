@@ -31,6 +31,9 @@ public static class ErasureSql
         WHERE m.account_id IN @subjects AND m.kind = 'decision'
         """;
 
+    /// <summary>The log and exports leave this decision out, as they do the copy.</summary>
+    public const string EndsCopyOfReport = $"x.property = '{Erasure.Property}' AND x.value = '{Erasure.Report}'";
+
     public const string IsToPassenger = "x.kind IN ('seat-lost', 'ride-off', 'ride-edit')";
 
     /// <summary>Offers keep their author.</summary>
@@ -79,6 +82,13 @@ public static class ErasureSql
     public static string IsOwnTitleOfClosedAccount =>
         $"x.property = 'title' AND x.reason <> '' AND {IsErased(Erasure.Account, "x.author_id")} AND "
         + Exists("topic t WHERE t.id = x.subject_id AND t.author_id = x.author_id");
+
+    /// <summary>Not by the closing of an account.</summary>
+    public static string IsOfPostErasedByStaff =>
+        Exists(
+            $"decision g FORCE INDEX (by_subject) WHERE g.subject_id = x.post_id AND g.property = '{Erasure.Property}' "
+                + $"AND g.reason <> '{Erasure.AccountClosed}'"
+        );
 
     public static string IsEditOfErasedPost =>
         $"x.place LIKE 'edit-%' AND {IsErased(Erasure.Post, "UNHEX(REPLACE(SUBSTRING(x.place, 6), '-', ''))")}";

@@ -14,7 +14,7 @@ internal static class GrantingDecisions
 
     private const string Descriptions = """
         'title', 'description', 'place', 'pinned', 'kind', 'time-zone', 'about', 'avatar', 'account-name', 'handled', 'post', 'removed',
-        'posts-moved', 'split-from', 'merged-into', 'drawing', 'drawing-edit'
+        'posts-moved', 'split-from', 'merged-into', 'drawing', 'drawing-edit', 'rewind'
         """;
 
     /// <summary>Properties that only take rights away, whatever their value is. Recording the creator of a token limits it too.</summary>

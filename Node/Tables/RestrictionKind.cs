@@ -17,6 +17,7 @@ public static class RestrictionKind
         Removals = "removals of all posts",
         MembersOnly = "a board for members only",
         StaffNotes = "notes for staff",
+        ReportCopies = "copies of reported posts",
         Copies = "erased copies of texts",
         Clocks = "changes with a time in the future",
         ProgramAccess = "limits of programs and tokens";
@@ -27,6 +28,7 @@ public static class RestrictionKind
         {
             Bans or ReadOnly or Versions or Erasures or Names or Writers or Tokens or Merges or Removals or MembersOnly => 12,
             StaffNotes or Copies or Clocks or ProgramAccess => 19,
+            ReportCopies => 20,
             _ => BoardSchema.Steps.Count,
         };
 

@@ -54,6 +54,7 @@ internal static class ModeratorActions
         await s.SendAsync(who, s.Either($"POST /api/v1/posts/{post.Id}/reports", $"POST /p/{post.Id}/report"), ("reason", word));
         post.Topic.IsReported = true;
         s.Model.Allow(word, p => p.Moderates);
+        s.Model.NoteReport();
     }
 
     [Action(3, After = nameof(Report))]

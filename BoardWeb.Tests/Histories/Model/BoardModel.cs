@@ -12,6 +12,11 @@ internal sealed partial class BoardModel
 
     private readonly Dictionary<string, Func<Person, bool>> _allowed = [];
     private readonly List<(string Word, Func<string> Address, Func<Person, bool> IsShown)> _expected = [];
+
+    /// <summary>The words that moderators could read at any time, and those of them that are older than a report.</summary>
+    private readonly HashSet<string> _moderated = [],
+        _reportable = [];
+    private readonly Person _moderator = new("any moderator") { Role = "moderator" };
     private int _words;
 
     public List<ISubject> Subjects { get; } = [];
@@ -54,21 +59,34 @@ internal sealed partial class BoardModel
     {
         foreach (var post in Subjects.OfType<Post>().Where(post => post.Topic.Channel?.IsOpenTo(Person.Guest) != true))
             post.Versions[^1].WasClosedToGuests = true;
+        _moderated.UnionWith(_allowed.Where(word => word.Value(_moderator)).Select(word => word.Key));
+    }
+
+    /// <summary>The queue can keep what the reporter saw, and their node can have been behind.</summary>
+    public void NoteReport()
+    {
+        NoteReaders();
+        _reportable.UnionWith(_moderated);
     }
 
     /// <summary>The first leaked or missing word of an answer; null if there is none.</summary>
     public string? FaultOf(Person reader, string address, string answer)
     {
-        foreach (Match word in Word().Matches(answer))
+        var isQueue = reader.Moderates && address is "/moderation" or "/api/v1/reports";
+        foreach (var word in Word().Matches(answer).Where(word => !(isQueue && _reportable.Contains(word.Value))))
             if (!address.Contains(word.Value) && _allowed.GetValueOrDefault(word.Value)?.Invoke(reader) != true)
                 return $"{word} is leaked: {Answer.Around(answer, word.Index)}";
         if (reader == Person.Guest && address.StartsWith("/api/", StringComparison.Ordinal))
+            return null;
+        if (!reader.Moderates && Subjects.OfType<Topic>().Any(t => address.Contains(t.Id) && reader != t.Author && IsEmpty(t)))
             return null;
         return _expected
             .Where(text => text.Address() == address && text.IsShown(reader) && !answer.Contains(text.Word))
             .Select(text => $"{text.Word} is missing: {Answer.Around(answer, 0)}")
             .FirstOrDefault();
     }
+
+    private bool IsEmpty(Topic topic) => topic.Channel is not null && !Subjects.OfType<Post>().Any(p => p.Topic == topic && p.IsPublished);
 
     [GeneratedRegex(@"zq\d{3,}x")]
     public static partial Regex Word();

@@ -45,6 +45,7 @@ internal sealed partial class VisibleRows
         ("post_revision", (v, row) => v.Revision(row)),
         ("mention", (v, row) => v.Mention(row)),
         ("report", (v, row) => v.Contribution(row, v._sight.Moderates && v._sight.SeesPost(row["post_id"]))),
+        ("report_copy", (v, row) => If(v._sight.Moderates && v._sight.SeesPost(row["post_id"]), row)),
         ("reaction", (v, row) => v.Contribution(row, v._sight.SeesPost(row["post_id"]))),
         ("accepted_answer", (v, row) => v.Contribution(row, v._sight.SeesPost(row["post_id"]) || v._known.Contains(row["post_id"]))),
         ("poll vote", (v, row) => v.Contribution(row, v._sight.SeesContentOf(row["post_id"]))),

@@ -24,6 +24,7 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
 
     private readonly PlantedWords _words = new();
     private readonly List<string> _pages = [],
+        _openReports = [],
         _faults = [];
     private TestChannel _rides = null!,
         _gallery = null!;
@@ -59,6 +60,8 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
         foreach (var erase in erasures)
             await erase();
         await SendAsync(Admin, $"POST accounts/{ann.Id}/close", new { name, posts = "erased" });
+        // The one exception: an open report keeps its copy of Ann's post until it is decided.
+        await SendAsync(Admin, $"POST reports/{_openReports[^1]}/handled", new { });
 
         await SearchPagesAsync(ben);
         var left = await stored.EraseAndFindAsync(_words.Mark, ann.Name);
@@ -194,7 +197,8 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
         await SendAsync(Admin, "POST decisions/undo", new { decisions = done["decisions"], reason = _words["UndoBody.reason"] });
         var report = await SendAsync(_rides.Member, $"POST posts/{post}/reports", new { reason = _words["ReasonBody.reason"] });
         await SendAsync(Admin, $"POST reports/{report["id"]}/handled", new { reason = _words["ReasonBody.reason"] });
-        await SendAsync(_gallery.Member, $"POST posts/{post}/reports", new { reason = _words["ReasonBody.reason"] });
+        var open = await SendAsync(_gallery.Member, $"POST posts/{post}/reports", new { reason = _words["ReasonBody.reason"] });
+        _openReports.Add($"{open["id"]}");
         await DraftAsync(Guid.CreateVersion7(), FormPlace.OfEdit(post));
     }
 

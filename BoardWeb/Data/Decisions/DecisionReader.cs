@@ -97,6 +97,10 @@ public sealed class DecisionReader(BoardDatabase database, LatestRows rows, Uuid
         return [.. found.Select(d => d.Subject).Order()];
     }
 
+    /// <summary>The accounts that have had one of these roles at any time, once for each such decision.</summary>
+    public static List<Guid> EverWithRole(DbConnection connection, params string[] roles) =>
+        [.. connection.Query<byte[]>(Folding.Subjects(DecisionProperty.Role, "d.value IN @roles"), new { roles }).Select(Ids.Of)];
+
     /// <summary>The decisions of new people to only read until a moderator approves them, oldest first.</summary>
     /// <param name="among">An SQL condition on <c>d.subject_id</c> that is true for all of them.</param>
     public List<Decision> ReadersByChoice(DbConnection connection, string among, int limit) =>

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Publishing.Files;
@@ -16,7 +17,7 @@ internal sealed class DrawingsFeature : Feature
         services.AddSingleton<CursorWatch>().AddHostedService(p => p.GetRequiredService<CursorWatch>());
         services.AddSingleton<DrawingWriter>().AddSingleton<DrawingPictures>().AddSingleton<LiveDrawings>().AddSingleton<VisibleDrawings>();
         services.AddSingleton<ITopicKind, DrawingTopics>().AddSingleton<IFileDisplay, VisibleDrawings>();
-        services.AddSingleton<ITopicField, DrawingTopics>();
+        services.AddSingleton<ITopicField, DrawingTopics>().AddSingleton<IReportedPart, ReportedDrawing>();
         AddTopicField<DrawingFormat>(services, DrawingFormat.Property);
         services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Drawings/_NewDrawing.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/Drawings/_Drawing.cshtml"));

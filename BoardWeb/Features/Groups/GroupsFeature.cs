@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Features.Groups;
 
@@ -10,6 +11,7 @@ internal sealed class GroupsFeature : Feature
     {
         services.AddSingleton<GroupWriter>().AddSingleton<MemberReader>().AddSingleton<PeopleList>();
         services.AddSingleton<MemberWriter>().AddSingleton<IClosingStep>(p => p.GetRequiredService<MemberWriter>());
+        services.AddSingleton<IUndoRule, GroupUndoing>();
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Groups/_OfPerson.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.People, "/Features/Groups/_GroupsLink.cshtml"));
     }

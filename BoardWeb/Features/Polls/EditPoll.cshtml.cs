@@ -8,8 +8,10 @@ namespace Connect.BoardWeb.Features.Polls;
 
 /// <summary>Adds a poll to a post, or changes, closes or removes it.</summary>
 [Authorize]
-public sealed class EditPollModel(PostReader posts, TimeProvider time) : BoardPage
+public sealed class EditPollModel(PostReader posts, TopicLocks locks, TimeProvider time) : BoardPage
 {
+    private string? _whyNot;
+
     public PostView Post { get; private set; } = null!;
 
     public PollForm Form { get; private set; } = PollForm.Empty;
@@ -21,11 +23,11 @@ public sealed class EditPollModel(PostReader posts, TimeProvider time) : BoardPa
 
     private PollWriter Writer => HttpContext.RequestServices.GetRequiredService<PollWriter>();
 
-    public IActionResult OnGet() => PostPermissions.WhyNotEdit(Post, User) is { } why ? Refused(why) : Page();
+    public IActionResult OnGet() => _whyNot is { } why ? Refused(why) : Page();
 
     public async Task<IActionResult> OnPostAsync(bool discardVotes, CancellationToken cancel)
     {
-        if (PostPermissions.WhyNotEdit(Post, User) is { } why)
+        if (_whyNot is { } why)
             return Refused(why); // before the form is shown with its errors
         Form = Request.HasFormContentType ? PollForm.Of(Request.Form) with { StaysSecret = Form.StaysSecret } : PollForm.Empty;
         var (body, invalid) = Form.Read();
@@ -43,6 +45,7 @@ public sealed class EditPollModel(PostReader posts, TimeProvider time) : BoardPa
         if (await posts.FindAsync(RouteId, User, cancel) is not { } post)
             return false;
         Post = post;
+        _whyNot = PostPermissions.WhyNotEdit(post, User) ?? await locks.WhyLockedAsync(post.Topic, User, cancel);
         var form = Poll is { } poll ? PollForm.Of(poll, time.GetUtcNow()) : PollForm.Empty;
         Form = form with { StaysSecret = Poll.LastOf(post)?.IsSecret == true };
         return true;

@@ -1,10 +1,12 @@
 using System.Data.Common;
 using System.Globalization;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Connect.Node.Tables;
+using Dapper;
 
 namespace Connect.BoardWeb.Features.Polls;
 
@@ -59,6 +61,19 @@ internal static class PollTable
             )
         );
     }
+
+    /// <summary>All rows about the poll of a post, oldest first.</summary>
+    public static List<NewRow> History(DbConnection connection, Guid post) =>
+        [
+            .. connection
+                .Query($"SELECT * FROM poll WHERE post_id = @post AND {ValidId.Is("id")} ORDER BY id", new { post = Ids.Bytes(post) })
+                .Cast<IDictionary<string, object?>>()
+                .Select(row => new NewRow(Ids.Of((byte[])row["id"]!), Order.Table, [.. Order.Table.Columns.Select(c => row[c.Name])])),
+        ];
+
+    public static bool IsClosing(NewRow row) => row["kind"] is Closing;
+
+    public static bool IsTotals(NewRow row) => row["kind"] is Totals;
 
     /// <summary>Null if no wording has arrived.</summary>
     private static Poll? Fold(IEnumerable<Row> latest)

@@ -13,10 +13,10 @@ namespace Connect.BoardWeb.Features.Polls;
 /// <summary>Adds, changes, closes and removes polls. Everybody who can edit a post can do that. Pages and the API share these
 /// rules.</summary>
 /// <remarks>Each method gets a post that the user can see. Repeating a call changes nothing.</remarks>
-internal sealed class PollWriter(WriteBatcher writes, ReviewPolicy review, TimeProvider time)
+internal sealed class PollWriter(WriteBatcher writes, ReviewPolicy review, TopicLocks locks, TimeProvider time)
 {
     /// <summary>The reasons in the moderation log. They are English, like all that the board writes there itself.</summary>
-    private const string Changed = "poll changed",
+    public const string Changed = "poll changed",
         Closed = "poll closed",
         Reopened = "poll reopened",
         Removed = "poll removed";
@@ -28,7 +28,7 @@ internal sealed class PollWriter(WriteBatcher writes, ReviewPolicy review, TimeP
     public async Task<Outcome> SaveAsync(ClaimsPrincipal user, PostView post, PollBody body, CancellationToken cancel)
     {
         var (last, poll, now) = (Poll.LastOf(post), Poll.Of(post), time.GetUtcNow());
-        if ((WhyNot(user, post) ?? PollWording.Check(body, last, now)) is { } refusal)
+        if ((await WhyNotAsync(user, post) ?? PollWording.Check(body, last, now)) is { } refusal)
             return refusal;
         if (poll is { HasOnlyTotals: true })
             return Imported;
@@ -56,7 +56,7 @@ internal sealed class PollWriter(WriteBatcher writes, ReviewPolicy review, TimeP
     /// <param name="closed">False opens the poll again, without a closing time.</param>
     public async Task<Outcome> CloseAsync(ClaimsPrincipal user, PostView post, bool closed)
     {
-        if (WhyNot(user, post) is { } refusal)
+        if (await WhyNotAsync(user, post) is { } refusal)
             return refusal;
         if (Poll.Of(post) is not { } poll)
             return NoPoll;
@@ -75,7 +75,7 @@ internal sealed class PollWriter(WriteBatcher writes, ReviewPolicy review, TimeP
     /// <summary>The votes stay. They count again in a poll with the same wording.</summary>
     public async Task<Outcome> RemoveAsync(ClaimsPrincipal user, PostView post)
     {
-        if (WhyNot(user, post) is { } refusal)
+        if (await WhyNotAsync(user, post) is { } refusal)
             return refusal;
         return Poll.Of(post) is { } poll
             ? await WriteAsync(user, post, Removed, (next, by) =>
@@ -84,11 +84,12 @@ internal sealed class PollWriter(WriteBatcher writes, ReviewPolicy review, TimeP
             : await writes.WriteAsync(Write.Nothing);
     }
 
-    private Refusal? WhyNot(ClaimsPrincipal user, PostView post)
+    private async Task<Refusal?> WhyNotAsync(ClaimsPrincipal user, PostView post)
     {
         if (writes.WhyNotWritable(CoreTables.Poll.Step) is { } busy)
             throw new NodeBusyException(busy);
-        return PostPermissions.WhyNotEdit(post, user) is { } why ? Refusal.Forbidden(why) : null;
+        var why = PostPermissions.WhyNotEdit(post, user) ?? await locks.WhyLockedAsync(post.Topic, user, CancellationToken.None);
+        return why is null ? null : Refusal.Forbidden(why);
     }
 
     /// <summary>A change by a moderator is also logged, and the author of the post is told.</summary>

@@ -1,7 +1,9 @@
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations.Archive;
+using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Features.Polls;
 
@@ -13,6 +15,7 @@ internal sealed class PollsFeature : Feature
         services.AddSingleton<PollWriter>().AddSingleton<VoteWriter>();
         services.AddSingleton<PollReader>().AddSingleton<IPostPart>(p => p.GetRequiredService<PollReader>());
         services.AddSingleton<ITopicField, PollField>().AddSingleton<IExportPart, SecretTotals>();
+        services.AddSingleton<IReportedPart, ReportedPoll>().AddSingleton<IUndoRule, PollUndoing>();
         services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Polls/_NewPoll.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Polls/_PollLink.cshtml"));
         AddTopicField<PollBody>(services, PollField.Field);

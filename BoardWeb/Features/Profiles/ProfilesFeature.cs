@@ -1,6 +1,11 @@
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Moderation;
+using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Features.Profiles;
 
@@ -10,6 +15,7 @@ internal sealed class ProfilesFeature : Feature
     public override void AddServices(IServiceCollection services)
     {
         services.AddSingleton<ProfileWriter>();
+        services.AddSingleton<IUndoRule>(new PlainUndo(DecisionProperty.Name, DecisionProperty.About) { Writer = UndoAsync });
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Profiles/_About.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.OwnProfile, "/Features/Profiles/_ProfileRow.cshtml"));
         services.AddSingleton(new LogText(DecisionProperty.Name, null, about => T.Html("Log.Renamed", about)));
@@ -17,4 +23,13 @@ internal sealed class ProfilesFeature : Feature
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => ProfileEndpoints.Map(api);
+
+    private static async Task<Outcome> UndoAsync(UndoWork work, Reversal undo)
+    {
+        if (await work.Service<AccountReader>().FindAsync(undo.Subject, CancellationToken.None) is not { } account)
+            return WriteResult.Unchanged;
+        var name = undo.Earlier is null ? account.FirstName : NameQueries.NameIn(undo.Earlier);
+        ProfileChange change = undo.Property == DecisionProperty.Name ? new(name, null, work.Reason) : new(null, undo.Before, work.Reason);
+        return await work.Service<ProfileWriter>().ChangeAsync(work.User, account, change, CancellationToken.None);
+    }
 }

@@ -1,7 +1,9 @@
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Moderation;
+using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Reading.Search;
 using Microsoft.AspNetCore.Html;
@@ -17,6 +19,7 @@ internal sealed class TagsFeature : Feature
         services.AddProjection<TagFollowing>().AddSingleton<IFollowedTopics>(p => p.GetRequiredService<TagFollowing>());
         services.AddSingleton<TagWriter>().AddSingleton<ITopicField>(p => p.GetRequiredService<TagWriter>());
         services.AddSingleton<TagModeration>().AddSingleton<ISearchFilter, TagFilter>();
+        services.AddSingleton<IReportedPart, ReportedTags>().AddSingleton<IUndoRule, TagUndoing>();
         AddTopicField<IReadOnlyList<string?>>(services, TagWriter.Field);
         AddTopicDetail<IReadOnlyList<string>>(services, TagWriter.Field, details =>
             [.. details.OfType<TagsOfTopic>().SelectMany(tags => tags.Names.Items, (_, name) => name.Text)]

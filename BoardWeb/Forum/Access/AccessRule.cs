@@ -9,7 +9,7 @@ public enum Visibility
     /// <summary>Nothing: every answer is the same as if it did not exist.</summary>
     Absent,
 
-    /// <summary>That it existed, and what became of it: a deleted post, or a hidden topic.</summary>
+    /// <summary>That it existed, and what became of it: a deleted post, or a hidden or empty topic.</summary>
     Placeholder,
     Shown,
 }

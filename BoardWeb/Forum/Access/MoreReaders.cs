@@ -23,6 +23,9 @@ public sealed class MoreReaders(TopicReader topics, ChannelReader channels, Read
     public static Refusal? Of(ChannelAudience before, ChannelAudience after, string question) =>
         after.Exceeds(before) ? Refusal.Invalid(Field, question) : null;
 
+    /// <summary>For a change that always adds readers or rights, such as a higher role or a new member of a group.</summary>
+    public static Refusal OfRights(string question) => Refusal.Invalid(Field, question);
+
     /// <summary>For a topic that gets a channel or an audience. A hidden one counts as shown, because that can follow.</summary>
     public async Task<Refusal?> OfPlaceAsync(TopicView topic, Guid channel, Audience audience, CancellationToken cancel) =>
         Of(
@@ -47,17 +50,20 @@ public sealed class MoreReaders(TopicReader topics, ChannelReader channels, Read
 
     /// <summary>For something that comes back into a topic, such as a deleted post. The topic can have been opened meanwhile.</summary>
     /// <param name="gone">The id of the row that took it away.</param>
-    public async Task<Refusal?> OfRestoredAsync(Guid id, Guid gone, CancellationToken cancel)
+    public Task<Refusal?> OfRestoredAsync(Guid id, Guid gone, CancellationToken cancel) => OfAllRestoredAsync(id, [gone], cancel);
+
+    /// <summary>As <see cref="OfRestoredAsync"/>, for one or more things in a topic.</summary>
+    public async Task<Refusal?> OfAllRestoredAsync(Guid id, IReadOnlyList<Guid> gone, CancellationToken cancel)
     {
         var question = Refusal.Invalid(Field, T["MoreReadersOfRestored"]);
         foreach (var viewer in Outsiders)
-            if (await access.PastAsync(id, viewer, cancel) is var past && past.IsOpen && !past.WasOpen(gone, gone))
+            if (await access.PastAsync(id, viewer, cancel) is var past && past.IsOpen && gone.Any(at => !past.WasOpen(at, at)))
                 return question;
         // If only named people read it, each later change of the place or of the names counts.
         return
             await topics.FindAsync(id, Viewer.Staff, cancel) is { IsHidden: false } topic
             && (await ReadersAsync(topic.Channel, topic.Audience, cancel)).Audience == Audience.People
-            && await HasOtherReadersAsync(topic, gone, cancel)
+            && await HasOtherReadersAsync(topic, gone.Min(), cancel)
             ? question
             : null;
     }

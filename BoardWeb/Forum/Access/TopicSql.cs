@@ -41,7 +41,12 @@ public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasCo
         $"IF(seen.channel_id = X'{Conversations.Channel:N}', {TakesPart}, {IsInAudience} AND {IsInOpenChannel})"
         + (AccessRule.SeesRemoved(viewer) ? "" : $" AND {Removal.Spares("seen")} AND {IsApprovedForReader}");
 
-    private string IsHidden => viewer.IsModerator ? "FALSE" : WithMerged($"{Decided(DecisionProperty.Hidden)} = '{DecisionProperty.Yes}'");
+    private string IsHidden =>
+        viewer.IsModerator ? "FALSE" : WithMerged($"({Decided(DecisionProperty.Hidden)} = '{DecisionProperty.Yes}' OR {IsEmptyForReader})");
+
+    private string IsEmptyForReader =>
+        $"seen.channel_id <> X'{Conversations.Channel:N}'{(viewer.Account is null ? "" : " AND seen.author_id <> @me")} "
+        + $"AND {Topics.LatestPost.IsEmpty("seen.id")}";
 
     private string IsApprovedForReader =>
         viewer is { Account: not null, OnlyPublished: false }

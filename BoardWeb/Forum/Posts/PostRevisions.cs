@@ -104,6 +104,37 @@ public static class PostRevisions
             """
         );
 
+    /// <summary>All own revisions of these posts, oldest first.</summary>
+    internal static List<Revision> Every(DbConnection connection, IEnumerable<Guid> posts) =>
+        Read(connection, posts, "TRUE", "ORDER BY r.id");
+
+    /// <summary>The first texts of these posts.</summary>
+    internal static Dictionary<Guid, string> Originals(DbConnection connection, IEnumerable<Guid> posts) =>
+        connection
+            .Query<(byte[] Id, string Body)>("SELECT id, body FROM post WHERE id IN @posts", new { posts = posts.Select(Ids.Bytes) })
+            .ToDictionary(post => Ids.Of(post.Id), post => post.Body);
+
+    /// <summary>The posts that an account has moved away, from one id to another, in the order of the moves.</summary>
+    internal static List<Guid> MovedBy(DbConnection connection, Guid author, Guid first, Guid last) =>
+        connection
+            .QueryOnce<byte[]>(
+                $"""
+                SELECT r.post_id FROM post_revision r WHERE r.id BETWEEN 0x{first:N} AND 0x{last:N} AND r.author_id = @me
+                  AND r.kind = '{RevisionKind.Delete}' AND r.body <> '' AND NOT {IdMarks.IsDerived("r.id")} ORDER BY r.id
+                """,
+                author
+            )
+            .ConvertAll(Ids.Of);
+
+    /// <summary>The versions of the rules of the board, oldest first.</summary>
+    internal static List<(byte[] Id, byte[] By, string? Text)> OfRules(DbConnection connection, Guid board) =>
+        connection.QueryOnce<(byte[], byte[], string?)>(
+            $"""
+            SELECT r.id, r.author_id, r.body FROM post_revision r
+            WHERE r.post_id = 0x{board:N} AND r.kind = '{RevisionKind.Rules}' AND {ValidId.Is("r.id")} ORDER BY r.id
+            """
+        );
+
     /// <summary>An SQL condition: a move created the post with this id, from the latest version of another one.</summary>
     public static string IsCopy(string post) =>
         $"EXISTS (SELECT 1 FROM post_revision m WHERE m.post_id = {post} AND m.kind = '{RevisionKind.Move}')";

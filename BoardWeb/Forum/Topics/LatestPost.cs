@@ -34,6 +34,15 @@ internal sealed record LatestPost(Guid Id, Guid Author, IReadOnlyList<Guid> Skip
             WHERE p.topic_id = t.id AND {ValidId.Is("p.id")} AND {Approved.Condition} LIMIT 1))
         """;
 
+    /// <summary><see cref="TopicEntry.IsEmpty"/> as an SQL condition. Mostly it reads only the first post.</summary>
+    /// <param name="topic">A column with its id: a constant, never input.</param>
+    public static string IsEmpty(string topic)
+    {
+        return $"{Any(Live with { Post = "kept" })} IS NULL AND {Any(Approved with { Post = "once" })} IS NOT NULL";
+
+        string Any(PostSql posts) => $"(SELECT 1 FROM {posts.From} WHERE {posts.Post}.topic_id = {topic} AND {posts.Condition} LIMIT 1)";
+    }
+
     /// <summary>Only topics that end with a removed post, or with one from a wrong clock, need further queries.</summary>
     /// <param name="topics">With their values of <see cref="Sql"/>.</param>
     public static Dictionary<Guid, LatestPost> Of(DbConnection connection, IEnumerable<(Guid Topic, byte[] Found)> topics, RowDates dates)

@@ -51,8 +51,11 @@ public sealed record TopicEntry(
     public (Guid Channel, Audience Audience, bool Hidden, Guid? HeldFor, IReadOnlySet<Guid>? People)? Readers =>
         IsListed && !IsDuplicate ? (Channel, Audience, Hidden, HeldFor, People) : null;
 
-    /// <summary>Like <see cref="Hidden"/>, but the author of a held post can still open a merged topic.</summary>
-    public bool IsHiddenFrom(Viewer viewer) => Hidden && Merge?.IsHidden(false, viewer.OnlyPublished ? null : viewer.Account) != false;
+    /// <summary>Like <see cref="Hidden"/>, but the author of a held post can still open a merged topic. An empty topic in a channel is
+    /// hidden too, except from its author, who can restore their post.</summary>
+    public bool IsHiddenFrom(Viewer viewer) =>
+        (Hidden && Merge?.IsHidden(false, viewer.OnlyPublished ? null : viewer.Account) != false)
+        || (IsEmpty && People is null && Merge is not { IsMerged: true } && viewer.Account != Author);
 }
 
 /// <summary>An entry in a list of topics.</summary>

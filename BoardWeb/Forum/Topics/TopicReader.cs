@@ -251,6 +251,18 @@ public sealed class TopicReader(
             cancel
         );
 
+    /// <summary>The original channels and titles of topics.</summary>
+    internal Task<Dictionary<Guid, (Guid Channel, string Title)>> OriginalsAsync(IEnumerable<Guid> wanted, CancellationToken cancel) =>
+        database.ReadAsync(
+            c =>
+                c.Query<(byte[] Id, byte[] Channel, string Title)>(
+                        "SELECT id, channel_id, title FROM topic WHERE id IN @ids",
+                        new { ids = wanted.Select(Ids.Bytes) }
+                    )
+                    .ToDictionary(t => Ids.Of(t.Id), t => (Channel: Ids.Of(t.Channel), t.Title)),
+            cancel
+        );
+
     private Dictionary<TopicPlace, TopicView> Views(DbConnection connection, List<TopicPlace> places)
     {
         var latest = places.ToDictionary(p => p.Topic, p => p.Latest);

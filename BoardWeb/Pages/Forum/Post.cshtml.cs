@@ -13,8 +13,14 @@ namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>A post with its history, and the actions that the user can take.</summary>
 [TakesFiles]
-public sealed class PostModel(PostReader posts, PostHistory history, TopicReader topics, MovedPlaces places, VisibleFiles files)
-    : WritingPage
+public sealed class PostModel(
+    PostReader posts,
+    PostHistory history,
+    TopicReader topics,
+    TopicLocks locks,
+    MovedPlaces places,
+    VisibleFiles files
+) : WritingPage
 {
     /// <summary>An older edit whose changes the reader has opened.</summary>
     [FromQuery]
@@ -40,11 +46,14 @@ public sealed class PostModel(PostReader posts, PostHistory history, TopicReader
 
     public bool Conflict { get; private set; }
 
-    public bool MayEdit => PostPermissions.WhyNotEdit(Post, User) is null;
+    /// <summary>Why the author cannot change the post any more; null for other readers.</summary>
+    public string? Locked { get; private set; }
+
+    public bool MayEdit => Locked is null && PostPermissions.WhyNotEdit(Post, User) is null;
 
     public bool MayDelete => PostPermissions.MayDelete(Post, User);
 
-    public bool MayRestore => PostPermissions.MayRestore(Post, User);
+    public bool MayRestore => Locked is null && PostPermissions.MayRestore(Post, User);
 
     /// <param name="old">Not null to see a moved post where it was, with its history. Otherwise it leads to the new place.</param>
     public async Task<IActionResult> OnGetAsync(Guid id, string? old, CancellationToken cancel)
@@ -72,7 +81,7 @@ public sealed class PostModel(PostReader posts, PostHistory history, TopicReader
     {
         if (!await LoadAsync(id, cancel))
             return NotFound();
-        if (uploaded is { Count: > 0 } && PostPermissions.WhyNotEdit(Post, User) is { } why)
+        if (uploaded is { Count: > 0 } && (PostPermissions.WhyNotEdit(Post, User) ?? Locked) is { } why)
             return Refused(why); // before the files are stored
         await PrepareBodyAsync(uploaded, preview, cancel);
         if (Preview is not null || !ModelState.IsValid)
@@ -115,6 +124,7 @@ public sealed class PostModel(PostReader posts, PostHistory history, TopicReader
         if (await topics.FindAsync(post.Topic, User, cancel) is not { } topic)
             return false;
         TopicTitle = topic.Title;
+        Locked = Me == post.AuthorId ? await locks.WhyLockedAsync(topic.Id, User, cancel) : null;
         Files =
         [
             .. (await files.FindAsync(FileAddress.In(post.Body, MarkdownText.MaxPictures), User, cancel)).Where(f =>

@@ -6,6 +6,7 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Microsoft.AspNetCore.Authorization;
+using Microsoft.AspNetCore.Html;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Moderation;
@@ -15,6 +16,7 @@ namespace Connect.BoardWeb.Pages.Moderation;
 public sealed class ModerationModel(
     PostReview approvals,
     Reports reports,
+    ReportCopies copies,
     PostReader posts,
     TopicReader topics,
     Selections selections,
@@ -36,8 +38,21 @@ public sealed class ModerationModel(
     /// <summary>The topics of the reported posts.</summary>
     public IReadOnlyDictionary<Guid, TopicView> Topics { get; private set; } = new Dictionary<Guid, TopicView>();
 
+    /// <summary>What was reported, by report.</summary>
+    public Dictionary<Guid, ReportedPost> Copies { get; private set; } = [];
+
     [BindProperty]
     public Guid Post { get; set; }
+
+    public static IHtmlContent LinkTo(Decision application) =>
+        new HtmlFormattableString("<a href=\"/u/{0}#approve\" dir=\"auto\">{1}</a>", application.Subject, application.By);
+
+    /// <summary>The copy as plain text; null if the queue shows all of it anyway.</summary>
+    /// <param name="title">The present one of the topic.</param>
+    public static string? TextOf(ReportedPost copy, PostView post, string? title) =>
+        (copy.Author, copy.Title, copy.Body, copy.Details) == (post.Author, title, post.Body, "")
+            ? null
+            : $"{copy.Title}\n\n{copy.Body}\n\n{copy.Details}".Trim();
 
     public Task OnGetAsync(CancellationToken cancel) => LoadAsync(cancel);
 
@@ -53,6 +68,7 @@ public sealed class ModerationModel(
         // A report can arrive before its post.
         Topics = (await topics.FindAsync([.. found.Values.Select(p => p.Topic).Distinct()], User, cancel)).ToDictionary(t => t.Id);
         Queue = [.. open.Where(g => found.ContainsKey(g.Key)).Select(g => (found[g.Key], (IReadOnlyList<Report>)[.. g]))];
+        Copies = await copies.OfAsync([.. Queue.SelectMany(item => item.Reports, (_, report) => report.Id)], cancel);
         Actions =
         [
             .. Waiting.Count > 0 ? new[] { SelectionAction.Approve, SelectionAction.Reject } : [],

@@ -39,8 +39,10 @@ public sealed class ModerationLogModel(ModerationLog log, GroupDirectory groups,
         return true;
     }
 
+    public IHtmlContent Words(LoggedDecision entry) => Words(entry, groups, texts);
+
     /// <summary>Describes a decision, with a link to its subject.</summary>
-    public IHtmlContent Words(LoggedDecision entry)
+    public static IHtmlContent Words(LoggedDecision entry, GroupDirectory groups, IEnumerable<LogText> texts)
     {
         object about = entry switch
         {

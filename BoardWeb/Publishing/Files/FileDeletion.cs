@@ -6,12 +6,15 @@ using Connect.BoardWeb.Moderation;
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>Deletes and restores files that the user can see.</summary>
-public sealed class FileDeletion(DecisionWriter decisions)
+public sealed class FileDeletion(DecisionWriter decisions, KnownFiles known, TopicLocks locks)
 {
     public async Task<Outcome> SetAsync(ClaimsPrincipal user, StoredFile file, bool deleted, string? reason)
     {
         if (file.IsHidden == deleted)
             return await decisions.SaveAsync(user, reason, []);
+        foreach (var place in deleted ? [] : (await known.PlacesAsync(file, again: false, CancellationToken.None)).Ever)
+            if (await locks.WhyLockedAsync(place, user, CancellationToken.None) is { } locked)
+                return Refusal.Forbidden(locked);
         return (deleted ? FilePermissions.MayDelete(file, user) : FilePermissions.MayRestore(file, user))
             ? await decisions.SaveAsync(user, reason, [new(file.Id, DecisionProperty.Hidden, deleted ? DecisionProperty.Yes : "")])
             : Refusal.Forbidden(T["OnlyOwnerAndModerators"]);

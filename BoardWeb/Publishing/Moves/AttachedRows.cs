@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
@@ -32,6 +33,9 @@ internal sealed class AttachedRows
         _reports,
         _mentions;
 
+    /// <summary>By report.</summary>
+    private readonly ILookup<Guid, NewRow> _reportCopies;
+
     /// <summary>By author, the files that they used in the old topic. Not those that others edited into their posts.</summary>
     private readonly ILookup<Guid, Guid> _files;
 
@@ -58,6 +62,9 @@ internal sealed class AttachedRows
             .ToLookup(m => m.IdIn("post_id"));
         _reports = Read(CoreTables.Report, $"post_id IN @of AND {Folding.Decided("x.id", DecisionProperty.Handled)} = ''", ids)
             .ToLookup(report => report.IdIn("post_id"));
+        var isKept = $"post_id IN @of AND reason <> '' AND NOT {Folding.Ever("x.report_id", Erasure.Property)}";
+        _reportCopies = (_reports.Count > 0 && tables.Contains(CoreTables.ReportCopy) ? Read(CoreTables.ReportCopy, isKept, ids) : [])
+            .ToLookup(copy => copy.IdIn("report_id"));
 
         IEnumerable<NewRow> Read(Table table, string which, IEnumerable<Guid> of) =>
             connection
@@ -76,7 +83,13 @@ internal sealed class AttachedRows
             yield return Copy(mention, ("text_id", place.Text), ("post_id", place.Post), ("topic_id", place.Topic));
         foreach (var report in _reports[post.Id])
         {
-            yield return Copy(report, ("post_id", place.Post));
+            var moved = Copy(report, ("post_id", place.Post));
+            yield return moved;
+            foreach (var copy in _reportCopies[report.Id])
+            {
+                yield return Copy(copy, ("report_id", moved.Id), ("post_id", place.Post));
+                yield return ReportCopies.End(next(), report.Id);
+            }
             yield return new NewDecision(next(), report.Id, DecisionProperty.Handled, DecisionProperty.Yes, by, reason);
         }
         // A post that returns has these already.

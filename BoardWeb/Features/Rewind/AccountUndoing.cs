@@ -1,0 +1,109 @@
+using System.Globalization;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Features.Rewind;
+
+/// <summary>Roles, bans, the right to write, and removals. The user's own account and access stay, so an administrator is left.</summary>
+internal sealed class AccountUndoing(AccountReader accounts, DecisionWriter decisions, TimeProvider time) : IUndoRule
+{
+    /// <summary>A <see cref="Removal"/> with three ids. The writer adds later posts to a shorter one.</summary>
+    private const int FullRemoval = 96;
+
+    /// <summary>A removal must follow its ban.</summary>
+    private static readonly string[] Properties =
+    [
+        DecisionProperty.Role,
+        DecisionProperty.Banned,
+        DecisionProperty.ReadOnly,
+        Removal.Property,
+    ];
+
+    public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
+    {
+        var steps = new List<UndoStep>();
+        var found = (await scope.ReverseAsync(scope.With(Properties), cancel)).Select(Normalized).ToLookup(undo => undo.Subject);
+        foreach (var some in found.Select(of => of.Key).Chunk(UndoScope.ReadAtOnce))
+        foreach (var account in await accounts.FindAsync(some, cancel))
+        {
+            var whyNot = await WhyNotAsync(scope, account, cancel);
+            // The role on its own, so that a demotion does not wait for the stage in which a ban is lifted.
+            foreach (var together in found[account.Id].GroupBy(undo => undo.Property == DecisionProperty.Role))
+            {
+                Func<UndoWork, Task> plan = work => PlanAsync(work, account, together.Where(undo => undo.State == UndoState.Possible));
+                steps.AddRange(together.Select(undo => WithNote(undo.ToStep(plan, whyNot), undo)));
+            }
+        }
+        return steps;
+    }
+
+    private static UndoStep WithNote(UndoStep step, Reversal undo) =>
+        step.State == UndoState.Possible && undo is { Property: DecisionProperty.Role, Before: Roles.Reader }
+            ? step with
+            {
+                Note = T["Rewind.Reader"],
+            }
+            : step;
+
+    private static DateTimeOffset? EndIn(string value) =>
+        DateTimeOffset.TryParse(value, CultureInfo.InvariantCulture, out var end) ? end : null;
+
+    private static int RankOf(string role) => Roles.All.TakeWhile(other => other != role).Count();
+
+    private static Task PlanAsync(UndoWork work, AccountView account, IEnumerable<Reversal> all)
+    {
+        foreach (var undo in all.OrderBy(undo => Array.IndexOf(Properties, undo.Property)))
+        {
+            var restricts = undo.Property switch
+            {
+                DecisionProperty.Banned => NewRestriction.Bans,
+                DecisionProperty.ReadOnly => NewRestriction.ReadOnly,
+                Removal.Property => Removal.Restriction,
+                _ => null,
+            };
+            var question = undo.Property switch
+            {
+                DecisionProperty.Role => T["Rewind.Ask.Role", account.Name, T["Role." + undo.Before]],
+                Removal.Property => T["Rewind.Ask.Removal", account.Name],
+                _ => T["Rewind.Ask.Ban", account.Name],
+            };
+            // Ends are stored in a form that sorts by time.
+            var isMore =
+                undo.Property == DecisionProperty.Role
+                    ? RankOf(undo.Before) > RankOf(undo.Current)
+                    : string.CompareOrdinal(undo.Before, undo.Current) < 0;
+            if (isMore)
+                work.AddsRights(question);
+            work.Plan.Changes.Add(new(account.Id, undo.Property, undo.Before) { Restricts = undo.Before.Length > 0 ? restricts : null });
+        }
+        return Task.CompletedTask;
+    }
+
+    private async Task<string?> WhyNotAsync(UndoScope scope, AccountView account, CancellationToken cancel) =>
+        !DecisionWriter.MayGiveRole(scope.User, account)
+        || (account.Role == Roles.Administrator && await decisions.LocksOutAsync(scope.User, account.Id, cancel))
+            ? T["Rewind.Not.Yours"]
+            : null;
+
+    /// <summary>A ban that has ended is none. A removal that returns does not cover what was written since it was undone.</summary>
+    private Reversal Normalized(Reversal undo)
+    {
+        return undo switch
+        {
+            { Property: DecisionProperty.Role } => undo.OrInitially(Roles.Member),
+            { Property: Removal.Property, Earlier: { Length: > 0 } end } => undo with
+            {
+                Earlier = (Removal.EndedAt(end, Uuid7.TimeOf(undo.Rows.First)) ?? end).PadRight(FullRemoval, '0'),
+            },
+            { Property: Removal.Property } => undo,
+            _ => undo with { Earlier = IfLasting(undo.Before), Current = IfLasting(undo.Current) },
+        };
+
+        string IfLasting(string value) => EndIn(value) > time.GetUtcNow() ? value : "";
+    }
+}

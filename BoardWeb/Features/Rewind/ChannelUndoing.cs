@@ -1,0 +1,97 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing;
+using Connect.BoardWeb.Publishing.Undoing;
+using Dapper;
+
+namespace Connect.BoardWeb.Features.Rewind;
+
+/// <summary>The descriptions of channels, their deletion, and who can read and write in them.</summary>
+internal sealed class ChannelUndoing(ChannelReader channels, ChannelEditing editing) : IUndoRule
+{
+    public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
+    {
+        var steps = new List<UndoStep>();
+        var entries = scope.Entries.Where(entry => IsRule(entry.Property) || IsDescription(entry.Property)).ToLookup(d => d.Subject);
+        foreach (var some in entries.Select(of => Ids.Bytes(of.Key)).Chunk(UndoScope.ReadAtOnce))
+        {
+            const string Sql = "SELECT id, author_id, title FROM channel WHERE id IN @ids";
+            var rows = await scope.Database.ReadAsync(
+                c => c.Query<(byte[] Id, byte[] By, string Title)>(Sql, new { ids = some }).AsList(),
+                cancel
+            );
+            foreach (var row in rows)
+                if (await channels.FindAsync(Ids.Of(row.Id), scope.User, cancel) is { } channel)
+                    steps.AddRange(await ExamineAsync(scope, channel, entries[channel.Id], Ids.Of(row.By), row.Title, cancel));
+        }
+        return steps;
+    }
+
+    private static bool IsRule(string property) =>
+        property is DecisionProperty.ChannelAudience or DecisionProperty.Deleted
+        || NamedPeople.IsProperty(property)
+        || ChannelRules.IsAboutWriting(property);
+
+    private static bool IsDescription(string property) =>
+        property
+            is DecisionProperty.Title
+                or DecisionProperty.Description
+                or DecisionProperty.Place
+                or DecisionProperty.TimeZone
+                or DecisionProperty.Archived;
+
+    /// <param name="title">The one that it was created with.</param>
+    private async Task<IEnumerable<UndoStep>> ExamineAsync(
+        UndoScope scope,
+        ChannelView channel,
+        IEnumerable<Decision> entries,
+        Guid creator,
+        string title,
+        CancellationToken cancel
+    )
+    {
+        var created = creator == scope.Person ? UndoScope.OfCreation(entries) : [];
+        var all = (await scope.ReverseAsync(entries.Except(created), cancel)).ConvertAll(undo => undo.OrInitially(InitialOf(undo)));
+        Func<UndoWork, Task> plan = work => PlanAsync(work, channel, all.FindAll(undo => undo.State == UndoState.Possible));
+        var steps = all.Select(undo => undo.ToStep(plan, channel.IsReplaced ? T["Rewind.Not.Kind"] : null));
+        return created.Count == 0 ? steps : steps.Append(UndoStep.Impossible(created, T["Rewind.Not.Created"]));
+
+        string InitialOf(Reversal undo) =>
+            undo.Property switch
+            {
+                DecisionProperty.Title => title,
+                _ when IsRule(undo.Property) && NamedPeople.AccountOf(undo.Current) is { } named =>
+                    $"{NamedPeople.Removed}{DecisionProperty.IdText(named)}",
+                _ => "",
+            };
+    }
+
+    private async Task PlanAsync(UndoWork work, ChannelView channel, List<Reversal> all)
+    {
+        var values = channel.State.All.ToDictionary(d => d.Property, d => d.Value);
+        foreach (var undo in all)
+            values[undo.Property] = undo.Before;
+        var rules = ChannelRules.Of(values.Select(value => (value.Key, value.Value)));
+        work.Plan.Ask((await editing.CompareAsync(work.User, channel, rules, CancellationToken.None)).Question);
+        work.Stage = work.Plan.Question is null ? UndoStage.Closing : UndoStage.Opening;
+        var question = T["Rewind.Ask.Writers", channel.Title];
+        work.Plan.Ask(MoreReaders.Of(channel.Rules.Start.With(null), rules.Start.With(null), question));
+        work.Plan.Ask(MoreReaders.Of(channel.Rules.Reply.With(null), rules.Reply.With(null), question));
+        // If it gets other named readers, the wrong ones must leave before content returns.
+        if (work.Stage == UndoStage.Opening && !channel.Rules.Read.Named.IsSubsetOf(rules.Read.Named))
+        {
+            var both = channel.Rules.Read with { Named = channel.Rules.Read.Named.Intersect(rules.Read.Named).ToHashSet() };
+            work.FirstCalls.Add(() => SaveAsync(channel.Rules with { Read = both }));
+        }
+        work.Plan.Changes.AddRange(all.Where(u => !IsRule(u.Property)).Select(u => new Change(channel.Id, u.Property, u.Before)));
+        if (all.Exists(undo => IsRule(undo.Property)))
+            work.Calls.Add(() => SaveAsync(rules));
+
+        Task<Outcome> SaveAsync(ChannelRules wanted) =>
+            editing.SaveAsync(work.User, channel, wanted, new(new AccessChoice()), work.Reason, work.IsAllowed, CancellationToken.None);
+    }
+}

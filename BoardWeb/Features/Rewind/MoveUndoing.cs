@@ -1,0 +1,84 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Publishing;
+using Connect.BoardWeb.Publishing.Undoing;
+
+namespace Connect.BoardWeb.Features.Rewind;
+
+/// <summary>Splits and merges: the posts are moved back. Replies that were written at their new place stay there.</summary>
+internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMoving moving, MoreReaders readers) : IUndoRule
+{
+    public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
+    {
+        var entries = scope.Entries.Where(IsOfMove).ToLookup(entry => entry.Subject);
+        if (entries.Count == 0)
+            return [];
+        var moved = await scope.Database.ReadAsync(c => PostRevisions.MovedBy(c, scope.Person, scope.First, scope.Last), cancel);
+        var paths = await PostPaths.ReadAsync(posts, moved, scope.User, cancel);
+        // A post that was moved several times returns to its first place.
+        var first = moved.Where(paths.ContainsKey).Select(id => paths[id]).DistinctBy(path => path[^1].Id).ToLookup(path => path[0].Topic);
+        var steps = new List<UndoStep>();
+        foreach (var ofTopic in entries)
+        {
+            var target = $"{ofTopic.Key} {string.Join(' ', first[ofTopic.Key].Select(path => path[0].Id))}";
+            var outcomes = first[ofTopic.Key].GroupBy(path => OutcomeOf(scope, path), path => path[^1]).ToList();
+            steps.AddRange(
+                outcomes.Select(same => new UndoStep(same.Key.State, target, [.. ofTopic])
+                {
+                    LaterBy = same.Key.By,
+                    Note = T["Rewind.Posts", same.Count()],
+                    Plan = work => PlanAsync(work, ofTopic.Key, same),
+                })
+            );
+            if (outcomes.Count == 0)
+                steps.Add(UndoStep.OfRecords([.. ofTopic]));
+        }
+        return steps;
+    }
+
+    private static bool IsOfMove(Decision entry) =>
+        entry.Property is DecisionProperty.PostsMoved or DecisionProperty.SplitFrom or DecisionProperty.MergedInto
+        || (entry.Property == DecisionProperty.Hidden && IdMarks.IsDerived(entry.Id));
+
+    /// <summary>A post that the person has deleted is restored in an earlier stage.</summary>
+    private static (UndoState State, Guid? By) OutcomeOf(UndoScope scope, List<PostView> path)
+    {
+        if (path[^1].Topic == path[0].Topic)
+            return (UndoState.Unchanged, null);
+        var ends = path.Select(post => post.State.Deleted).OfType<Revision>();
+        var later = ends.LastOrDefault(r => !scope.ValueOf(r.Id, r.ById, "").IsRewound);
+        if (path[^1].IsErased)
+            return (UndoState.Impossible, null);
+        return later is null ? (UndoState.Possible, null) : (UndoState.Replaced, later.ById);
+    }
+
+    private async Task PlanAsync(UndoWork work, Guid source, IEnumerable<PostView> moved)
+    {
+        work.Stage = UndoStage.Moves;
+        var to = await topics.FindAsync(source, work.User, CancellationToken.None);
+        foreach (var there in moved.GroupBy(post => post.Topic, post => post.Id))
+        {
+            if (to is not null && await topics.FindAsync(there.Key, work.User, CancellationToken.None) is { } place)
+            {
+                work.Plan.Ask(await readers.OfPlaceAsync(place, to.Channel, to.Audience, CancellationToken.None));
+                if (place is { IsHidden: true, IsMerged: false } or { IsHeld: true })
+                    work.AddsRights(T["MoveHasMoreReaders"]);
+            }
+            foreach (var some in there.Chunk(PostMoving.MaxPosts))
+                work.Calls.Add(() => MoveAsync(work, there.Key, some, source));
+        }
+    }
+
+    /// <summary>It reads the topic again, because earlier stages can have changed it.</summary>
+    private async Task<Outcome> MoveAsync(UndoWork work, Guid from, Guid[] chosen, Guid to)
+    {
+        if (await topics.FindAsync(from, work.User, CancellationToken.None) is not { } topic)
+            return Refusal.NotFound(T["TopicNotFound"]);
+        var target = new MoveTarget(to, AllowMoreReaders: work.IsAllowed);
+        var moved = await moving.MoveAsync(work.User, topic, chosen, target, work.Reason, CancellationToken.None);
+        return moved.Refusal is { } refusal ? refusal : moved.Write;
+    }
+}

@@ -1,0 +1,105 @@
+using System.Security.Claims;
+using System.Security.Cryptography;
+using System.Text;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Features.Rewind;
+
+/// <summary>What a rewind would do.</summary>
+/// <param name="Steps">By their state, then the latest first.</param>
+/// <param name="Log">The entries of the steps, by id.</param>
+public sealed record RewindPreview(Guid Person, DateTimeOffset Since, IReadOnlyList<UndoStep> Steps, Dictionary<Guid, LoggedDecision> Log)
+{
+    /// <summary>The person's last row. A rewind ends here, whatever they decide after the preview.</summary>
+    public Guid Last => Steps.Select(step => step.Latest).Concat(Log.Keys).Append(Guid.Empty).Max();
+
+    /// <summary>Stands for the entries and for the states to return to. It changes if rows arrive late, but not when steps are done, so the
+    /// same form can be sent again after a failure.</summary>
+    public string Digest
+    {
+        get
+        {
+            var lines = Steps.Select(step => step.Target).Concat(Log.Keys.Select(id => $"{id}")).Append("").Distinct();
+            using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+            foreach (var line in lines.Order(StringComparer.Ordinal))
+                hash.AppendData(SHA256.HashData(Encoding.UTF8.GetBytes(line)));
+            return Convert.ToHexStringLower(hash.GetHashAndReset());
+        }
+    }
+}
+
+/// <summary>Finds what a person has decided. It begins with the log as the user sees it, so it reveals no more than that.</summary>
+public sealed class Rewinding(
+    ModerationLog log,
+    AccountReader accounts,
+    BoardDatabase database,
+    DecisionReader decisions,
+    ChangeFeed feed,
+    IEnumerable<IUndoRule> rules
+)
+{
+    /// <summary>The property of the person that records a rewind. Its value is the chosen time. Only for the log.</summary>
+    public const string Logged = "rewind";
+
+    /// <summary>The most entries of one rewind, which holds all of them in memory.</summary>
+    public const int MaxEntries = 50_000;
+
+    /// <summary>All who are or were moderators or administrators, by name.</summary>
+    public async Task<List<AccountView>> StaffAsync(CancellationToken cancel)
+    {
+        var ids = await database.ReadAsync(c => DecisionReader.EverWithRole(c, Roles.Moderator, Roles.Administrator), cancel);
+        return [.. (await AccountsAsync(ids, cancel)).OrderBy(account => account.Name, StringComparer.OrdinalIgnoreCase)];
+    }
+
+    /// <summary>Null if there are more than <see cref="MaxEntries"/>.</summary>
+    /// <param name="last">The <see cref="RewindPreview.Last"/> of an earlier preview; null for all.</param>
+    public async Task<RewindPreview?> PreviewAsync(
+        ClaimsPrincipal user,
+        Guid person,
+        DateTimeOffset since,
+        Guid? last,
+        CancellationToken cancel
+    )
+    {
+        await feed.LatestAsync(cancel);
+        var (from, to) = (Uuid7.LowestAt(since), last ?? ValidId.Last);
+        if (await log.OfAsync(user, person, from, to, MaxEntries, cancel) is not { } logged)
+            return null;
+        var entries = logged.ConvertAll(entry => entry.Decision);
+        var closed = (await AccountsAsync(entries.Select(entry => entry.Subject), cancel))
+            .Where(account => account.IsClosed)
+            .Select(account => account.Id)
+            .ToHashSet();
+        var open = entries.FindAll(entry => entry.Property == Logged || (entry.Subject != person && !closed.Contains(entry.Subject)));
+        var (scope, steps) = (new UndoScope(user, person, from, to, open, database, decisions), new List<UndoStep>());
+        foreach (var rule in rules)
+            steps.AddRange(await rule.ExamineAsync(scope, cancel));
+        var known = steps.SelectMany(step => step.Entries, (_, entry) => entry.Id).ToHashSet();
+        steps.AddRange(entries.Where(entry => !known.Contains(entry.Id)).Select(entry => UndoStep.Impossible([entry], WhyNot(entry))));
+        var ordered = steps.OrderBy(step => step.State).ThenByDescending(step => step.Entries is [.., var entry] ? entry.Id : step.Latest);
+        return new(person, since, [.. ordered], logged.ToDictionary(entry => entry.Decision.Id));
+
+        string WhyNot(Decision entry) =>
+            entry switch
+            {
+                { Property: DecisionProperty.Erased } => T["Rewind.Not.Erased"],
+                _ when entry.Subject == person => T["Rewind.Not.Own"],
+                _ when closed.Contains(entry.Subject) => T["Closing.IsClosed"],
+                _ => T["Rewind.Not.Kind"],
+            };
+    }
+
+    private async Task<List<AccountView>> AccountsAsync(IEnumerable<Guid> ids, CancellationToken cancel)
+    {
+        var found = new List<AccountView>();
+        foreach (var some in ids.Distinct().Chunk(UndoScope.ReadAtOnce))
+            found.AddRange(await accounts.FindAsync(some, cancel));
+        return found;
+    }
+}

@@ -1,0 +1,20 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Topics;
+
+namespace Connect.BoardWeb.Publishing;
+
+/// <summary>The lock of a topic, and the archiving of its channel, end the changes of authors. They can still take their things away. All
+/// that changes a post, or brings something of it back, asks here.</summary>
+public sealed class TopicLocks(TopicReader topics, ChannelReader channels)
+{
+    /// <summary>Why the user cannot change what they wrote in this topic; null if they can.</summary>
+    public async Task<string?> WhyLockedAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        if (Identity.MayModerate(user) || await topics.FindAsync(id, user, cancel) is not { } topic)
+            return null;
+        var channel = await channels.FindAsync(topic.Channel, user, cancel);
+        return topic.IsLocked || channel is { IsArchived: true } ? TopicRules.ClosedReason(topic, channel, user) : null;
+    }
+}

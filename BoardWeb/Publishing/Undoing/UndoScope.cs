@@ -1,0 +1,63 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Publishing.Undoing;
+
+/// <summary>What a rewind covers: the rows of one person from one id to another.</summary>
+/// <param name="User">The administrator.</param>
+/// <param name="Entries">Those that the log shows to the user, oldest first. A rule must reveal nothing about other things.</param>
+public sealed record UndoScope(
+    ClaimsPrincipal User,
+    Guid Person,
+    Guid First,
+    Guid Last,
+    IReadOnlyList<Decision> Entries,
+    BoardDatabase Database,
+    DecisionReader Decisions
+)
+{
+    /// <summary>The number of things in one query, so that it meets its deadline.</summary>
+    public const int ReadAtOnce = 200;
+
+    /// <summary>The rows of one transaction get their ids within this time. 1 s.</summary>
+    private static readonly TimeSpan OneWrite = TimeSpan.FromSeconds(1);
+
+    public static bool AreOfOneWrite(Guid one, Guid other) => (Uuid7.TimeOf(one) - Uuid7.TimeOf(other)).Duration() < OneWrite;
+
+    /// <summary>Of the entries about something that the person has created, those that came with it. No earlier state exists, and undoing
+    /// them would open what began as private.</summary>
+    public static List<Decision> OfCreation(IEnumerable<Decision> entries) =>
+        [.. entries.DistinctBy(d => (d.Subject, d.Property)).Where(d => AreOfOneWrite(d.Id, d.Subject))];
+
+    /// <summary>An SQL condition: the rewind covers the row.</summary>
+    /// <param name="row">The alias of a table with an <c>author_id</c>.</param>
+    public string Covers(string row) => $"{row}.id BETWEEN 0x{First:N} AND 0x{Last:N} AND {row}.author_id = 0x{Person:N}";
+
+    public PastValue ValueOf(Guid row, Guid by, string value) => new(row, by, value, by == Person && row >= First && row <= Last);
+
+    public List<Decision> With(params string[] properties) => [.. Entries.Where(entry => properties.Contains(entry.Property))];
+
+    /// <summary>One for each subject and property of these entries. What merges and corrections derive is no choice of anybody.</summary>
+    public async Task<List<Reversal>> ReverseAsync(IEnumerable<Decision> entries, CancellationToken cancel)
+    {
+        var found = new List<Reversal>();
+        foreach (var things in entries.GroupBy(d => (d.Subject, d.Property)).Chunk(ReadAtOnce))
+        {
+            var subjects = things.Select(thing => thing.Key.Subject).Distinct();
+            string[] properties = [.. things.Select(thing => thing.Key.Property).Distinct()];
+            var all = (await Database.ReadAsync(c => Decisions.History(c, subjects, properties), cancel))
+                .Where(d => !(d.Property == DecisionProperty.Hidden && IdMarks.IsDerived(d.Id)))
+                .ToLookup(d => (d.Subject, d.Property));
+            foreach (var thing in things)
+            {
+                var own = thing.Select(d => d.Id).ToHashSet();
+                var history = all[thing.Key].Select(d => new PastValue(d.Id, d.ById, d.Value, own.Contains(d.Id)));
+                if (Reversal.Of(thing.Key.Subject, thing.Key.Property, history) is { } reversal)
+                    found.Add(reversal with { Entries = [.. thing] });
+            }
+        }
+        return found;
+    }
+}
