@@ -16,7 +16,10 @@ public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasCo
 
     /// <summary>A condition: the reader gets at least this of the topic. False if it has not arrived.</summary>
     /// <param name="topic">A column with its id: a constant, never input.</param>
-    public string Is(Visibility least, string topic) => $"{Of(topic)} >= {(int)least}";
+    /// <param name="hasPost">The query asks for a public post of the topic too. That saves reading all its deleted and moved posts for
+    /// each row, to find out whether it is empty.</param>
+    public string Is(Visibility least, string topic, bool hasPost = false) =>
+        $"{Of(topic, hasPost || least != Visibility.Shown)} >= {(int)least}";
 
     /// <summary>A condition: the post has arrived, its topic is shown to the reader, and <paramref name="posts"/> admits it.</summary>
     /// <param name="post">A column with its id.</param>
@@ -26,10 +29,11 @@ public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasCo
 
     /// <summary>The <see cref="Visibility"/> of a topic as a number. A duplicate gives no more than its earlier topic.</summary>
     /// <inheritdoc cref="Is"/>
-    public string Of(string topic) =>
+    public string Of(string topic, bool hasPost = false) =>
         $"""
             COALESCE((
-              SELECT MIN(IF({IsPresent}, IF({IsHidden}, {(int)Visibility.Placeholder}, {(int)Visibility.Shown}), {(int)Visibility.Absent}))
+              SELECT MIN(IF({IsPresent},
+                IF({IsHidden(hasPost)}, {(int)Visibility.Placeholder}, {(int)Visibility.Shown}), {(int)Visibility.Absent}))
               FROM topic asked LEFT JOIN topic twin FORCE INDEX (by_request) ON twin.request_key = asked.request_key
                   AND {ValidId.Is("twin.id")} AND (twin.id = asked.id OR NOT {Folding.HasEarlier("topic", "twin", "request_key")})
                 STRAIGHT_JOIN topic seen ON seen.id = COALESCE(twin.id, asked.id)
@@ -40,9 +44,6 @@ public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasCo
     private string IsPresent =>
         $"IF(seen.channel_id = X'{Conversations.Channel:N}', {TakesPart}, {IsInAudience} AND {IsInOpenChannel})"
         + (AccessRule.SeesRemoved(viewer) ? "" : $" AND {Removal.Spares("seen")} AND {IsApprovedForReader}");
-
-    private string IsHidden =>
-        viewer.IsModerator ? "FALSE" : WithMerged($"({Decided(DecisionProperty.Hidden)} = '{DecisionProperty.Yes}' OR {IsEmptyForReader})");
 
     private string IsEmptyForReader =>
         $"seen.channel_id <> X'{Conversations.Channel:N}'{(viewer.Account is null ? "" : " AND seen.author_id <> @me")} "
@@ -81,6 +82,12 @@ public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasCo
             : "FALSE";
 
     private string AsModerator => viewer.IsModerator ? $"X'{Conversations.Moderators:N}'" : "NULL";
+
+    private string IsHidden(bool hasPost)
+    {
+        var isDecided = $"{Decided(DecisionProperty.Hidden)} = '{DecisionProperty.Yes}'";
+        return viewer.IsModerator ? "FALSE" : WithMerged(hasPost ? isDecided : $"({isDecided} OR {IsEmptyForReader})");
+    }
 
     private string WithMerged(string isHidden) =>
         Merged.Count == 0

@@ -95,7 +95,7 @@ internal sealed class NotificationQueries(
               FROM ({Watched}) g WHERE g.since IS NOT NULL
             ) f JOIN post n ON n.id = f.newest
             WHERE {dates.Sql("n.id")} > {dates.Sql("f.since")} AND n.author_id <> @me
-              AND {Unmuted("n.topic_id")} AND {topics.Is(Visibility.Shown, "n.topic_id")}
+              AND {Unmuted("n.topic_id")} AND {topics.Is(Visibility.Shown, "n.topic_id", hasPost: true)}
               AND {LevelOf("n.topic_id", "TRUE")} <> '{NotificationLevel.Normal}'
               AND NOT EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post) WHERE e.post_id = n.id
                 AND (e.account_id = @me OR {IsForGroup("e")})
@@ -163,10 +163,11 @@ internal sealed class NotificationQueries(
             """;
 
     /// <summary>The user may know of the row <c>a</c>. They are told of decisions also if these hide their post or topic.</summary>
+    /// <remarks>A new title is told to the author, who can open the topic also when it is empty.</remarks>
     private string IsVisible =>
         $"""
             (a.kind IN @notices OR a.kind = '{NotificationKind.Decision}' AND a.named = '{NewMention.Closing}'
-              OR {topics.Of("a.topic_id")} >= IF(a.kind = '{NotificationKind.Decision}' AND NOT {IsNewTitle},
+              OR {topics.Of("a.topic_id", hasPost: true)} >= IF(a.kind = '{NotificationKind.Decision}' AND NOT {IsNewTitle},
                   {(int)Visibility.Placeholder}, {(int)Visibility.Shown})
                 AND IF(a.kind = '{NotificationKind.Decision}',
                   a.post_id = a.topic_id OR {new PostSql(scope.Viewer, PostFacts.Review).Admits("a.post_id")},
