@@ -16,8 +16,8 @@ namespace Connect.BoardWeb.Moderation;
 /// <param name="Reason">What the reporter wrote.</param>
 public sealed record ReportedPost(string Author, string Title, string Body, string Details, string Reason);
 
-/// <summary>The copies that open reports hold for moderators. No export or webhook has them. They end like other texts: by a decision to
-/// erase, which each daemon applies.</summary>
+/// <summary>The copies that open reports hold for moderators. Exports and webhooks have only the report. Copies end like other texts:
+/// by a decision to erase, which each daemon applies.</summary>
 public sealed class ReportCopies(BoardDatabase database, ChangeFeed feed, WriteBatcher writes, TimeProvider time)
 {
     /// <summary>The longest life of a copy. 90 days.</summary>
@@ -37,11 +37,7 @@ public sealed class ReportCopies(BoardDatabase database, ChangeFeed feed, WriteB
     /// <summary>The rows for a new report. None during an upgrade, because not all daemons could erase them.</summary>
     public IEnumerable<NewRow> Rows(Func<Guid> next, Guid report, Guid post, Guid topic, ReportedPost copy) =>
         writes.AllHave(Copies.Step)
-            ?
-            [
-                new NewRow(next(), Copies, [report, post, topic, copy.Author, copy.Title, copy.Body, copy.Details, copy.Reason]),
-                new NewRestriction(next(), RestrictionKind.ReportCopies),
-            ]
+            ? [new NewRow(next(), Copies, [report, post, topic, copy.Author, copy.Title, copy.Body, copy.Details, copy.Reason])]
             : [];
 
     /// <summary>The copies of those reports that have one. The caller must have checked that the reader gets the reports.</summary>

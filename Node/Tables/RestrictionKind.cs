@@ -1,4 +1,6 @@
+using System.Data.Common;
 using Connect.Node.Database;
+using Dapper;
 
 namespace Connect.Node.Tables;
 
@@ -17,10 +19,24 @@ public static class RestrictionKind
         Removals = "removals of all posts",
         MembersOnly = "a board for members only",
         StaffNotes = "notes for staff",
-        ReportCopies = "copies of reported posts",
+        ReportCopies = "erasing the copies in open reports (close these first)",
         Copies = "erased copies of texts",
         Clocks = "changes with a time in the future",
         ProgramAccess = "limits of programs and tokens";
+
+    /// <summary>Far more than there are, so that none is left out.</summary>
+    private const int MaxKinds = 100;
+
+    /// <summary>The kinds that a release must enforce on this server. <see cref="ReportCopies"/> has no row: earlier releases never read
+    /// the copies and only fail to erase them, so it ends with the last copy.</summary>
+    public static List<string> UsedOn(DbConnection connection)
+    {
+        var kinds = connection.Query<string>($"SELECT DISTINCT kind FROM {CoreTables.Restriction} ORDER BY kind LIMIT {MaxKinds}").AsList();
+        const string HasTable = "SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'report_copy'";
+        if (connection.Query<int>(HasTable).Any() && connection.Query<int>("SELECT 1 FROM report_copy WHERE reason <> '' LIMIT 1").Any())
+            kinds.Add(ReportCopies);
+        return kinds;
+    }
 
     /// <summary>An unknown kind needs the newest step. Steps 12 to 18 came with one release.</summary>
     public static int StepOf(string kind) =>

@@ -2,16 +2,12 @@ using System.Data.Common;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Connect.Node.Tables;
-using Dapper;
 
 namespace Connect.RingDaemon.Api;
 
 /// <summary>Reads which restrictions the board has used, so that <c>connect upgrade</c> installs no release that ignores them.</summary>
 internal static class RestrictionReader
 {
-    /// <summary>Far more than <see cref="RestrictionKind"/> has, so that none is left out.</summary>
-    private const int MaxKinds = 100;
-
     private const int DeadlineSeconds = 2;
 
     /// <summary>Null if the server does not answer, or has no <see cref="CoreTables.Restriction"/>.</summary>
@@ -23,11 +19,7 @@ internal static class RestrictionReader
         using var database = new Database(new(server.Host, server.Port), account, server.Schema, server.ServerTls(), 1, DeadlineSeconds);
         try
         {
-            return await database.RunAsync(
-                c => c.Query<string>($"SELECT DISTINCT kind FROM {CoreTables.Restriction} ORDER BY kind LIMIT {MaxKinds}").ToList(),
-                TimeSpan.FromSeconds(DeadlineSeconds),
-                cancel
-            );
+            return await database.RunAsync(RestrictionKind.UsedOn, TimeSpan.FromSeconds(DeadlineSeconds), cancel);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {
