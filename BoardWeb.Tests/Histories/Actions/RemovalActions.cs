@@ -78,6 +78,37 @@ internal static class RemovalActions
         );
     }
 
+    /// <summary>The moderator is new, because the model does not know who has decided what.</summary>
+    [Action(3)]
+    public static async Task RewindModerator(Scene s)
+    {
+        var post = s.Any<Post>(p => p is { IsPublished: true, Topic: { Channel: not null, IsHidden: false, IsMerged: false } });
+        if (s.Model.NeedsApproval)
+            await BoardActions.SaveSettings(s, needsApproval: false);
+        await AccountActions.SignUp(s);
+        var who = s.All<Person>()[^1];
+        await s.SendAsync(s.Administrator, $"PUT /api/v1/accounts/{who.Id}/role", ("role", "moderator"));
+        who.Role = "moderator";
+        await s.SendAsync(who, $"DELETE /api/v1/posts/{post.Id}");
+        post.IsDeleted = true;
+        await s.SendAsync(who, $"PATCH /api/v1/topics/{post.Topic.Id}", ("hidden", true));
+        post.Topic.IsHidden = true;
+        if (s.Chance())
+        {
+            await s.SendAsync(s.Administrator, $"POST /api/v1/posts/{post.Id}/restore");
+            post.IsDeleted = false;
+        }
+        var preview = await s.GetAsync(s.Administrator, $"/admin/rewind?person={who.Id}&since=2000-01-01");
+        await s.SendAsync(
+            s.Administrator,
+            $"POST /admin/rewind?person={who.Id}&since=2000-01-01",
+            ("last", preview.Find("name=\"Last\" value=\"([^\"]+)")),
+            ("digest", preview.Find("name=\"Digest\" value=\"([^\"]+)")),
+            ("allowMoreReaders", true)
+        );
+        (post.IsDeleted, post.Topic.IsHidden) = (false, false);
+    }
+
     private static bool IsApi(FormattableString call) => call.Format.Contains("/api/", StringComparison.Ordinal);
 
     private static Person Spammer(Scene s, bool isRemoved)
