@@ -15,10 +15,13 @@ public sealed class ClosedTopicTests(MariaDbStage ring)
         using var sam = await TestAccount.NewAsync(ring, ring.B);
         var (topic, post) = await sam.TopicAsync("general", "Tea");
         await mona.CallAsync($"POST posts/{post}/reports", new { reason = "Rude" });
+        await sam.Browser.GoAsync($"/p/{post}");
         await mona.CallAsync($"PATCH topics/{topic}", new { locked = true });
         await mona.CallAsync($"PUT posts/{post}", new { body = "Polite" });
         await ring.StepAsync();
 
+        Assert.Equal("Too late", (await sam.Browser.SendAsync("#edit", ("Body", "Too late"))).QuerySelector("#unsaved")!.TextContent);
+        Assert.Equal(HttpStatusCode.Forbidden, sam.Browser.Status);
         Assert.Contains("locked", await sam.RefusedAsync(403, $"PUT posts/{post}", new { body = "Rude again" }));
         await sam.RefusedAsync(403, $"PUT posts/{post}/poll", new { question = "Rude?", choices = (string[])["Yes", "No"] });
         await sam.RefusedAsync(403, $"PUT topics/{topic}/tags", new { tags = (string[])["rude"] });

@@ -81,7 +81,9 @@ public sealed class PostModel(
     {
         if (!await LoadAsync(id, cancel))
             return NotFound();
-        if (uploaded is { Count: > 0 } && (PostPermissions.WhyNotEdit(Post, User) ?? Locked) is { } why)
+        if (Locked is not null)
+            return FormWithErrors(StatusCodes.Status403Forbidden); // it shows what they typed
+        if (uploaded is { Count: > 0 } && PostPermissions.WhyNotEdit(Post, User) is { } why)
             return Refused(why); // before the files are stored
         await PrepareBodyAsync(uploaded, preview, cancel);
         if (Preview is not null || !ModelState.IsValid)
