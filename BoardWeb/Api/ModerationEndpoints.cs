@@ -165,8 +165,14 @@ internal static class ModerationEndpoints
         return call.Created(outcome, null, result => new ReportCreated(result.Existing ?? result.Ids[0], call.Node, result.Copies));
     }
 
-    private static async Task<IResult> ListReports(ClaimsPrincipal user, Reports reports, CancellationToken cancel) =>
-        Viewer.Of(user).ModeratesAny ? Listed((await reports.OpenAsync(user, cancel)).Select(ReportItem.Of)) : OnlyModerators();
+    private static async Task<IResult> ListReports(ClaimsPrincipal user, Reports reports, ReportCopies copies, CancellationToken cancel)
+    {
+        if (!Viewer.Of(user).ModeratesAny)
+            return OnlyModerators();
+        var open = await reports.OpenAsync(user, cancel);
+        var held = await copies.OfAsync(open.ConvertAll(report => report.Id), cancel);
+        return Listed(open.Select(report => ReportItem.Of(report, held.GetValueOrDefault(report.Id))));
+    }
 
     private static async Task<IResult> HandleReport(
         Guid id,

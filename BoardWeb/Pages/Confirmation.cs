@@ -9,6 +9,7 @@ public enum Confirmation
     PasswordChanged,
     ProviderSet,
     Restored,
+    Rewound,
     SettingsSaved,
 }
 

@@ -19,7 +19,7 @@ internal static class GrantingDecisions
         'title', 'description', 'place', 'pinned', 'kind', 'time-zone', 'about', 'avatar', 'account-name', 'handled', 'post', 'removed',
         'warned', 'address-shown', 'address-searched', 'addresses-exported',
         'posts-moved', 'split-from', 'merged-into', 'drawing', 'drawing-edit', 'group-title', 'shown-title',
-        'mail-server', 'sign-in-provider', 'sign-in-removed', 'channel-color', 'board-logo-alone', 'board-css'
+        'mail-server', 'sign-in-provider', 'sign-in-removed', 'channel-color', 'board-logo-alone', 'board-css', 'rewind'
         """;
 
     /// <summary>Properties that only take rights away, whatever their value is. Recording the creator of a token limits it too.</summary>

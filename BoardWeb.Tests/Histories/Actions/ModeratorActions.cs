@@ -55,6 +55,7 @@ internal static class ModeratorActions
         post.Topic.IsReported = true;
         var reportedIn = post.Topic;
         s.Model.Allow(word, p => p.Moderates || (p != post.Author && (reportedIn.IsModeratedBy(p) || post.Topic.IsModeratedBy(p))));
+        s.Model.NoteReport();
     }
 
     [Action(3, After = nameof(Report))]

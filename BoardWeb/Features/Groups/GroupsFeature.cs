@@ -6,6 +6,7 @@ using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Reading.Notifications;
+using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Features.Groups;
 
@@ -26,6 +27,7 @@ internal sealed class GroupsFeature : Feature
         services.AddSingleton(new PagePart(PageSlot.BesideName, "/Features/Groups/_Title.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.OwnProfile, "/Features/Groups/_TitleRow.cshtml"));
         services.AddSingleton<IMemberActions, GroupSelectionActions>();
+        services.AddSingleton<IUndoRule, GroupUndoing>();
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Groups/_OfPerson.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.People, "/Features/Groups/_GroupsLink.cshtml"));
     }
