@@ -115,7 +115,15 @@ public sealed class RewindTests(MariaDbStage ring)
         await sam.CallAsync($"PUT posts/{post}/poll", new { question = "Milk?", choices = (string[])["Yes", "No"] });
 
         await mona.CallAsync($"PUT posts/{reply}", new { body = "Nonsense" });
-        await mona.CallAsync($"POST topics/{topic}/move", new { posts = new[] { reply }, title = "Split", channel = slug });
+        await mona.CallAsync(
+            $"POST topics/{topic}/move",
+            new
+            {
+                posts = new[] { reply },
+                title = "Split",
+                channel = slug,
+            }
+        );
         await mona.CallAsync($"PUT posts/{post}/poll", new { question = "Mud?", choices = (string[])["Yes", "No"] });
         await mona.CallAsync($"PUT topics/{topic}/tags", new { tags = Array.Empty<string>() });
         await mona.CallAsync($"PATCH channels/{slug}", new { audience = "everybody" });

@@ -163,7 +163,15 @@ public sealed class MemberListTests(MariaDbStage ring, MySqlStage mysql)
             await admin.CallAsync($"PUT posts/{post}/reactions/like", new { });
         await admin.CallAsync($"PUT topics/{open}/answer", new { post = answer });
         await admin.CallAsync($"PATCH topics/{hidden}", new { hidden = true });
-        await bob.CallAsync("POST conversations", new { to = new[] { admin.Name }, title = "Between us", body = "Hello" });
+        await bob.CallAsync(
+            "POST conversations",
+            new
+            {
+                to = new[] { admin.Name },
+                title = "Between us",
+                body = "Hello",
+            }
+        );
         await stage.StepAsync();
         await stage.A.Service<SearchIndexer>().CatchUpAsync(default);
 
@@ -193,7 +201,15 @@ public sealed class MemberListTests(MariaDbStage ring, MySqlStage mysql)
         using var ann = await Features.SignedUp.OnAsync(node);
         var before = await FiguresAsync();
 
-        await ann.PostAsync("conversations", new { to = (string[])["administrator"], title = "Between us", body = "Hello" });
+        await ann.PostAsync(
+            "conversations",
+            new
+            {
+                to = (string[])["administrator"],
+                title = "Between us",
+                body = "Hello",
+            }
+        );
         Assert.Equal(before, await FiguresAsync());
         await ann.PostAsync("channels/general/topics", new { title = "For all", body = "Hello" });
         Assert.NotEqual(before, await FiguresAsync());

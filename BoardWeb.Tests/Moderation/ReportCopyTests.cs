@@ -74,7 +74,8 @@ public sealed class ReportCopyTests(MariaDbStage ring)
     {
         var (copies, word) = (ring.A.Service<ReportCopies>(), PageTests.Unique());
         var report = Guid.CreateVersion7(DateTimeOffset.UtcNow.AddDays(-91));
-        await ring.A.Service<WriteBatcher>()
+        await ring
+            .A.Service<WriteBatcher>()
             .WriteAsync(new(next => [.. copies.Rows(next, report, next(), next(), new("Sam", "Tea", word, "", "Spam"))]));
         Assert.Empty(await copies.OfAsync([report], default));
         await copies.EndLeftAsync(default);

@@ -124,7 +124,12 @@ public sealed class AppearanceTests : IAsyncLifetime
     private async Task ColorsAsync()
     {
         using var api = _stage.Admin(_stage.A);
-        var crew = new { slug = "crew", title = "Crew", audience = "members" };
+        var crew = new
+        {
+            slug = "crew",
+            title = "Crew",
+            audience = "members",
+        };
         (await api.PostAsJsonAsync("/api/v1/channels", crew)).EnsureSuccessStatusCode();
         await _admin.GoAsync("/admin/appearance");
         var refused = await _admin.SendAsync("#accent", ("Color", "sea"));
@@ -157,7 +162,15 @@ public sealed class AppearanceTests : IAsyncLifetime
         Assert.Null((await _guest.GoAsync("/signin")).QuerySelector(OwnSheet));
 
         using var api = _stage.Admin(_stage.A);
-        using var sent = await api.PostAsJsonAsync("/api/v1/conversations", new { to = "Mia".Split(','), title = "Psst", body = "Hello" });
+        using var sent = await api.PostAsJsonAsync(
+            "/api/v1/conversations",
+            new
+            {
+                to = "Mia".Split(','),
+                title = "Psst",
+                body = "Hello",
+            }
+        );
         var conversation = (await sent.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("id").GetGuid();
         Assert.Null((await SeenAsync(_member, $"/t/{conversation}")).QuerySelector(OwnSheet));
         Assert.Equal(HttpStatusCode.OK, _member.Status);

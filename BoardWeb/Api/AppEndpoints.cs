@@ -50,8 +50,7 @@ public static class AppEndpoints
                     : Results.NotFound()
             )
             .ExcludeFromDescription();
-        app.MapGet("/icon-shared.png", SendSharedAsync)
-            .ExcludeFromDescription();
+        app.MapGet("/icon-shared.png", SendSharedAsync).ExcludeFromDescription();
     }
 
     /// <summary>The address of an icon. It changes with the logo or the color, so that browsers get the new one.</summary>

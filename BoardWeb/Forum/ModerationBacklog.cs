@@ -138,9 +138,7 @@ public sealed class ModerationBacklog(BoardDatabase database, ChangeFeed feed, R
             return change.Table == CoreTables.Report ? change.Id : null;
         var property = change.TextIn("property");
         var isAboutApplicant = property is DecisionProperty.Role or DecisionProperty.Refused or AccountProperty.Unconfirmed;
-        return isAboutApplicant || property is DecisionProperty.Review or DecisionProperty.Handled
-            ? change.IdIn("subject_id")
-            : null;
+        return isAboutApplicant || property is DecisionProperty.Review or DecisionProperty.Handled ? change.IdIn("subject_id") : null;
     }
 
     /// <param name="among">Gets a column, and returns the condition for the subjects that are read.</param>

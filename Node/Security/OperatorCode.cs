@@ -40,8 +40,7 @@ public sealed record OperatorCode(string Code, DateTimeOffset ValidUntil)
     /// <summary>Never prints the code.</summary>
     public override string ToString() => Group;
 
-    private static string HashOf(string code) =>
-        Convert.ToHexString(SHA256.HashData(Encoding.ASCII.GetBytes(Plain(code))));
+    private static string HashOf(string code) => Convert.ToHexString(SHA256.HashData(Encoding.ASCII.GetBytes(Plain(code))));
 
     private static string Plain(string code) => string.Concat(code.ToUpperInvariant().Where(char.IsAsciiLetterOrDigit));
 }

@@ -142,9 +142,7 @@ internal sealed class Topic(string id, Person author) : ISubject
             : Channel.IsOpenTo(p)
                 && p.IsIn(Audience)
                 && (
-                    p.Moderates
-                    || Channel.IsModeratedBy(p)
-                    || ((!IsHidden || KeepsPostFor?.Invoke(p) == true) && (!IsHeld || p == author))
+                    p.Moderates || Channel.IsModeratedBy(p) || ((!IsHidden || KeepsPostFor?.Invoke(p) == true) && (!IsHeld || p == author))
                 );
 }
 

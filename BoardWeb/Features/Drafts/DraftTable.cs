@@ -170,7 +170,11 @@ public static class DraftTable
                     }
                 )
                 // A place of a later version is unknown.
-                .Select(r => FormPlace.Parse(r.Place) is { } known ? new FormText(known, r.Title, r.About, r.Body, r.Version) { Fields = r.Fields } : null)
+                .Select(r =>
+                    FormPlace.Parse(r.Place) is { } known
+                        ? new FormText(known, r.Title, r.About, r.Body, r.Version) { Fields = r.Fields }
+                        : null
+                )
                 .OfType<FormText>(),
         ];
 

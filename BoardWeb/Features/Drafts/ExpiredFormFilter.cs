@@ -13,7 +13,8 @@ namespace Connect.BoardWeb.Features.Drafts;
 /// Keeps the text of a form that cannot be accepted because its session or its key has ended. The text is saved as a draft. The author gets
 /// back to the filled form, after signing in if that is necessary.
 /// </summary>
-internal sealed class ExpiredFormFilter(DraftStore drafts, DraftOwners owners, LastWrite lastWrite, IEnumerable<ITopicField> fields) : IAsyncAlwaysRunResultFilter
+internal sealed class ExpiredFormFilter(DraftStore drafts, DraftOwners owners, LastWrite lastWrite, IEnumerable<ITopicField> fields)
+    : IAsyncAlwaysRunResultFilter
 {
     public async Task OnResultExecutionAsync(ResultExecutingContext context, ResultExecutionDelegate next)
     {

@@ -5,8 +5,8 @@ using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Pages.Moderation;
-using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.BoardWeb.Reading.Notifications;
 
 namespace Connect.BoardWeb.Features.Groups;
 

@@ -96,7 +96,10 @@ internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders
             var values = version.Select(d => scope.ValueOf(d.Id, d.ById, d.Value));
             var entries = history.Entries.FindAll(entry => version.Any(d => d.Id == entry.Id));
             if (entries.Count > 0 && Reversal.Of(entries[0].Subject, DecisionProperty.Version, values) is { } undo)
-                yield return undo.OrInitially(HiddenVersions.Shows + version.Key) with { Entries = entries };
+                yield return undo.OrInitially(HiddenVersions.Shows + version.Key) with
+                {
+                    Entries = entries,
+                };
         }
     }
 

@@ -42,9 +42,12 @@ public sealed class PersonNotes(BoardDatabase database, LatestRows rows, MergedA
         if (found.Count == 0)
             return [];
         var names = await database.ReadAsync(c => NameQueries.Of(c, found.ConvertAll(row => row.Author)), cancel);
-        return found.ConvertAll(row =>
-            new PersonNote(row.Note, row.Author, AccountName.DisplayName(names.GetValueOrDefault(row.Author), row.Author), row.Body)
-        );
+        return found.ConvertAll(row => new PersonNote(
+            row.Note,
+            row.Author,
+            AccountName.DisplayName(names.GetValueOrDefault(row.Author), row.Author),
+            row.Body
+        ));
     }
 
     /// <summary>Repeating a call changes nothing.</summary>

@@ -168,8 +168,7 @@ public sealed class AdminMembersModel(
     private async Task<PageResult> ListAsync(List<Guid>? only, CancellationToken cancel)
     {
         var table = await directory.CurrentAsync(cancel);
-        var found =
-            only?.Select(id => table.Find(id)).OfType<MemberEntry>().ToList()
+        var found = only?.Select(id => table.Find(id)).OfType<MemberEntry>().ToList()
             ?? table.Find(Query.Filter, time.GetUtcNow(), Query.After, PageSize + 1);
         Total = table.Count;
         Next = found.Count > PageSize ? new(Query.Filter, found[PageSize - 1].Place) : null;

@@ -63,8 +63,9 @@ internal sealed class AttachedRows
         _reports = Read(CoreTables.Report, $"post_id IN @of AND {Folding.Decided("x.id", DecisionProperty.Handled)} = ''", ids)
             .ToLookup(report => report.IdIn("post_id"));
         var isKept = $"post_id IN @of AND reason <> '' AND NOT {Folding.Ever("x.report_id", Erasure.Property)}";
-        _reportCopies = (_reports.Count > 0 && tables.Contains(CoreTables.ReportCopy) ? Read(CoreTables.ReportCopy, isKept, ids) : [])
-            .ToLookup(copy => copy.IdIn("report_id"));
+        _reportCopies = (
+            _reports.Count > 0 && tables.Contains(CoreTables.ReportCopy) ? Read(CoreTables.ReportCopy, isKept, ids) : []
+        ).ToLookup(copy => copy.IdIn("report_id"));
 
         IEnumerable<NewRow> Read(Table table, string which, IEnumerable<Guid> of) =>
             connection

@@ -19,8 +19,7 @@ public sealed record GrowthPeriod(int Days, int Step, DateTime Today)
     }
 
     /// <summary>The point of a time in this period; null for other times.</summary>
-    public int? PointOf(DateTimeOffset time) =>
-        (time.UtcDateTime.Date - First).Days is >= 0 and var day && day < Days ? day / Step : null;
+    public int? PointOf(DateTimeOffset time) => (time.UtcDateTime.Date - First).Days is >= 0 and var day && day < Days ? day / Step : null;
 
     /// <summary>Adds up a number that each day has.</summary>
     public Trend Sum(Func<DateTime, int> of)

@@ -44,7 +44,8 @@ public static class ProviderTrial
             if (callback is null || !SignInSettings.IsSecure(url))
                 return Trial.Passed;
             // An issuer can take the secret only as HTTP Basic, whatever it announces.
-            var isRefused = await RefusesAsync(http, url, provider, callback, asBasic: false, cancel)
+            var isRefused =
+                await RefusesAsync(http, url, provider, callback, asBasic: false, cancel)
                 && (!isOidc || await RefusesAsync(http, url, provider, callback, asBasic: true, cancel));
             return isRefused
                 ? new($"{url} does not accept the client {provider.ClientId} with this secret", TrialCause.Client)
