@@ -90,7 +90,8 @@ function keepDraft(form, text, tell) {
   const store = () => {
     const now = read();
     try {
-      if (now.title || now.body || now.fields !== first.fields) localStorage.setItem(key, JSON.stringify({ ...now, seen, sent: same(now, saved) }));
+      const isBegun = now.title || now.body || now.fields !== first.fields;
+      if (isBegun) localStorage.setItem(key, JSON.stringify({ ...now, seen, sent: same(now, saved) }));
       else localStorage.removeItem(key);
     } catch { /* storage is full or not allowed */ }
   };
