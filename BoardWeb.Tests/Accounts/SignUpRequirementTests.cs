@@ -197,7 +197,9 @@ public sealed class SignUpRequirementTests(AccessBoards boards) : IAsyncLifetime
 
     private async Task<bool> IsInQueueAsync()
     {
-        var backlog = await _board.Node.Service<Connect.BoardWeb.Forum.ModerationBacklog>().CurrentAsync(default);
+        var backlog = await _board
+            .Node.Service<Connect.BoardWeb.Forum.ModerationBacklog>()
+            .CurrentAsync(Connect.BoardWeb.Forum.Access.Viewer.Staff, default);
         return backlog.Applicants.All.Contains((await _board.AccountAsync(_name)).Id);
     }
 }
