@@ -17,6 +17,7 @@ using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Accounts;
+using Connect.BoardWeb.Pages.Administration;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Publishing.Files;
@@ -117,6 +118,7 @@ public static class Board
         services.AddRateLimits(settings);
         RequestAdmission.Add(services);
         services.AddLanguages(settings);
+        LanguageAdminPage.Add(services);
         GuestPageCache.Add(services);
         services.AddSingleton<IGuestPageVersions, GuestPageVersions>();
         services.AddHealth();
@@ -186,6 +188,7 @@ public static class Board
         app.UseRouting();
         app.UseMiddleware<SignInSchemes>();
         app.UseAuthentication();
+        app.UseMiddleware<AccountLanguageMiddleware>();
         app.UseBearerBeforeLimits();
         foreach (var feature in FeatureList.All)
             feature.Use(app);

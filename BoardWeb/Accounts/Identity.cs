@@ -187,6 +187,7 @@ public static class Identity
             .AddSingleton<Passwords>()
             .AddSingleton<AccountReader>()
             .AddSingleton<AccountCache>()
+            .AddSingleton<AccountLanguages>()
             .AddSingleton<ApiTokens>()
             .AddSingleton<AccountTokens>()
             .AddSingleton<TokenCreation>()

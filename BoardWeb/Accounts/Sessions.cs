@@ -3,6 +3,7 @@ using System.Security.Claims;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Languages;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 using Microsoft.AspNetCore.Authentication;
@@ -152,6 +153,8 @@ public sealed class Sessions(
         {
             // A later sign-out follows this row, and so ends the session.
             await writes.WriteAsync(new(next => [.. Rows(next)]) { After = began > time.GetUtcNow() ? Uuid7.LowestAt(began) : Guid.Empty });
+            if (context.Request.Cookies[LanguageChoice.Cookie] is { } language)
+                await context.RequestServices.GetRequiredService<AccountLanguages>().AdoptAsync(account.Id, language);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {

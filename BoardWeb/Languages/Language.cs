@@ -3,25 +3,39 @@ using System.Globalization;
 namespace Connect.BoardWeb.Languages;
 
 /// <summary>
-/// The languages of the board. The programs run without ICU, so formats for dates and numbers are in the text resources (docs/adr/0025).
+/// The languages of the release, and the current one. Those of a board are in <see cref="IBoardLanguages"/>. The programs run without ICU,
+/// so formats for dates and numbers are texts too (docs/adr/0025).
 /// </summary>
 public static class Language
 {
-    /// <summary>English comes first, because it is the fallback (<c>Texts.resx</c>).</summary>
-    public static readonly IReadOnlyList<CultureInfo> All = [Load("en"), Load("de")];
+    /// <summary>The fallback (<c>Texts.resx</c>), and the language of the API.</summary>
+    public static readonly Wording English = new("en", OriginalText.ResourcesOf(CultureInfo.InvariantCulture));
 
-    /// <summary>The language of the current request, for a <c>lang</c> attribute.</summary>
-    public static string Current => CultureInfo.CurrentUICulture.Name is { Length: > 0 } name ? name : All[0].Name;
+    /// <summary>The languages of the release, without the changes of a board.</summary>
+    public static readonly IReadOnlyList<Wording> All = [English, new("de", OriginalText.ResourcesOf(new("de")))];
 
-    /// <summary>Null if the language is not supported.</summary>
-    public static CultureInfo? Named(string? name) =>
-        All.FirstOrDefault(l => string.Equals(l.Name, name, StringComparison.OrdinalIgnoreCase));
+    /// <summary>The language of the current request or mail.</summary>
+    public static Wording InUse => CultureInfo.CurrentUICulture as Wording ?? English;
 
-    /// <summary>The name of the language in itself, for example "Deutsch".</summary>
-    public static string TitleOf(CultureInfo language) => Texts.In(language, "LanguageName");
+    /// <summary>The tag of the current language, for a <c>lang</c> attribute.</summary>
+    public static string Current => InUse.Tag;
 
-    /// <summary>A text in all languages, for readers who understand only one.</summary>
-    public static string InAll(string key) => string.Join(" / ", All.Select(l => Texts.In(l, key)));
+    /// <summary>Every cache of rendered text needs it in its keys.</summary>
+    public static string Edition => InUse.Edition;
+
+    /// <summary>The tag of the current page for a column of ten characters; empty for programs, and if it is longer.</summary>
+    public static string OfPage => CultureInfo.CurrentUICulture is Wording { Tag: { Length: <= 10 } tag } ? tag : "";
+
+    /// <summary>Null if the release does not have the language.</summary>
+    public static Wording? Named(string? name) => All.FirstOrDefault(l => string.Equals(l.Tag, name, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>A text in the current language and in those of the release, for readers who understand only one.</summary>
+    public static string InAll(string key)
+    {
+        var current = InUse;
+        var languages = All.Select(language => language.Tag == current.Tag ? current : language).Append(current);
+        return string.Join(" / ", languages.Select(language => language.TextOf(key)).Distinct());
+    }
 
     /// <summary>Runs code in a language, independent of the current request.</summary>
     public static T RunIn<T>(CultureInfo language, Func<T> create)
@@ -36,16 +50,5 @@ public static class Language
         {
             (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = before;
         }
-    }
-
-    private static CultureInfo Load(string name)
-    {
-        var language = new CultureInfo(name);
-        var months = Texts.In(language, "Format.Months").Split(' ');
-        // .NET expects 13 months; the last one is empty in the Gregorian calendar.
-        (language.DateTimeFormat.MonthNames, language.DateTimeFormat.MonthGenitiveNames) = ([.. months, ""], [.. months, ""]);
-        var (point, group) = (Texts.In(language, "Format.Decimal"), Texts.In(language, "Format.Thousands"));
-        (language.NumberFormat.NumberDecimalSeparator, language.NumberFormat.NumberGroupSeparator) = (point, group);
-        return CultureInfo.ReadOnly(language);
     }
 }

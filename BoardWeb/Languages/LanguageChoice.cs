@@ -1,17 +1,20 @@
+using System.Globalization;
 using Connect.Node.Settings;
-using Microsoft.AspNetCore.Localization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Languages;
 
 /// <summary>
-/// Chooses the language of a response: the one chosen on <c>/language</c> (a cookie), else the first supported language of the browser,
-/// else the default (<see cref="WebSettings.Language"/>). Programs always get English.
+/// Chooses the language of a response: the one chosen on <c>/language</c> (in the account or a cookie), else the first supported language
+/// of the browser, else the default. Programs always get English.
 /// </summary>
 public static class LanguageChoice
 {
     /// <summary>Contains the name of a language; other values are ignored.</summary>
     public const string Cookie = "connect-language";
+
+    /// <summary>With this query parameter, a page has the texts of the release. It is the way back from unreadable texts.</summary>
+    public const string OriginalQuery = "original";
 
     /// <summary>The maximum number of accepted languages that are checked.</summary>
     private const int MaxAccepted = 10;
@@ -22,23 +25,10 @@ public static class LanguageChoice
     /// <exception cref="SettingsException">The default language in the settings is not supported.</exception>
     public static void AddLanguages(this IServiceCollection services, NodeSettings settings)
     {
-        var own = Language.Named(settings.Web.Language)
-            ?? throw new SettingsException(
-                $"web:language is '{settings.Web.Language}'. It must be one of {string.Join(", ", Language.All.Select(l => l.Name))}."
+        if (Language.Named(settings.Web.Language) is null)
+            throw new SettingsException(
+                $"web:language is '{settings.Web.Language}'. It must be one of {string.Join(", ", Language.All.Select(l => l.Tag))}."
             );
-        services.Configure<RequestLocalizationOptions>(o =>
-        {
-            (o.SupportedCultures, o.SupportedUICultures, o.DefaultRequestCulture) = ([.. Language.All], [.. Language.All], new(own));
-            o.RequestCultureProviders =
-            [
-                new CustomRequestCultureProvider(context =>
-                    Task.FromResult(Chosen(context) is { } name ? new ProviderCultureResult(name) : null)
-                ),
-                new CustomRequestCultureProvider(context =>
-                    Task.FromResult(Requested(context) is { } name ? new ProviderCultureResult(name) : null)
-                ),
-            ];
-        });
         // Messages for form fields that the framework cannot parse.
         services.Configure<MvcOptions>(mvc =>
         {
@@ -58,42 +48,61 @@ public static class LanguageChoice
     }
 
     /// <summary>Must run before all code that creates texts, including error handling.</summary>
-    public static void UseLanguages(this WebApplication app) =>
-        app.UseWhen(
-            context => !IsForPrograms(context.Request.Path),
-            branch =>
+    public static void UseLanguages(this WebApplication app)
+    {
+        var languages = app.Services.GetRequiredService<IBoardLanguages>();
+        app.Use(
+            async (context, next) =>
             {
-                branch.Use(
-                    (context, next) =>
+                if (!IsForPrograms(context.Request.Path))
+                {
+                    context.Response.OnStarting(() =>
                     {
-                        context.Response.OnStarting(() =>
-                        {
-                            if (DependsOnLanguage(context))
-                                AddHeaders(context);
-                            return Task.CompletedTask;
-                        });
-                        return next(context);
-                    }
-                );
-                branch.UseRequestLocalization();
+                        if (DependsOnLanguage(context))
+                            AddHeaders(context);
+                        return Task.CompletedTask;
+                    });
+                    Apply(context, languages, context.Request.Cookies[Cookie]);
+                }
+                await next(context);
             }
         );
+    }
 
-    /// <summary>The chosen language; null if there is none.</summary>
-    public static string? Chosen(HttpContext context) => Language.Named(context.Request.Cookies[Cookie])?.Name;
+    /// <summary>False for the requests of programs.</summary>
+    public static bool AppliesTo(HttpContext context) => context.Features.Get<Wording>() is not null;
 
-    /// <summary>
-    /// The supported language that the browser prefers. For <c>de-AT</c> it uses <c>de</c>. The framework's own provider cannot do this,
-    /// because .NET does not know parent cultures without ICU.
-    /// </summary>
-    private static string? Requested(HttpContext context) =>
+    /// <summary>Sets the language of the response, and the culture until the end of the calling async method.</summary>
+    /// <param name="chosen">What the reader has chosen. It is ignored unless the board has such a language.</param>
+    public static void Apply(HttpContext context, IBoardLanguages languages, string? chosen)
+    {
+        var language = languages.Named(chosen) ?? Requested(context, languages.All) ?? languages.Fallback;
+        var isOriginal = context.Request.QueryString.HasValue && context.Request.Query.ContainsKey(OriginalQuery);
+        context.Features.Set(isOriginal ? OriginalOf(language) : language);
+        Resume(context);
+    }
+
+    /// <summary>Sets the culture again, for code that runs after the method that has called <see cref="Apply"/>.</summary>
+    public static void Resume(HttpContext context)
+    {
+        if (context.Features.Get<Wording>() is { } language)
+            (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = (language, language);
+    }
+
+    /// <summary>The language of the release that is closest to one of a board.</summary>
+    public static Wording OriginalOf(Wording language) => Language.Named(LanguageTag.LanguageOf(language.Tag)) ?? Language.English;
+
+    /// <summary>The offered language that the browser prefers. For <c>de-AT</c> it uses <c>de</c>.</summary>
+    private static Wording? Requested(HttpContext context, IReadOnlyList<Wording> offered) =>
         context
             .Request.GetTypedHeaders()
             .AcceptLanguage.Take(MaxAccepted)
             .Where(l => l.Quality is null or > 0)
             .OrderByDescending(l => l.Quality ?? 1)
-            .Select(l => Language.Named(l.Value.ToString().Split('-')[0])?.Name)
-            .FirstOrDefault(name => name is not null);
+            .Select(l => LanguageTag.Of(l.Value.ToString()) ?? LanguageTag.Of(l.Value.ToString().Split('-')[0]))
+            .OfType<string>()
+            .Select(wanted => offered.Where(l => LanguageTag.Fit(wanted, l.Tag) > 0).MaxBy(l => LanguageTag.Fit(wanted, l.Tag)))
+            .FirstOrDefault(language => language is not null);
 
     /// <summary>Stores the choice in a cookie; null deletes it.</summary>
     public static void Choose(HttpContext context, string? name)
@@ -132,7 +141,7 @@ public static class LanguageChoice
     /// <summary>Caches must not serve a copy in another language.</summary>
     private static void AddHeaders(HttpContext context)
     {
-        context.Response.Headers.ContentLanguage = context.Features.Get<IRequestCultureFeature>()?.RequestCulture.UICulture.Name;
+        context.Response.Headers.ContentLanguage = context.Features.Get<Wording>()?.Tag;
         context.Response.Headers.AppendCommaSeparatedValues("Vary", "Accept-Language", "Cookie");
     }
 }

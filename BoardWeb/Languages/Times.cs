@@ -19,9 +19,9 @@ public static class Times
         (now - time) switch
         {
             { TotalMinutes: < 1 } => T["Ago.Now"],
-            { TotalHours: < 1 } past => T["Ago.Minutes", past.Minutes],
-            { TotalDays: < 1 } past => T["Ago.Hours", past.Hours],
-            { TotalDays: < RecentDays } past => T["Ago.Days", past.Days],
+            { TotalHours: < 1 } past => T.Count("Ago.Minutes", past.Minutes),
+            { TotalDays: < 1 } past => T.Count("Ago.Hours", past.Hours),
+            { TotalDays: < RecentDays } past => T.Count("Ago.Days", past.Days),
             _ => time.UtcDateTime.ToString(AgoFormat(time, now), CultureInfo.CurrentCulture),
         };
 

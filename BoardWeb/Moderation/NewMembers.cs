@@ -157,17 +157,7 @@ public sealed partial class NewMembers : IDisposable
         return posts;
     }
 
-    private static string AtMost(string what, int number) =>
-        T[
-            "AtMost."
-                + what
-                + (
-                    number == 0 ? ".None"
-                    : number == 1 ? ".One"
-                    : ".Many"
-                ),
-            number
-        ];
+    private static string AtMost(string what, int number) => number == 0 ? T[$"AtMost.{what}.None"] : T.Count($"AtMost.{what}", number);
 
     [GeneratedRegex("<a href=\"(?:https?:|mailto:)", RegexOptions.CultureInvariant)]
     private static partial Regex Link();

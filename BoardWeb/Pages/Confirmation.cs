@@ -6,6 +6,7 @@ public enum Confirmation
     MailSent,
     PasswordChanged,
     Restored,
+    TextsSaved,
     SettingsSaved,
 }
 

@@ -1,11 +1,15 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Languages;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages;
 
-/// <summary>Chooses the language for this browser.</summary>
-public sealed class LanguageModel : BoardPage
+/// <summary>Chooses the language for this browser, and for the account if somebody is signed in.</summary>
+public sealed class LanguageModel(IBoardLanguages languages, AccountLanguages saved) : BoardPage
 {
+    /// <summary>More languages are shown as a menu.</summary>
+    private const int MaxListed = 6;
+
     /// <summary>The language; null or empty for the language of the browser.</summary>
     [BindProperty]
     public string? Name { get; set; }
@@ -13,18 +17,28 @@ public sealed class LanguageModel : BoardPage
     [BindProperty(SupportsGet = true)]
     public string? ReturnUrl { get; set; }
 
+    public IEnumerable<Wording> Offered => languages.All.OrderBy(language => language.Title, StringComparer.OrdinalIgnoreCase);
+
+    public bool IsShortList => languages.All.Count <= MaxListed;
+
     protected override bool AllowsReadOnlyUsers => true;
     protected override bool AllowsGuests => true;
 
-    public void OnGet() => Name = LanguageChoice.Chosen(HttpContext);
-
-    public IActionResult OnPost()
+    public async Task OnGetAsync(CancellationToken cancel)
     {
-        if (!string.IsNullOrEmpty(Name) && Language.Named(Name) is null)
+        var ofAccount = Me is { } me ? await saved.KnownAsync(me, cancel) : null;
+        Name = languages.Named(ofAccount ?? Request.Cookies[LanguageChoice.Cookie])?.Tag;
+    }
+
+    public async Task<IActionResult> OnPostAsync()
+    {
+        var tag = languages.Named(Name)?.Tag;
+        if (tag is null && !string.IsNullOrEmpty(Name))
             ModelState.AddModelError(nameof(Name), T["LanguageUnknown"]);
         if (!ModelState.IsValid)
             return FormWithErrors();
-        LanguageChoice.Choose(HttpContext, Language.Named(Name)?.Name);
-        return LocalRedirect(SafeReturn(ReturnUrl));
+        var result = Me is { } me ? await saved.SaveAsync(me, tag ?? "") : null;
+        LanguageChoice.Choose(HttpContext, tag);
+        return result is null ? LocalRedirect(SafeReturn(ReturnUrl)) : Written(SafeReturn(ReturnUrl), result);
     }
 }

@@ -51,7 +51,7 @@ public sealed class MemberParts(
         return new(
             new LayoutKey(
                 key,
-                Language.Current,
+                Language.Edition,
                 request.PathBase + request.Path + request.QueryString,
                 settings,
                 gate.WhyOnlyRead,

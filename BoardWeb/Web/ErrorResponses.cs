@@ -1,5 +1,6 @@
 using System.Globalization;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Languages;
 using Connect.Node.Database;
 using Microsoft.AspNetCore.Antiforgery;
 using Microsoft.AspNetCore.Diagnostics;
@@ -26,6 +27,7 @@ public static class ErrorResponses
                     SuppressDiagnosticsCallback = c => IsExpected(c.Exception),
                     ExceptionHandler = context =>
                     {
+                        LanguageChoice.Resume(context);
                         var error = context.Features.Get<IExceptionHandlerFeature>()!.Error;
                         return WriteAsync(context, StatusOf(error), DetailOf(error));
                     },

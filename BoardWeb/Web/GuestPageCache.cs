@@ -241,7 +241,7 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
     private static string KeyOf(HttpRequest request) =>
         string.Join(
             '\n',
-            Language.Current,
+            Language.Edition,
             request.Headers.AcceptEncoding.ToString(),
             request.Scheme,
             request.Host.Value,

@@ -14,7 +14,8 @@ internal static class GrantingDecisions
 
     private const string Descriptions = """
         'title', 'description', 'place', 'pinned', 'kind', 'time-zone', 'about', 'avatar', 'account-name', 'handled', 'post', 'removed',
-        'posts-moved', 'split-from', 'merged-into', 'drawing', 'drawing-edit'
+        'posts-moved', 'split-from', 'merged-into', 'drawing', 'drawing-edit',
+        'board-text', 'board-text-reset', 'board-texts', 'board-texts-reset'
         """;
 
     /// <summary>Properties that only take rights away, whatever their value is. Recording the creator of a token limits it too.</summary>

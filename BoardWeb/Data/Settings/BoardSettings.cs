@@ -106,7 +106,7 @@ public sealed record BoardSettings(
                 ? policy
                 : SignUpPolicy.Everybody,
             state.Is(DecisionProperty.BoardChannels),
-            Language.Named(state.Text(DecisionProperty.BoardLanguage))?.Name,
+            LanguageTag.Of(state.Text(DecisionProperty.BoardLanguage)),
             FileAddress.Of(state.Text(DecisionProperty.BoardLogo) ?? "") is null ? null : state.Text(DecisionProperty.BoardLogo),
             LimitsOf(state.Text(DecisionProperty.BoardNewMembers)) is null ? null : state.Text(DecisionProperty.BoardNewMembers),
             state.Is(DecisionProperty.BoardRules),

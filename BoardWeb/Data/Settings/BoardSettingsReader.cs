@@ -1,9 +1,9 @@
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Languages;
 using Connect.Node.Database;
 using Connect.Node.Tables;
-using Microsoft.AspNetCore.Localization;
 
 namespace Connect.BoardWeb.Data.Settings;
 
@@ -41,17 +41,7 @@ public sealed class BoardSettingsReader(DecisionReader decisions, LatestRows row
     {
         services.AddProjection<BoardSettingsReader>();
         services.AddScoped(p => p.GetRequiredService<BoardSettingsReader>().Current);
-        services.PostConfigure<RequestLocalizationOptions>(o =>
-            o.RequestCultureProviders.Add(
-                new CustomRequestCultureProvider(context =>
-                    Task.FromResult(
-                        context.RequestServices.GetRequiredService<BoardSettings>().DefaultLanguage is { } language
-                            ? new ProviderCultureResult(language)
-                            : null
-                    )
-                )
-            )
-        );
+        services.AddProjection<BoardLanguages>().AddSingleton<IBoardLanguages>(p => p.GetRequiredService<BoardLanguages>());
     }
 
     private sealed record Rules(string? Body);

@@ -10,6 +10,9 @@ const maxPause = 30;
 const form = document.querySelector('form#upload');
 if (form instanceof HTMLFormElement) enhance(form);
 
+// The address in the page contains the version. With another address, the browser would run the script a second time.
+const board = import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+
 /** @param {HTMLFormElement} form */
 function enhance(form) {
   const part = (/** @type {string} */ selector) => /** @type {HTMLElement} */ (form.querySelector(selector));
@@ -106,7 +109,7 @@ function enhance(form) {
     }
     const count = queue.length;
     [queue, button.disabled, progress.hidden, input.files] = [[], false, true, failed.files];
-    status.textContent = saved === 0 ? '' : `${form.dataset[saved === 1 ? 'savedOne' : 'saved']}`.replace('{0}', `${saved}`);
+    status.textContent = saved === 0 ? '' : (await board).counted(form.dataset.saved, saved);
     if (failed.files.length === 0) location.assign(count === 1 ? address : `${form.action}?saved=${saved}${isPending ? '&pending=1' : ''}`);
     else if (saved > 0) await showGrid().catch(() => { /* the pictures appear with the next page */ });
   }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
@@ -38,7 +37,7 @@ public sealed class PushDeviceWriter(PushDevices devices, VapidKeys keys, WriteB
             return Refusal.Conflict(T["Push.TooMany", PushDevices.MaxDevices]);
 
         var began = session ?? new[] { time.GetUtcNow(), account.SignedOutAt?.AddMilliseconds(1) }.Max()!.Value;
-        var language = Language.Named(CultureInfo.CurrentUICulture.Name)?.Name ?? "";
+        var language = Language.OfPage;
         await devices.PrepareChangeAsync(address.Device, cancel);
         object[] values =
         [

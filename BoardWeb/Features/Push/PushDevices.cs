@@ -1,8 +1,6 @@
-using System.Globalization;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Rows;
-using Connect.BoardWeb.Languages;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 using Microsoft.AspNetCore.DataProtection;
@@ -12,9 +10,9 @@ namespace Connect.BoardWeb.Features.Push;
 /// <summary>A browser that gets pushes.</summary>
 /// <param name="Row">The id of the row that turned them on.</param>
 /// <param name="Session">The start of the session with which they end.</param>
-/// <param name="Language">Null for that of the board.</param>
+/// <param name="Language">That of the page on which they were turned on, which counts unless the account has one.</param>
 /// <param name="Key">Push services accept only the key for which the browser has subscribed, also after a rotation.</param>
-public sealed record PushDevice(Guid Id, Guid Row, DateTimeOffset Session, CultureInfo? Language, PushAddress Address, VapidKey Key)
+public sealed record PushDevice(Guid Id, Guid Row, DateTimeOffset Session, string Language, PushAddress Address, VapidKey Key)
 {
     public DateTimeOffset CreatedAt => Uuid7.TimeOf(Row);
 }
@@ -46,7 +44,7 @@ public sealed class PushDevices(LatestRows rows, Sessions sessions, IDataProtect
                 Identity.AccountOf(await sessions.RefreshAsync(Identity.Of(account, "push", now, began), cancel)) is not null
                 && Protector.DecryptStored(row.Subscription)?.Split(' ') is [var endpoint, var p256dh, var auth, var key, var secret]
             )
-                devices.Add(new(row.Device, row.Id, began, Language.Named(row.Language), new(endpoint, p256dh, auth), new(key, secret)));
+                devices.Add(new(row.Device, row.Id, began, row.Language, new(endpoint, p256dh, auth), new(key, secret)));
         }
         return devices;
     }

@@ -13,7 +13,7 @@ public sealed class PushRoute(
     PushDevices devices,
     PushDeviceWriter writer,
     PushClient client,
-    MailComposer composer,
+    AccountLanguages languages,
     CallbackDelays delays,
     NodeSettings settings,
     ILogger<PushRoute> log
@@ -25,15 +25,16 @@ public sealed class PushRoute(
 
     public Table Subscribers => CoreTables.PushDevice;
 
-    public async Task<IReadOnlyList<CallbackTarget>> TargetsAsync(AccountView account, CancellationToken cancel) =>
-        (await devices.OfAsync(account, cancel)).ConvertAll(device => new CallbackTarget(
-            device.Id,
-            device.Row,
-            device.Language ?? composer.DefaultLanguage,
-            delays.Push,
-            TimeSpan.FromSeconds(settings.Hooks.RetrySeconds),
-            (message, end) => SendAsync(account, device, message, end)
-        ));
+    public async Task<IReadOnlyList<CallbackTarget>> TargetsAsync(AccountView account, CancellationToken cancel)
+    {
+        var (targets, pause) = (new List<CallbackTarget>(), TimeSpan.FromSeconds(settings.Hooks.RetrySeconds));
+        foreach (var device in await devices.OfAsync(account, cancel))
+        {
+            var language = await languages.OfAsync(account.Id, device.Language, cancel);
+            targets.Add(new(device.Id, device.Row, language, delays.Push, pause, (call, end) => SendAsync(account, device, call, end)));
+        }
+        return targets;
+    }
 
     private async Task<MailOutcome> SendAsync(AccountView account, PushDevice device, CallbackMessage message, CancellationToken cancel)
     {

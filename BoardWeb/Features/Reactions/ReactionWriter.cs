@@ -23,7 +23,7 @@ public sealed class ReactionWriter(BoardDatabase database, MergedAccounts merged
             {
                 1 => T["NotifiedReaction", by],
                 2 => T["NotifiedTwoReactions", by],
-                _ => T["NotifiedReactions", by, people - 1],
+                _ => T.Count("NotifiedReactions", people - 1, by),
             }
     );
 

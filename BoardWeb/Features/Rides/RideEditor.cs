@@ -105,7 +105,7 @@ public sealed class RideEditor(
         if (version is not null && version != ride.Version)
             return Refusal.Conflict(T["Ride.Changed"]);
         if (edited.Offer.Seats < ride.Passengers.Count)
-            return Refusal.Invalid("seats", T["Ride.SeatsBooked", ride.Passengers.Count]);
+            return Refusal.Invalid("seats", T.Count("Ride.SeatsBooked", ride.Passengers.Count));
         if (ride.Edits >= MaxEdits)
             return Refusal.Conflict(T["Ride.TooManyEdits", MaxEdits]);
         // An earlier release would decide all requests again with the new seats. That gives the same only if all of them still have a seat.

@@ -45,12 +45,12 @@ public static partial class PostFolding
                 var left = TextOf(html[at..]);
                 (rest, isShort) = (left.Length > MinRest, left.Length <= MinRest);
                 if (rest)
-                    folded.Append(Summary(T["FoldedRest", left.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length]));
+                    folded.Append(Summary(T.Count("FoldedRest", left.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length)));
             }
             if (!rest && tag == "blockquote" && IsLongQuote(text))
                 folded.Append(Summary(FirstWords(text))).Append(block).Append("</details>\n");
             else if (!rest && tag == "pre" && text.AsSpan().Trim('\n').Count('\n') + 1 is > MaxCode and var lines)
-                folded.Append(Summary(T["FoldedCode", lines])).Append(block).Append("</details>\n");
+                folded.Append(Summary(T.Count("FoldedCode", lines))).Append(block).Append("</details>\n");
             else
                 (_, shown) = (folded.Append(block), shown + text.Length);
             at = end;

@@ -66,7 +66,7 @@ public sealed class PostHtml(
         if (posts.Count < 2)
             return (await RenderAsync(posts, positions, details, cancel)).Cards;
         var (first, last) = (positions?.NumberOf(posts[0].Id), positions?.NumberOf(posts[^1].Id));
-        var (key, pictures) = (new PageKey(posts, first, last, Language.Current, new([.. details])), avatars.Version);
+        var (key, pictures) = (new PageKey(posts, first, last, Language.Edition, new([.. details])), avatars.Version);
         if (_pages.TryGet(key, out var page) && page.Avatars == pictures && time.GetElapsedTime(page.At) < MaxPageAge)
             return page.Cards;
         var (cards, areFinal) = await RenderAsync(posts, positions, details, cancel);
@@ -85,7 +85,7 @@ public sealed class PostHtml(
     )
     {
         var (own, areFinal) = (details.ToLookup(d => d.Post, d => d.Detail), true);
-        var (cards, language, now) = (new HtmlFragment[posts.Count], Language.Current, time.GetUtcNow());
+        var (cards, language, now) = (new HtmlFragment[posts.Count], Language.Edition, time.GetUtcNow());
         for (var i = 0; i < cards.Length; i++)
         {
             // A hash is enough, because the details are compared below.

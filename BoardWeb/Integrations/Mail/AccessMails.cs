@@ -30,7 +30,7 @@ public sealed class AccessMails(
                 || await accounts.FindAsync([account, by], CancellationToken.None) is not [var owner, var actor]
             )
                 return;
-            var message = Language.RunIn(mail.DefaultLanguage, () =>
+            var message = Language.RunIn(await mail.LanguageOfAsync(account, null, CancellationToken.None), () =>
             {
                 var what = AccountNotices.TextOf(property, actor.Name);
                 return mail.Plain(owner.Name, address, what, T["AccessMail", what, settings.Web.LinksBegin + "/account"]);

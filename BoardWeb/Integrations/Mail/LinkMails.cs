@@ -11,8 +11,9 @@ namespace Connect.BoardWeb.Integrations.Mail;
 /// of a request, which its sender chooses.</summary>
 public sealed class LinkMails(MailComposer mail, MailTokens tokens, BoardSettingsReader board, NodeSettings settings)
 {
-    /// <inheritdoc cref="MailComposer.CurrentLanguage"/>
-    public CultureInfo CurrentLanguage => mail.CurrentLanguage;
+    /// <inheritdoc cref="MailComposer.LanguageOfAsync"/>
+    public ValueTask<Wording> LanguageOfAsync(Guid account, string? otherwise, CancellationToken cancel) =>
+        mail.LanguageOfAsync(account, otherwise, cancel);
 
     /// <summary>The email that asks to confirm an address.</summary>
     public MimeMessage Confirmation(AccountView account, string address, CultureInfo language) => Language.RunIn(language, () =>

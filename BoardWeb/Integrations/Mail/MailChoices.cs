@@ -1,4 +1,3 @@
-using System.Globalization;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
@@ -10,8 +9,8 @@ namespace Connect.BoardWeb.Integrations.Mail;
 
 /// <summary>Whether a person gets an email for each message, mention and reply.</summary>
 /// <param name="Id">That of the row; the empty id if they have never chosen.</param>
-/// <param name="Language">That of the page on which they chose; null for that of the board.</param>
-public sealed record MailChoice(Guid Id, bool Enabled, CultureInfo? Language);
+/// <param name="Language">That of the page on which they chose, which counts unless their account has one; may be empty.</param>
+public sealed record MailChoice(Guid Id, bool Enabled, string Language);
 
 /// <summary>Reads and saves <see cref="MailChoice"/>. The latest row counts. Without one no email is sent, so an upgrade surprises
 /// nobody.</summary>
@@ -21,8 +20,8 @@ public sealed class MailChoices(BoardDatabase database, LatestRows rows, WriteBa
 
     public async Task<MailChoice> OfAsync(Guid account, CancellationToken cancel) =>
         await rows.FindAsync<Row>(Order, new { account }, cancel) is { } row
-            ? new(row.Id, row.Enabled, Language.Named(row.Language))
-            : new(Guid.Empty, false, null);
+            ? new(row.Id, row.Enabled, row.Language)
+            : new(Guid.Empty, false, "");
 
     /// <summary>Nothing is written if this changes nothing.</summary>
     /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have the table yet.</exception>
@@ -33,7 +32,7 @@ public sealed class MailChoices(BoardDatabase database, LatestRows rows, WriteBa
         var latest = await OfAsync(account, cancel);
         if (latest.Id != Guid.Empty && latest.Enabled == enabled)
             return await writes.WriteAsync(Write.Nothing);
-        var language = Language.Named(CultureInfo.CurrentUICulture.Name)?.Name ?? "";
+        var language = Language.OfPage;
         return await writes.WriteAsync(new(next => [new NewRow(next(), CoreTables.MailChoice, [account, enabled, language])]));
     }
 

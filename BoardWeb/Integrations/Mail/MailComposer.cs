@@ -20,6 +20,7 @@ public sealed class MailComposer(
     NotificationReader notifications,
     CallbackLog callbacks,
     BoardSettingsReader board,
+    AccountLanguages languages,
     ClosedBoard closed,
     MailTokens tokens,
     NodeSettings settings,
@@ -36,21 +37,21 @@ public sealed class MailComposer(
     /// <summary>The previous digest can have missed posts from this time before it. One minute.</summary>
     private static readonly TimeSpan Overlap = TimeSpan.FromMinutes(1);
 
-    /// <summary>The language of the current user; the board's default for programs and automatic emails.</summary>
-    public CultureInfo CurrentLanguage => Language.Named(CultureInfo.CurrentUICulture.Name) ?? DefaultLanguage;
-
-    public CultureInfo DefaultLanguage => Language.Named(board.Current.DefaultLanguage) ?? Language.Named(settings.Web.Language)!;
-
     public string BoardName => UserText.OneLine(board.Current.Title);
 
     private string Board => settings.Web.LinksBegin;
+
+    /// <inheritdoc cref="AccountLanguages.OfAsync"/>
+    public ValueTask<Wording> LanguageOfAsync(Guid account, string? otherwise, CancellationToken cancel) =>
+        languages.OfAsync(account, otherwise, cancel);
 
     /// <summary>Creates the digest of an account; null if there is nothing new.</summary>
     /// <param name="sent">When the previous digest was created; null if there is none.</param>
     public async Task<Digest?> OfAsync(AccountView account, string frequency, DateTimeOffset? sent, CancellationToken cancel)
     {
+        var language = await LanguageOfAsync(account.Id, null, cancel);
         // The culture applies until the end of this async method.
-        (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = (DefaultLanguage, DefaultLanguage);
+        (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = (language, language);
         // A digest contains only what members can see. Moderators' content stays on the board.
         var reader = Identity.Of(account, "digest", time.GetUtcNow(), scopes: TokenScopes.Of([TokenScopes.Reading]));
         if (closed.Excludes(reader))
@@ -82,8 +83,9 @@ public sealed class MailComposer(
     /// <summary>Creates the email in HTML and plain text, with one-click unsubscription (RFC 8058).</summary>
     public async Task<MimeMessage> MakeAsync(Digest digest, Guid account, string address, int period)
     {
+        var language = await LanguageOfAsync(account, null, CancellationToken.None);
         // The culture applies until the end of this async method.
-        (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = (DefaultLanguage, DefaultLanguage);
+        (CultureInfo.CurrentCulture, CultureInfo.CurrentUICulture) = (language, language);
         var first = digest.Items[0];
         var message = New(digest.Name, address, $"{first.What}: {UserText.Cut(first.Title, MaxInSubject)}{Others(digest)}");
         OfferUnsubscribing(message, digest.Unsubscribe);

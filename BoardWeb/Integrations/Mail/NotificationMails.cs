@@ -46,7 +46,8 @@ public sealed class NotificationMails(
         if (MailRules.Fault(address) is not null)
             return [];
         var (since, pause) = (new[] { choice.Id, Ids.Of(row) }.Max(), TimeSpan.FromSeconds(settings.Mail.RetrySeconds));
-        return [new(Target, since, choice.Language ?? composer.DefaultLanguage, delays.Mail, pause, SendAsync)];
+        var language = await composer.LanguageOfAsync(account.Id, choice.Language, cancel);
+        return [new(Target, since, language, delays.Mail, pause, SendAsync)];
 
         async Task<MailOutcome> SendAsync(CallbackMessage call, CancellationToken end)
         {

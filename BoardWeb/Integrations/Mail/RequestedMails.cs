@@ -1,8 +1,8 @@
-using System.Globalization;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Languages;
 using Connect.Node.Database;
 using MimeKit;
 
@@ -49,8 +49,8 @@ public sealed class RequestedMails(
     /// <summary>Sends the confirmation link to an address that was just saved. If the queue is full, the user can ask again.</summary>
     public void AskToConfirm(AccountView account, string address)
     {
-        var language = mail.CurrentLanguage;
-        outbox.TryPost(_ => Task.FromResult<MimeMessage?>(mail.Confirmation(account, address, language)));
+        var language = Language.OfPage;
+        outbox.TryPost(async cancel => mail.Confirmation(account, address, await mail.LanguageOfAsync(account.Id, language, cancel)));
     }
 
     /// <summary>
@@ -60,7 +60,7 @@ public sealed class RequestedMails(
     /// <exception cref="NodeBusyException">Too many emails are waiting.</exception>
     public void AskForReset(string nameOrAddress)
     {
-        var language = mail.CurrentLanguage;
+        var language = Language.OfPage;
         if (!outbox.TryPost(QueueAsync))
             throw new NodeBusyException(T["BusyMails"]);
 
@@ -82,14 +82,14 @@ public sealed class RequestedMails(
         return [.. named.Take(1).Union(named.Where(a => a.FirstName == nameOrAddress).Take(1))];
     }
 
-    private async Task<MimeMessage?> ResetAsync(AccountView account, string typed, CultureInfo language, CancellationToken cancel)
+    private async Task<MimeMessage?> ResetAsync(AccountView account, string typed, string language, CancellationToken cancel)
     {
         var known = await addresses.OfAsync(account.Id, cancel);
         var address = known.Address.Length == 0 && account.Id == NamedId.OfMailAuthor(typed) ? typed : known.ConfirmedAddress;
         if (MailRules.Fault(address) is not null || await ResetsAsync(account.Id, cancel) >= MailRules.MaxResets)
             return null;
         var (code, _) = await resets.MakeAsync(account, account.Id);
-        return mail.Reset(account, address!, code, language);
+        return mail.Reset(account, address!, code, await mail.LanguageOfAsync(account.Id, language, cancel));
     }
 
     private async Task<int> ResetsAsync(Guid account, CancellationToken cancel)

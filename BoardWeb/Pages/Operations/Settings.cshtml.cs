@@ -131,7 +131,7 @@ public sealed class SettingsModel(
             accent,
             SignUp,
             MembersCreateChannels,
-            Language.Named(DefaultLanguage)?.Name,
+            Sent(nameof(DefaultLanguage)) is null ? settings.Current.DefaultLanguage : LanguageTag.Of(DefaultLanguage),
             logo,
             limits == JsonSerializer.Serialize(newMembers.Limits) ? settings.Current.NewMembers : limits
         );

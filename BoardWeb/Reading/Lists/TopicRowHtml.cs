@@ -29,7 +29,7 @@ public sealed class TopicRowHtml(ComponentHtml components, Avatars avatars, Time
     /// <summary>One fragment for each row. It is the same object as long as the row looks the same.</summary>
     public async ValueTask<HtmlFragment[]> RenderAllAsync(IReadOnlyList<TopicRow> rows)
     {
-        var (fragments, language, now) = (new HtmlFragment[rows.Count], Language.Current, time.GetUtcNow());
+        var (fragments, language, now) = (new HtmlFragment[rows.Count], Language.Edition, time.GetUtcNow());
         for (var i = 0; i < fragments.Length; i++)
         {
             var row = rows[i];

@@ -143,10 +143,13 @@ public sealed class LiveListHtml(
     /// <summary>The maximum number of cached rows, about 3 KB each.</summary>
     private const int MaxRows = 1000;
 
+    /// <summary>The list of readers is kept in so many languages.</summary>
+    private const int MaxLanguages = 20;
+
     private readonly Cache<(Guid Topic, string Language), LiveRow?> _rows = new(MaxRows, versions, (key, _) =>
         directory.VersionOf(key.Topic)
     );
-    private readonly Cache<(TopicPresence Here, string Language, long Avatars), string> _here = new(Language.All.Count);
+    private readonly Cache<(TopicPresence Here, string Language, long Avatars), string> _here = new(MaxLanguages);
 
     /// <summary>The row of a topic without unread posts. Null if the reader cannot see the topic, if it is hidden or held for review, if
     /// they do not want to get it, or if the database does not answer.</summary>
@@ -158,7 +161,7 @@ public sealed class LiveListHtml(
             var table = await directory.CurrentAsync(cancel);
             if (!table.IsSeenBy(viewer, topic) || table.ChannelOf(topic) == Conversations.Channel)
                 return null;
-            if (await _rows.GetAsync((topic, Language.Current), () => RenderNewAsync(topic), cancel) is not { } row)
+            if (await _rows.GetAsync((topic, Language.Edition), () => RenderNewAsync(topic), cancel) is not { } row)
                 return null;
             var isMuted = row.Channel != listed && (await levels.OfAsync(viewer.Account, cancel)).Mutes(topic, row.Channel);
             return isMuted || Array.Exists(row.Authors, (await ignoring.OfAsync(viewer.Account, cancel)).Contains) ? null : row;
@@ -171,7 +174,7 @@ public sealed class LiveListHtml(
 
     public ValueTask<string> RenderAsync(TopicPresence here) =>
         _here.GetAsync(
-            (here, Language.Current, versions.Of(CoreTables.Decision)),
+            (here, Language.Edition, versions.Of(CoreTables.Decision)),
             () => components.RenderAsync<HereList>((nameof(HereList.Here), here)),
             CancellationToken.None
         );

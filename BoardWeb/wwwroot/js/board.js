@@ -22,19 +22,30 @@ export function localTimes(root) {
 
 // The reader's day in a format of the server (Times.cs), so that the text changes only if the day does.
 function dayOf(at, format) {
-  const name = (language, month) => at.toLocaleString(language, { month });
-  return format.replace(/y+|M+|d+/g, sign => {
-    if (sign.length > 2 && sign[0] === 'M') return sign.length > 3 ? name(document.documentElement.lang, 'long') : name('en-US', 'short');
-    return `${{ y: at.getFullYear(), M: at.getMonth() + 1, d: at.getDate() }[sign[0]]}`.padStart(sign.length, 0);
+  return format.replace(/y+|M+|d+|'.*?'/g, sign => {
+    if (sign[0] === "'") return sign.slice(1, -1);
+    const month = { MMM: 'short', MMMM: 'long' }[sign];
+    if (month) return at.toLocaleString(document.documentElement.lang, { month, calendar: 'gregory' });
+    return `${{ y: at.getFullYear() % 10 ** sign.length, M: at.getMonth() + 1, d: at.getDate() }[sign[0]]}`.padStart(sign.length, 0);
   });
+}
+
+/**
+ * The text for a number.
+ * @param {string} lines From Texts.Forms: the form of each number as a digit, and then the forms.
+ * @param {number} number
+ */
+export function counted(lines, number) {
+  const [digits, ...forms] = lines.split('\n');
+  return forms[digits[number < 200 ? number : 100 + number % 100] ?? digits.at(-1)].replace(/\{0.*?\}/g, number);
 }
 
 // The same rules as Times.Ago on the server. Older times are dates, which stay as they are.
 function showAge(time, at) {
-  const minutes = Math.floor((Date.now() - at) / 60000);
-  const [now, ...units] = document.body.dataset.ago.split('|');
-  const [unit, number] = minutes < 60 ? [0, minutes] : minutes < 1440 ? [1, Math.floor(minutes / 60)] : [2, Math.floor(minutes / 1440)];
-  if (number < 8 || unit < 2) time.textContent = minutes < 1 ? now : units[unit].replace('{0}', number);
+  const age = Math.floor((Date.now() - at) / 60000);
+  const { now, minutes, hours, days } = document.body.dataset;
+  const [unit, size] = age < 60 ? [minutes, 1] : age < 1440 ? [hours, 60] : [days, 1440];
+  if (age < 8 * 1440) time.textContent = age < 1 ? now : counted(unit, Math.floor(age / size));
 }
 
 // Replaces a post or a row with its new version. The keyboard focus stays there.
@@ -157,7 +168,7 @@ function startLiveUpdates(list) {
     if (above && !CSS.supports('overflow-anchor', 'auto')) scrollBy(0, document.documentElement.scrollHeight - height);
     if (wasAtEnd) return;
     unseen.push(post);
-    button.textContent = unseen.length === 1 ? arrived.dataset.one : arrived.dataset.many.replace('{0}', unseen.length);
+    button.textContent = counted(arrived.dataset.counted, unseen.length);
     arrived.hidden = false;
   }
 

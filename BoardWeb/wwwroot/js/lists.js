@@ -1,7 +1,8 @@
 // Live updates of lists of topics.
 
 // The address in the page contains the version. With another address, the browser would run the script a second time.
-const { localTimes, replace, openStream, onReload, refreshList } = await import(document.querySelector('script[src^="/js/board.js"]').src);
+const { counted, localTimes, replace, openStream, onReload, refreshList } =
+  await import(document.querySelector('script[src^="/js/board.js"]').src);
 
 // Rows change where they are. They move to the top only when the reader asks for it, so that nobody clicks on the wrong topic.
 function startLiveList(section) {
@@ -36,7 +37,7 @@ function startLiveList(section) {
     }
     if (row.dataset.pinned && there) return;
     moving.set(row.id, row);
-    button.textContent = moving.size === 1 ? arrived.dataset.one : arrived.dataset.many.replace('{0}', moving.size);
+    button.textContent = counted(arrived.dataset.counted, moving.size);
     arrived.hidden = false;
   }
 

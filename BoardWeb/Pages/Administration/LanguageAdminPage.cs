@@ -1,0 +1,43 @@
+using Connect.BoardWeb.Languages;
+using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Pages.Moderation;
+using Microsoft.AspNetCore.Html;
+
+namespace Connect.BoardWeb.Pages.Administration;
+
+/// <summary>A page on which administrators change languages. If it was opened with the original texts, its links and forms keep them.
+/// </summary>
+public abstract class LanguageAdminPage : BoardPage
+{
+    public bool ShowsOriginal => Request.Query.ContainsKey(LanguageChoice.OriginalQuery);
+
+    /// <summary>The address of the list, or of a language.</summary>
+    /// <param name="query">Parameters without a value are left out.</param>
+    public string AddressOf(string? tag = null, params (string Name, string? Value)[] query)
+    {
+        var parameters = query
+            .Append((Name: LanguageChoice.OriginalQuery, Value: ShowsOriginal ? "1" : null))
+            .Where(parameter => !string.IsNullOrEmpty(parameter.Value))
+            .Select(parameter => KeyValuePair.Create(parameter.Name, parameter.Value));
+        return (tag is null ? "/admin/languages" : $"/admin/languages/{tag}") + QueryString.Create(parameters).Value;
+    }
+
+    /// <summary>How much of a language is changed or translated.</summary>
+    public static string StateOf(Wording language) =>
+        Language.Named(language.Tag) is null
+            ? T["Wording.Translated", language.OwnCount, OriginalText.All.Count]
+            : T.Count("Wording.Changed", language.OwnCount);
+
+    public static void Add(IServiceCollection services)
+    {
+        services.AddSingleton<TextChanges>();
+        services.AddSingleton(new PagePart(PageSlot.OwnProfile, "/Pages/Accounts/_OwnLanguage.cshtml"));
+        Log(TextChanges.Changed, text => T.Html("Log.TextChanged", text));
+        Log(TextChanges.Restored, text => T.Html("Log.TextRestored", text));
+        Log(TextChanges.Uploaded, tag => T.Html("Log.TextsUploaded", tag));
+        Log(TextChanges.Removed, tag => T.Html("Log.TextsRemoved", tag));
+
+        void Log(string property, Func<object, IHtmlContent> words) =>
+            services.AddSingleton(new LogText(property, null, words) { About = decision => decision.Value });
+    }
+}
