@@ -3,8 +3,9 @@
 // Pixels. A shorter movement is a tap.
 const minSwipe = 50;
 
-/** @param {boolean} forward */
-function step(forward) {
+/** @param {boolean} toRight */
+function step(toRight) {
+  const forward = toRight !== (document.dir === 'rtl');
   /** @type {HTMLElement | null} */ (document.querySelector(`#steps [rel=${forward ? 'next' : 'prev'}]`))?.click();
 }
 

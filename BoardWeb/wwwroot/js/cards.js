@@ -23,7 +23,8 @@ export function showCards(localTimes, first) {
     localTimes(card);
     document.body.append(card);
     const at = link.getBoundingClientRect();
-    card.style.left = `${Math.max(8, Math.min(at.left, document.documentElement.clientWidth - card.offsetWidth - 8)) + scrollX}px`;
+    const left = document.dir === 'rtl' ? at.right - card.offsetWidth : at.left;
+    card.style.left = `${Math.max(8, Math.min(left, document.documentElement.clientWidth - card.offsetWidth - 8)) + scrollX}px`;
     card.style.top = `${(at.bottom + card.offsetHeight + 8 < innerHeight ? at.bottom + 4 : at.top - card.offsetHeight - 4) + scrollY}px`;
   };
   /** @param {PointerEvent} event */

@@ -319,7 +319,8 @@ function handleReplies(form) {
     button.hidden = !selected();
     if (button.hidden) return;
     const at = getSelection().getRangeAt(0).getBoundingClientRect();
-    button.style.left = `${Math.max(8, Math.min(at.left, document.documentElement.clientWidth - button.offsetWidth - 8)) + scrollX}px`;
+    const left = document.dir === 'rtl' ? at.right - button.offsetWidth : at.left;
+    button.style.left = `${Math.max(8, Math.min(left, document.documentElement.clientWidth - button.offsetWidth - 8)) + scrollX}px`;
     button.style.top = `${at.bottom + 6 + scrollY}px`;
   });
   button.addEventListener('pointerdown', event => event.preventDefault()); // keeps the selection

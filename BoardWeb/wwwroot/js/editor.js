@@ -267,7 +267,8 @@ function formats(text) {
  */
 function followArrows(bar) {
   bar.addEventListener('keydown', event => {
-    const by = { ArrowRight: 1, ArrowLeft: -1 }[event.key];
+    const right = document.dir === 'rtl' ? -1 : 1;
+    const by = { ArrowRight: right, ArrowLeft: -right }[event.key];
     if (!by || event.altKey || event.ctrlKey || event.metaKey) return;
     event.preventDefault();
     const all = [...bar.querySelectorAll('button')];
