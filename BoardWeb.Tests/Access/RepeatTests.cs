@@ -25,6 +25,7 @@ public sealed class RepeatTests(AccessBoards boards)
     private static readonly string[] Latest =
     [
         .. Unlisted,
+        "language_choice",
         .. "post_revision decision reaction accepted_answer bookmark topic_tag participant account_block document restriction".Split(' '),
     ];
 

@@ -143,7 +143,7 @@ public sealed class BoardSettingsTests : IAsyncLifetime
             {
                 (DecisionProperty.BoardAccent, "99"),
                 (DecisionProperty.BoardSignUp, "77"),
-                (DecisionProperty.BoardLanguage, "tlh"),
+                (DecisionProperty.BoardLanguage, "Klingon"),
             }.Select(d => new Decision(Guid.NewGuid(), BoardSettings.Subject, d.Item1, d.Item2, Guid.Empty, "", ""))
         );
         Assert.Equal(BoardSettings.Default, BoardSettings.Of(state));

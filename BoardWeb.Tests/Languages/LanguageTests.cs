@@ -29,7 +29,7 @@ namespace Connect.BoardWeb.Tests.Languages;
 /// <summary>Every text is translated, and every reader gets their own language.</summary>
 public sealed partial class LanguageTests(MariaDbStage ring)
 {
-    private static readonly CultureInfo German = Language.Named("de")!;
+    private static readonly Wording German = Language.Named("de")!;
 
     private static readonly Dictionary<string, string> English = TextsIn(CultureInfo.InvariantCulture);
 
@@ -340,7 +340,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
             request.Headers.TryAddWithoutValidation("Accept-Language", accepted);
         using var answer = await http.SendAsync(request);
         Assert.Equal(HttpStatusCode.OK, answer.StatusCode);
-        Assert.Contains($"<html lang=\"{expected}\">", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains($"<html lang=\"{expected}\" dir=\"ltr\"", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         Assert.Equal(expected, answer.Content.Headers.ContentLanguage.Single());
         foreach (var header in new[] { "Accept-Language", "Cookie" })
             Assert.Contains(header, answer.Headers.Vary);
@@ -556,8 +556,8 @@ public sealed partial class LanguageTests(MariaDbStage ring)
                 {
                     e.GetAttribute("aria-label"),
                     e.GetAttribute("placeholder"),
-                    e.GetAttribute("data-one"),
-                    e.GetAttribute("data-many"),
+                    e.GetAttribute("data-counted")?.Split('\n')[1],
+                    e.GetAttribute("data-counted")?.Split('\n')[2],
                     e.GetAttribute("data-reload"),
                     IsSentenceWithLinks(e) ? e.TextContent : null,
                 }.Concat(e.ChildNodes.OfType<IText>().Select(t => t.Text))
@@ -588,7 +588,9 @@ public sealed partial class LanguageTests(MariaDbStage ring)
     [GeneratedRegex("</?[a-z][^>]*>")]
     private static partial Regex Tag();
 
-    [GeneratedRegex("""\b(?:T\[|T\.Html\(|T\.Markup\(|Texts\.In\(\w+,|Language\.InAll\(|(?<count>T\.Count\())\s*"(?<key>[^"]+)""")]
+    [GeneratedRegex(
+        """\b(?:T\[|T\.Html\(|T\.Markup\(|Texts\.In\(\w+,|Language\.InAll\(|(?<count>T\.(?:Count\w*|Forms)\())\s*"(?<key>[^"]+)"""
+    )]
     private static partial Regex Asked();
 
     [GeneratedRegex(@"@\*.*?\*@", RegexOptions.Singleline)]

@@ -25,6 +25,8 @@ internal sealed partial class VisibleRows
     )[]
     {
         ("ring account data_protection_key restriction removed_row", (_, row) => row),
+        ("board_text", (_, row) => row),
+        ("language_choice", Private),
         ("used_code wrong_password", (_, _) => null),
         ("login_key api_token external_login passkey passkey_use second_factor begun_session ended_session", Private),
         ("attention here_choice draft bookmark account_block", Private),

@@ -247,6 +247,13 @@ public sealed class CallbackTests(CallbackStage stage) : IClassFixture<CallbackS
         await stage.Ring.TopicAsync("Hallo", $"@\"{name}\"");
         await stage.Push.WaitAsync(device, "hat dich erwähnt");
 
+        // The language of the account comes before that of the device.
+        await browser.GoAsync("/language");
+        await browser.SendAsync("main form", ("Name", "en"));
+        await Task.WhenAll(A.StepAsync(), stage.Ring.B.StepAsync());
+        await stage.Ring.TopicAsync("Hello", $"@\"{name}\"");
+        await stage.Push.WaitAsync(device, "mentioned you");
+
         var account = (await A.Service<AccountReader>().NamedAsync(name, default))[0];
         await browser.SendAsync(PlainBrowser.SignOut);
         await A.StepAsync();
