@@ -122,6 +122,7 @@ public static class Board
         services.AddRateLimits(settings);
         RequestAdmission.Add(services);
         services.AddLanguages(settings);
+        LanguageAdminPage.Add(services);
         GuestPageCache.Add(services);
         services.AddSingleton<IGuestPageVersions, GuestPageVersions>();
         services.AddHealth();
@@ -191,6 +192,7 @@ public static class Board
         app.UseRouting();
         app.UseMiddleware<SignInSchemes>();
         app.UseAuthentication();
+        app.UseMiddleware<AccountLanguageMiddleware>();
         app.UseBearerBeforeLimits();
         foreach (var feature in FeatureList.All)
             feature.Use(app);

@@ -10,6 +10,7 @@ public enum Confirmation
     ProviderSet,
     Restored,
     Rewound,
+    TextsSaved,
     SettingsSaved,
 }
 

@@ -105,7 +105,7 @@ public sealed class SettingsModel(
             Name = Sent(nameof(Name)) is null ? Current.Name : name,
             Welcome = welcome,
             MembersCreateChannels = MembersCreateChannels ?? Current.MembersCreateChannels,
-            DefaultLanguage = Sent(nameof(DefaultLanguage)) is null ? Current.DefaultLanguage : Language.Named(DefaultLanguage)?.Name,
+            DefaultLanguage = Sent(nameof(DefaultLanguage)) is null ? Current.DefaultLanguage : LanguageTag.Of(DefaultLanguage),
         };
         if (Sent(nameof(Rules))?.Trim() is { } text && text != await boardRules.ReadAsync(cancel))
             Remember(await boardRules.SaveAsync(User, text));
