@@ -28,6 +28,7 @@ public sealed class ClosedBoard(BoardSettingsReader settings, ChangeFeed feed, S
         "/mail",
         "/rules",
         "/language",
+        "/help",
         // Applicants and banned people keep control of their own account.
         "/account",
         "/api/v1/account",

@@ -11,6 +11,7 @@ internal static class FeatureList
         new Drafts.DraftsFeature(),
         new StaffNotes.StaffNotesFeature(),
         new Bookmarks.BookmarksFeature(),
+        new Help.HelpFeature(),
         new Drawings.DrawingsFeature(),
         new Documents.DocumentsFeature(),
         new Documents.ConditionalWritesFeature(),

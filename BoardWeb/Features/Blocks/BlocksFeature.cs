@@ -12,7 +12,9 @@ internal sealed class BlocksFeature : Feature
         services.AddSingleton<BlockWriter>();
         services.AddSingleton<BlockReader>().AddSingleton<IIgnoreLists>(p => p.GetRequiredService<BlockReader>());
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Blocks/_BlockPerson.cshtml"));
-        services.AddSingleton(new Section(SectionGroup.Account, 45, "/account/blocks", () => T["Blocks"]));
+        services.AddSingleton(
+            new Section(SectionGroup.Account, 45, "/account/blocks", () => T["Blocks"]) { Help = "/help/messages#blocking" }
+        );
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => BlockEndpoints.Map(api);

@@ -22,7 +22,13 @@ internal sealed class GroupsFeature : Feature
         foreach (var kind in GroupNotices.Kinds)
             services.AddSingleton(kind);
         services.AddSingleton(new LogText(GroupTitles.Property, null, _ => T.Html("Log.TitleChosen")));
-        services.AddSingleton(new Section(SectionGroup.People, 20, "/admin/groups", () => T["Groups"]) { Also = ["/new-group", "/g"] });
+        services.AddSingleton(
+            new Section(SectionGroup.People, 20, "/admin/groups", () => T["Groups"])
+            {
+                Also = ["/new-group", "/g"],
+                Help = "/help/channels#groups",
+            }
+        );
         services.AddSingleton(new PagePart(PageSlot.BesideName, "/Features/Groups/_Title.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.OwnProfile, "/Features/Groups/_TitleRow.cshtml"));
         services.AddSingleton<IMemberActions, GroupSelectionActions>();

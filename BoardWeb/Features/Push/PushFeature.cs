@@ -10,7 +10,9 @@ internal sealed class PushFeature : Feature
     {
         services.AddSingleton<VapidKeys>().AddSingleton<PushDevices>().AddSingleton<PushDeviceWriter>();
         services.AddSingleton<PushClient>().AddSingleton<ICallbackRoute, PushRoute>();
-        services.AddSingleton(new Section(SectionGroup.Account, 25, "/account/push", () => T["Push"]));
+        services.AddSingleton(
+            new Section(SectionGroup.Account, 25, "/account/push", () => T["Push"]) { Help = "/help/notifications#email" }
+        );
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => PushEndpoints.Map(api);

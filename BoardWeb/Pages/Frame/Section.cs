@@ -26,6 +26,9 @@ public sealed record Section(SectionGroup Group, int Place, string Address, Func
     /// <summary>Further addresses that belong to it.</summary>
     public IReadOnlyList<string> Also { get; init; } = [];
 
+    /// <summary>The address of the help that its pages link to; null for none.</summary>
+    public string? Help { get; init; }
+
     /// <summary>It leads to a page without the menu.</summary>
     public bool LeadsAway { get; init; }
 
