@@ -17,6 +17,8 @@ public static class RestrictionKind
         Removals = "removals of all posts",
         MembersOnly = "a board for members only",
         SignUp = "requirements for signing up, and names of banned people",
+        MailHost = "a mail server that was set in the browser",
+        SeparateLinks = "sign-in providers with links of their own",
         StaffNotes = "notes for staff",
         Copies = "erased copies of texts",
         Clocks = "changes with a time in the future",
@@ -27,7 +29,7 @@ public static class RestrictionKind
         kind switch
         {
             Bans or ReadOnly or Versions or Erasures or Names or Writers or Tokens or Merges or Removals or MembersOnly => 12,
-            SignUp => 20,
+            SignUp or MailHost or SeparateLinks => 20,
             StaffNotes or Copies or Clocks or ProgramAccess => 19,
             _ => BoardSchema.Steps.Count,
         };

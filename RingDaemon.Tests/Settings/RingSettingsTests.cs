@@ -3,6 +3,8 @@ using Connect.Cli.Verbs;
 using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.Node.Settings;
+using Connect.Node.Tables;
+using Connect.RingDaemon.Api;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Tests.Daemon;
 using Connect.RingDaemon.Tests.Local;
@@ -65,6 +67,19 @@ public sealed class RingSettingsTests : IDisposable
         var ring = Set(RingSettings.Empty, "signIn:x:kind=github signIn:x:clientId=id signIn:x:clientSecret=s3");
         var refusal = Assert.Throws<SettingsException>(() => Set(ring, "signIn:x:kind=discord"));
         Assert.Contains("has no secret", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Going_back_is_refused_while_a_setting_needs_this_release()
+    {
+        var ring = Set(RingSettings.Empty, Mail);
+        Assert.Empty(RestrictionReader.KindsOf(ring));
+        var change = new SettingsChange(new Dictionary<string, string> { ["mail:host"] = "other.example" }) { FromBrowser = true };
+        ring = Set(ring.Merge(RingSettingsEdit.Apply(ring, change, "n1", Now)), Provider);
+        var loss = RestrictionKind.Loss(RestrictionReader.KindsOf(ring), 19);
+        Assert.EndsWith($"{RestrictionKind.MailHost}, {RestrictionKind.SeparateLinks}", loss, StringComparison.Ordinal);
+        Assert.Null(RestrictionKind.Loss(RestrictionReader.KindsOf(ring), 20));
+        Assert.Empty(RestrictionReader.KindsOf(Set(ring, $"{Mail} signIn:work:separateLinks=false")));
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Data.Common;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Connect.Node.Tables;
+using Connect.RingDaemon.Daemon;
 using Dapper;
 
 namespace Connect.RingDaemon.Api;
@@ -15,7 +16,7 @@ internal static class RestrictionReader
     private const int DeadlineSeconds = 2;
 
     /// <summary>Null if the server does not answer, or has no <see cref="CoreTables.Restriction"/>.</summary>
-    public static async Task<IReadOnlyList<string>?> KindsAsync(NodeSettings settings, CancellationToken cancel)
+    public static async Task<IReadOnlyList<string>?> KindsAsync(NodeSettings settings, RingSettings ring, CancellationToken cancel)
     {
         var server = settings.Database;
         var account = new AccountsFile(settings.Resolve(server.AccountsFile)).Accounts.Daemon;
@@ -23,15 +24,26 @@ internal static class RestrictionReader
         using var database = new Database(new(server.Host, server.Port), account, server.Schema, server.ServerTls(), 1, DeadlineSeconds);
         try
         {
-            return await database.RunAsync(
+            var stored = await database.RunAsync(
                 c => c.Query<string>($"SELECT DISTINCT kind FROM {CoreTables.Restriction} ORDER BY kind LIMIT {MaxKinds}").ToList(),
                 TimeSpan.FromSeconds(DeadlineSeconds),
                 cancel
             );
+            return [.. stored, .. KindsOf(ring)];
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {
             return null;
         }
+    }
+
+    /// <summary>Those of the ring's settings. They have no rows, and end with the setting.</summary>
+    public static IEnumerable<string> KindsOf(RingSettings ring)
+    {
+        if (ring.ValuesOf(RingSettings.Mail).ContainsKey(RingSettings.HostFromBrowser))
+            yield return RestrictionKind.MailHost;
+        var links = ring.Names().Select(group => ring.ValuesOf(group).GetValueOrDefault(RingSettingsEdit.SeparateLinks));
+        if (links.Any(value => bool.TryParse(value, out var isSet) && isSet))
+            yield return RestrictionKind.SeparateLinks;
     }
 }

@@ -15,10 +15,16 @@ internal static class UpgradeEndpoints
     public static void MapUpgrades(this RouteGroupBuilder v1)
     {
         var version = ReleaseVersion.Current;
-        v1.MapGet("/upgrade", async (NodeSettings settings, UpgradeLock held, bool? restrictions, CancellationToken cancel) =>
+        v1.MapGet("/upgrade", async (
+            NodeSettings settings,
+            UpgradeLock held,
+            RingSettingsKeeper ring,
+            bool? restrictions,
+            CancellationToken cancel
+        ) =>
             new UpgradeReport(settings.Name, version, held.Journal, held.HeldBy, IsInstalled(settings) ? InstallerMailbox.Report() : null)
             {
-                Restrictions = restrictions == true ? await RestrictionReader.KindsAsync(settings, cancel) : null,
+                Restrictions = restrictions == true ? await RestrictionReader.KindsAsync(settings, ring.Current, cancel) : null,
                 SchemaStep = BoardSchema.Steps.Count,
             }
         );
@@ -27,12 +33,18 @@ internal static class UpgradeEndpoints
         v1.MapPost("/upgrade/installer", Ask);
     }
 
-    private static async Task<IResult> HoldAsync(UpgradeLock held, LeaseRequest request, NodeSettings settings, CancellationToken cancel)
+    private static async Task<IResult> HoldAsync(
+        UpgradeLock held,
+        LeaseRequest request,
+        NodeSettings settings,
+        RingSettingsKeeper ring,
+        CancellationToken cancel
+    )
     {
         if (request is not { Run: not null, Journal: { Before: not null, Newest: not null } })
             return Results.Problem("run and journal are required.", statusCode: 400);
         var refusal = await OlderCommandCheck.HoldAsync(held, request, ReleaseVersion.Current, () =>
-            RestrictionReader.KindsAsync(settings, cancel)
+            RestrictionReader.KindsAsync(settings, ring.Current, cancel)
         );
         return refusal is null ? Results.Ok(new { }) : Results.Problem(refusal, statusCode: 409);
     }

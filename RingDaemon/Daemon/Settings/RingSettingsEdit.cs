@@ -13,7 +13,7 @@ public static class RingSettingsEdit
     /// <summary>Characters in all values. Members exchange them in one request.</summary>
     private const int MaxAll = 256_000;
 
-    private const string SeparateLinks = "separateLinks";
+    internal const string SeparateLinks = "separateLinks";
 
     /// <returns>The groups that the change names, with all their values.</returns>
     /// <exception cref="SettingsException">The change or its result is not valid.</exception>
