@@ -3,6 +3,7 @@ using AngleSharp.Dom;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Reading.Search;
+using Connect.BoardWeb.Tests.Groups;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Ring;
@@ -148,6 +149,25 @@ public sealed class MemberListTests(MariaDbStage ring, MySqlStage mysql)
         await ann.Browser.SendAsync(".note-row form");
         Assert.Empty((await ann.Browser.SendAsync(".warning-row form")).QuerySelectorAll(".note-row, .warning-row"));
         Assert.Contains(warning, Text(await ann.Browser.GoAsync("/moderation/log"), ".log"));
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Notes_and_warnings_about_a_merged_account_are_shown_and_removed_on_the_remaining_one()
+    {
+        using var ann = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var twin = await TestAccount.NewAsync(ring, ring.A);
+        using var bob = await TestAccount.NewAsync(ring, ring.A);
+        await ann.Browser.GoAsync($"/u/{twin.Id}");
+        await ann.Browser.SendAsync("#note", ("Note", "A quarrel"));
+        await ann.Browser.SendAsync("#warn", ("Reason", "Stay calm"));
+        await ring.AdminAsync($"PUT accounts/{twin.Id}/merge", $"{{'into':'{bob.Id}'}}");
+        await ring.StepAsync();
+
+        var page = await ann.Browser.GoAsync($"/u/{bob.Id}");
+        Assert.Contains("A quarrel", Text(page, ".note-row"));
+        Assert.Contains("Stay calm", Text(page, ".warning-row"));
+        await ann.Browser.SendAsync(".note-row form");
+        Assert.Empty((await ann.Browser.SendAsync(".warning-row form")).QuerySelectorAll(".note-row, .warning-row"));
     }
 
     [Theory, MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]

@@ -9,8 +9,9 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation.People;
 
+/// <param name="Account">The account that it was written about, which can have been merged since.</param>
 /// <param name="By">The displayed name of its author.</param>
-public sealed record PersonNote(Guid Id, Guid Author, string By, string Body)
+public sealed record PersonNote(Guid Id, Guid Account, Guid Author, string By, string Body)
 {
     public DateTimeOffset At => Uuid7.TimeOf(Id);
 }
@@ -38,13 +39,13 @@ public sealed class PersonNotes(BoardDatabase database, LatestRows rows, MergedA
     {
         if (!MayUse(user, person))
             return [];
-        var found = await rows.ReadAsync<NoteRow>(Order, new { account = person.Id }, cancel, new("x.body <> ''"));
+        var found = await rows.ReadAsync<NoteRow>(Order, new { account = merged.WithParts(person.Id) }, cancel, new("x.body <> ''"));
         if (found.Count == 0)
             return [];
         var names = await database.ReadAsync(c => NameQueries.Of(c, found.ConvertAll(row => row.Author)), cancel);
-        return found.ConvertAll(row =>
-            new PersonNote(row.Note, row.Author, AccountName.DisplayName(names.GetValueOrDefault(row.Author), row.Author), row.Body)
-        );
+        return found.ConvertAll(row => new PersonNote(row.Note, row.Account, row.Author, By(row), row.Body));
+
+        string By(NoteRow row) => AccountName.DisplayName(names.GetValueOrDefault(row.Author), row.Author);
     }
 
     /// <summary>Repeating a call changes nothing.</summary>
@@ -74,7 +75,7 @@ public sealed class PersonNotes(BoardDatabase database, LatestRows rows, MergedA
             return await writes.WriteAsync(Write.Nothing);
         if (!MayRemove(user, note))
             return Refusal.Forbidden(T["Panel.NoteOfOther"]);
-        return await WriteAsync(person.Id, id, Identity.AccountOf(user)!.Value, "");
+        return await WriteAsync(note.Account, id, Identity.AccountOf(user)!.Value, "");
     }
 
     /// <param name="note">Null for a new one.</param>
@@ -85,5 +86,5 @@ public sealed class PersonNotes(BoardDatabase database, LatestRows rows, MergedA
         NewRow RowWith(Guid id) => new(id, CoreTables.PersonNote, [person, note ?? id, author, body]);
     }
 
-    private sealed record NoteRow(Guid Note, Guid Author, string Body);
+    private sealed record NoteRow(Guid Account, Guid Note, Guid Author, string Body);
 }

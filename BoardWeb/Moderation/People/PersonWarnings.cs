@@ -7,7 +7,7 @@ using Connect.BoardWeb.Forum.Posts;
 namespace Connect.BoardWeb.Moderation.People;
 
 /// <summary>Warnings are decisions that take no right away. The person gets a notification, and sees them on their profile.</summary>
-public sealed class PersonWarnings(DecisionReader reader, DecisionWriter writer, TimeProvider time)
+public sealed class PersonWarnings(DecisionReader reader, DecisionWriter writer, MergedAccounts merged, TimeProvider time)
 {
     /// <summary>The same warning within this time is a form that was sent twice. 1 minute.</summary>
     private static readonly TimeSpan RepeatedWithin = TimeSpan.FromMinutes(1);
@@ -16,11 +16,14 @@ public sealed class PersonWarnings(DecisionReader reader, DecisionWriter writer,
     public async Task<List<Decision>> OfAsync(ClaimsPrincipal user, AccountView person, CancellationToken cancel)
     {
         var mayRead = Identity.MayModerate(user) || Identity.AccountOf(user) == person.Id;
-        if (!mayRead || person.IsClosed || person.State[StaffProperty.Warned] is null)
+        if (!mayRead || person.IsClosed)
             return [];
-        var all = await reader.HistoryAsync(person.Id, StaffProperty.Warned, cancel);
+        List<Decision> all = [];
+        foreach (var account in merged.WithParts(person.Id, isPrivate: !Identity.MayModerate(user)))
+            if (account != person.Id || person.State[StaffProperty.Warned] is not null)
+                all.AddRange(await reader.HistoryAsync(account, StaffProperty.Warned, cancel));
         var withdrawn = all.Select(d => d.Value).ToHashSet();
-        return all.FindAll(d => d.Value.Length == 0 && !withdrawn.Contains(DecisionProperty.IdText(d.Id)));
+        return [.. all.Where(d => d.Value.Length == 0 && !withdrawn.Contains(DecisionProperty.IdText(d.Id))).OrderBy(d => d.Id)];
     }
 
     public async Task<Outcome> WarnAsync(ClaimsPrincipal user, AccountView person, string? text)
@@ -41,8 +44,8 @@ public sealed class PersonWarnings(DecisionReader reader, DecisionWriter writer,
     {
         if (WhyNot(user, person) is { } refusal)
             return refusal;
-        var counts = (await OfAsync(user, person, cancel)).Exists(d => d.Id == warning);
-        return await writer.SaveAsync(user, null, counts ? [new(person.Id, StaffProperty.Warned, DecisionProperty.IdText(warning))] : []);
+        var (found, value) = ((await OfAsync(user, person, cancel)).Find(d => d.Id == warning), DecisionProperty.IdText(warning));
+        return await writer.SaveAsync(user, null, found is null ? [] : [new(found.Subject, StaffProperty.Warned, value)]);
     }
 
     private static Refusal? WhyNot(ClaimsPrincipal user, AccountView person) =>
