@@ -46,6 +46,8 @@ public sealed class BlockedIdentityTests(AccessBoards boards)
         foreach (var alike in new[] { ann.Name, name, $"COC_{number}", $"Сос {number}" }) // the last one is Cyrillic
             Assert.Equal(HttpStatusCode.Conflict, await SignUpAsync(alike, ""));
         Assert.Equal(HttpStatusCode.Conflict, await board.StatusAsync($"PATCH accounts/{ben.Id}", new { name }, ben.Token));
+        var admin = await board.PersonAsync("administrator");
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, await board.StatusAsync("POST tokens", new { account = name }, admin.Token));
         Assert.Equal(HttpStatusCode.UnprocessableEntity, await SignUpAsync($"Other {number}", $"ANN{number}+new@Reader.example"));
         Assert.Equal(HttpStatusCode.Conflict, await GiveAsync($"ann{number}+new@reader.example"));
         await board.WriteAsync(id => new NewMailAddress(id, ben.Id, address, false));

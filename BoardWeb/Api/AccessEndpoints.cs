@@ -55,6 +55,7 @@ internal static class AccessEndpoints
         NewTokenBody body,
         ApiCall call,
         TokenCreation creation,
+        BlockedIdentities blocked,
         AccountReader accounts,
         AccessMails mails,
         TimeProvider time
@@ -79,6 +80,8 @@ internal static class AccessEndpoints
             return Problem(403, "Only administrators can create tokens for other accounts, or tokens without limits.");
         if (name != own && await accounts.GroupNamedAsync(name, cancel) is not null && await accounts.NamedAsync(name, cancel) is [])
             return Invalid(("account", T["Groups.NameOfGroup", name]))!;
+        if (name != own && await accounts.NamedAsync(name, cancel) is [] && await blocked.HolderOfNameAsync(name, cancel) is not null)
+            return Invalid(("account", T["NameTaken"]))!;
         if (TokenScopes.Of(user) is { } has && (body.Scopes is null || body.Scopes.Except(has.Names).Any()))
             return Problem(403, $"A token cannot create a token with more permissions than its own. Name scopes from '{has}'.");
         if (TokenScopes.Of(user)?.ExpiresAt is { } end && !(body.ExpiresAt <= end))
