@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
@@ -110,8 +112,8 @@ public sealed class ChannelModeratorTests(MariaDbStage mariaDb, MySqlStage mysql
 
         Assert.Contains("Written while hidden", await HistoryAsync(later));
         Assert.DoesNotContain(word, await HistoryAsync(secret));
-        await ann.Browser.SendAsync("#restore");
-        Assert.Equal(HttpStatusCode.Forbidden, ann.Browser.Status);
+        Assert.False(await ann.SeesAsync($"/p/{secret}", "#restore"));
+        Assert.True(await ann.SeesAsync($"/p/{later}", "#restore"));
         await ann.Api.ExpectAsync(403, "POST decisions", $"{{'action':'restore','ids':['{secret}'],'allowMoreReaders':true}}");
         await ann.CallAsync("POST decisions", new { action = "restore", ids = new[] { later } });
 
@@ -180,6 +182,89 @@ public sealed class ChannelModeratorTests(MariaDbStage mariaDb, MySqlStage mysql
         Assert.Equal((false, true), ((bool)item["archived"]!, (bool)item["moderators"]!["allowed"]!));
 
         async Task<JsonNode> ItemAsync(Reader reader) => (await reader.ItemsAsync("channels")).Single(c => (string?)c["slug"] == slug);
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Only_administrators_bring_people_into_a_group_that_moderates()
+    {
+        using var ann = await Reader.NewAsync(mariaDb);
+        using var bob = await Reader.NewAsync(mariaDb);
+        using var admin = await Reader.NewAsync(mariaDb, Roles.Administrator);
+        var (group, slug) = (await mariaDb.GroupAsync(ann), await mariaDb.ChannelWithAsync());
+        var (named, change) = ($"'groups':['{group.Name}']", $"PATCH groups/{group.Id}");
+        await mariaDb.AdminAsync(change, "{'joining':'open'}");
+        await admin.Api.ExpectAsync(422, $"PATCH channels/{slug}", $"{{'moderators':{{{named}}},'allowMoreReaders':true}}");
+        await mariaDb.AdminAsync(change, "{'joining':'request'}");
+        await mariaDb.AdminAsync($"{change}/owners", $"{{'add':['{ann.Name}']}}");
+        await NameAsync(mariaDb, slug, named);
+
+        Assert.Contains(slug, await admin.Api.ExpectAsync(422, change, "{'joining':'open','allowMoreReaders':true}"));
+        await ann.Api.ExpectAsync(403, $"{change}/members", $"{{'add':['{bob.Name}']}}");
+        var account = await mariaDb.A.Service<AccountReader>().FindAsync(admin.Account.Id, default);
+        var user = Identity.Of(account!, "test", DateTimeOffset.UtcNow);
+        var (outcome, _) = await mariaDb.A.Service<InvitationWriter>().CreateAsync(user, new("", 1, Group: group.Id), default);
+        Assert.Contains(slug, outcome.Refusal!.Reason);
+    }
+
+    [Theory, MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines)), Trait("Run", "all")]
+    public async Task What_was_held_or_reported_before_a_move_stays_with_the_moderators_of_the_board(string engine)
+    {
+        var ring = StageOn.Of(engine, mariaDb, mysql);
+        using var ann = await Reader.NewAsync(ring);
+        using var bob = await Reader.NewAsync(ring);
+        using var admin = await Reader.NewAsync(ring, Roles.Administrator);
+        var (own, word) = (await ring.ChannelWithAsync(), $"w{PageTests.Unique()}");
+        var topic = await ring.TopicInAsync(await ring.ChannelWithAsync($"'audience':'people','people':['{bob.Name}']"));
+        await NameAsync(ring, own, $"'people':['{ann.Name}']");
+        var reported = await bob.PostAsync(topic);
+        var report = (Guid)(await admin.CallAsync($"POST posts/{reported}/reports", new { reason = "Rude" }))["id"]!;
+        await ring.AdminAsync("PUT words", $"{{'word':'{word}','effect':'wait'}}");
+        var secret = await bob.PostAsync(topic, word);
+        var merge = $"{{'to':'{await ring.TopicInAsync(own)}','allowMoreReaders':true}}";
+        Assert.Contains("rejected", await admin.Api.ExpectAsync(422, $"POST topics/{topic}/move", merge));
+        await admin.CallAsync($"PATCH topics/{topic}", new { channel = own });
+        var later = await bob.PostAsync(topic, $"{word} again");
+        await ring.AdminAsync($"DELETE words?word={word}");
+
+        Assert.Equal(later, (Guid)Assert.Single(await ann.ItemsAsync("waiting"))["id"]!);
+        Assert.Empty(await ann.ItemsAsync("reports"));
+        Assert.False(await ann.SeesAsync($"/t/{topic}", $"#p-{secret}"));
+        await ann.Api.ExpectAsync(404, $"GET posts/{secret}");
+        await ann.Api.ExpectAsync(404, $"POST reports/{report}/handled", "{}");
+        await admin.CallAsync($"POST waiting/{secret}/reject", new { });
+        await ann.Api.ExpectAsync(404, $"GET posts/{secret}");
+        await admin.CallAsync("POST decisions", new { action = "delete", ids = new[] { later, reported } });
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Moving_a_hidden_topic_to_them_asks_and_their_own_one_stays_as_others_decided()
+    {
+        using var ann = await Reader.NewAsync(mariaDb);
+        using var admin = await Reader.NewAsync(mariaDb, Roles.Administrator);
+        var own = await mariaDb.ChannelWithAsync();
+        var (topic, other) = (await ann.OpenAsync(await mariaDb.ChannelWithAsync()), await mariaDb.TopicInAsync(own));
+        await NameAsync(mariaDb, own, $"'people':['{ann.Name}']");
+        await admin.CallAsync($"PATCH topics/{topic}", new { hidden = true, locked = true });
+        var move = $"'action':'move','ids':['{topic}'],'channel':'{own}'";
+        Assert.Contains("allowMoreReaders", await admin.Api.ExpectAsync(422, "POST decisions", $"{{{move}}}"));
+        await admin.Api.ExpectAsync(200, "POST decisions", $"{{{move},'allowMoreReaders':true}}");
+
+        await ann.Api.ExpectAsync(403, $"PATCH topics/{topic}", "{'hidden':false}");
+        await ann.Api.ExpectAsync(422, "POST decisions", $"{{'action':'unlock','ids':['{topic}']}}");
+        await ann.Api.ExpectAsync(403, $"POST topics/{topic}/move", $"{{'to':'{other}','allowMoreReaders':true}}");
+        await admin.CallAsync($"PATCH topics/{topic}", new { hidden = false, locked = false });
+        await ann.CallAsync($"PATCH topics/{topic}", new { locked = true });
+        await ann.CallAsync($"PATCH topics/{topic}", new { locked = false });
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Other_members_do_not_wait_for_the_feed_after_a_decision()
+    {
+        using var ann = await Reader.NewAsync(mariaDb);
+        var account = await mariaDb.A.Service<AccountReader>().FindAsync(ann.Account.Id, default);
+        await mariaDb.AdminAsync($"PATCH topics/{await mariaDb.TopicInAsync(await mariaDb.ChannelWithAsync())}", Hide);
+        var user = Identity.Of(account!, "test", DateTimeOffset.UtcNow);
+        Assert.True(mariaDb.A.Service<IChannelModerators>().AddToAsync(user, default).AsTask().IsCompletedSuccessfully);
     }
 
     private static async Task NameAsync(StageOn stage, string channel, string who)

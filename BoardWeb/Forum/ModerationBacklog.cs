@@ -31,14 +31,15 @@ public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, Undecide
             SELECT x.subject_id, x.value, x.post FROM (
               SELECT d.id, d.subject_id, d.value, COALESCE({FirstPost.In("d.subject_id")}, d.subject_id) AS post
               FROM decision d WHERE {Held.MayInclude("d.subject_id")} AND {Approval.IsWaiting}) x
-            WHERE {Topics.Shows(PostSql.Public.Without(PostFacts.Review | PostFacts.HeldTopic), "x.post")} AND {IsModerated("x.post")}
+            WHERE {Topics.Shows(PostSql.Public.Without(PostFacts.Review | PostFacts.HeldTopic), "x.post")}
+              AND {IsModerated("x.post", "x.post")}
             ORDER BY x.id LIMIT {MaxCounted}
             """;
 
     /// <summary>An SQL condition: the report <c>r</c> is open, and moderators can read its post, which can be a duplicate.</summary>
     public string IsOpenReport =>
         $"{Reports.MayInclude("r.id")} AND {OpenReports.Condition} AND {Topics.Shows(new(Viewer.Staff, Facts: default), "r.post_id")}"
-        + $" AND {IsModerated("r.post_id")}";
+        + $" AND {IsModerated("r.post_id", "r.id")}";
 
     /// <summary>SQL for the number of reported posts, held posts and applicants that the page shows.</summary>
     public string Count =>
@@ -53,13 +54,14 @@ public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, Undecide
     /// <summary>An SQL condition: the reader gets the post, and it is <see cref="Posts.PostView.IsModeratedBy"/> them. It is always true
     /// for moderators of the board.</summary>
     /// <param name="post">A column with its id: a constant, never input.</param>
-    public string IsModerated(string post) =>
+    /// <param name="row">A column with the id of the held post or the report.</param>
+    public string IsModerated(string post, string row) =>
         Viewer.IsModerator
             ? "TRUE"
             : $"""
                 ({Topics.Shows(new(Viewer, PostFacts.Absence & ~PostFacts.Duplicate), post)}
                   AND (SELECT 1 FROM post theirs WHERE theirs.id = {post} AND theirs.author_id <> @me
-                    AND {TopicSql.IsIn(Viewer.Channels, "theirs.topic_id")}) IS NOT NULL)
+                    AND {TopicSql.Handles(Viewer.Channels, "theirs.topic_id", row)}) IS NOT NULL)
                 """;
 }
 

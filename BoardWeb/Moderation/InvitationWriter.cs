@@ -20,6 +20,7 @@ public sealed class InvitationWriter(
     Invitations invitations,
     InvitationTable table,
     InvitationGroups groups,
+    MoreReaders readers,
     BoardSettingsReader settings,
     DecisionWriter decisions,
     WriteBatcher writes,
@@ -86,8 +87,12 @@ public sealed class InvitationWriter(
             ("maxUses", wanted.MaxUses is null or (>= 1 and <= MaxUses) ? null : T["Invitations.UsesFault", MaxUses]),
             ("group", wanted.Group is null || group is not null ? null : T["Invitations.GroupFault"])
         );
-        return refusal is null && group is not null && !wanted.AllowMoreReaders
-            ? Refusal.Invalid(MoreReaders.Field, T["Invitations.MoreReaders", group.Name])
-            : refusal;
+        if (refusal is not null || group is null)
+            return refusal;
+        var moderated = await readers.ModeratedByAsync(group.Id, cancel);
+        if (moderated is not null && !Identity.MayAdminister(user))
+            return Refusal.Invalid("group", T["ChannelModerators.AddedByAdministrators"]);
+        var more = moderated is null ? "" : $" {T["ChannelModerators.Invited", moderated]}";
+        return wanted.AllowMoreReaders ? null : Refusal.Invalid(MoreReaders.Field, $"{T["Invitations.MoreReaders", group.Name]}{more}");
     }
 }

@@ -108,9 +108,12 @@ public sealed class ChannelAccess(ChannelReader channels, ChannelPeople people, 
         return (found, null);
     }
 
-    /// <summary>Naming a moderator opens no channel, so it would have no effect on somebody who is no reader.</summary>
+    /// <summary>Naming a moderator opens no channel, so it would have no effect on somebody who is no reader. Through an open group,
+    /// everybody could make themselves one.</summary>
     private async Task<string?> WhyNotModerateAsync(ChannelRules rules, ChannelRules before, GroupTable table, CancellationToken cancel)
     {
+        if (rules.Moderators.Except(before.Moderators).Select(table.Find).FirstOrDefault(g => g?.Admission == Joining.Open) is { } open)
+            return T["ChannelModerators.OpenGroup", open.Name];
         var parent = rules.Parent is { } above ? await channels.FindAsync(above, Viewer.Staff, cancel) : null;
         var readers = rules.Read.With(table).Within(parent?.Readers ?? default);
         var outsiders = rules

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
@@ -26,7 +27,7 @@ public sealed record ChannelChanges(
 }
 
 /// <summary>Changes, deletes and restores channels, for administrators.</summary>
-public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access, IWriteGate gate, DecisionWriter decisions)
+public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access, IWriteGate gate, DecisionWriter decisions, ChangeFeed feed)
 {
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<Outcome> ChangeAsync(
@@ -92,7 +93,10 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
                     Closes = closes && c.Property == DecisionProperty.ChannelAudience,
                 }),
         ];
-        return await decisions.SaveAsync(user, reason, changes);
+        var outcome = await decisions.SaveAsync(user, reason, changes);
+        if (addsModerators)
+            await feed.LatestAsync(cancel); // their own requests do not wait for it
+        return outcome;
     }
 
     /// <summary>Puts a channel just before another one among which it is sorted, and numbers all of these. If either is gone from there

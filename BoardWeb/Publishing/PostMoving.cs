@@ -36,6 +36,7 @@ public sealed class PostMoving(
     MovedPlaces places,
     WriteBatcher writes,
     MoveWriter writer,
+    MoreReaders moreReaders,
     MovedReaders readers
 )
 {
@@ -56,7 +57,7 @@ public sealed class PostMoving(
     )
     {
         var viewer = Viewer.Of(user);
-        if (!viewer.Moderates(from.Channel))
+        if (!from.IsModeratedBy(viewer))
             return Refused(StatusCodes.Status403Forbidden, ("", T["OnlyModeratorsMovePosts"]));
         var target = to.Topic is { } known ? await topics.FindAsync(known, user, cancel) : null;
         var channel = (target?.Channel ?? to.Channel) is { } wanted ? await channels.FindAsync(wanted, user, cancel) : null;
@@ -101,6 +102,11 @@ public sealed class PostMoving(
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveNothing"]));
         if (moved.Count > MaxPosts)
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooMany", MaxPosts]));
+        if (
+            await ChannelModerators.NamedAsync(channels, target?.Channel ?? channel!.Id, cancel) is { Count: > 0 }
+            && await moreReaders.HasPrivateQueueAsync(moved, viewer.IsModerator && after.Exceeds(before), cancel)
+        )
+            return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["ChannelModerators.HeldStay"]));
         var opening = moved.Find(post => !post.IsHeld);
         var present = target is null ? null : await database.ReadAsync(c => FirstPost.Of(c, target.Id), cancel);
         if (new[] { present, opening?.Id }.Min() is not { } first)

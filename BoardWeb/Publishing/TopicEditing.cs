@@ -31,8 +31,7 @@ public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, 
             && topic is { IsLocked: false, IsHidden: false, IsHeld: false }
         );
 
-    public static bool MayChange(TopicView topic, ClaimsPrincipal user) =>
-        Viewer.Of(user).Moderates(topic.Channel) && !topic.IsConversation;
+    public static bool MayChange(TopicView topic, ClaimsPrincipal user) => topic.IsModeratedBy(user) && !topic.IsConversation;
 
     /// <summary>Saves the changes. The author of the topic is notified of those that others make.</summary>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>

@@ -104,8 +104,20 @@ internal sealed class Topic(string id, Person author) : ISubject
     public HashSet<(Person Person, string Title)> KnownTitles { get; } = [];
 
     /// <summary>Null for a private conversation.</summary>
-    public Channel? Channel { get; set; }
-    public string Audience { get; set; } = "everybody";
+    public Channel? Channel
+    {
+        get;
+        set => (WasPlaced, field) = (WasPlaced || field is not null, value);
+    }
+
+    public string Audience
+    {
+        get;
+        set => (WasPlaced, field) = (WasPlaced || field != value, value);
+    } = "everybody";
+
+    /// <summary>It has got another channel or audience. What was held before stays with the moderators of the board.</summary>
+    public bool WasPlaced { get; private set; }
     public HashSet<Person> Participants { get; } = [];
     public bool IsReported { get; set; }
     public bool IsMerged { get; set; }
@@ -132,6 +144,9 @@ internal sealed class Topic(string id, Person author) : ISubject
         [$"/t/{id}", $"/api/v1/topics/{id}/posts", $"/t/{id}/feed", $"/api/v1/topics/{id}/attention", "/", "/api/v1/topics"];
 
     public bool IsOpenTo(Person p) => IsInAudience(p) && (!author.IsRemoved || p.Moderates);
+
+    /// <summary>As <see cref="Post.MustShow"/>.</summary>
+    public bool MustOpenTo(Person p) => IsOpenTo(p) && (!WasPlaced || !IsHeld || p.Moderates || p == author);
 
     /// <summary>The person moderates its channel, and can open it.</summary>
     public bool IsModeratedBy(Person p) => Channel?.IsModeratedBy(p) == true && IsOpenTo(p);
@@ -187,6 +202,10 @@ internal sealed class Post(string id, Topic topic, Person author) : ISubject
         && !IsErased
         && (!IsHeld || p.Moderates || p == author || Topic.IsModeratedBy(p))
         && (!author.IsRemoved || Topic.Author.IsRemoved);
+
+    /// <summary>As <see cref="Shows"/>, without what moderators of a channel get only if it is later than the topic's last move.</summary>
+    public bool MustShow(PostVersion version, Person p) =>
+        Shows(version, p) && Topic.MustOpenTo(p) && (!Topic.WasPlaced || !IsHeld || p.Moderates || p == author);
 
     public bool Allows(PostVersion version, Person p)
     {

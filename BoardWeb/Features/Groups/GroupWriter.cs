@@ -87,6 +87,9 @@ public sealed class GroupWriter(GroupDirectory groups, AccountReader accounts, M
             };
             if ((Invalid(wanted, before, after) ?? await ConflictAsync(table, before, after, cancel)) is { } refusal)
                 return refusal;
+            var opens = before.Admission != Joining.Open && after.Admission == Joining.Open;
+            if (opens && await readers.ModeratedByAsync(after.Id, cancel) is { } moderated)
+                return Refusal.Invalid("joining", T["ChannelModerators.StaysClosed", moderated]);
             if (wanted.AllowMoreReaders != true && await readers.OfGroupAsync(before, after, cancel) is { } question)
                 return question;
             var known = ValuesOf(before).Where(value => id is not null || !Required.Contains(value.Property));

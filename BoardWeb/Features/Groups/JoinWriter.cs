@@ -16,6 +16,7 @@ public sealed class JoinWriter(
     GroupDirectory groups,
     MemberWriter members,
     MemberReader reader,
+    MoreReaders readers,
     NewMembers newMembers,
     DecisionReader decisions,
     BoardDatabase database,
@@ -114,10 +115,11 @@ public sealed class JoinWriter(
     private static Refusal TooSoon(DateTimeOffset free, DateTimeOffset now) =>
         new(StatusCodes.Status429TooManyRequests, [("", T["Groups.AskAgain", Times.Format(free)])], free - now);
 
-    /// <summary>The owners; the administrators if no owner can answer.</summary>
+    /// <summary>The owners; the administrators if no owner can answer, as in a group that moderates a channel.</summary>
     private async Task<List<Guid>> AnswerersAsync(Group group, CancellationToken cancel) =>
         (await reader.OwnersAsync([group], cancel))[group.Id].Where(owner => owner.Acts).Select(owner => owner.Account).ToList()
             is [_, ..] owners
+        && await readers.ModeratedByAsync(group.Id, cancel) is null
             ? owners
             : await database.ReadAsync(c => decisions.WithRole(c, Roles.Administrator), cancel);
 }

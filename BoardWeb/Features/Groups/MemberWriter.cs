@@ -19,7 +19,7 @@ public sealed record MembersWritten(int Added, int Removed, WriteResult Write);
 
 /// <summary>Adds people to groups, and removes them. Repeating a call changes nothing. Its methods throw <see cref="NodeBusyException"/>
 /// if the node accepts no writes.</summary>
-public sealed class MemberWriter(GroupDirectory groups, PeopleList people, WriteBatcher writes) : IClosingStep
+public sealed class MemberWriter(GroupDirectory groups, PeopleList people, MoreReaders readers, WriteBatcher writes) : IClosingStep
 {
     /// <summary>In one request and one transaction. So many ids fit into <see cref="Web.RequestLimits.Bytes"/>.</summary>
     public const int MaxAtOnce = 5000;
@@ -54,6 +54,8 @@ public sealed class MemberWriter(GroupDirectory groups, PeopleList people, Write
         var (removed, notRemoved) = await people.FindAsync(wanted.Remove ?? [], a => groups.Known.MembershipOf(id, a).IsPresent, cancel);
         if (!Identity.MayAdminister(user) && removed.Any(a => a != Identity.AccountOf(user) && table.IsOwner(group, a)))
             return (null, Refusal.Forbidden(T["Groups.OwnersByAdministrators"]));
+        if (added.Count > 0 && !Identity.MayAdminister(user) && await readers.ModeratedByAsync(id, cancel) is not null)
+            return (null, Refusal.Forbidden(T["ChannelModerators.AddedByAdministrators"]));
         var refusal = Refusal.OfFields(
             ("add", notAdded),
             ("remove", notRemoved ?? (added.Overlaps(removed) ? T["Groups.AddedAndRemoved"] : null)),

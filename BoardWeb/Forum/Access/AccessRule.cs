@@ -26,15 +26,16 @@ public static class AccessRule
                 || (viewer.IsModerator && people.Contains(Conversations.Moderators))
             : topic.Audience.Includes(viewer) && channel.Includes(viewer);
         return isInAudience
-            ? OfTopic(viewer, topic.Channel, topic.IsHiddenFrom(viewer), topic.IsRemoved, topic.HeldFor)
+            ? OfTopic(viewer, topic.Channel, topic.IsHiddenFrom(viewer), topic.IsRemoved, topic.HeldFor, topic.ChannelOfHeld(topic.Id))
             : Visibility.Absent;
     }
 
     /// <summary>For a reader in the audience of the topic.</summary>
     /// <param name="heldFor">As in <see cref="TopicEntry"/>.</param>
-    public static Visibility OfTopic(Viewer viewer, Guid channel, bool isHidden, bool isRemoved, Guid? heldFor)
+    /// <param name="channelOfHeld">As in <see cref="TopicEntry"/>.</param>
+    public static Visibility OfTopic(Viewer viewer, Guid channel, bool isHidden, bool isRemoved, Guid? heldFor, Guid channelOfHeld)
     {
-        if ((isRemoved && !SeesRemoved(viewer)) || (heldFor is { } author && !SeesHeld(viewer, author, channel)))
+        if ((isRemoved && !SeesRemoved(viewer)) || (heldFor is { } author && !SeesHeld(viewer, author, channelOfHeld)))
             return Visibility.Absent;
         return isHidden && !viewer.Moderates(channel) ? Visibility.Placeholder : Visibility.Shown;
     }

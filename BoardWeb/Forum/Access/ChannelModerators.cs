@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
 
 namespace Connect.BoardWeb.Forum.Access;
@@ -18,6 +19,16 @@ public sealed class ChannelModerators(TopicDirectory directory, ChangeFeed feed)
             .AddAuthorizationBuilder()
             .AddPolicy(Policy, policy => policy.RequireAuthenticatedUser().RequireAssertion(c => Viewer.Of(c.User).ModeratesAny));
 
+    /// <summary>The accounts and groups that a channel or its parent names as moderators.</summary>
+    public static async Task<List<Guid>> NamedAsync(ChannelReader channels, Guid id, CancellationToken cancel)
+    {
+        if (await channels.FindAsync(id, Viewer.Staff, cancel) is not { } channel)
+            return [];
+        return channel.Rules.Parent is { } above && await channels.FindAsync(above, Viewer.Staff, cancel) is { } parent
+            ? [.. channel.Rules.Moderators, .. parent.Rules.Moderators]
+            : [.. channel.Rules.Moderators];
+    }
+
     public async ValueTask<ClaimsPrincipal> AddToAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
         if (
@@ -26,8 +37,8 @@ public sealed class ChannelModerators(TopicDirectory directory, ChangeFeed feed)
             || TokenScopes.WhyLacking(user, TokenScopes.Moderate) is not null
         )
             return user;
-        // Other members must not wait for a feed that is stuck.
-        if (!feed.IsRecent && directory.Known.ChannelsModeratedBy(viewer).Count == 0)
+        // Other members do not wait. So the right can begin one step late, but it ends at once.
+        if (directory.Known.ChannelsModeratedBy(viewer).Count == 0)
             return user;
         var step = feed.RecentAsync(cancel);
         await step.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

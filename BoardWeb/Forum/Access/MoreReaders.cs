@@ -45,6 +45,12 @@ public sealed class MoreReaders(TopicReader topics, ChannelReader channels, Read
         return given.Count == 0 ? null : Refusal.Invalid(Field, T["Groups.MoreReaders", after.Name, titles]);
     }
 
+    /// <summary>The titles of the channels that name the group as a moderator, also of deleted ones; null if there are none.</summary>
+    public async Task<string?> ModeratedByAsync(Guid group, CancellationToken cancel) =>
+        (await channels.AllAsync(Viewer.Staff, cancel)).FindAll(c => c.Rules.Moderators.Contains(group)) is { Count: > 0 } found
+            ? string.Join(", ", found.Select(channel => channel.FullTitle))
+            : null;
+
     /// <summary>For a topic that gets a channel or an audience. A hidden one counts as shown, because that can follow.</summary>
     public async Task<Refusal?> OfPlaceAsync(TopicView topic, Guid channel, Audience audience, CancellationToken cancel) =>
         Of(
@@ -53,7 +59,7 @@ public sealed class MoreReaders(TopicReader topics, ChannelReader channels, Read
             channel == topic.Channel
                 ? T["MoreReadersOf", topic.Title]
                 : T["Selection.MoreReaders", topic.Title, (await channels.FindAsync(channel, Viewer.Staff, cancel))?.FullTitle ?? ""]
-        );
+        ) ?? await OfModeratorsAsync(topic, channel, cancel);
 
     /// <summary>For a hidden topic that is shown again. If nothing was added, its readers only get back what they had.</summary>
     public async Task<Refusal?> OfHiddenAsync(TopicView topic, CancellationToken cancel)
@@ -81,6 +87,35 @@ public sealed class MoreReaders(TopicReader topics, ChannelReader channels, Read
             && (await ReadersAsync(topic.Channel, topic.Audience, cancel)).Audience == Audience.People
             && await HasOtherReadersAsync(topic, gone, cancel)
             ? question
+            : null;
+    }
+
+    /// <summary>True if a held post or an open report among moved posts must stay with the moderators of the board.</summary>
+    public async Task<bool> HasPrivateQueueAsync(List<PostView> moved, bool addsReaders, CancellationToken cancel)
+    {
+        var sql = $"""
+            SELECT EXISTS (SELECT 1 FROM report r JOIN post p ON p.id = r.post_id WHERE r.post_id IN @ids
+              AND {Folding.Decided("r.id", DecisionProperty.Handled)} = ''
+              AND (@addsReaders OR {TopicSql.IsPlacedAfter("p.topic_id", "r.id")}))
+            """;
+        var parameters = new { ids = moved.ConvertAll(post => Ids.Bytes(post.Id)), addsReaders };
+        return moved.Exists(post => post is { IsHeld: true, IsForModerators: false } && (addsReaders || post.Channel == Guid.Empty))
+            || await database.ReadAsync(c => c.ExecuteScalar<bool>(sql, parameters), cancel);
+    }
+
+    /// <summary>The moderators of the new channel get a hidden topic and deleted posts. Held posts and reports do not follow.</summary>
+    private async Task<Refusal?> OfModeratorsAsync(TopicView topic, Guid channel, CancellationToken cancel)
+    {
+        const string HasDeleted = $"""
+            SELECT EXISTS (SELECT 1 FROM post p JOIN post_revision x ON x.post_id = p.id
+              WHERE p.topic_id = @topic AND x.kind = '{RevisionKind.Delete}')
+            """;
+        var before = await ChannelModerators.NamedAsync(channels, topic.Channel, cancel);
+        if ((await ChannelModerators.NamedAsync(channels, channel, cancel)).TrueForAll(before.Contains))
+            return null;
+        var parameters = new { topic = Ids.Bytes(topic.Id) };
+        return topic.IsHidden || await database.ReadAsync(c => c.ExecuteScalar<bool>(HasDeleted, parameters), cancel)
+            ? Refusal.Invalid(Field, T["ChannelModerators.GetTopic", topic.Title])
             : null;
     }
 

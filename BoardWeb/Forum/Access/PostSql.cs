@@ -101,7 +101,7 @@ public sealed record PostSql(Viewer Viewer, PostFacts Facts, string Post = "p")
     private string SeesHeld =>
         Viewer.Channels.IsEmpty
             ? $"{Post}.author_id = @me"
-            : $"({Post}.author_id = @me OR {TopicSql.IsIn(Viewer.Channels, $"{Post}.topic_id")})";
+            : $"({Post}.author_id = @me OR {TopicSql.Handles(Viewer.Channels, $"{Post}.topic_id", $"{Post}.id")})";
 
     private string IsByAuthorOfTopic => $"{Post}.author_id <=> (SELECT held.author_id FROM topic held WHERE held.id = {Post}.topic_id)";
 

@@ -39,8 +39,32 @@ public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasCo
 
     /// <summary>A condition: the topic is in one of these channels now.</summary>
     /// <inheritdoc cref="Is"/>
-    internal static string IsIn(ModeratedChannels channels, string topic) =>
+    private static string IsIn(ModeratedChannels channels, string topic) =>
         $"((SELECT 1 FROM topic seen WHERE seen.id = {topic} AND {IsIn(channels)}) IS NOT NULL)";
+
+    /// <summary>A condition: the moderators of these channels get a held post, a held topic or a report in the topic, as in <see
+    /// cref="Topics.TopicEntry.ChannelOfHeld"/>.</summary>
+    /// <param name="topic">A column with the id of the topic.</param>
+    /// <param name="row">A column with the id of that row.</param>
+    internal static string Handles(ModeratedChannels channels, string topic, string row) =>
+        $"({IsIn(channels, topic)} AND NOT {IsPlacedAfter(topic, row)})";
+
+    /// <summary>A condition: the decision moves its topic, or can open it. The first audience of a topic opens nothing.</summary>
+    internal static string IsPlacing(string d) =>
+        $"""
+            ({d}.property = '{DecisionProperty.Channel}' OR {d}.property = '{DecisionProperty.TopicAudience}' AND EXISTS (
+              SELECT 1 FROM decision former WHERE former.subject_id = {d}.subject_id AND former.property = {d}.property
+                AND {RowOrder.IsAfter($"{d}.id", "former.id")}))
+            """;
+
+    internal static string IsPlacedAfter(string topic, string row) =>
+        $"""
+            EXISTS (SELECT 1 FROM decision placing FORCE INDEX (by_subject) WHERE placing.subject_id = {topic}
+              AND {RowOrder.IsAfter("placing.id", row)} AND {ValidId.Is("placing.id")} AND {IsPlacing("placing")})
+            """;
+
+    private string HandlesHeld =>
+        viewer.Channels.IsEmpty ? "FALSE" : $"({IsIn(viewer.Channels)} AND NOT {IsPlacedAfter("seen.id", "seen.id")})";
 
     private static string IsIn(ModeratedChannels channels) =>
         channels.IsEmpty ? "FALSE" : $"(seen.channel_id <> X'{Conversations.Channel:N}' AND {channels.Includes(Channel)})";
@@ -56,7 +80,7 @@ public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasCo
 
     private string IsApprovedForReader =>
         viewer is { Account: not null, OnlyPublished: false }
-            ? $"(seen.author_id = @me OR {Decided(DecisionProperty.Review)} = '' OR {IsIn(viewer.Channels)})"
+            ? $"(seen.author_id = @me OR {Decided(DecisionProperty.Review)} = '' OR {HandlesHeld})"
             : $"{Decided(DecisionProperty.Review)} = ''";
 
     private string IsInAudience =>

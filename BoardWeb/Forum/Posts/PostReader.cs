@@ -307,7 +307,7 @@ public sealed class PostReader(
         ids.Observe(posts.Max(p => new[] { p.Id, p.Version, p.State.Newest, p.Approval?.Id ?? Guid.Empty }.Max()));
         return posts;
 
-        Guid ChannelOf(int row) => directory.Known.ChannelOf(Ids.Of((byte[])rows[row].topic_id));
+        Guid ChannelOf(int row) => directory.Known.ChannelOfHeld(Ids.Of((byte[])rows[row].topic_id), found[row]);
 
         List<Guid> PostsWith(string condition) =>
             [.. found.Where((_, i) => ((IDictionary<string, object?>)rows[i])[condition] is 1 or 1L or true)];
@@ -351,7 +351,7 @@ public sealed class PostReader(
         {
             CreatedAt = Uuid7.TimeOf(dates.Of(id)),
             StoredAuthor = Ids.Of(author),
-            Channel = channel,
+            Channel = approval is { IsHeld: true } ? directory.Known.ChannelOfHeld(topic, id) : channel,
             StaffRole = remaining is null ? (string?)row.staff_role : remaining.StaffRole,
             Names = names,
         };

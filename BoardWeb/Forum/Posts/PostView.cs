@@ -32,7 +32,8 @@ public sealed record PostView(
     /// <summary>The account in its row. It differs from <see cref="AuthorId"/> after that account was merged.</summary>
     public Guid StoredAuthor { get; init; } = AuthorId;
 
-    /// <summary>The channel of its topic when it was read; the empty id if the topic was unknown.</summary>
+    /// <summary>The channel of its topic when it was read; the empty id if the topic was unknown, or if the post is held and
+    /// stays with the moderators of the board.</summary>
     public Guid Channel { get; init; }
 
     /// <summary>The current role of the author if that is a moderator or an administrator; null otherwise.</summary>

@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
 
@@ -37,6 +38,9 @@ public sealed record TopicEntry(
     /// <summary>Null unless a merge was the last to hide or show it.</summary>
     public MergedTopic? Merge { get; init; }
 
+    /// <summary>The latest decision that moved it or can have opened it; the empty id if there is none.</summary>
+    public Guid PlacedAt { get; init; }
+
     public Guid Author { get; init; }
 
     public Guid LatestAuthor { get; init; }
@@ -50,6 +54,10 @@ public sealed record TopicEntry(
     /// <summary>All that decides in whose lists it is; null if it is in none. It must name whatever the rules of the table use.</summary>
     public (Guid Channel, Audience Audience, bool Hidden, Guid? HeldFor, IReadOnlySet<Guid>? People)? Readers =>
         IsListed && !IsDuplicate ? (Channel, Audience, Hidden, HeldFor, People) : null;
+
+    /// <summary>The channel whose moderators get a held post or topic. It is the empty id for one from before <see cref="PlacedAt"/>,
+    /// when the topic can have been closed to them.</summary>
+    public Guid ChannelOfHeld(Guid held) => RowOrder.IsAfter(PlacedAt, held) ? Guid.Empty : Channel;
 
     /// <summary>Like <see cref="Hidden"/>, but the author of a held post can still open a merged topic.</summary>
     public bool IsHiddenFrom(Viewer viewer) => Hidden && Merge?.IsHidden(false, viewer.OnlyPublished ? null : viewer.Account) != false;

@@ -112,15 +112,17 @@ internal sealed class TopicEntryReader(ChangeFeed feed, GroupTable groups, RowDa
             )
             .ToList();
         // After the topics, so that one that has just arrived is never read without its audience.
-        var decisions = connection.Query<(byte[] Topic, string Property, string Value, bool IsDerived)>(
+        var decisions = connection.Query<(byte[] Topic, string Property, string Value, bool IsDerived, byte[]? Placing)>(
             $"""
-            SELECT d.subject_id, d.property, d.value, {IdMarks.IsDerived("d.id")} FROM decision d FORCE INDEX (by_subject)
+            SELECT d.subject_id, d.property, d.value, {IdMarks.IsDerived("d.id")}, IF({TopicSql.IsPlacing("d")}, d.id, NULL)
+            FROM decision d FORCE INDEX (by_subject)
             WHERE d.subject_id {isWanted} AND d.property IN @Properties
               AND {RowOrder.Decisions.IsLatest("d")}
             """,
             parameters
         );
         var decided = decisions.ToDictionary(d => (Ids.Of(d.Topic), d.Property), d => d.Value);
+        var placings = decisions.Where(d => d.Placing is not null).ToLookup(d => Ids.Of(d.Topic), d => Ids.Of(d.Placing!));
         var ofMerges = decisions.Where(d => d is { Property: DecisionProperty.Hidden, IsDerived: true });
         var merges = MergedTopic.Read(connection, ofMerges.ToDictionary(d => Ids.Of(d.Topic), d => d.Value == DecisionProperty.Yes));
         var people = Participants(connection, [.. rows.Where(r => Ids.Of(r.Channel) == Conversations.Channel).Select(r => r.Id)]);
@@ -152,6 +154,7 @@ internal sealed class TopicEntryReader(ChangeFeed feed, GroupTable groups, RowDa
                     LatestAuthor = post?.Author ?? Guid.Empty,
                     Skipped = merge is null ? post?.Skipped ?? [] : [.. post?.Skipped ?? [], .. merge.Waiting.Select(p => p.Author)],
                     Merge = merge,
+                    PlacedAt = RowOrder.Latest(placings[id], placing => placing),
                 }
             );
         }

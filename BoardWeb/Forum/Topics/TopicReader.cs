@@ -35,6 +35,18 @@ public sealed record TopicView(
 
     public bool IsHidden => State.Is(DecisionProperty.Hidden);
 
+    /// <summary>Moderators of a channel are only authors of their own topic while somebody else has it hidden or locked.</summary>
+    public bool IsModeratedBy(Viewer viewer)
+    {
+        return viewer.IsModerator
+            || (
+                viewer.Channels.Contains(Channel)
+                && !(viewer.Account == AuthorId && (IsByOther(DecisionProperty.Hidden) || IsByOther(DecisionProperty.Locked)))
+            );
+
+        bool IsByOther(string flag) => State.Is(flag) && State[flag]!.ById != AuthorId;
+    }
+
     /// <summary>The topic that its posts were merged into; null if there is none. It can have got posts since.</summary>
     public Guid? MergedInto => Guid.TryParse(State.Text(DecisionProperty.MergedInto), out var into) ? into : null;
 
@@ -186,7 +198,8 @@ public sealed class TopicReader(
     private bool IsSeenBy(TopicView topic, Viewer viewer)
     {
         var isHidden = topic.IsMerged ? directory.Known.MergedEntryOf(topic.Id)?.IsHiddenFrom(viewer) != false : topic.IsHidden;
-        return AccessRule.OfTopic(viewer, topic.Channel, isHidden, topic.Removal is not null, topic.HeldFor) == Visibility.Shown;
+        var ofHeld = topic.HeldFor is null ? topic.Channel : directory.Known.ChannelOfHeld(topic.Id, topic.Id);
+        return AccessRule.OfTopic(viewer, topic.Channel, isHidden, topic.Removal is not null, topic.HeldFor, ofHeld) == Visibility.Shown;
     }
 
     /// <summary>

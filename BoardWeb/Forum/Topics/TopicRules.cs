@@ -1,7 +1,6 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 
 namespace Connect.BoardWeb.Forum.Topics;
@@ -17,7 +16,7 @@ public static class TopicRules
     public static string? ClosedReason(TopicView topic, ChannelView? channel, ClaimsPrincipal user) =>
         topic.Approval is { IsHeld: true } held ? ClosedReason(held)
         : topic.IsMerged && !Identity.MayModerate(user) ? T["TopicMerged"]
-        : topic.State[DecisionProperty.Locked] is { Value: DecisionProperty.Yes } locked && !Viewer.Of(user).Moderates(topic.Channel)
+        : topic.State[DecisionProperty.Locked] is { Value: DecisionProperty.Yes } locked && !topic.IsModeratedBy(user)
             ? locked.Reason.Length > 0 ? T["TopicLockedBecause", locked.Reason]
                 : T["TopicLocked"]
         : channel is null ? null

@@ -152,6 +152,13 @@ public sealed class TopicTable
                 : [.. _moderators.Where(c => c.Value.Includes(member)).SelectMany(c => ChannelsOf(c.Key, member, withSubchannels: true))];
     }
 
+    /// <summary>True if a channel names this account or group as a moderator.</summary>
+    public bool NamesModerator(Guid id)
+    {
+        lock (_gate)
+            return _moderators.Values.SelectMany(moderators => moderators.Lists ?? []).Any(named => named.Contains(id));
+    }
+
     public List<Guid> ChannelsClosedTo(Viewer viewer)
     {
         lock (_gate)
@@ -339,6 +346,13 @@ public sealed class TopicTable
     {
         lock (_gate)
             return _topics.GetValueOrDefault(topic)?.Channel ?? Guid.Empty;
+    }
+
+    /// <inheritdoc cref="TopicEntry.ChannelOfHeld"/>
+    public Guid ChannelOfHeld(Guid topic, Guid held)
+    {
+        lock (_gate)
+            return _topics.GetValueOrDefault(topic)?.ChannelOfHeld(held) ?? Guid.Empty;
     }
 
     /// <summary>Who began a topic; null if it is unknown.</summary>

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -13,8 +14,14 @@ namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>A post with its history, and the actions that the user can take.</summary>
 [TakesFiles]
-public sealed class PostModel(PostReader posts, PostHistory history, TopicReader topics, MovedPlaces places, VisibleFiles files)
-    : WritingPage
+public sealed class PostModel(
+    PostReader posts,
+    PostHistory history,
+    TopicReader topics,
+    MovedPlaces places,
+    VisibleFiles files,
+    ReadAccess access
+) : WritingPage
 {
     /// <summary>An older edit whose changes the reader has opened.</summary>
     [FromQuery]
@@ -44,7 +51,7 @@ public sealed class PostModel(PostReader posts, PostHistory history, TopicReader
 
     public bool MayDelete => PostPermissions.MayDelete(Post, User);
 
-    public bool MayRestore => PostPermissions.MayRestore(Post, User);
+    public bool MayRestore { get; private set; }
 
     /// <param name="old">Not null to see a moved post where it was, with its history. Otherwise it leads to the new place.</param>
     public async Task<IActionResult> OnGetAsync(Guid id, string? old, CancellationToken cancel)
@@ -115,6 +122,7 @@ public sealed class PostModel(PostReader posts, PostHistory history, TopicReader
         if (await topics.FindAsync(post.Topic, User, cancel) is not { } topic)
             return false;
         TopicTitle = topic.Title;
+        MayRestore = PostPermissions.MayRestore(post, User) && !await access.WasDeletedUnseenAsync(post, User, cancel);
         Files =
         [
             .. (await files.FindAsync(FileAddress.In(post.Body, MarkdownText.MaxPictures), User, cancel)).Where(f =>

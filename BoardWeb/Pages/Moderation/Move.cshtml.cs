@@ -86,7 +86,7 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
     private async Task<bool> LoadAsync(Guid id, Guid? after, Guid? at, CancellationToken cancel)
     {
         var viewer = Viewer.Of(User);
-        if (await topics.FindAsync(id, User, cancel) is not { } topic || !viewer.Moderates(topic.Channel))
+        if (await topics.FindAsync(id, User, cancel) is not { } topic || !topic.IsModeratedBy(viewer))
             return false;
         var all = await channels.AllAsync(User, cancel);
         (Topic, Channels) = (topic, all.FindAll(c => !c.IsDeleted && viewer.Moderates(c.Id)));
