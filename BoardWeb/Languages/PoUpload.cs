@@ -47,8 +47,7 @@ public sealed class PoUpload
     private void Add(List<PoEntry> entries, string fileName, string? tag, IEnumerable<Wording> existing)
     {
         var header = entries.Find(entry => entry.IsHeader);
-        Tag =
-            tag
+        Tag = tag
             ?? LanguageTag.Of(ValueOf(header, "Language") ?? Path.GetFileNameWithoutExtension(fileName))
             ?? throw new FormatException(T["Po.NoLanguage"]);
         _rule = ValueOf(header, Wording.RuleName) is { } rule and not PoWriter.NoRule

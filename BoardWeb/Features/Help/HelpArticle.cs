@@ -28,8 +28,7 @@ public sealed record HelpArticle(string Name, string Tag, string Title, string S
 
     private static HelpArticle Read(string name, string tag)
     {
-        using var file =
-            typeof(HelpArticle).Assembly.GetManifestResourceStream($"Help/{tag}/{name}")
+        using var file = typeof(HelpArticle).Assembly.GetManifestResourceStream($"Help/{tag}/{name}")
             ?? throw new ArgumentException($"The help has no page '{tag}/{name}'.", nameof(name));
         using var reader = new StreamReader(file);
         var parts = reader.ReadToEnd().ReplaceLineEndings("\n").Split("\n\n", 3);

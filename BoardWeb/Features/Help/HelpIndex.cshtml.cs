@@ -9,8 +9,7 @@ public sealed class HelpIndexModel : BoardPage
     public IReadOnlyList<(string Readers, List<HelpArticle> Articles)> Groups { get; private set; } = [];
 
     public void OnGet() =>
-        Groups =
-        [
+        Groups = [
             (T["Help.ForMembers"], Read(HelpArticle.ForMembers)),
             (T["Help.ForModerators"], Read(HelpArticle.ForModerators)),
             (T["Help.ForOwners"], Read(HelpArticle.ForOwners)),

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -19,7 +20,8 @@ public sealed class PostModel(
     TopicReader topics,
     TopicLocks locks,
     MovedPlaces places,
-    VisibleFiles files
+    VisibleFiles files,
+    ReadAccess access
 ) : WritingPage
 {
     /// <summary>An older edit whose changes the reader has opened.</summary>
@@ -53,7 +55,7 @@ public sealed class PostModel(
 
     public bool MayDelete => PostPermissions.MayDelete(Post, User);
 
-    public bool MayRestore => Locked is null && PostPermissions.MayRestore(Post, User);
+    public bool MayRestore { get; private set; }
 
     /// <param name="old">Not null to see a moved post where it was, with its history. Otherwise it leads to the new place.</param>
     public async Task<IActionResult> OnGetAsync(Guid id, string? old, CancellationToken cancel)
@@ -127,6 +129,7 @@ public sealed class PostModel(
             return false;
         TopicTitle = topic.Title;
         Locked = Me == post.AuthorId ? await locks.WhyLockedAsync(topic.Id, User, cancel) : null;
+        MayRestore = Locked is null && PostPermissions.MayRestore(post, User) && !await access.WasDeletedUnseenAsync(post, User, cancel);
         Files =
         [
             .. (await files.FindAsync(FileAddress.In(post.Body, MarkdownText.MaxPictures), User, cancel)).Where(f =>
