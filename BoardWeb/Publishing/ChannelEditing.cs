@@ -117,8 +117,8 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
                 }),
         ];
         var outcome = await decisions.SaveAsync(user, reason, changes);
-        if (addsModerators)
-            await feed.LatestAsync(cancel); // their own requests do not wait for it
+        if (question is not null)
+            await feed.LatestAsync(cancel); // the requests of new moderators do not wait for it
         return outcome;
     }
 
