@@ -30,6 +30,7 @@ public sealed class ClockJudgeTests
     [InlineData("n1=3600 n2=3600 n3=3600 +5 n1=0 n2=0 n3=0 +5 n1=3600 n2=3600 n3=3600 +6", "0 0 0")]
     [InlineData("n1=3600 n2=3600 n3=3600 +60 n1=0 n2=0 n3=0 +1", "0 0 0")]
     [InlineData("n1=-3600 +30 n2=-3600 +12", "-3600 -3600 -3600")]
+    [InlineData("n2=3600 n2! n2=0 +5 n1=3600 n2=3600 n3=3600 +9", "0 0 0")]
     // It reaches nobody.
     [InlineData("n1=3600 +9", "0")]
     [InlineData("n1=3600 +11", "3600")]

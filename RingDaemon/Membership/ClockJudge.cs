@@ -31,6 +31,9 @@ public sealed class ClockJudge(string me)
     /// <summary>The machine's clock, if the members did not agree with it when they last answered.</summary>
     private TimeSpan? _refused;
 
+    /// <summary>The last move went to this machine's clock. One that went away from it has corrected a wrong time.</summary>
+    private bool _tookStep;
+
     /// <summary>Most machines show another time, which has not lasted long enough yet.</summary>
     public bool IsWaiting => _candidate is not null;
 
@@ -56,13 +59,13 @@ public sealed class ClockJudge(string me)
         var waited = _candidate;
         _candidate = null;
         if (shown is not { } ahead)
-            return UsedByMost(all) is var used && IsNear(used, TimeSpan.Zero, Tolerance) ? TimeSpan.Zero : Move(now, new(used, false));
+            return UsedByMost(all) is var used && IsNear(used, TimeSpan.Zero, Tolerance) ? TimeSpan.Zero : Move(now, machine, new(used, false));
         if (ahead == TimeSpan.Zero || (ahead != machine && IsNear(ahead, TimeSpan.Zero, Tolerance)))
             return TimeSpan.Zero;
         var since = waited is { } known && IsNear(known.Ahead, ahead, Tolerance) ? known.Since : now;
         var isUsed = members.Any(m => IsNear(m.Used, ahead, Close));
-        if (isUsed || Undoes(ahead) || now - since >= Settle)
-            return Move(now, new(ahead, !isUsed));
+        if (isUsed || (_tookStep && Undoes(ahead)) || now - since >= Settle)
+            return Move(now, machine, new(ahead, !isUsed));
         _candidate = (ahead, since);
         return TimeSpan.Zero;
     }
@@ -92,9 +95,10 @@ public sealed class ClockJudge(string me)
     /// <summary>A step that was taken is corrected. That needs no wait.</summary>
     private bool Undoes(TimeSpan by) => LastMove is { } last && IsNear(-last.By, by, Tolerance);
 
-    private TimeSpan Move(TimeSpan now, ClockMove move)
+    private TimeSpan Move(TimeSpan now, TimeSpan machine, ClockMove move)
     {
-        LastMove = Undoes(move.By) ? null : move;
+        LastMove = Undoes(move.By) && (_tookStep || !move.IsFirst) ? null : move;
+        _tookStep = IsNear(machine, move.By, Tolerance);
         _movedAt = now;
         _refused -= move.By;
         return move.By;
