@@ -59,7 +59,9 @@ public sealed class ClockJudge(string me)
         var waited = _candidate;
         _candidate = null;
         if (shown is not { } ahead)
-            return UsedByMost(all) is var used && IsNear(used, TimeSpan.Zero, Tolerance) ? TimeSpan.Zero : Move(now, machine, new(used, false));
+            return UsedByMost(all) is var used && IsNear(used, TimeSpan.Zero, Tolerance)
+                ? TimeSpan.Zero
+                : Move(now, machine, new(used, false));
         if (ahead == TimeSpan.Zero || (ahead != machine && IsNear(ahead, TimeSpan.Zero, Tolerance)))
             return TimeSpan.Zero;
         var since = waited is { } known && IsNear(known.Ahead, ahead, Tolerance) ? known.Since : now;
