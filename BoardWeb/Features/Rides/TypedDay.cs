@@ -99,7 +99,7 @@ internal static partial class TypedDay
         return word.Length >= minLength && numbers is [var only] ? only : null;
     }
 
-    private static IEnumerable<(string Name, int Number)> NamesOf(Func<CultureInfo, string> listIn) =>
+    private static IEnumerable<(string Name, int Number)> NamesOf(Func<Wording, string> listIn) =>
         Language.All.SelectMany(language => listIn(language).Split(' ').Select((name, number) => (Folded(name), number)));
 
     private static string Folded(string text) => SearchWords.Joined(SearchWords.Of(text));

@@ -37,9 +37,9 @@ public sealed record KeyFigure(string Id, string Title, string Value, string Not
         var value = growth.FirstReply switch
         {
             null => "–",
-            < 120 and var minutes => T["Ago.Minutes", minutes],
-            < 48 * 60 and var minutes => T["Ago.Hours", minutes / 60],
-            var minutes => T["Ago.Days", minutes / (24 * 60)],
+            < 120 and var minutes => T.Count("Ago.Minutes", minutes),
+            < 48 * 60 and var minutes => T.Count("Ago.Hours", minutes / 60),
+            int minutes => T.Count("Ago.Days", minutes / (24 * 60)),
         };
         return new("first-reply", T["Overview.FirstReply"], value, T["Overview.Median"], growth.FirstReplies);
     }

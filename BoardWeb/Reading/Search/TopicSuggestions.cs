@@ -52,7 +52,7 @@ public sealed class TopicSuggestions(BoardSearch search, TopicTitles titles, Top
     public async Task<List<SuggestedTopic>> SimilarToAsync(string title, ClaimsPrincipal user, CancellationToken cancel)
     {
         var words = SearchWords.Of(title);
-        var languages = SearchLanguage.Of(words).Append(Language.Current).ToList();
+        var languages = SearchLanguage.Of(words).Append(LanguageTag.LanguageOf(Language.Current)).ToList();
         var terms = MeaningfulWords(words, languages).Distinct().Take(SearchQuery.MaxTerms);
         var query = SearchQuery.Everything with { Wanted = [.. terms.Select(term => TermOf(term.Split(' ')))] };
         var found = await FindAsync(query, SearchScope.Everything, user, cancel);
