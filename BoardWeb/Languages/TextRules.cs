@@ -130,7 +130,14 @@ public static partial class TextRules
     [GeneratedRegex(@"\{[^{}]{0,20}\}|[{}]")]
     private static partial Regex StrayBrace();
 
-    [GeneratedRegex(@"([a-z]{0,10}://|\bwww\.|\bmailto:|[a-z0-9-]{1,60}\.[a-z]{2,20}[/?](?=\S))\S*", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(
+        """
+            ( [a-z]{0,10}:// | \bwww\. | \bmailto:
+            | ([\w-]{1,60}\.[a-z][a-z0-9-]{1,19} | ([0-9]{1,3}\.){3}[0-9]{1,3}) \.? (:[0-9]+)? [/?\#] (?=\S)
+            ) \S*
+            """,
+        RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace
+    )]
     private static partial Regex Address();
 
     [GeneratedRegex(@"[\t\r\n\u0085\u2028\u2029]+")]
