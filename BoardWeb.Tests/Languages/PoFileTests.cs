@@ -215,6 +215,9 @@ public sealed class PoFileTests
     [InlineData("nplurals=2; plural=n>99999999999999999999;")]
     [InlineData("nplurals=2; plural=alert(1);")]
     [InlineData("nplurals=2; plural=(n>1;")]
+    [InlineData("nplurals=2; plural=n>1) ? 0 : 1;")]
+    [InlineData("nplurals=2; plural=n>1 n;")]
+    [InlineData("nplurals=2; plural=n>;")]
     [InlineData("nplurals=0; plural=0;")]
     [InlineData("nplurals=2000000000; plural=0;")]
     public void A_hostile_plural_rule_is_refused(string header) => Assert.Null(PluralRule.Parse(header));

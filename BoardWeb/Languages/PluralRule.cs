@@ -1,11 +1,13 @@
 using System.Text.RegularExpressions;
+using GetText.Plural;
+using GetText.Plural.Ast;
 
 namespace Connect.BoardWeb.Languages;
 
 /// <summary>Which form of a counted text a number gets: the header <c>Plural-Forms</c> of gettext.</summary>
 public sealed partial class PluralRule
 {
-    /// <summary>In characters. Cornish has the longest rule, of about 500.</summary>
+    /// <summary>In characters. Cornish has the longest rule, of about 500. It also limits the recursion of the parser.</summary>
     private const int MaxLength = 800;
 
     /// <summary>A rule is tried with so many numbers from 0.</summary>
@@ -43,11 +45,11 @@ public sealed partial class PluralRule
         if (header is not { Length: <= MaxLength } || Parts().Match(header.Trim().TrimEnd(';', ' ')) is not { Success: true } match)
             return null;
         var (count, expression) = (match.Groups[1].Value[0] - '0', match.Groups[2].Value.Trim());
-        if (PluralExpression.Parse(expression) is not { } formOf)
+        if (Read(count, expression) is not { } rule)
             return null;
-        if (Enumerable.Range(0, Tried).Any(number => formOf(number) < 0 || formOf(number) >= count))
+        if (Enumerable.Range(0, Tried).Any(number => rule.Evaluate(number) < 0 || rule.Evaluate(number) >= count))
             return null;
-        return new($"nplurals={count}; plural={expression};", count, number => (int)Math.Clamp(formOf(number), 0, count - 1));
+        return new($"nplurals={count}; plural={expression};", count, number => Math.Clamp(rule.Evaluate(number), 0, count - 1));
     }
 
     /// <summary>From 0 to below <see cref="Count"/>.</summary>
@@ -57,6 +59,25 @@ public sealed partial class PluralRule
     public IEnumerable<int> NumbersOf(int form) => Enumerable.Range(0, Tried).Where(number => _forms[number] - '0' == form);
 
     public bool Agrees(PluralRule other) => Count == other.Count && _forms == other._forms;
+
+    /// <summary>The parser ignores what follows a complete expression, so it gets the whole in parentheses.</summary>
+    private static AstPluralRule? Read(int count, string expression)
+    {
+        if (UnsafeDivision().IsMatch(expression) || expression.AsSpan().Count('(') != expression.AsSpan().Count(')'))
+            return null;
+        try
+        {
+            return new(count, new AstTokenParser().Parse($"({expression})"));
+        }
+        catch (Exception e) when (e is ParserException or InvalidOperationException or FormatException or OverflowException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>A divisor must be a constant above zero.</summary>
+    [GeneratedRegex(@"[/%](?!\s*[1-9])")]
+    private static partial Regex UnsafeDivision();
 
     /// <summary>No language has more than six forms.</summary>
     [GeneratedRegex(@"^nplurals\s*=\s*([1-6])\s*;\s*plural\s*=(.+)\z")]
