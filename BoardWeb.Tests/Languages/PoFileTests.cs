@@ -64,7 +64,11 @@ public sealed class PoFileTests
     [InlineData("bom")]
     [InlineData("crlf")]
     [InlineData("cr")]
+    [InlineData("mixed line ends")]
+    [InlineData("final line end")]
+    [InlineData("lines of spaces")]
     [InlineData("spaces")]
+    [InlineData("rule of Weblate")]
     [InlineData("no empty lines")]
     [InlineData("utf-16")]
     [InlineData("utf-16 without bom")]
@@ -78,6 +82,10 @@ public sealed class PoFileTests
             "bom" => Utf8("\uFEFF" + Polish),
             "crlf" => Utf8(Polish.ReplaceLineEndings("\r\n") + "\r\n\r\n\u001A"),
             "cr" => Utf8(Polish.ReplaceLineEndings("\r")),
+            "mixed line ends" => Utf8(Edited("\"\n", "\"\r\n")),
+            "final line end" => Utf8(Polish + "\n"),
+            "lines of spaces" => Utf8(Edited("\n\n", "\n   \n") + "\n\n   \n\n"),
+            "rule of Weblate" => Utf8(Edited("plural=(", "plural=").Replace(": 2);", ": 2;", StringComparison.Ordinal)),
             "spaces" => Utf8(Polish.ReplaceLineEndings(" \t\n  ")),
             "no empty lines" => Utf8(Edited("\n\n", "\n")),
             "utf-16" => Encoding.Unicode.GetBytes("\uFEFF" + Polish),
@@ -113,6 +121,12 @@ public sealed class PoFileTests
     [InlineData("pl_PL", "Polish", "The language of the file is not known")]
     public void A_fault_is_named_with_its_line(string right, string wrong, string fault) =>
         Assert.StartsWith(fault, Assert.Single(Read(Utf8(Edited(right, wrong))).Faults), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("\uFEFF\r\n")]
+    public void An_empty_file_is_refused(string file) =>
+        Assert.Equal(Texts.T["Po.NoTexts"], Assert.Single(PoUpload.Read(Utf8(file), "pl.PO", null, []).Faults));
 
     [Fact]
     public void A_file_in_another_encoding_than_it_says_is_refused_with_the_first_damaged_line() =>
