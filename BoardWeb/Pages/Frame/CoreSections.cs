@@ -41,7 +41,7 @@ internal static class CoreSections
         new(SectionGroup.Content, 40, "/admin/pages", () => T["Pages"]) { Help = "/help/setup#pages" },
         new(SectionGroup.Board, 10, "/settings", () => T["BoardSettings"]) { Help = "/help/setup" },
         new(SectionGroup.Board, 20, "/admin/appearance", () => T["Section.Appearance"]) { Help = "/help/setup#appearance" },
-        new(SectionGroup.Board, 30, "/admin/languages", () => T["Section.Languages"]),
+        new(SectionGroup.Board, 30, "/admin/languages", () => T["Section.Languages"]) { Help = "/help/setup#languages" },
         new(SectionGroup.Board, 40, "/admin/mail", () => T["Mail"]) { Help = "/help/setup#email" },
         new(SectionGroup.Board, 50, "/hooks", () => T["Webhooks"]),
         new(SectionGroup.System, 10, "/moderation/log", () => T["Log"]) { IsFor = Identity.MayModerate, Help = "/help/moderation#undoing" },
