@@ -1,9 +1,15 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Text;
 using AngleSharp.Html.Dom;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.BoardWeb.Tests.Accounts;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
@@ -165,6 +171,127 @@ public sealed class RewindTests(MariaDbStage ring)
         Assert.Equal(HttpStatusCode.OK, ada.Browser.Status);
         foreach (var topic in topics)
             Assert.Equal("Tea", await TitleAsync(ada, topic));
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_board_that_an_administrator_has_defaced_in_every_way_returns()
+    {
+        await using var stage = new MariaDbStage();
+        await stage.InitializeAsync();
+        var node = stage.A;
+        using var ada = await TestAccount.NewAsync(stage, node, "administrator");
+        using var mona = await TestAccount.NewAsync(stage, node, "administrator");
+        using var sam = await TestAccount.NewAsync(stage, node);
+        using var tom = await TestAccount.NewAsync(stage, node);
+        using var eve = await TestAccount.NewAsync(stage, node);
+        using var rude = await TestAccount.NewAsync(stage, node);
+        var (slug, other) = (await RemovalTests.ChannelAsync(ada, "members"), await RemovalTests.ChannelAsync(ada, "members"));
+        var group = (Guid)(await ada.CallAsync("POST groups", new { name = "Crew", joining = "request" }))["id"]!;
+        await ada.CallAsync($"PATCH groups/{group}/owners", new { add = new[] { sam.Id, tom.Id } });
+        await eve.CallAsync($"PUT groups/{group}/membership");
+        await ada.CallAsync($"PATCH channels/{slug}", new { moderators = new { people = new[] { sam.Id } }, allowMoreReaders = true });
+        await PostAsync(ada, "/admin/appearance/css", ("css", "h1 { order: 1 }"));
+        await PostAsync(ada, "/admin/appearance/links", ("address", "/people"), ("label", "Crew"));
+        await PostAsync(ada, "/admin/pages/edit", ("slug", "imprint"), ("title", "Imprint"), ("body", "Us"), ("readers", "Everybody"));
+        await PostAsync(ada, "/admin/languages/en?handler=change", ("key", "SkipToContent"), ("text0", "Jump"));
+        await PostAsync(ada, "/admin/sign-up?handler=question", ("text", "Which boat?"));
+        await PostAsync(ada, $"/u/{sam.Id}?handler=note", ("note", "Has the keys"));
+        var kept = await InvitationTests.InviteAsync(ada.Browser);
+        var keptId = ada.Browser.Path.Split("made=")[1][..36];
+        await ada.CallAsync($"PUT accounts/{rude.Id}/ban", new { until = DateTimeOffset.UtcNow.AddDays(3) });
+        await ada.CallAsync($"POST accounts/{rude.Id}/close", new { name = rude.Name, posts = "anonymous" });
+        var before = await StateAsync();
+
+        await mona.Browser.GoAsync("/admin/appearance");
+        await mona.Browser.SendFilesAsync("#logo", [("logo.svg", Encoding.UTF8.GetBytes(AppearanceRuleTests.Illustrator))]);
+        await PostAsync(mona, "/admin/appearance?handler=name", ("showsName", "false"));
+        await PostAsync(mona, "/admin/appearance?handler=accent", ("color", "#f0f"));
+        await PostAsync(mona, "/admin/appearance/css", ("css", "h1 { order: 2 }"));
+        await PostAsync(mona, "/admin/appearance/links", ("address", "https://spam.example"), ("label", "Spam"));
+        await PostAsync(mona, "/admin/pages?handler=delete", ("slug", "imprint"), ("confirmed", "true"));
+        await PostAsync(mona, "/admin/pages/edit", ("slug", "spam"), ("title", "Spam"), ("body", "Buy"), ("readers", "Everybody"));
+        await PostAsync(mona, "/admin/languages/en?handler=change", ("key", "SkipToContent"), ("text0", "Rubbish"));
+        await mona.Browser.GoAsync("/admin/languages");
+        var file = "msgctxt \"LanguageName\"\nmsgid \"English\"\nmsgstr \"Polski\"\n"u8.ToArray();
+        await mona.Browser.SendFilesAsync("#upload", [("pl.po", file)], ("Code", "pl"));
+        await PostAsync(mona, "/admin/sign-up?handler=question", ("key", "a"), ("text", "Your PIN?"), ("required", "true"));
+        await PostAsync(mona, $"/admin/invitations?handler=revoke&invitation={keptId}", ("confirmed", "true"));
+        var made = await InvitationTests.InviteAsync(mona.Browser);
+        await mona.CallAsync($"DELETE groups/{group}/requests/{eve.Id}");
+        await mona.CallAsync($"PATCH groups/{group}/owners", new { add = new[] { mona.Id }, remove = new[] { sam.Id } });
+        await mona.CallAsync($"PATCH groups/{group}/members", new { remove = new[] { tom.Id } });
+        await mona.CallAsync($"PATCH groups/{group}", new { joining = "open", messages = "moderators", title = "Fools" });
+        await mona.CallAsync($"PATCH channels/{slug}", new { moderators = new { people = new[] { eve.Id } }, allowMoreReaders = true });
+        await PostAsync(mona, $"/c/{slug}/color", ("color", "#f0f"));
+        var order = (await ChannelsAsync()).FindAll(channel => channel.Slug == slug || channel.Slug == other);
+        await PostAsync(mona, "/admin/channels", ("moved", $"{order[1].Id}"), ("before", $"{order[0].Id}"));
+        await PostAsync(mona, $"/u/{sam.Id}?handler=warn", ("reason", "For nothing"));
+        await PostAsync(mona, $"/u/{sam.Id}?handler=note", ("note", "A thief"));
+        await PostAsync(mona, $"/u/{sam.Id}?handler=address");
+        await PostAsync(mona, $"/u/{rude.Id}/unblock");
+        Assert.All(before.Zip(await StateAsync()), pair => Assert.NotEqual(pair.First, pair.Second));
+
+        var preview = await PreviewAsync(ada, mona);
+        Assert.All(new[] { sam, tom, eve }, person => Assert.NotNull(preview.QuerySelector($"#person [value='{person.Id}']")));
+        Assert.Contains("have seen", preview.QuerySelector("#impossible")!.TextContent);
+        Assert.DoesNotContain("does not change this", preview.QuerySelector("#impossible")!.TextContent);
+        var question = (await ada.Browser.SendAsync("#rewind")).QuerySelector("#more-readers")!.TextContent;
+        foreach (var word in (string[])["Imprint", "invitation", "Crew", "moderat"])
+            Assert.Contains(word, question);
+        Assert.Null((await ada.Browser.SendAsync("#more-readers", Allowed)).QuerySelector("#rewind, [role=alert]"));
+        Assert.Equal(before, await StateAsync());
+        Assert.False(await IsOpenAsync(made));
+
+        Task<List<ChannelView>> ChannelsAsync() => node.Service<ChannelReader>().AllAsync(Viewer.Staff, default);
+
+        async Task<bool> IsOpenAsync(string link) => (await node.Service<Invitations>().FindAsync(link.Split('/')[^1], default))!.IsOpen;
+
+        // Each value is one that the defacer changes.
+        async Task<List<string>> StateAsync()
+        {
+            await node.Service<BoardSettingsReader>().ReadAsync(default);
+            var (board, languages) = (node.Service<BoardSettingsReader>().Current, node.Service<BoardLanguages>());
+            var (table, channels) = (await node.Service<GroupDirectory>().CurrentAsync(default), await ChannelsAsync());
+            var (crew, channel) = (table.Find(group)!, channels.Single(one => one.Slug == slug));
+            var profile = (await ada.Browser.GoAsync($"/u/{sam.Id}")).Body!.TextContent;
+            object?[] values =
+            [
+                board.HasLogo,
+                board.Look.HidesName,
+                board.Look.Accent,
+                board.Look.Css,
+                string.Join(' ', board.Look.Links),
+                string.Join(' ', board.Look.Pages),
+                string.Join(' ', board.Entry.OwnQuestions),
+                string.Join(' ', await languages.StoredAsync("en", default)),
+                languages.Named("pl")?.Tag,
+                await IsOpenAsync(kept),
+                crew.Joining,
+                crew.Messages,
+                crew.Title,
+                table.IsOwner(crew, sam.Id),
+                table.IsOwner(crew, tom.Id),
+                table.IsOwner(crew, mona.Id),
+                table.HasAsked(crew, eve.Id),
+                string.Join(' ', channel.Rules.Moderators),
+                channel.Color,
+                string.Join(' ', channels.Select(one => one.Slug)),
+                profile.Contains("For nothing", StringComparison.Ordinal),
+                profile.Contains("A thief", StringComparison.Ordinal),
+                await node.Service<BlockedIdentities>().HolderOfNameAsync(rude.Name, default),
+            ];
+            Assert.Contains("Has the keys", profile);
+            return [.. values.Select(value => $"{value}")];
+        }
+    }
+
+    /// <summary>Sends these fields as a form of the board. It must succeed.</summary>
+    private static async Task PostAsync(TestAccount user, string path, params (string Name, string Value)[] fields)
+    {
+        const string Token = "__RequestVerificationToken";
+        var token = (await user.Browser.GoAsync("/admin/appearance")).QuerySelector($"[name={Token}]")!.GetAttribute("value")!;
+        await user.Browser.ForgeAsync(path, [(Token, token), .. fields]);
+        Assert.True(user.Browser.Status == HttpStatusCode.OK, $"{path}: {user.Browser.Status}");
     }
 
     private static Task<IHtmlDocument> PreviewAsync(TestAccount user, TestAccount person) =>

@@ -15,7 +15,8 @@ public sealed class TextChanges(BoardLanguages languages, BoardSettingsReader se
     public const string Changed = "board-text",
         Restored = "board-text-reset",
         Uploaded = "board-texts",
-        Removed = "board-texts-reset";
+        Removed = "board-texts-reset",
+        Returned = "board-texts-earlier";
 
     /// <param name="body">From <see cref="TextRules.Check"/>; empty puts the text back.</param>
     public Task<WriteResult> ChangeAsync(ClaimsPrincipal by, string tag, OriginalText text, string body)
@@ -33,6 +34,10 @@ public sealed class TextChanges(BoardLanguages languages, BoardSettingsReader se
     /// <summary>Removes an added language, or puts back all texts of a language of the release.</summary>
     public Task<WriteResult> RemoveAsync(ClaimsPrincipal by, string tag) =>
         SaveAsync(by, tag, Removed, tag, stored => stored.Keys.Select(key => KeyValuePair.Create(key, "")));
+
+    /// <param name="earlier">Texts that were stored before, by key; empty for those that were not.</param>
+    public Task<WriteResult> ReturnAsync(ClaimsPrincipal by, string tag, IReadOnlyDictionary<string, string> earlier) =>
+        SaveAsync(by, tag, Returned, tag, _ => earlier);
 
     /// <summary>Such a text is not stored, so that it follows the corrections of later releases.</summary>
     private static bool IsOriginal(string tag, string key, string body) =>

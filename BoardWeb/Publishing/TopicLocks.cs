@@ -15,6 +15,7 @@ public sealed class TopicLocks(TopicReader topics, ChannelReader channels)
         if (Identity.MayModerate(user) || await topics.FindAsync(id, user, cancel) is not { } topic)
             return null;
         var channel = await channels.FindAsync(topic.Channel, user, cancel);
-        return topic.IsLocked || channel is { IsArchived: true } ? TopicRules.ClosedReason(topic, channel, user) : null;
+        var isLocked = topic.IsLocked && !topic.IsModeratedBy(user);
+        return isLocked || channel is { IsArchived: true } ? TopicRules.ClosedReason(topic, channel, user) : null;
     }
 }

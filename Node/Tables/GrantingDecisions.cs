@@ -20,7 +20,7 @@ internal static class GrantingDecisions
         'warned', 'address-shown', 'address-searched', 'addresses-exported',
         'posts-moved', 'split-from', 'merged-into', 'drawing', 'drawing-edit', 'group-title', 'shown-title',
         'mail-server', 'sign-in-provider', 'sign-in-removed', 'channel-color', 'board-logo-alone', 'board-css', 'rewind',
-        'board-text', 'board-text-reset', 'board-texts', 'board-texts-reset'
+        'board-text', 'board-text-reset', 'board-texts', 'board-texts-reset', 'board-texts-earlier'
         """;
 
     /// <summary>Properties that only take rights away, whatever their value is. Recording the creator of a token limits it too.</summary>

@@ -10,8 +10,8 @@ using Dapper;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
-/// <summary>The descriptions of channels, their deletion, and who can read and write in them.</summary>
-internal sealed class ChannelUndoing(ChannelReader channels, ChannelEditing editing) : IUndoRule
+/// <summary>The descriptions and the order of channels, their deletion, and who can read, write and moderate in them.</summary>
+internal sealed class ChannelUndoing(ChannelReader channels, ChannelEditing editing, GroupDirectory groups) : IUndoRule
 {
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
@@ -34,6 +34,7 @@ internal sealed class ChannelUndoing(ChannelReader channels, ChannelEditing edit
     private static bool IsRule(string property) =>
         property is DecisionProperty.ChannelAudience or DecisionProperty.Deleted
         || NamedPeople.IsProperty(property)
+        || NamedPeople.IsProperty(property, NamedPeople.OfModerators)
         || ChannelRules.IsAboutWriting(property);
 
     private static bool IsDescription(string property) =>
@@ -41,6 +42,7 @@ internal sealed class ChannelUndoing(ChannelReader channels, ChannelEditing edit
             is DecisionProperty.Title
                 or DecisionProperty.Description
                 or DecisionProperty.Place
+                or DecisionProperty.ChannelColor
                 or DecisionProperty.TimeZone
                 or DecisionProperty.Archived;
 
@@ -81,15 +83,26 @@ internal sealed class ChannelUndoing(ChannelReader channels, ChannelEditing edit
         var question = T["Rewind.Ask.Writers", channel.Title];
         work.Plan.Ask(MoreReaders.Of(channel.Rules.Start.With(null), rules.Start.With(null), question));
         work.Plan.Ask(MoreReaders.Of(channel.Rules.Reply.With(null), rules.Reply.With(null), question));
-        // If it gets other named readers, the wrong ones must leave before content returns.
-        if (work.Stage == UndoStage.Opening && !channel.Rules.Read.Named.IsSubsetOf(rules.Read.Named))
+        // If it gets other named readers or moderators, the wrong ones must leave before content returns.
+        var isAnyWrong = !channel.Rules.Read.Named.IsSubsetOf(rules.Read.Named) || !channel.Rules.Moderators.IsSubsetOf(rules.Moderators);
+        if (work.Stage == UndoStage.Opening && isAnyWrong)
         {
             var both = channel.Rules.Read with { Named = channel.Rules.Read.Named.Intersect(rules.Read.Named).ToHashSet() };
-            work.FirstCalls.Add(() => SaveAsync(channel.Rules with { Read = both }));
+            var staying = channel.Rules.Moderators.Intersect(rules.Moderators).ToHashSet();
+            work.FirstCalls.Add(() => SaveAsync(channel.Rules with { Read = both, Moderators = staying }));
         }
         work.Plan.Changes.AddRange(all.Where(u => !IsRule(u.Property)).Select(u => new Change(channel.Id, u.Property, u.Before)));
         if (all.Exists(undo => IsRule(undo.Property)))
-            work.Calls.Add(() => SaveAsync(rules));
+            work.Calls.Add(SaveAllAsync);
+
+        // Somebody else can have opened a group since it was a moderator. Then anybody could join it and moderate.
+        async Task<Outcome> SaveAllAsync()
+        {
+            var table = await groups.CurrentAsync(CancellationToken.None);
+            var open = rules.Moderators.Except(channel.Rules.Moderators).Where(id => table.Find(id)?.Admission == Joining.Open).ToList();
+            var outcome = await SaveAsync(rules with { Moderators = rules.Moderators.Except(open).ToHashSet() });
+            return open.Count == 0 || outcome.Refusal is not null ? outcome : Refusal.Conflict(T["Rewind.Not.OpenGroup", channel.Title]);
+        }
 
         Task<Outcome> SaveAsync(ChannelRules wanted) =>
             editing.SaveAsync(work.User, channel, wanted, new(new AccessChoice()), work.Reason, work.IsAllowed, CancellationToken.None);

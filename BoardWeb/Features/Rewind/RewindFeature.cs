@@ -1,9 +1,11 @@
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
@@ -17,7 +19,21 @@ internal sealed class RewindFeature : Feature
         new NothingToUndo(Rewinding.Logged, AccountProperty.AccessEnded, DecisionProperty.BoardStarted),
         new PlainUndo(DecisionProperty.Avatar),
         new PlainUndo(DecisionProperty.BoardName, DecisionProperty.BoardWelcome, DecisionProperty.BoardLanguage, "board-contact"),
-        new PlainUndo(DecisionProperty.BoardAccent, DecisionProperty.BoardLogo),
+        new PlainUndo(DecisionProperty.BoardLogo, DecisionProperty.BoardDarkLogo, DecisionProperty.BoardSvg, DecisionProperty.BoardDarkSvg),
+        new PlainUndo(DecisionProperty.BoardAccent, DecisionProperty.BoardLogoAlone, DecisionProperty.BoardCss),
+        new PlainUndo(StartsWith(BoardLink.Prefix)),
+        new PlainUndo(StartsWith(FreePage.Prefix)) { Question = AboutPage },
+        new PlainUndo(InvitationTable.Valid) { Question = undo => undo.Before.Length > 0 ? T["Rewind.Ask.Invitation"] : null },
+        new PlainUndo(StartsWith(OwnQuestion.PropertyPrefix))
+        {
+            Question = _ => T["Rewind.Ask.SignUp"],
+            Restricts = RestrictionKind.SignUp,
+        },
+        new PlainUndo(EntrySettings.ConfirmProperty)
+        {
+            Question = undo => undo.Before.Length == 0 ? T["Rewind.Ask.SignUp"] : null,
+            Restricts = RestrictionKind.SignUp,
+        },
         new PlainUndo(DecisionProperty.BoardNewMembers, "board-question", "board-answers") { Question = _ => T["Rewind.Ask.SignUp"] },
         new PlainUndo(DecisionProperty.BoardSignUp)
         {
@@ -47,9 +63,23 @@ internal sealed class RewindFeature : Feature
         services.AddSingleton<IUndoRule, AccountUndoing>().AddSingleton<IUndoRule, ChannelUndoing>();
         services.AddSingleton<IUndoRule, PostUndoing>().AddSingleton<IUndoRule, MoveUndoing>().AddSingleton<IUndoRule, QueueUndoing>();
         services.AddSingleton<IUndoRule, TopicUndoing>().AddSingleton<IUndoRule, FileUndoing>().AddSingleton<IUndoRule, RulesUndoing>();
+        services.AddSingleton<IUndoRule, TextUndoing>().AddSingleton<IUndoRule, WarningUndoing>().AddSingleton<IUndoRule, NoteUndoing>();
         foreach (var rule in PlainRules)
             services.AddSingleton(rule);
-        services.AddSingleton(new Section(SectionGroup.System, 20, RewindModel.Address, () => T["Rewind.Title"]));
+        services.AddSingleton(
+            new Section(SectionGroup.System, 20, RewindModel.Address, () => T["Rewind.Title"]) { Help = "/help/moderation#undoing" }
+        );
         services.AddSingleton(new LogText(Rewinding.Logged, null, about => T.Html("Log.Rewound", about)));
+    }
+
+    private static Func<Decision, bool> StartsWith(string prefix) => entry => entry.Property.StartsWith(prefix, StringComparison.Ordinal);
+
+    /// <summary>The question for a page that returns, or gets more readers.</summary>
+    private static string? AboutPage(Reversal undo)
+    {
+        var (earlier, current) = (PageOf(undo.Before), PageOf(undo.Current));
+        return earlier is not null && (current is null || earlier.Readers < current.Readers) ? T["MoreReadersOf", earlier.Title] : null;
+
+        FreePage? PageOf(string value) => FreePage.Of(undo.Entries[0] with { Value = value });
     }
 }

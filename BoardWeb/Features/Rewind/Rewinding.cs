@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Text;
@@ -6,8 +7,11 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Pages.Administration;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
@@ -50,10 +54,12 @@ public sealed class Rewinding(
     /// <summary>The most entries of one rewind, which holds all of them in memory.</summary>
     public const int MaxEntries = 50_000;
 
-    /// <summary>All who are or were moderators or administrators, by name.</summary>
+    /// <summary>All who are or were administrators, moderators of the board or of a channel, or owners of a group, by name.</summary>
     public async Task<List<AccountView>> StaffAsync(CancellationToken cancel)
     {
         var ids = await database.ReadAsync(c => DecisionReader.EverWithRole(c, Roles.Moderator, Roles.Administrator), cancel);
+        ids.AddRange(await database.ReadAsync(c => EverNamed(c, GroupProperty.OfOwners), cancel));
+        ids.AddRange(await database.ReadAsync(EverOfChannels, cancel));
         return [.. (await AccountsAsync(ids, cancel)).OrderBy(account => account.Name, StringComparer.OrdinalIgnoreCase)];
     }
 
@@ -76,7 +82,11 @@ public sealed class Rewinding(
             .Where(account => account.IsClosed)
             .Select(account => account.Id)
             .ToHashSet();
-        var open = entries.FindAll(entry => entry.Property == Logged || (entry.Subject != person && !closed.Contains(entry.Subject)));
+        // The ban of a closed account still blocks its names and addresses.
+        var open = entries.FindAll(entry =>
+            entry.Property == Logged
+            || (entry.Subject != person && (entry.Property == DecisionProperty.Banned || !closed.Contains(entry.Subject)))
+        );
         var (scope, steps) = (new UndoScope(user, person, from, to, open, database, decisions), new List<UndoStep>());
         foreach (var rule in rules)
             steps.AddRange(await rule.ExamineAsync(scope, cancel));
@@ -89,10 +99,31 @@ public sealed class Rewinding(
             entry switch
             {
                 { Property: DecisionProperty.Erased } => T["Rewind.Not.Erased"],
+                { Property: StaffProperty.AddressShown or StaffProperty.AddressSearched or StaffProperty.AddressesExported } => T[
+                    "Rewind.Not.Seen"
+                ],
+                { Property: GuardedSettingsLog.MailServer or GuardedSettingsLog.Provider or GuardedSettingsLog.ProviderRemoved } => T[
+                    "Rewind.Not.Guarded"
+                ],
+                { Property: DecisionProperty.InvitationsRevoked } => T["Rewind.Not.Invitations"],
                 _ when entry.Subject == person => T["Rewind.Not.Own"],
                 _ when closed.Contains(entry.Subject) => T["Closing.IsClosed"],
                 _ => T["Rewind.Not.Kind"],
             };
+    }
+
+    /// <param name="prefix">Of the properties of a list of <see cref="NamedPeople"/>.</param>
+    private static List<Guid> EverNamed(DbConnection connection, string prefix) =>
+        [.. NamedPeople.Of(connection.QueryOnce<string>($"SELECT DISTINCT value FROM decision WHERE property LIKE '{prefix}%'"))];
+
+    /// <summary>The accounts and groups that channels have named as moderators, and all who were ever in these groups.</summary>
+    private List<Guid> EverOfChannels(DbConnection connection)
+    {
+        var named = EverNamed(connection, NamedPeople.OfModerators);
+        if (named.Count == 0 || !feed.Has(CoreTables.GroupMember))
+            return named;
+        var sql = $"SELECT DISTINCT account_id FROM group_member WHERE group_id IN ({string.Join(',', named.Select(id => $"0x{id:N}"))})";
+        return [.. named, .. connection.QueryOnce<byte[]>(sql).Select(Ids.Of)];
     }
 
     private async Task<List<AccountView>> AccountsAsync(IEnumerable<Guid> ids, CancellationToken cancel)

@@ -78,6 +78,14 @@ public sealed class PersonNotes(BoardDatabase database, LatestRows rows, MergedA
         return await WriteAsync(note.Account, id, Identity.AccountOf(user)!.Value, "");
     }
 
+    /// <summary>Brings a removed note back, under the name of its author. For administrators.</summary>
+    public async Task<Outcome> RestoreAsync(ClaimsPrincipal user, AccountView person, Guid id, Guid author, string body)
+    {
+        if (!Identity.MayAdminister(user) || !MayUse(user, person))
+            return Refusal.Forbidden(T["Panel.NoteNotAllowed"]);
+        return await WriteAsync(person.Id, id, author, body);
+    }
+
     /// <param name="note">Null for a new one.</param>
     private Task<WriteResult> WriteAsync(Guid person, Guid? note, Guid author, string body)
     {

@@ -36,6 +36,7 @@ public abstract class LanguageAdminPage : BoardPage
         Log(TextChanges.Restored, text => T.Html("Log.TextRestored", text));
         Log(TextChanges.Uploaded, tag => T.Html("Log.TextsUploaded", tag));
         Log(TextChanges.Removed, tag => T.Html("Log.TextsRemoved", tag));
+        Log(TextChanges.Returned, tag => T.Html("Log.TextsReturned", tag));
 
         void Log(string property, Func<object, IHtmlContent> words) =>
             services.AddSingleton(new LogText(property, null, words) { About = decision => decision.Value });

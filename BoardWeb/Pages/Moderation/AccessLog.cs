@@ -61,6 +61,7 @@ internal static class AccessLog
         {
             (true, true) => T.Html("Log.GroupOwnerAdded", about, account),
             (true, false) => T.Html("Log.GroupOwnerRemoved", about, account),
+            (false, true) when account != decision.ById => T.Html("Log.GroupReopened", about, account),
             (false, true) => T.Html("Log.GroupAsked", about),
             _ when account == decision.ById => T.Html("Log.GroupWithdrawn", about),
             _ => T.Html("Log.GroupDeclined", about, account),
