@@ -227,7 +227,7 @@ public sealed class RewindTests(MariaDbStage ring)
         await PostAsync(mona, "/admin/channels", ("moved", $"{order[1].Id}"), ("before", $"{order[0].Id}"));
         await PostAsync(mona, $"/u/{sam.Id}?handler=warn", ("reason", "For nothing"));
         await PostAsync(mona, $"/u/{sam.Id}?handler=note", ("note", "A thief"));
-        await PostAsync(mona, $"/u/{sam.Id}?handler=address");
+        await PostAsync(mona, "/admin/members?handler=search", ("q", "nobody@example.org"));
         await PostAsync(mona, $"/u/{rude.Id}/unblock");
         Assert.All(before.Zip(await StateAsync()), pair => Assert.NotEqual(pair.First, pair.Second));
 
