@@ -103,6 +103,11 @@ public sealed class DecisionReader(BoardDatabase database, LatestRows rows, Uuid
     public static List<Guid> EverWithRole(DbConnection connection, params string[] roles) =>
         [.. connection.Query<byte[]>(Folding.Subjects(DecisionProperty.Role, "d.value IN @roles"), new { roles }).Select(Ids.Of)];
 
+    /// <summary>All values that the properties with this beginning have ever had.</summary>
+    /// <param name="prefix">A constant without SQL wildcards.</param>
+    public static List<string> EverDecided(DbConnection connection, string prefix) =>
+        connection.QueryOnce<string>($"SELECT DISTINCT d.value FROM decision d WHERE d.property LIKE '{prefix}%'");
+
     /// <summary>The decisions of new people to only read until a moderator approves them, oldest first.</summary>
     /// <param name="among">An SQL condition on <c>d.subject_id</c> that is true for all of them.</param>
     public List<Decision> ReadersByChoice(DbConnection connection, string among, int limit) =>

@@ -114,7 +114,7 @@ public sealed class Rewinding(
 
     /// <param name="prefix">Of the properties of a list of <see cref="NamedPeople"/>.</param>
     private static List<Guid> EverNamed(DbConnection connection, string prefix) =>
-        [.. NamedPeople.Of(connection.QueryOnce<string>($"SELECT DISTINCT value FROM decision WHERE property LIKE '{prefix}%'"))];
+        [.. NamedPeople.Of(DecisionReader.EverDecided(connection, prefix))];
 
     /// <summary>The accounts and groups that channels have named as moderators, and all who were ever in these groups.</summary>
     private List<Guid> EverOfChannels(DbConnection connection)
