@@ -220,7 +220,15 @@ public sealed class RewindTests(MariaDbStage ring)
         await mona.CallAsync($"DELETE groups/{group}/requests/{eve.Id}");
         await mona.CallAsync($"PATCH groups/{group}/owners", new { add = new[] { mona.Id }, remove = new[] { sam.Id } });
         await mona.CallAsync($"PATCH groups/{group}/members", new { remove = new[] { tom.Id } });
-        await mona.CallAsync($"PATCH groups/{group}", new { joining = "open", messages = "moderators", title = "Fools" });
+        await mona.CallAsync(
+            $"PATCH groups/{group}",
+            new
+            {
+                joining = "open",
+                messages = "moderators",
+                title = "Fools",
+            }
+        );
         await mona.CallAsync($"PATCH channels/{slug}", new { moderators = new { people = new[] { eve.Id } }, allowMoreReaders = true });
         await PostAsync(mona, $"/c/{slug}/color", ("color", "#f0f"));
         var order = (await ChannelsAsync()).FindAll(channel => channel.Slug == slug || channel.Slug == other);

@@ -6,6 +6,8 @@ CREATE TABLE IF NOT EXISTS appearance_text (
   node INT UNSIGNED NOT NULL,
   author_id BINARY(16) NOT NULL,
   body MEDIUMTEXT NOT NULL
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
 -- New values of decision.property: invitation, invitation-used (of an invitation), unconfirmed (of an account).
 CREATE TABLE IF NOT EXISTS invitation (         -- a link; decisions say whether it is revoked, and who has used it
   id BINARY(16) NOT NULL PRIMARY KEY,
@@ -38,6 +40,8 @@ CREATE TABLE IF NOT EXISTS blocked_identity (   -- a name or email address of an
   sealed_key VARCHAR(300) NOT NULL,             -- the key of the digest, encrypted; most rows have the same
   KEY by_digest (digest, id),
   KEY by_key (sealed_key, id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
 CREATE TABLE IF NOT EXISTS last_visit (         -- a new row deletes the earlier ones of its account
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
@@ -55,6 +59,8 @@ CREATE TABLE IF NOT EXISTS person_note (        -- what staff note about a perso
   author_id BINARY(16) NOT NULL,
   body VARCHAR(4000) NOT NULL,                  -- empty: removed
   KEY by_account (account_id, note_id, id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
 CREATE TABLE IF NOT EXISTS report_copy (        -- what was reported; erased when the report is decided, or after 90 days
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
@@ -69,6 +75,8 @@ CREATE TABLE IF NOT EXISTS report_copy (        -- what was reported; erased whe
   KEY by_report (report_id),
   KEY by_post (post_id),
   KEY by_topic (topic_id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
 CREATE TABLE IF NOT EXISTS board_text (         -- texts that administrators have changed or added; of each text the latest counts
   id BINARY(16) NOT NULL PRIMARY KEY,
   node INT UNSIGNED NOT NULL,
