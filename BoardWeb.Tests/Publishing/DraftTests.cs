@@ -70,8 +70,8 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Equal(choices, page.QuerySelector("#poll-choices")!.TextContent);
         Assert.NotNull(page.QuerySelector("[name=PollSecret][checked]"));
         var form = reader.Path;
-        Assert.Single((await reader.GoAsync("/drafts")).QuerySelectorAll("main form"));
-        await reader.SendAsync("main form");
+        var discard = Assert.Single((await reader.GoAsync("/drafts")).QuerySelectorAll("main form button"));
+        await reader.SendAsync("main form", ("Place", discard.GetAttribute("value")!));
         Assert.Equal("", (await reader.GoAsync(form)).QuerySelector("#poll-choices")!.TextContent);
     }
 
@@ -197,9 +197,9 @@ public sealed class DraftTests(MariaDbStage ring, MySqlStage mysql)
             Assert.Empty(DraftTable.List(c, me, DateTimeOffset.UnixEpoch, 9));
             // A node deletes only what no longer counts, and nothing of another node.
             DraftTable.Clean(c, 8, DateTimeOffset.UnixEpoch, null);
-            Assert.Equal(2, Rows());
+            Assert.Equal(4, Rows()); // a new topic has a second row for its fields
             DraftTable.Clean(c, 7, DateTimeOffset.UnixEpoch, null);
-            Assert.Equal(1, Rows());
+            Assert.Equal(2, Rows());
             Assert.True(Found()?.IsEmpty);
             return true;
 
