@@ -164,8 +164,8 @@ public sealed class ChangeFeedTests
         await stage.SqlAsync(c =>
             c.Execute(
                 "INSERT INTO topic SELECT @id, 8, id, author_id, 'Late', NULL FROM channel LIMIT 1; "
-                    + "INSERT INTO post VALUES (@id, 8, @id, @id, NULL, 'It came', NULL)",
-                new { id = Ids.Bytes(coming) }
+                    + "INSERT INTO post VALUES (@post, 8, @id, @id, NULL, 'It came', NULL)",
+                new { id = Ids.Bytes(coming), post = Ids.Bytes(IdAt(-9)) }
             )
         );
         Assert.Contains("It came", await http.GetStringAsync($"/t/{coming}"), StringComparison.Ordinal);
