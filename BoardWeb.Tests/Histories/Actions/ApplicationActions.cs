@@ -30,7 +30,7 @@ internal static class ApplicationActions
         );
         s.Add(shape);
         s.Model.Allow(word, p => topic.IsOpenTo(p) && !shape.IsErased);
-        s.Model.Expect(word, picture, p => topic.MustOpenTo(p) && !shape.IsRemoved);
+        s.Model.Expect(word, picture, p => topic.IsOpenTo(p) && !shape.IsRemoved);
     }
 
     [Action(2, After = nameof(WriteOnWhiteboard))]

@@ -53,9 +53,11 @@ internal static class ModeratorActions
         s.Changes("/moderation", "/api/v1/reports");
         await s.SendAsync(who, s.Either($"POST /api/v1/posts/{post.Id}/reports", $"POST /p/{post.Id}/report"), ("reason", word));
         post.Topic.IsReported = true;
-        var reportedIn = post.Topic;
-        s.Model.Allow(word, p => p.Moderates || (p != post.Author && (reportedIn.IsModeratedBy(p) || post.Topic.IsModeratedBy(p))));
+        var (reportedIn, moves, at) = (post.Topic, post.FormerTopics.Count, Moments.Next());
+        s.Model.Allow(word, p => p.Moderates || (p != post.Author && Handles(p)));
         s.Model.NoteReport();
+
+        bool Handles(Person p) => reportedIn.IsHandledBy(p, at) || (post.FormerTopics.Count > moves && post.Topic.IsModeratedBy(p));
     }
 
     [Action(3, After = nameof(Report))]

@@ -102,7 +102,7 @@ internal static class PollActions
         s.Model.Expect(word, $"/t/{topic.Id}", p => post.Topic == topic && IsShown(p));
         s.Model.Expect(word, BoardModel.Search, p => IsShown(p) && post is { IsHeld: false, Topic: { IsHeld: false, Channel: not null } });
 
-        bool IsShown(Person p) => poll.Word == word && post.MustShow(post.Versions[^1], p);
+        bool IsShown(Person p) => poll.Word == word && post.Shows(post.Versions[^1], p);
 
         static string? On(bool isChecked) => isChecked ? "on" : null;
     }

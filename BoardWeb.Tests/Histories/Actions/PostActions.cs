@@ -166,7 +166,7 @@ internal static class PostActions
 
         bool Moderates(Person p) => p.Moderates ? post.Topic.IsOpenTo(p) : post.Topic.IsModeratedBy(p) && post.Shows(post.Versions[0], p);
 
-        bool IsShown(Person p) => !file.IsRemoved && post.MustShow(post.Versions[0], p) && !post.Topic.IsHeld;
+        bool IsShown(Person p) => !file.IsRemoved && post.Shows(post.Versions[0], p) && !post.Topic.IsHeld;
     }
 
     [Action(2, After = nameof(PostFile))]

@@ -130,9 +130,7 @@ internal static class TagActions
         var tag = s.Add(new Tagging(topic, word));
         // Tags are erased with the title of a closed account's topic.
         var title = topic.Titles.Count;
-        s.Model.Expect(word, $"/t/{topic.Id}", p =>
-            topic.MustOpenTo(p) && NameOf(s, tag) == word && topic.Titles.Count == title && Lasts()
-        );
+        s.Model.Expect(word, $"/t/{topic.Id}", p => topic.IsOpenTo(p) && NameOf(s, tag) == word && topic.Titles.Count == title && Lasts());
 
         bool Lasts() => s.All<Post>(post => post.Topic == topic).Exists(post => !post.IsErased);
     }

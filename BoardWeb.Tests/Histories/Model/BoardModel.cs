@@ -40,8 +40,8 @@ internal sealed partial class BoardModel
         var version = new PostVersion(id, word);
         post.Versions.Add(version);
         Allow(word, p => post.Allows(version, p));
-        _expected.Add((word, () => $"/t/{post.Topic.Id}", p => post.MustShow(version, p)));
-        _expected.Add((word, () => $"/api/v1/topics/{post.Topic.Id}/posts", p => post.MustShow(version, p)));
+        _expected.Add((word, () => $"/t/{post.Topic.Id}", p => post.Shows(version, p)));
+        _expected.Add((word, () => $"/api/v1/topics/{post.Topic.Id}/posts", p => post.Shows(version, p)));
         Expect(word, Search, p => post.Shows(version, p) && post is { IsHeld: false, Topic: { IsHeld: false, Channel: not null } });
     }
 
@@ -51,7 +51,7 @@ internal sealed partial class BoardModel
         if (topic.IsOpenTo(topic.Author))
             topic.KnownTitles.Add((topic.Author, word));
         Allow(word, p => topic.IsOpenTo(p) || topic.KnownTitles.Contains((p, word)));
-        Expect(word, $"/t/{topic.Id}", p => topic.MustOpenTo(p) && topic.Titles[^1] == word);
+        Expect(word, $"/t/{topic.Id}", p => topic.IsOpenTo(p) && topic.Titles[^1] == word);
     }
 
     /// <summary>Call it after each action.</summary>

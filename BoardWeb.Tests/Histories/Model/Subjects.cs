@@ -2,6 +2,14 @@ namespace Connect.BoardWeb.Tests.Histories.Model;
 
 // The rules of docs/private-places.md, docs/groups.md and docs/moderation.md. They must use no code of the board.
 
+/// <summary>Numbers that grow in the order of the actions.</summary>
+internal static class Moments
+{
+    private static long _last;
+
+    public static long Next() => Interlocked.Increment(ref _last);
+}
+
 /// <summary>Something that actions change.</summary>
 internal interface ISubject
 {
@@ -96,6 +104,12 @@ internal sealed class Channel(string id, string slug, string? kind) : ISubject
 
 internal sealed class Topic(string id, Person author) : ISubject
 {
+    private readonly long _opened = Moments.Next();
+
+    /// <summary>When it was last moved, or got another audience. Its first audience opens nothing, so it does not count.</summary>
+    private long _placed;
+    private bool _hadAudience;
+
     public string Id => id;
     public Person Author => author;
     public List<string> Titles { get; } = [];
@@ -107,17 +121,19 @@ internal sealed class Topic(string id, Person author) : ISubject
     public Channel? Channel
     {
         get;
-        set => (WasPlaced, field) = (WasPlaced || field is not null, value);
+        set => (_placed, field) = (field is null ? _placed : Moments.Next(), value);
     }
 
     public string Audience
     {
         get;
-        set => (WasPlaced, field) = (WasPlaced || field != value, value);
+        set
+        {
+            if (field != value)
+                (_placed, _hadAudience, field) = (_hadAudience ? Moments.Next() : _placed, true, value);
+        }
     } = "everybody";
 
-    /// <summary>It has got another channel or audience. What was held before stays with the moderators of the board.</summary>
-    public bool WasPlaced { get; private set; }
     public HashSet<Person> Participants { get; } = [];
     public bool IsReported { get; set; }
     public bool IsMerged { get; set; }
@@ -145,20 +161,19 @@ internal sealed class Topic(string id, Person author) : ISubject
 
     public bool IsOpenTo(Person p) => IsInAudience(p) && (!author.IsRemoved || p.Moderates);
 
-    /// <summary>As <see cref="Post.MustShow"/>.</summary>
-    public bool MustOpenTo(Person p) => IsOpenTo(p) && (!WasPlaced || !IsHeld || p.Moderates || p == author);
-
     /// <summary>The person moderates its channel, and can open it.</summary>
     public bool IsModeratedBy(Person p) => Channel?.IsModeratedBy(p) == true && IsOpenTo(p);
+
+    /// <summary>The person gets a held post or a report of this moment. Those from before a move stay with the board's staff.</summary>
+    public bool IsHandledBy(Person p, long moment) => IsModeratedBy(p) && moment > _placed;
 
     private bool IsInAudience(Person p) =>
         Channel is null
             ? (Participants.Contains(p) && !p.IsBanned && !p.IsRefused) || (IsReported && p.Moderates)
             : Channel.IsOpenTo(p)
                 && p.IsIn(Audience)
-                && (
-                    p.Moderates || Channel.IsModeratedBy(p) || ((!IsHidden || KeepsPostFor?.Invoke(p) == true) && (!IsHeld || p == author))
-                );
+                && (p.Moderates || Channel.IsModeratedBy(p) || !IsHidden || KeepsPostFor?.Invoke(p) == true)
+                && (p.Moderates || !IsHeld || p == author || (Channel.IsModeratedBy(p) && _opened > _placed));
 }
 
 /// <summary>The original text of a post, or that of an edit.</summary>
@@ -174,6 +189,9 @@ internal sealed class PostVersion(string id, string word)
 
 internal sealed class Post(string id, Topic topic, Person author) : ISubject
 {
+    /// <summary>A moved post keeps its time.</summary>
+    private readonly long _written = Moments.Next();
+
     public string Id { get; set; } = id;
     public Topic Topic { get; set; } = topic;
     public Person Author => author;
@@ -198,19 +216,16 @@ internal sealed class Post(string id, Topic topic, Person author) : ISubject
         && Topic.IsOpenTo(p)
         && !IsDeleted
         && !IsErased
-        && (!IsHeld || p.Moderates || p == author || Topic.IsModeratedBy(p))
+        && (!IsHeld || p.Moderates || p == author || Topic.IsHandledBy(p, _written))
         && (!author.IsRemoved || Topic.Author.IsRemoved);
-
-    /// <summary>As <see cref="Shows"/>, without what moderators of a channel get only if it is later than the topic's last move.</summary>
-    public bool MustShow(PostVersion version, Person p) =>
-        Shows(version, p) && Topic.MustOpenTo(p) && (!Topic.WasPlaced || !IsHeld || p.Moderates || p == author);
 
     public bool Allows(PostVersion version, Person p)
     {
         if (p.Moderates || p == author)
             return !IsErased && FormerTopics.Append(Topic).Any(topic => topic.IsOpenTo(p));
         var wasOpen = !version.IsHidden && (p != Person.Guest || !version.WasClosedToGuests);
-        var reads = Shows(Versions[^1], p) || (Topic.IsModeratedBy(p) && !IsErased && !author.IsRemoved);
+        var moderates = IsHeld ? Topic.IsHandledBy(p, _written) : Topic.IsModeratedBy(p);
+        var reads = Shows(Versions[^1], p) || (moderates && !IsErased && !author.IsRemoved);
         return reads && (version == Versions[^1] || wasOpen);
     }
 }
