@@ -117,8 +117,9 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
                 }),
         ];
         var outcome = await decisions.SaveAsync(user, reason, changes);
-        if (question is not null)
-            await feed.LatestAsync(cancel); // the requests of new moderators do not wait for it
+        // The requests of new moderators do not wait for the feed. The change is saved also if this step fails.
+        if (question is not null && outcome.Refusal is null)
+            await feed.LatestAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return outcome;
     }
 
