@@ -49,6 +49,9 @@ public sealed class JoinWriter(
             return await writes.WriteAsync(Write.Nothing);
         if (group.Admission == Joining.Closed)
             return Refusal.Forbidden(T["Groups.IsClosed"]);
+        // One side of a partition can have opened it while the other made it a moderator.
+        if (group.Admission == Joining.Open && await readers.ModeratedByAsync(id, cancel) is not null)
+            return Refusal.Forbidden(T["ChannelModerators.AddedByAdministrators"]);
         if (group.Admission == Joining.Open)
             return (await members.WriteAsync(id, [me], [], me, null)).Write;
         if (await newMembers.IsHeldAsync(user, cancel))
