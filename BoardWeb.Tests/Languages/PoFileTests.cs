@@ -230,6 +230,7 @@ public sealed class PoFileTests
     [InlineData("nplurals=2; plural=alert(1);")]
     [InlineData("nplurals=2; plural=(n>1;")]
     [InlineData("nplurals=2; plural=n>1) ? 0 : 1;")]
+    [InlineData("nplurals=2; plural=n>1) && (n<5;")]
     [InlineData("nplurals=2; plural=n>1 n;")]
     [InlineData("nplurals=2; plural=n>;")]
     [InlineData("nplurals=0; plural=0;")]

@@ -63,7 +63,7 @@ public sealed partial class PluralRule
     /// <summary>The parser ignores what follows a complete expression, so it gets the whole in parentheses.</summary>
     private static AstPluralRule? Read(int count, string expression)
     {
-        if (UnsafeDivision().IsMatch(expression) || expression.AsSpan().Count('(') != expression.AsSpan().Count(')'))
+        if (UnsafeDivision().IsMatch(expression) || !IsBalanced(expression))
             return null;
         try
         {
@@ -73,6 +73,19 @@ public sealed partial class PluralRule
         {
             return null;
         }
+    }
+
+    private static bool IsBalanced(string expression)
+    {
+        var depth = 0;
+        foreach (var sign in expression)
+        {
+            if (sign == '(')
+                depth++;
+            else if (sign == ')' && --depth < 0)
+                return false;
+        }
+        return depth == 0;
     }
 
     /// <summary>A divisor must be a constant above zero.</summary>
