@@ -86,7 +86,7 @@ public sealed class PostReview(
         return await PlanAsync(id, approve, by, reason, cancel) switch
         {
             (false, _) => Refusal.NotFound(T["NoHeldPost"]),
-            (_, null) => WriteResult.Unchanged,
+            (_, null) => await writes.WriteAsync(Write.Nothing),
             (_, { } rows) => new Outcome(await writes.WriteAsync(new(rows)), null)
             {
                 Decided = [(DecisionProperty.Review, approve ? Approval.Approved : Approval.Rejected)],

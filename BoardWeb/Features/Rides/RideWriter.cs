@@ -26,7 +26,14 @@ public sealed record RideResult(Ride? Ride, WriteResult? Write, Refusal? Refusal
 }
 
 /// <summary>Offers, joins, leaves, cancels and erases rides. It checks everything itself. Repeating a request changes nothing.</summary>
-public sealed class RideWriter(DocumentStore store, RideReader rides, ContributionRules rules, RingLocks locks, TimeProvider time)
+public sealed class RideWriter(
+    DocumentStore store,
+    RideReader rides,
+    ContributionRules rules,
+    RingLocks locks,
+    WriteBatcher writes,
+    TimeProvider time
+)
 {
     /// <summary>The seats of a coach.</summary>
     public const int MaxSeats = 50;
@@ -149,7 +156,7 @@ public sealed class RideWriter(DocumentStore store, RideReader rides, Contributi
         if ((ContributionRules.WhyFrozen(user, channel) ?? WhyNot(ride, channel, user, action)) is { } refusal)
             return RideResult.Of(refusal);
         if (action == RideEvent.Cancel ? !CancelHasEffect(ride, user) : ride.HasPassenger(me) == (action == RideEvent.Join))
-            return new(ride, WriteResult.Unchanged, null);
+            return new(ride, await writes.WriteAsync(Write.Nothing), null);
 
         var isLogged = action == RideEvent.Cancel && me != ride.Driver;
         var what = new RideEvent(action) { Seen = action == RideEvent.Join ? ride.Version : null };
