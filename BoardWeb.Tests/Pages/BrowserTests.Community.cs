@@ -9,10 +9,15 @@ public sealed partial class BrowserTests
 {
     /// <summary>The innermost elements that end beyond the screen.</summary>
     private const string Protruding = """
-        [...document.querySelectorAll('body *')].filter(each => each.getBoundingClientRect().right > innerWidth)
+        [...document.querySelectorAll('body *')]
+          .filter(each => document.dir === 'rtl' ? each.getBoundingClientRect().left < 0 : each.getBoundingClientRect().right > innerWidth)
           .filter((each, _, all) => !all.some(inner => inner.parentElement === each))
           .map(each => `${each.parentElement.className} > ${each.outerHTML.slice(0, 100)}`).join(', ')
         """;
+
+    private const string Unfold = "document.querySelectorAll('main details').forEach(folded => { folded.open = true })";
+
+    private const string ResponseStatus = "performance.getEntriesByType('navigation')[0].responseStatus";
 
     /// <summary>With long names and titles, and with all folded forms open. German has the longer words.</summary>
     [Theory, Trait("Run", "all")]
@@ -124,14 +129,12 @@ public sealed partial class BrowserTests
             foreach (var path in paths)
             {
                 await VisitAsync(phone, path);
-                var status = await phone.EvaluateAsync<int>("performance.getEntriesByType('navigation')[0].responseStatus");
+                var status = await phone.EvaluateAsync<int>(ResponseStatus);
                 if (status >= 400 && path is not ("/nothing" or "/mail/unsubscribe"))
                     barriers.Add($"{path}: status {status}");
-                await phone.EvaluateAsync("document.querySelectorAll('main details').forEach(folded => { folded.open = true })");
+                await phone.EvaluateAsync(Unfold);
                 await ShowAsync(phone, $"{locale}{string.Concat(path.Select(c => char.IsLetterOrDigit(c) ? c : '-'))}");
-                barriers.AddRange((await BarriersAsync(phone, Wcag)).Select(barrier => $"{path}: {barrier}"));
-                if (await phone.EvaluateAsync<int>("document.documentElement.scrollWidth") is > 320 and var width)
-                    barriers.Add($"{path} is {width} px wide: {await phone.EvaluateAsync<string>(Protruding)}");
+                barriers.AddRange(await FlawsAsync(phone, path));
             }
         }
 
@@ -140,11 +143,21 @@ public sealed partial class BrowserTests
             await reader.SignUpAsync(name);
             return (await reader.GoAsync("/account")).QuerySelector(".me")!.GetAttribute("href")!["/u/".Length..];
         }
+    }
 
-        static async Task<Guid> CreateAsync(HttpClient by, string path, object content)
-        {
-            using var answer = await by.PostAsJsonAsync($"/api/v1/{path}", content);
-            return (await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>()).GetProperty("id").GetGuid();
-        }
+    /// <summary>The barriers of the open page, and what makes it wider than the screen.</summary>
+    private static async Task<List<string>> FlawsAsync(IPage page, string name)
+    {
+        var flaws = (await BarriersAsync(page, Wcag)).Select(barrier => $"{name}: {barrier}").ToList();
+        var width = await page.EvaluateAsync<int>("document.documentElement.scrollWidth");
+        if (width > page.ViewportSize!.Width)
+            flaws.Add($"{name} is {width} px wide: {await page.EvaluateAsync<string>(Protruding)}");
+        return flaws;
+    }
+
+    private static async Task<Guid> CreateAsync(HttpClient by, string path, object content)
+    {
+        using var answer = await by.PostAsJsonAsync($"/api/v1/{path}", content);
+        return (await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>()).GetProperty("id").GetGuid();
     }
 }
