@@ -38,6 +38,7 @@ public sealed class PasskeyTests(MariaDbStage mariaDb, MySqlStage mysql, Browser
         );
 
         // A device can be added only once.
+        await page.GetByText("Another passkey").ClickAsync();
         await page.GetByLabel("Name of the new passkey").FillAsync("Again");
         await page.GetByLabel("Current password").FillAsync(PlainBrowser.Password);
         await page.GetByRole(AriaRole.Button, new() { Name = "Add a passkey" }).ClickAsync();

@@ -336,7 +336,7 @@ public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
         await owner.GoAsync("/account/sign-in");
         var page = await owner.FollowAsync("a[href*='/with/example']");
         Assert.Equal("/account/sign-in", owner.Path);
-        Assert.Contains("Example", page.QuerySelector(".log b")!.TextContent, StringComparison.Ordinal);
+        Assert.Contains("Example", page.QuerySelector("#links b")!.TextContent, StringComparison.Ordinal);
         using var other = Browser(stage, stage.B);
         Assert.Equal(name, (await other.GoAsync("/signin/with/example")).QuerySelector(".me")!.TextContent);
 
@@ -349,8 +349,8 @@ public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Contains(name, page.QuerySelector("[role=alert]")!.TextContent, StringComparison.Ordinal);
 
         await owner.GoAsync("/account/sign-in");
-        page = await owner.SendAsync(".log form");
-        Assert.Null(page.QuerySelector(".log form"));
+        page = await owner.SendAsync("#links form");
+        Assert.Null(page.QuerySelector("#links form"));
         Assert.Equal(name, page.QuerySelector(".me")!.TextContent); // this browser stays signed in
         await Wait.UntilAsync(
             async () => (await other.GoAsync("/")).QuerySelector(".me") is null,
@@ -362,15 +362,15 @@ public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
         // This new account has no password, so its link is its only sign-in method.
         page = await other.SendAsync("main form", ("Name", $"Only {PageTests.Unique()}"));
         await other.GoAsync("/account/sign-in");
-        page = await other.SendAsync(".log form");
+        page = await other.SendAsync("#links form");
         Assert.Equal(HttpStatusCode.Conflict, other.Status);
         Assert.Contains("only sign-in method", page.QuerySelector("[role=alert]")!.TextContent, StringComparison.Ordinal);
         Person(stage, "facebook");
         await other.GoAsync("/account/sign-in");
         await other.FollowAsync("a[href*='/with/facebook']");
-        page = await other.SendAsync(".log form");
+        page = await other.SendAsync("#links form");
         Assert.Equal(HttpStatusCode.OK, other.Status);
-        Assert.Equal(["Facebook"], page.QuerySelectorAll(".log b").Select(b => b.TextContent));
+        Assert.Equal(["Facebook"], page.QuerySelectorAll("#links b").Select(b => b.TextContent));
     }
 
     [Fact]
@@ -389,7 +389,7 @@ public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
         using var other = Browser(mariaDb, mariaDb.B);
         Assert.Null((await other.SignInAsync(name, PlainBrowser.Password)).QuerySelector(".me"));
         Assert.Equal(name, (await other.GoAsync("/signin/with/example")).QuerySelector(".me")!.TextContent);
-        await owner.SendAsync(".log form");
+        await owner.SendAsync("#links form");
         Assert.Equal(HttpStatusCode.Conflict, owner.Status);
     }
 
@@ -430,7 +430,7 @@ public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
             Assert.Equal(HttpStatusCode.BadRequest, victim.Status);
             Assert.Contains("not linked", page.QuerySelector("[role=alert]")!.TextContent, StringComparison.Ordinal);
         }
-        Assert.Null((await victim.GoAsync("/account/sign-in")).QuerySelector(".log form"));
+        Assert.Null((await victim.GoAsync("/account/sign-in")).QuerySelector("#links form"));
         Assert.Equal(HttpStatusCode.NotFound, (await StatusAsync("/signin/with/nobody")));
 
         async Task<HttpStatusCode> StatusAsync(string path)
@@ -485,11 +485,11 @@ public sealed class SignInTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(both[0].Name, (await browser.GoAsync("/signin/with/example")).QuerySelector(".me")!.TextContent);
         Assert.Contains(
             both[1].Name,
-            (await browser.GoAsync("/account/sign-in")).QuerySelector(".log .notice")!.TextContent,
+            (await browser.GoAsync("/account/sign-in")).QuerySelector("#links .notice")!.TextContent,
             StringComparison.Ordinal
         );
         // After the earlier account is unlinked on another node, the later one is used.
-        await browser.SendAsync(".log form");
+        await browser.SendAsync("#links form");
         Assert.Equal(HttpStatusCode.Conflict, browser.Status); // its only sign-in method
         await mariaDb.SqlAsync(c =>
             c.Execute(

@@ -292,7 +292,7 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
         await reader.FollowAsync("a[href='/account/tokens']");
         var page = await reader.SendAsync("#make", ("Label", "<b>my script</b>"), ("Password", PlainBrowser.Password));
         var token = page.QuerySelector(".secret")!.TextContent;
-        Assert.Contains("<b>my script</b>", page.QuerySelector(".log b")!.TextContent, StringComparison.Ordinal);
+        Assert.Contains("<b>my script</b>", page.QuerySelector("#tokens b")!.TextContent, StringComparison.Ordinal);
         using var program = mariaDb.A.Client(token);
         Assert.Equal(HttpStatusCode.OK, (await program.GetAsync("/api/v1/channels")).StatusCode);
         Assert.Equal(
@@ -304,8 +304,8 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
         await reader.SendAsync("#make", ("Label", "x"), ("Scopes", "everything"));
         Assert.Equal(HttpStatusCode.UnprocessableEntity, reader.Status);
         await reader.GoAsync("/account/tokens");
-        page = await reader.SendAsync(".log form");
-        Assert.Null(page.QuerySelector(".log form"));
+        page = await reader.SendAsync("#tokens .post-button");
+        Assert.Null(page.QuerySelector("#tokens .post-button"));
         Assert.Equal(HttpStatusCode.Unauthorized, (await program.GetAsync("/api/v1/channels")).StatusCode);
         Assert.NotNull(page.QuerySelector(".me"));
     }

@@ -650,6 +650,7 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
                 "documentName" => ["v1"],
                 "code" => ["404"],
                 "site" => ["nowhere"],
+                "tag" => ["en"],
                 "size" => ["192"],
                 "words" => ["another-title"],
                 "verb" => ["checksum"],

@@ -27,7 +27,7 @@ public sealed class SelectionTests(MariaDbStage ring)
         var fields = page.QuerySelectorAll("[name=Selected]:checked").Select((box, i) => ($"Selected[{i}]", box.GetAttribute("value")!));
         var done = await mona.Browser.SendAsync("#selection", [.. fields, ("Act", "delete")]);
         Assert.Contains("3 changes", done.QuerySelector("#done")!.TextContent);
-        Assert.Equal(["", "", ""], await sam.ListAsync($"topics/{topic}/posts", "body"));
+        Assert.Equal(["", "", ""], await mona.ListAsync($"topics/{topic}/posts", "body"));
         await mona.Browser.SendAsync("#done");
         Assert.Equal(["About Tea", "One", "Two"], await sam.ListAsync($"topics/{topic}/posts", "body"));
 
