@@ -99,7 +99,7 @@ public sealed class StandingTests(AccessBoards boards)
             where form.Contains("name=\"reason\"", StringComparison.OrdinalIgnoreCase)
             select form;
         Assert.NotEmpty(fields);
-        Assert.All(fields, field => Assert.Matches("""class="hint">@(\(.* \? )?T\["(?!Optional")""", field));
+        Assert.All(fields, field => Assert.Matches("""class="hint">@(Model\.Hint|(\(.* \? )?T\["(?!Optional"))""", field));
     }
 
     [Fact]

@@ -205,8 +205,8 @@ public sealed class AppearanceTests : IAsyncLifetime
         await _admin.GoAsync("/admin/pages/edit");
         await _admin.SendAsync("#page", ("Title", "Gate"), ("Slug", "imprint"), ("Body", "1234"), ("InFooter", "true"));
         Assert.Equal(HttpStatusCode.UnprocessableEntity, _admin.Status);
-        await _admin.SendAsync("#page", ("Title", "Gate códe"), ("Slug", ""), ("Body", "1234"), ("Readers", "Members"));
-        Assert.Equal("/pages/gate-code", _admin.Path);
+        var saved = await _admin.SendAsync("#page", ("Title", "Gate códe"), ("Slug", ""), ("Body", "1234"), ("Readers", "Members"));
+        Assert.True(_admin.Path == "/pages/gate-code", $"{_admin.Path}: {saved.QuerySelector("main")!.TextContent}");
         Assert.True(_stage.A.Service<BoardSettingsReader>().Current.HasPages);
 
         Assert.NotNull((await SeenAsync(_member, "/")).QuerySelector("footer a[href='/pages/gate-code']"));

@@ -380,8 +380,9 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
                     new { topic = Guid.NewGuid().ToByteArray() }
                 )
             );
-        // The audience, review and hiding of the topic, the removal and the ban of two authors, and a later removal.
-        Assert.Equal(8, PlanKey().Count(plan));
+        // The audience, review and hiding of the topic, the removal and the ban of two authors, and a later removal. The other nine
+        // belong to the two queries that find an empty topic.
+        Assert.Equal(17, PlanKey().Count(plan));
     }
 
     [GeneratedRegex("\"(key|index_name)\": *\"by_subject\"", RegexOptions.CultureInvariant)]

@@ -18,7 +18,7 @@ public static class RestrictionKind
         Merges = "merged accounts",
         Removals = "removals of all posts",
         MembersOnly = "a board for members only",
-        SignUp = "requirements for signing up, and names of banned people",
+        SignUp = "sign-up requirements and blocked names",
         MailHost = "a mail server that was set in the browser",
         SeparateLinks = "sign-in providers with links of their own",
         StaffNotes = "notes for staff",
