@@ -86,7 +86,7 @@ public sealed class Contributions(
     {
         if (indexer.Index is not { } index)
             return null;
-        await directory.CurrentAsync(cancel);
+        await directory.DecidedAsync(cancel);
         var scope = SearchScope.Everything with { Gate = new(directory, viewer with { OnlyPublished = true }) };
         try
         {
