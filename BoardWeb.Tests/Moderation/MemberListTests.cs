@@ -28,12 +28,12 @@ public sealed class MemberListTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Contains("=…@example.org, not confirmed", Text(page, "#address"));
         Assert.DoesNotContain(address[1..], page.DocumentElement.OuterHtml);
         Assert.Contains(address, Text(await admin.Browser.SendAsync("#show-address"), "#address"));
-        page = await admin.Browser.SendAsync("#find", ("q", $" Mona <{address.ToUpperInvariant()}> "));
+        page = await admin.Browser.SendAsync("#find-member", ("q", $" Mona <{address.ToUpperInvariant()}> "));
         Assert.Equal($"m-{mona.Id}", Assert.Single(page.QuerySelectorAll("#members tbody tr")).Id);
-        Assert.Null((await admin.Browser.SendAsync("#find", ("q", $"x{address}"))).QuerySelector("#members"));
-        Assert.Contains("whole email address", Text(await admin.Browser.SendAsync("#find", ("q", "@example.org")), ".fault"));
+        Assert.Null((await admin.Browser.SendAsync("#find-member", ("q", $"x{address}"))).QuerySelector("#members"));
+        Assert.Contains("whole email address", Text(await admin.Browser.SendAsync("#find-member", ("q", "@example.org")), ".fault"));
 
-        await admin.Browser.SendAsync("#find", ("q", mona.Name));
+        await admin.Browser.SendAsync("#find-member", ("q", mona.Name));
         var plain = Text(await admin.Browser.FollowAsync("#export"), "body");
         Assert.Contains($"\"{mona.Name}\",\"Moderator\"", plain);
         Assert.DoesNotContain("@", plain);

@@ -15,7 +15,7 @@ public sealed partial class BrowserTests
           .map(each => `${each.parentElement.className} > ${each.outerHTML.slice(0, 100)}`).join(', ')
         """;
 
-    private const string Unfold = "document.querySelectorAll('main details').forEach(folded => { folded.open = true })";
+    private const string Unfold = "document.querySelectorAll('main details:not(.dropdown)').forEach(folded => { folded.open = true })";
 
     private const string ResponseStatus = "performance.getEntriesByType('navigation')[0].responseStatus";
 
