@@ -74,7 +74,8 @@ public sealed class RingSettingsTests : IDisposable
     {
         var ring = Set(RingSettings.Empty, Mail);
         Assert.Empty(RestrictionReader.KindsOf(ring));
-        var change = new SettingsChange(new Dictionary<string, string> { ["mail:host"] = "other.example" }) { FromBrowser = true };
+        var moved = new Dictionary<string, string> { ["mail:host"] = "other.example", ["mail:password"] = "another" };
+        var change = new SettingsChange(moved) { FromBrowser = true };
         ring = Set(ring.Merge(RingSettingsEdit.Apply(ring, change, "n1", Now)), Provider);
         var loss = RestrictionKind.Loss(RestrictionReader.KindsOf(ring), 19);
         Assert.EndsWith($"{RestrictionKind.MailHost}, {RestrictionKind.SeparateLinks}", loss, StringComparison.Ordinal);
