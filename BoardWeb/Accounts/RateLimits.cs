@@ -69,7 +69,12 @@ public static class RateLimits
     /// <summary>All accounts at one address together get these limits of this many accounts: a school class.</summary>
     public const int FrequentAccountsOfAddress = 15;
 
+    /// <summary>The forms of the staff: this many, then one per second. Each row of their pages is a form of its own.</summary>
+    public const int StaffBurst = 60;
+
     private static readonly string[] WaysIn = ["/signin", "/signup", "/reset"];
+
+    private static readonly string[] OfStaff = ["/admin", "/settings", "/moderation"];
 
     /// <exception cref="SettingsException">The load balancer's address is needed, but not in the settings.</exception>
     public static void AddRateLimits(this IServiceCollection services, NodeSettings settings)
@@ -173,6 +178,8 @@ public static class RateLimits
             return Bucket($"{form}:{address}", EntryBurst, 1, EntryEvery);
         if (LimitedClientOf(context) is not { } who)
             return RateLimitPartition.GetNoLimiter("");
+        if (Array.Exists(OfStaff, start => path.StartsWithSegments(start)) && Identity.MayModerate(context.User))
+            return Bucket("staff:" + who.Name, StaffBurst, 1);
         return path.StartsWithSegments("/account")
             ? Bucket("account:" + who.Name, AccountBurst, 1, EntryEvery)
             : Bucket("post:" + who.Name, PostBurst, 1, PostEvery);
