@@ -38,6 +38,7 @@ internal sealed partial record Answer(int Status, string Location, string Body)
             | "FormKey"\ value="\w+                 # random
             | "Place"\ value="[\w-]+\.\w+           # random: the draft of a new form
             | challenge&quot;:&quot;[\w-]+          # random: for a passkey
+            | --node\ http://[\d.:]+                # the board's own daemon, in a command
             | "traceId":"[\w-]+                     # random
             | data-after="[^"]*                     # where a live stream begins, which depends on the clock
             | "position":"[^"]*                     # the same for a drawing

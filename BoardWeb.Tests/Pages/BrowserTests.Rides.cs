@@ -68,7 +68,7 @@ public sealed partial class BrowserTests
         await ann.Locator("details:has(#zone) > summary").ClickAsync();
         await ann.GetByLabel("Time zone").FillAsync("Vancouver");
         await ann.GetByRole(AriaRole.Button, new() { Name = "Change time zone" }).ClickAsync();
-        await Assertions.Expect(ann.Locator("main")).ToContainTextAsync("America/Vancouver.");
+        await Assertions.Expect(ann.Locator("details:has(#zone) > summary")).ToContainTextAsync("America/Vancouver");
         Assert.Empty(_faults);
     }
 }

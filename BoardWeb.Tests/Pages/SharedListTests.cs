@@ -98,6 +98,8 @@ public sealed class SharedListTests(MariaDbStage ring)
         (ann.Browser.Language, ann.Plain.Language) = ("de", "de");
         await AssertOwnAsync(ben);
         (ann.Browser.Language, ann.Plain.Language) = (null, null);
+        await ann.Browser.GoAsync("/c/general");
+        await ann.Browser.SendAsync("#attention", ("Level", NotificationLevel.Normal)); // muting includes the subchannel
 
         await SetRoleAsync(ann, "moderator");
         await SetRoleAsync(ben, "administrator");
