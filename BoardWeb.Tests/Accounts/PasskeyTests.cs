@@ -108,9 +108,9 @@ public sealed class PasskeyTests(MariaDbStage mariaDb, MySqlStage mysql, Browser
         Assert.Equal(HttpStatusCode.UnprocessableEntity, await SendAsync(here, sent.State, sent.Answer, null));
     }
 
-    [Theory]
+    [Theory, Trait("Run", "all")]
     [InlineData("MariaDB")]
-    [InlineData("MySQL", Traits = ["Run", "all"])]
+    [InlineData("MySQL")]
     public async Task A_copied_passkey_with_an_old_counter_is_rejected_on_every_node(string engine)
     {
         var stage = StageOn.Of(engine, mariaDb, mysql);

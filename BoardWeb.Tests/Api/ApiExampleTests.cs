@@ -22,8 +22,8 @@ public sealed partial class ApiExampleTests(MariaDbStage mariaDb, MySqlStage mys
         "POST /mail/confirm",
     ];
 
-    [Theory]
-    [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
+    [Theory, Trait("Run", "all")]
+    [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task Every_example_runs_without_errors(string engine)
     {
         var ring = StageOn.Of(engine, mariaDb, mysql);

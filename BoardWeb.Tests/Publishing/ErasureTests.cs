@@ -183,7 +183,7 @@ public sealed class ErasureTests(MariaDbStage mariaDb, MySqlStage mysql)
             ];
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task Only_administrators_can_open_the_page_that_erases_a_post()
     {
         using var admin = mariaDb.Admin(mariaDb.A);

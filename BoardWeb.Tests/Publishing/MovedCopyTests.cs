@@ -31,8 +31,8 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    [Theory]
-    [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
+    [Theory, Trait("Run", "all")]
+    [MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
     public async Task An_erasure_and_a_deletion_hold_for_copies_from_the_other_side_as_soon_as_they_arrive(string engine)
     {
         if (engine == "MySQL")
@@ -80,7 +80,7 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         Assert.Equal([_to], await B.FindAsync($"{_word}h", _sides.Guest, _from, _to));
     }
 
-    [Theory]
+    [Theory, Trait("Run", "all")]
     [InlineData("general", true)]
     [InlineData(Sides.Staff, false)]
     public async Task An_edit_on_the_other_side_follows_a_move_unless_that_adds_readers(string channel, bool follows)
@@ -119,7 +119,7 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         await AssertOnlyInAsync(_to, _sides.Guest, other);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_post_that_an_earlier_release_has_moved_back_and_also_away_is_not_lost()
     {
         var (other, key) = (await A.TopicAsync(), RandomNumberGenerator.GetBytes(32));
@@ -298,7 +298,7 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         }
     }
 
-    [Theory]
+    [Theory, Trait("Run", "all")]
     [InlineData(true, false)]
     [InlineData(false, true)]
     public async Task A_closed_channel_keeps_the_posts_that_the_other_side_moves_but_not_those_that_it_has_seen_leave(
@@ -329,7 +329,7 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         Assert.Equal([_to], await A.FindAsync("Secret", _sides.Administrator, source, _to));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_post_that_both_sides_move_stays_in_the_channel_that_one_of_them_has_closed_since()
     {
         var channel = await ChannelAsync();

@@ -118,7 +118,7 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
         await UntilAsync(anns, line => line.Contains(bob.Name, StringComparison.Ordinal));
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_changed_setting_applies_at_the_next_update_on_the_node_that_saved_it()
     {
         var topic = await mariaDb.TopicAsync();

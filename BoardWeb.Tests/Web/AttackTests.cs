@@ -83,7 +83,7 @@ public sealed class AttackTests(MariaDbStage mariaDb, MySqlStage mysql)
         );
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task No_page_renders_HTML_from_its_address()
     {
         using var admin = await AdministratorAsync();

@@ -24,7 +24,7 @@ public abstract class DisasterStories(TestRing ring)
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    [Fact, Trait("Engine", "MariaDB")]
+    [Fact, Trait("Run", "all"), Trait("Engine", "MariaDB")]
     public async Task A_restored_backup_is_merged_and_gets_a_new_identity_before_it_replicates()
     {
         await ring.BeginAsync();
@@ -52,7 +52,7 @@ public abstract class DisasterStories(TestRing ring)
 
     /// <summary>Many guides recommend this statement "to fix replication". The next posts then reuse GTIDs that the other servers have
     /// seen, and the other servers skip them.</summary>
-    [Fact, Trait("Engine", "MariaDB")]
+    [Fact, Trait("Run", "all"), Trait("Engine", "MariaDB")]
     public async Task A_server_whose_binary_log_is_reset_while_people_post_is_repaired_and_loses_no_posts()
     {
         await ring.BeginAsync();

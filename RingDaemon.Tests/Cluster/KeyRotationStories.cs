@@ -207,7 +207,7 @@ public abstract class KeyRotationStories(TestRing ring)
 
     /// <summary>Runs everything that handles secrets: starting a ring, signing up, posting with a token, changing the source, a restart, a
     /// rotation, and creating a token with the CLI.</summary>
-    [Fact, Trait("Engine", "MySQL")]
+    [Fact, Trait("Run", "all"), Trait("Engine", "MySQL")]
     public async Task No_secret_appears_in_a_log_a_process_list_an_environment_or_a_readable_file()
     {
         await ring.BeginAsync();

@@ -123,7 +123,7 @@ public abstract class RingStories(TestRing ring)
         await ring.EqualAsync();
     }
 
-    [Fact, Trait("Engine", "MariaDB")]
+    [Fact, Trait("Run", "all"), Trait("Engine", "MariaDB")]
     public async Task A_ring_with_a_fourth_node_works_until_one_is_left_recovers_and_lets_a_member_leave()
     {
         await ring.BeginAsync();
@@ -246,7 +246,7 @@ public abstract class RingStories(TestRing ring)
         }
     }
 
-    [Fact, Trait("Engine", "MySQL")]
+    [Fact, Trait("Run", "all"), Trait("Engine", "MySQL")]
     public async Task A_node_that_lost_its_data_returns_with_a_new_identity_and_all_rows()
     {
         await ring.BeginAsync();

@@ -203,7 +203,7 @@ public abstract class ReplicaStories(TestServers servers, Engine engine)
     }
 
     /// <summary>A server does not log a replicated row that it already has, so its own replica would never get a copied row.</summary>
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_repair_copies_no_row_that_replication_still_has_to_pass_on()
     {
         var chain = await servers.StartManyAsync(engine, 3);

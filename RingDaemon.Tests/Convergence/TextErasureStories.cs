@@ -137,7 +137,7 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
         server.Dispose();
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task An_erased_drawing_and_all_revisions_of_an_erased_document_lose_their_content_on_both_nodes()
     {
         var pair = await PairAsync();
@@ -168,7 +168,7 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task An_erased_row_restored_by_a_repair_a_backup_or_an_old_transaction_is_erased_again()
     {
         var pair = await PairAsync();

@@ -27,7 +27,7 @@ public sealed class RingStoryTests(ITestOutputHelper output)
             Assert.True(world.AllAlive(), $"seed {seed}");
         });
 
-    [Theory]
+    [Theory, Trait("Run", "all")]
     [InlineData(2)]
     [InlineData(3)]
     [InlineData(5)]

@@ -114,7 +114,7 @@ public abstract class RingStories(TestServers servers, Engine engine)
             server.Dispose();
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task With_a_second_source_rows_pass_a_frozen_node_until_the_first_source_is_changed()
     {
         var ring = await servers.StartManyAsync(engine, 3);
@@ -172,7 +172,7 @@ public abstract class RingStories(TestServers servers, Engine engine)
             node.Dispose();
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_source_that_fails_during_a_transaction_does_not_block_its_replica()
     {
         var trio = await servers.StartManyAsync(engine, 3);

@@ -305,7 +305,7 @@ public abstract class ServerStories(TestServers servers, Engine engine)
     }
 
     /// <summary>After a reset of the binary log, the peer has executed the same number with another row.</summary>
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_peer_reports_the_rows_it_has_independently_of_its_position()
     {
         var pair = await servers.StartManyAsync(engine, 2);

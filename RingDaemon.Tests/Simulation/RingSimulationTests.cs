@@ -175,7 +175,7 @@ public class RingSimulationTests
     [Fact]
     public async Task A_paused_node_that_returns_changes_other_sources_at_most_once() => await Hold(StoryDraw.OneLongPause);
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_server_that_fails_repeatedly_is_used_again_after_increasing_delays() => await Hold(StoryDraw.Flapping);
 
     [Fact]
@@ -202,14 +202,14 @@ public class RingSimulationTests
         );
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_ring_of_four_or_more_closes_around_a_cut_link_and_restores_its_order_afterwards() =>
         await Hold(StoryDraw.OneCutLink);
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_reset_of_servers_logs_loses_no_acknowledged_post() => await Hold(StoryDraw.Resets);
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task Locked_tables_and_stopped_appliers_lose_no_post_and_the_ring_closes_again() => await Hold(StoryDraw.Administrator);
 
     [Fact]

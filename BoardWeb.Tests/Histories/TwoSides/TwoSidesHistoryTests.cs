@@ -11,11 +11,11 @@ public sealed class TwoSidesHistoryTests(MariaDbStage mariaDb, MySqlStage mysql,
     /// <summary>So many histories share two boards, whose rows are all compared at each exchange.</summary>
     private const int SeedsOfBoards = 20;
 
-    [Theory]
+    [Theory, Trait("Run", "all")]
     [InlineData(1)]
-    [InlineData(3, Traits = ["Run", "all"])]
-    [InlineData(5, Traits = ["Run", "all"])]
-    [InlineData(2, Traits = ["Run", "all"])]
+    [InlineData(3)]
+    [InlineData(5)]
+    [InlineData(2)]
     public async Task Both_sides_answer_alike_and_like_the_model(int seed) =>
         await new SidesHistory(await shared.OnAsync(StageOf(seed)), seed).RunAsync();
 
