@@ -3,6 +3,8 @@ using System.Net.Http.Json;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
@@ -74,6 +76,12 @@ public sealed class BoardSettingsTests : IAsyncLifetime
         await guest.GoAsync(link);
         await guest.SendAsync("main form", ("Name", "Invited"), ("Password", PlainBrowser.Password));
         Assert.Equal(HttpStatusCode.OK, guest.Status);
+
+        // The page that confirms an email address names the board.
+        var invited = Guid.Parse((await guest.GoAsync("/account")).QuerySelector(".me")!.GetAttribute("href")!["/u/".Length..]);
+        await _stage.B.Service<WriteBatcher>().WriteAsync(new(next => [new NewMailAddress(next(), invited, "in@ferry.example", false)]));
+        var token = Uri.EscapeDataString(_stage.B.Service<MailTokens>().ForConfirming(invited, "in@ferry.example"));
+        Assert.Contains("address on Ferry House.", (await guest.GoAsync($"/mail/confirm?token={token}")).Body!.TextContent);
 
         // By default only moderators create channels.
         await guest.GoAsync("/new-channel");

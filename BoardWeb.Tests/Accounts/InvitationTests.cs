@@ -46,6 +46,9 @@ public sealed class InvitationTests(AccessBoards boards) : IAsyncLifetime
         var link = await InviteAsync(admin.Browser, ("Label", "Crane <crew>"), ("MaxUses", "2"), ("Group", $"{group}"));
         Assert.Matches("^/invite/[a-z2-9]{16}$", link);
         var row = admin.Browser.Path;
+        Assert.Contains("made you an administrator", (await admin.Browser.GoAsync("/notifications")).QuerySelector("main")!.TextContent);
+        using var guest = new PlainBrowser(_board.Node.Url);
+        Assert.NotNull((await guest.GoAsync(link)).QuerySelector("#invited"));
 
         var invited = await _board.PersonAsync(role: null, link);
         var form = (IHtmlFormElement)(await member.Browser.GoAsync(link)).QuerySelector("#join")!;

@@ -59,7 +59,9 @@ public sealed class RewindTests(MariaDbStage ring)
         Assert.Equal(4, preview.QuerySelectorAll("#possible li").Length);
         Assert.Contains(sam.Name, Assert.Single(preview.QuerySelectorAll("#replaced li")).TextContent);
         var form = (IHtmlFormElement)preview.QuerySelector("#rewind")!;
-        Assert.Contains(sam.Name, (await ada.Browser.SendFormAsync(form)).QuerySelector("#more-readers")!.TextContent);
+        var asked = (await ada.Browser.SendFormAsync(form)).QuerySelector("#more-readers")!.TextContent;
+        Assert.Contains($"{sam.Name} would no longer be banned.", asked);
+        Assert.DoesNotContain("more readers", asked);
         Assert.Equal(["Nonsense", "", "Later"], await BodiesAsync(ada, topic));
         Assert.Null((await ada.Browser.SendAsync("#more-readers", Allowed)).QuerySelector("#rewind"));
         Assert.Equal(["About Tea", "One", "Later"], await BodiesAsync(ada, topic));

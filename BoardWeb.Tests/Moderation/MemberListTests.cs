@@ -149,6 +149,10 @@ public sealed class MemberListTests(MariaDbStage ring, MySqlStage mysql)
         await ann.Browser.SendAsync(".note-row form");
         Assert.Empty((await ann.Browser.SendAsync(".warning-row form")).QuerySelectorAll(".note-row, .warning-row"));
         Assert.Contains(warning, Text(await ann.Browser.GoAsync("/moderation/log"), ".log"));
+        await stage.StepAsync();
+        var told = Text(await olli.Browser.GoAsync("/notifications"), "main");
+        Assert.Contains("withdrew a warning", told);
+        Assert.DoesNotContain(warning, told);
     }
 
     [Fact, Trait("Run", "all")]
@@ -243,6 +247,7 @@ public sealed class MemberListTests(MariaDbStage ring, MySqlStage mysql)
         page = await admin.GoAsync("/admin");
         Assert.NotNull(page.QuerySelector("#ring .dot.bad"));
         Assert.DoesNotContain("healthy", Text(page, "main"));
+        Assert.Contains("The servers have problems", Text(page, "#needs"));
         node.Daemon.Ring = node.Daemon.Ring with { Warnings = [new("n1", ProblemKind.BackupFailed, "3 h ago: no space", "")] };
         Assert.Equal("The last backup of n1 failed.3 h ago: no space", Text(await admin.GoAsync("/admin"), ".backup-row").Trim());
 

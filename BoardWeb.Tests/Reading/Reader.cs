@@ -82,7 +82,8 @@ internal sealed record Reader(StageOn Stage, AccountView Account, PlainBrowser B
     public async Task<List<JsonNode>> ItemsAsync(string path) =>
         [.. (await CallAsync($"GET {path}"))["items"]!.AsArray().OfType<JsonNode>()];
 
-    /// <summary>The kinds and topics of the new notifications, latest first. The number on the bell must agree.</summary>
+    /// <summary>The kinds and topics of the new notifications, latest first, without those about the account, such as its role. The
+    /// number on the bell must agree.</summary>
     public async Task<List<(string Kind, Guid Topic)>> NewsAsync()
     {
         var news = (await ItemsAsync("notifications")).FindAll(n => (bool)n["new"]!);
@@ -93,7 +94,7 @@ internal sealed record Reader(StageOn Stage, AccountView Account, PlainBrowser B
             "the bell has a number"
         );
         Assert.Equal(news.Count, await Stage.A.Service<NotificationCount>().OfAsync(user, default));
-        return news.ConvertAll(n => ((string)n["kind"]!, (Guid)n["topic"]!));
+        return news.FindAll(n => (string?)n["kind"] != NotificationKind.Account).ConvertAll(n => ((string)n["kind"]!, (Guid)n["topic"]!));
     }
 
     public async Task SeeNotificationsAsync() =>

@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Administration;
 using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Publishing.Undoing;
@@ -19,7 +20,7 @@ internal sealed class GroupsFeature : Feature
         services.AddSingleton<MemberWriter>().AddSingleton<IClosingStep>(p => p.GetRequiredService<MemberWriter>());
         services.AddSingleton<JoinWriter>().AddSingleton<OwnerWriter>().AddSingleton<TitleWriter>();
         services.AddProjection<GroupTitles>().AddSingleton<IPostPart>(p => p.GetRequiredService<GroupTitles>());
-        services.AddSingleton<INoticeDetails, GroupNotices>();
+        services.AddSingleton<INoticeDetails, GroupNotices>().AddSingleton<IOpenWork, OpenRequests>();
         foreach (var kind in GroupNotices.Kinds)
             services.AddSingleton(kind);
         services.AddSingleton(new LogText(GroupTitles.Property, null, _ => T.Html("Log.TitleChosen")));

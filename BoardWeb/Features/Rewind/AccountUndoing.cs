@@ -71,7 +71,9 @@ internal sealed class AccountUndoing(AccountReader accounts, DecisionWriter deci
                 DecisionProperty.Role => T["Rewind.Ask.Role", account.Name, T["Role." + undo.Before]],
                 Removal.Property => T["Rewind.Ask.Removal", account.Name],
                 _ when account.IsClosed => T["Rewind.Ask.Unblock"],
-                _ => T["Rewind.Ask.Ban", account.Name],
+                DecisionProperty.Banned when undo.Before.Length == 0 => T["Rewind.Ask.Ban", account.Name],
+                DecisionProperty.Banned => T["Rewind.Ask.ShorterBan", account.Name],
+                _ => T["Rewind.Ask.Restriction", account.Name],
             };
             // Ends are stored in a form that sorts by time.
             var isMore =

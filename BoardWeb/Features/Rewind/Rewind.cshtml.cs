@@ -3,6 +3,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Publishing.Undoing;
 using Microsoft.AspNetCore.Authorization;
@@ -99,10 +100,20 @@ public sealed class RewindModel(
         var outcome = await writer.RewindAsync(User, new(person, since, end, digest, Reason, AllowMoreReaders), cancel);
         if (outcome.Result is { } result)
             return Written(Chosen, result, Confirmation.Rewound);
-        if (outcome.Refusal!.Errors is not [(MoreReaders.Field, _)])
-            await LoadAsync(cancel);
-        return Refused(outcome.Refusal);
+        var refusal = outcome.Refusal!;
+        if (refusal is { Errors: [(MoreReaders.Field, var effect)], Status: StatusCodes.Status422UnprocessableEntity })
+            return Ask(QuestionOf(effect), refusal.Status);
+        await LoadAsync(cancel);
+        return Refused(refusal);
     }
+
+    private static Question QuestionOf(string effect) =>
+        Question.OfMoreReaders(effect) with
+        {
+            Title = T["Rewind.AskTitle"],
+            Hint = T["Rewind.AskHint"],
+            Button = T["Rewind.AskButton"],
+        };
 
     private DateTimeOffset? ReadTime() =>
         DateTimeOffset.TryParse(Since, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)

@@ -77,6 +77,8 @@ public sealed class Rewinding(
         var (from, to) = (Uuid7.LowestAt(since), last ?? ValidId.Last);
         if (await log.OfAsync(user, person, from, to, MaxEntries, cancel) is not { } logged)
             return null;
+        // Using an invitation is no decision of staff.
+        logged = logged.FindAll(entry => entry.Decision.Property != InvitationTable.Used);
         var entries = logged.ConvertAll(entry => entry.Decision);
         var closed = (await AccountsAsync(entries.Select(entry => entry.Subject), cancel))
             .Where(account => account.IsClosed)

@@ -22,6 +22,8 @@ public sealed class SignUpModel(
     /// <summary>This reader has opened an invitation that does not work.</summary>
     public bool HasInvalidInvitation { get; private set; }
 
+    public bool IsInvited => InvitationCode is not null && !HasInvalidInvitation;
+
     [BindProperty]
     public string? Answer { get; set; }
 

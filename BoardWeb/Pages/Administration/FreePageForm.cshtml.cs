@@ -1,10 +1,7 @@
-using System.Text;
-using System.Text.RegularExpressions;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
-using Connect.BoardWeb.Reading.Search;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
@@ -13,7 +10,7 @@ namespace Connect.BoardWeb.Pages.Administration;
 /// <summary>Writes or changes a page. It takes large requests, so that a text that is too long comes back.</summary>
 [Authorize(Roles = Roles.Administrator)]
 [TakesFiles]
-public sealed partial class FreePageFormModel(AppearanceEditing editing, AppearanceTexts texts) : BoardPage
+public sealed class FreePageFormModel(AppearanceEditing editing, AppearanceTexts texts) : BoardPage
 {
     /// <summary>The pages that most boards need.</summary>
     public static IEnumerable<(string Slug, string Title, string Hint)> Offers =>
@@ -75,14 +72,9 @@ public sealed partial class FreePageFormModel(AppearanceEditing editing, Appeara
             return FormWithErrors();
         var title = Title?.Trim() ?? "";
         var slug = string.IsNullOrWhiteSpace(Slug)
-            ? NotInSlug().Replace(string.Concat(title.EnumerateRunes().Select(Folded)), "-").Trim('-')
+            ? TitleSlug.Of(title)
             : Slug.Trim().ToLowerInvariant().Replace(FreePage.Folder, "", StringComparison.Ordinal).Trim('/');
         var wanted = new FreePage(slug, title, Readers, InFooter, Guid.Empty);
         return Written(wanted.Address, await editing.SetPageAsync(User, wanted, Body, Replaces, AllowMoreReaders, cancel));
     }
-
-    private static string Folded(Rune rune) => FoldedLetters.IsAccent(rune) ? "" : FoldedLetters.Of(rune, out var lower) ?? $"{lower}";
-
-    [GeneratedRegex("[^a-z0-9]+")]
-    private static partial Regex NotInSlug();
 }

@@ -13,8 +13,22 @@ namespace Connect.BoardWeb.Pages.Administration;
 /// <param name="Oldest">Since when the first one waits; null if that is not known.</param>
 public sealed record OpenItem(string Title, DateTimeOffset? Oldest, string Address);
 
+/// <summary>A feature registers it as a service, to add to <see cref="OpenWork"/>.</summary>
+public interface IOpenWork
+{
+    /// <summary>Null if nothing waits for administrators.</summary>
+    Task<OpenItem?> FindAsync(CancellationToken cancel);
+}
+
 /// <summary>Finds what needs an administrator.</summary>
-public sealed class OpenWork(Reports reports, PostReview review, ModeratorMessages messages, MemberDirectory members, TimeProvider time)
+public sealed class OpenWork(
+    Reports reports,
+    PostReview review,
+    ModeratorMessages messages,
+    MemberDirectory members,
+    IEnumerable<IOpenWork> features,
+    TimeProvider time
+)
 {
     private const int MaxCounted = Undecided.MaxCounted;
 
@@ -32,6 +46,9 @@ public sealed class OpenWork(Reports reports, PostReview review, ModeratorMessag
         Add(applicants.ConvertAll(each => each.Id), T.Count("Overview.Applicants", applicants.Count), new MemberQuery(waiting).Address);
         if (unread > 0)
             all.Add(new(T.Count("Overview.Messages", unread), null, "/moderation"));
+        foreach (var feature in features)
+            if (await feature.FindAsync(cancel) is { } item)
+                all.Add(item);
         return all;
 
         void Add(List<Guid> ids, string title, string address)

@@ -28,6 +28,8 @@ public sealed class NewChannelModel(ChannelCreation creation, ChannelReader chan
     public async Task<IActionResult> OnPostAsync(CancellationToken cancel)
     {
         await LoadParentsAsync(null, cancel);
+        if (string.IsNullOrWhiteSpace(Slug))
+            Slug = TitleSlug.Of(Title ?? "");
         return Written($"/c/{Slug}", await creation.CreateAsync(User, Slug, Title, Entered(), Kind, cancel, TimeZone));
     }
 }

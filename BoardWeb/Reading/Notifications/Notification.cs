@@ -100,8 +100,7 @@ public sealed record Notification(
         Kind switch
         {
             NotificationKind.Reply => T["NotifiedReply", By],
-            NotificationKind.Account when Decision is { Property: StaffProperty.Warned } warning => T["Decided.Warned", By, warning.Reason],
-            NotificationKind.Account => AccountNotices.TextOf(Decision!.Property, By),
+            NotificationKind.Account => OfAccount,
             _ when Notice is not null => Details ?? Notice.Text(),
             NotificationKind.Mention when MentionedGroup is not null => T["NotifiedGroupMention", By, MentionedGroup],
             NotificationKind.Mention => T["NotifiedMention", By],
@@ -111,6 +110,16 @@ public sealed record Notification(
             _ when StartedBy is not null => T["NotifiedNewTopic", StartedBy],
             _ when Group is not null => Group.Text(By, People),
             _ => Posts == NotificationReader.MaxCounted ? T["NewPostsOrMore", NotificationReader.MaxCounted] : T.Count("NewPosts", Posts),
+        };
+
+    private string OfAccount =>
+        (Decision!.Property, Decision.Value) switch
+        {
+            (StaffProperty.Warned, "") => T["Decided.Warned", By, Decision.Reason],
+            (StaffProperty.Warned, _) => T["Decided.WarningWithdrawn", By],
+            (DecisionProperty.Role, Roles.Administrator) => T["Decided.Administrator", By],
+            (DecisionProperty.Role, _) => T["Decided.Moderator", By],
+            _ => AccountNotices.TextOf(Decision.Property, By),
         };
 
     private string Decided =>

@@ -42,12 +42,12 @@ public sealed class NotificationReader(
     /// <summary>The maximum number of followed topics that are checked: the latest ones.</summary>
     public const int MaxFollowed = 200;
 
-    /// <summary>True if the user has not seen all of their <see cref="AccountNotices"/>.</summary>
+    /// <summary>True if the user has not seen all of their notices of <see cref="AccountNotices.IsForOwner"/>.</summary>
     public Task<bool> HasNewOfAccountAsync(ClaimsPrincipal user, CancellationToken cancel) =>
         database.ReadAsync(
             c =>
                 c.ExecuteScalar<bool>(
-                    $"SELECT EXISTS (SELECT 1 {NotificationQueries.NewOfAccount(dates)})",
+                    $"SELECT EXISTS (SELECT 1 {NotificationQueries.NewOfAccount(dates)} AND {AccountNotices.IsForOwner})",
                     new { me = Ids.Bytes(Identity.AccountOf(user)!.Value), horizon = Ids.Bytes(dates.Horizon) }
                 ),
             cancel
