@@ -9,6 +9,7 @@ using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Local;
+using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
 using Xunit;
@@ -107,6 +108,7 @@ public sealed class StandingTests(AccessBoards boards)
     {
         var board = await boards.OnAsync();
         var person = await board.PersonAsync(Roles.Moderator);
+        await board.CallAsync("PUT notifications/seen", new { upTo = board.Node.Service<Uuid7>().Next() }, person.Token); // the new role
         var (topic, _) = await board.TopicAsync(await board.ChannelAsync("members"), "my own words", person.Token);
         await board.CallAsync($"POST topics/{topic}/posts", new { body = "a reply" });
         Assert.NotNull(await DigestAsync());
