@@ -79,7 +79,18 @@ public sealed class TopicSql(Viewer viewer, IEnumerable<Guid> closed, bool hasCo
 
     private string IsEmptyForReader =>
         $"seen.channel_id <> X'{Conversations.Channel:N}'{(viewer.Account is null ? "" : " AND seen.author_id <> @me")} "
-        + $"AND {Topics.LatestPost.IsEmpty("seen.id")}";
+        + $"AND {Topics.LatestPost.IsEmpty("seen.id")}{(viewer is { Account: not null, OnlyPublished: false } ? HasNoOwnPost : "")}";
+
+    /// <summary>In an empty topic, it can only be held or rejected.</summary>
+    private string HasNoOwnPost
+    {
+        get
+        {
+            var own = new PostSql(viewer, PostFacts.Review | PostFacts.Removal | PostFacts.Deletion, "mine");
+            return $" AND (SELECT 1 FROM {own.From} WHERE mine.topic_id = seen.id AND mine.author_id = @me "
+                + $"AND {own.Condition} LIMIT 1) IS NULL";
+        }
+    }
 
     private string IsApprovedForReader =>
         viewer is { Account: not null, OnlyPublished: false }

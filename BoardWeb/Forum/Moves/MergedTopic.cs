@@ -39,19 +39,23 @@ public sealed record MergedTopic(bool IsMerged, Guid? HiddenBy, IReadOnlyList<(G
                 parameters
             )
             .ToLookup(d => Ids.Of(d.Topic), d => (Id: Ids.Of(d.Id), d.Value));
-        var waiting = connection
-            .Query<(byte[] Topic, byte[] Author, bool IsRemoved, string Value)>(
-                $"""
-                SELECT DISTINCT p.topic_id, p.author_id, {Posts.Removal}.id IS NOT NULL, {Posts.Review}.value FROM {Posts.From}
-                WHERE p.topic_id IN @topics AND {Posts.Condition} AND COALESCE({Posts.Review}.value, '') <> ''
-                """,
-                parameters
-            )
-            .Where(p => Approval.IsOfReview(p.Value))
-            .ToLookup(p => Ids.Of(p.Topic), p => (Ids.Of(p.Author), p.IsRemoved));
+        var waiting = WaitingIn(connection, topics.Keys);
         return topics.ToDictionary(t => t.Key, t => new MergedTopic(t.Value, HiddenByOf(t.Key), [.. waiting[t.Key]]));
 
         Guid? HiddenByOf(Guid topic) =>
             RowOrder.Latest(choices[topic], d => d.Id) is { Value: DecisionProperty.Yes } latest ? latest.Id : null;
     }
+
+    /// <summary>The authors of the held and rejected posts that are not deleted, by topic.</summary>
+    internal static ILookup<Guid, (Guid Author, bool IsRemoved)> WaitingIn(DbConnection connection, IEnumerable<Guid> topics) =>
+        connection
+            .Query<(byte[] Topic, byte[] Author, bool IsRemoved, string Value)>(
+                $"""
+                SELECT DISTINCT p.topic_id, p.author_id, {Posts.Removal}.id IS NOT NULL, {Posts.Review}.value FROM {Posts.From}
+                WHERE p.topic_id IN @topics AND {Posts.Condition} AND COALESCE({Posts.Review}.value, '') <> ''
+                """,
+                new { topics = topics.Select(Ids.Bytes) }
+            )
+            .Where(p => Approval.IsOfReview(p.Value))
+            .ToLookup(p => Ids.Of(p.Topic), p => (Ids.Of(p.Author), p.IsRemoved));
 }

@@ -45,8 +45,11 @@ public sealed record TopicEntry(
 
     public Guid LatestAuthor { get; init; }
 
-    /// <summary>The authors of the removed posts after <see cref="Latest"/>, and those who wait in a merged topic.</summary>
+    /// <summary>The authors of the removed posts after <see cref="Latest"/>, and those who wait in a merged or empty topic.</summary>
     public IReadOnlyList<Guid> Skipped { get; init; } = [];
+
+    /// <summary>Of a merged or empty topic: the authors of its held and rejected posts.</summary>
+    public IReadOnlyList<Guid> Waiting { get; init; } = [];
 
     /// <summary>It has something to read. Other topics are found only by their ids.</summary>
     public bool IsListed => Latest is not null && !IsEmpty && !IsRemoved;
@@ -59,11 +62,13 @@ public sealed record TopicEntry(
     /// when the topic can have been closed to them.</summary>
     public Guid ChannelOfHeld(Guid held) => RowOrder.IsAfter(PlacedAt, held) ? Guid.Empty : Channel;
 
-    /// <summary>Like <see cref="Hidden"/>, but the author of a held post can still open a merged topic. An empty topic in a channel is
-    /// hidden too, except from its author, who can restore their post.</summary>
+    /// <summary>Like <see cref="Hidden"/>. An empty topic in a channel is hidden too, except from its author, who can restore their post.
+    /// The author of a held post can still open a merged or empty topic.</summary>
     public bool IsHiddenFrom(Viewer viewer) =>
         (Hidden && Merge?.IsHidden(false, viewer.OnlyPublished ? null : viewer.Account) != false)
-        || (IsEmpty && People is null && Merge is not { IsMerged: true } && viewer.Account != Author);
+        || (IsEmpty && People is null && Merge is not { IsMerged: true } && viewer.Account != Author && !HasHeldPostOf(viewer));
+
+    private bool HasHeldPostOf(Viewer viewer) => viewer is { OnlyPublished: false, Account: { } me } && Waiting.Contains(me);
 }
 
 /// <summary>An entry in a list of topics.</summary>

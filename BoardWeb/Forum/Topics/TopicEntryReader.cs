@@ -127,12 +127,15 @@ internal sealed class TopicEntryReader(ChangeFeed feed, GroupTable groups, RowDa
         var merges = MergedTopic.Read(connection, ofMerges.ToDictionary(d => Ids.Of(d.Topic), d => d.Value == DecisionProperty.Yes));
         var people = Participants(connection, [.. rows.Where(r => Ids.Of(r.Channel) == Conversations.Channel).Select(r => r.Id)]);
         var latest = LatestPost.Of(connection, rows.Where(r => r.Latest is not null).Select(r => (Ids.Of(r.Id), r.Latest!)), dates);
+        List<Guid> empty = [.. latest.Where(topic => topic.Value.Id == topic.Key).Select(topic => topic.Key)];
+        var waiting = empty.Count == 0 ? null : MergedTopic.WaitingIn(connection, empty);
         var found = new List<TopicEntry>(rows.Count);
         foreach (var row in rows)
         {
             var id = Ids.Of(row.Id);
             var channel = DecisionProperty.ChannelOf(decided.GetValueOrDefault((id, DecisionProperty.Channel)), Ids.Of(row.Channel));
             var (post, merge) = (latest.GetValueOrDefault(id), merges.GetValueOrDefault(id));
+            var held = merge?.Waiting ?? [.. waiting?[id] ?? []];
             found.Add(
                 new(
                     id,
@@ -152,7 +155,8 @@ internal sealed class TopicEntryReader(ChangeFeed feed, GroupTable groups, RowDa
                     Title = decided.GetValueOrDefault((id, DecisionProperty.Title)) is { Length: > 0 } renamed ? renamed : row.Title,
                     Author = Ids.Of(row.Author),
                     LatestAuthor = post?.Author ?? Guid.Empty,
-                    Skipped = merge is null ? post?.Skipped ?? [] : [.. post?.Skipped ?? [], .. merge.Waiting.Select(p => p.Author)],
+                    Skipped = held.Count == 0 ? post?.Skipped ?? [] : [.. post?.Skipped ?? [], .. held.Select(p => p.Author)],
+                    Waiting = held.Count == 0 ? [] : [.. held.Where(p => !p.IsRemoved).Select(p => p.Author)],
                     Merge = merge,
                     PlacedAt = RowOrder.Latest(placings[id], placing => placing),
                 }
