@@ -39,6 +39,8 @@ internal sealed partial record Answer(int Status, string Location, string Body)
             | "Place"\ value="[\w-]+\.\w+           # random: the draft of a new form
             | challenge&quot;:&quot;[\w-]+          # random: for a passkey
             | --node\ http://[\d.:]+                # the board's own daemon, in a command
+            | through\ 127\.0\.0\.1:\d+             # the board's own mail server, and its port in the form
+            | name="Port"[^>]*
             | "traceId":"[\w-]+                     # random
             | data-after="[^"]*                     # where a live stream begins, which depends on the clock
             | "position":"[^"]*                     # the same for a drawing

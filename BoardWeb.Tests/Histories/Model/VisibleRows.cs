@@ -38,7 +38,8 @@ internal sealed partial class VisibleRows
         ("sign_up_answer", (v, row) => Private(v, row) ?? If(v._sight.Moderates, row)),
         ("attention here_choice draft bookmark account_block", Private),
         ("read_mark", (v, row) => Private(v, row) ?? If(row["account_id"] == $"{IdNotes.Account:N}", row)),
-        ("mail_address mail_choice digest_choice digest_sent callback", Private),
+        ("mail_address", (v, row) => Private(v, row) ?? If(v._sight.Administers, Masked(row))),
+        ("mail_choice digest_choice digest_sent callback", Private),
         ("push_device", (v, row) => Private(v, row) ?? If(v._known.Contains(row["device_id"]), Anonymous(row, "account_id"))),
         ("api_token_grant", (v, row) => If(v._rows.Find("api_token", row["token_id"])?["account_id"] == v._sight.Me, row)),
         ("hook hook_delivery old_forum old_address", (v, row) => If(v._sight.Administers, row)),
@@ -103,6 +104,10 @@ internal sealed partial class VisibleRows
 
     private static Row Replaced(Row row, params string[] columns) =>
         columns.Where(column => row[column] != "").Aggregate(row, (result, column) => result.With(column, $"other{row["id"][^8..]}"));
+
+    /// <summary>Without a request that is logged, administrators get only the first letter and the domain of an address.</summary>
+    private static Row Masked(Row row) =>
+        row["address"].Split('@') is [{ Length: > 2 } name, var domain] ? row.With("address", $"{name[0]}masked@{domain}") : row;
 
     private static Row Anonymous(Row row, string column) => row.With(column, Convert.FromHexString(row[column][..^8] + "00000000"));
 
