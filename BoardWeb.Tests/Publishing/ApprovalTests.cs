@@ -241,6 +241,7 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
             {
                 foreach (var address in new[] { $"/p/{post}", $"/t/{topic2}", $"/t/{topic2}/live", $"/t/{topic2}/feed", $"/p/{post2}" })
                     Assert.True((await who.GetAsync(address)).StatusCode == HttpStatusCode.NotFound, address);
+                Assert.StartsWith("/signin?", $"{(await who.GetAsync($"/t/{topic}?end=1&quote={post}")).Headers.Location}");
                 foreach (
                     var address in new[]
                     {
@@ -250,7 +251,6 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
                         $"/t/{topic}",
                         $"/t/{topic}?end=1",
                         $"/t/{topic}?at={post}",
-                        who == guest ? "/signin" : $"/t/{topic}?end=1&quote={post}", // a guest is sent there, whatever the post is
                         $"/t/{topic}/feed",
                         $"/search?q={word}",
                         $"/sitemap/{Uuid7.TimeOf(topic2):yyyy-MM}.xml",
@@ -318,7 +318,7 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
                 text = text.Replace(word, "", StringComparison.Ordinal); // the page repeats the search text
             foreach (var secret in new[] { word, annsName, topic2.ToString(), post2.ToString() })
                 Assert.False(text.Contains(secret, StringComparison.Ordinal), $"{where} has {secret}");
-            if (!where.Contains("end=1&quote=", StringComparison.Ordinal) && !where.Contains("?at=", StringComparison.Ordinal))
+            if (!where.Contains("?at=", StringComparison.Ordinal))
                 Assert.False(text.Contains(post.ToString(), StringComparison.Ordinal), $"{where} has the post's id");
         }
 
@@ -376,14 +376,12 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
             .SqlAsync(c =>
                 c.QuerySingle<string>(
                     "EXPLAIN FORMAT=JSON SELECT COUNT(*) FROM post p "
-                        + $"WHERE p.topic_id = @topic AND {posts.Admits("p.id")} AND {topics.Of("p.topic_id")}",
+                        + $"WHERE p.topic_id = @topic AND {posts.Admits("p.id")} AND {topics.Of("p.topic_id", hasPost: true)}",
                     new { topic = Guid.NewGuid().ToByteArray() }
                 )
             );
-        // The audience, review and hiding of the topic, the removal and the ban of two authors, and a later removal. The other nine
-        // belong to the two queries that find an empty topic. MySQL leaves some of them out, and its plan names the tables.
-        var lookups = engine == "MySQL" ? plan.Split("\"table_name\": \"decision\"").Length - 1 : 17;
-        Assert.True(lookups >= 8 && lookups == PlanKey().Count(plan), plan);
+        // The audience, review and hiding of the topic, the removal and the ban of two authors, and a later removal.
+        Assert.Equal(8, PlanKey().Count(plan));
     }
 
     [GeneratedRegex("\"(key|index_name)\": *\"by_subject\"", RegexOptions.CultureInvariant)]
