@@ -98,7 +98,7 @@ public sealed class PresenceTests(MariaDbStage mariaDb, MySqlStage mysql)
         browser.SetCookie("connect", bob.Session);
         await browser.GoAsync("/account");
         var account = await browser.SendAsync("#shown", ("Shown", "false"));
-        Assert.Equal("true", account.QuerySelector("#shown button")!.GetAttribute("value"));
+        Assert.Equal("true", account.QuerySelector("#shown [name=Shown]")!.GetAttribute("value"));
         await UntilAsync(anns, line =>
             !line.Contains(bob.Name, StringComparison.Ordinal) && line.StartsWith("Here now (1): ", StringComparison.Ordinal)
         );
