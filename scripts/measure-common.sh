@@ -1,7 +1,9 @@
 # shellcheck shell=bash
 # Sourced by the measure scripts: builds everything once, and runs a verb of the load tests.
+set -euo pipefail
 
 root=$(cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.." && pwd -P)
+worst=0 # the worst exit code so far: 3 (void) is worse than 1 (a target was missed)
 
 build() {
   [[ -z ${CONNECT_BUILT-} ]] || return 0 # scripts/benchmarks has done it
@@ -14,15 +16,9 @@ measure() {
   dotnet "$root/artifacts/bin/LoadTests/release/Connect.LoadTests.dll" "$@"
 }
 
-# Divides the arguments of a script: `given` gets those before the first option, and `options` the others.
-split_arguments() {
-  given=()
-  while (($# > 0)) && [[ $1 != -* ]]; do
-    given+=("$1")
-    shift
-  done
-  # shellcheck disable=SC2034 # the scripts use it
-  options=("$@")
+# Installs wrk, sysbench, Galera and the other programs that only measurements need.
+get_tools() {
+  "$root/scripts/setup" --measure >&2
 }
 
 # A folder for a ring that is measured; outside the checkout, so that no other ring is in the way.
@@ -30,23 +26,55 @@ ring_folder() {
   mktemp -d "${TMPDIR:-/tmp}/connect-measure.XXXXXX"
 }
 
-# Runs one measurement after the other and remembers the worst exit code: 3 (void) is worse than 1 (a target was missed).
-worst=0
-run() {
-  local code=0
-  measure "$@" || code=$?
-  if ((code > worst)); then worst=$code; fi
+# has_option NAME ARGUMENTS...
+has_option() {
+  local name=$1
+  shift
+  [[ " $* " == *" --$name"[\ =]* ]]
 }
 
-# Runs a verb with the given options, on both engines unless they name one; on a ring of its own unless they name a folder.
+# run_once VERB ARGUMENTS...: builds, measures and exits.
+run_once() {
+  build
+  measure "$@"
+  exit
+}
+
+# run_engines VERB ARGUMENTS...: builds, measures on a new ring of each engine, and exits with the worst code. Options that are given win.
+# `positions` names the options that the first arguments stand for, with their defaults if the verb has others:
+#   positions='engine signal=KILL,STOP port' run_engines failover "$@"
+# An option with several values is measured with each.
 run_engines() {
-  local verb=$1 each
+  local verb=$1 position name value line code lines=("") longer words
+  local -A values=([engine]="mariadb mysql" [port]=8800)
+  local names=()
   shift
-  local both=(mariadb mysql) named=" $* " place=() door=(--port 8800)
-  if [[ $named == *" --engine"[\ =]* ]]; then both=(""); fi
-  if [[ $named == *" --port"[\ =]* ]]; then door=(); fi
-  for each in "${both[@]}"; do
-    if [[ $named != *" --data"[\ =]* ]]; then place=(--data "$(ring_folder)"); fi
-    run "$verb" ${each:+--engine "$each"} "${place[@]}" "${door[@]}" "$@"
+  for position in ${positions-}; do
+    name=${position%%=*}
+    names+=("$name")
+    if [[ $position == *=* ]]; then values[$name]=${position#*=}; fi
+    if (($# > 0)) && [[ $1 != -* ]]; then
+      values[$name]=${1:-${values[$name]-}}
+      shift
+    fi
   done
+  if has_option help "$@"; then run_once "$verb" --help; fi
+  for name in engine "${names[@]}" port; do
+    if [[ -z ${values[$name]-} ]] || has_option "$name" "$@"; then continue; fi
+    longer=()
+    for line in "${lines[@]}"; do
+      for value in ${values[$name]//,/ }; do longer+=("$line --$name $value"); done
+    done
+    lines=("${longer[@]}")
+    values[$name]=
+  done
+  build
+  for line in "${lines[@]}"; do
+    read -ra words <<<"$line"
+    has_option data "$@" || words+=(--data "$(ring_folder)")
+    code=0
+    measure "$verb" "${words[@]}" "$@" || code=$?
+    if ((code > worst)); then worst=$code; fi
+  done
+  exit "$worst"
 }
