@@ -52,18 +52,8 @@ public sealed class BackupRun
         var backup = await SecondsAsync("backup", target, "--force", "--data", _ring.Folder);
         try
         {
-            var restore = await SecondsAsync(
-                "restore",
-                target,
-                "--data",
-                restored,
-                "--nodes",
-                "1",
-                "--engine",
-                "mariadb",
-                "--port",
-                $"{port}"
-            );
+            string[] ring = ["--data", restored, "--nodes", "1", "--engine", "mariadb", "--port", $"{port}"];
+            var restore = await SecondsAsync(["restore", target, .. ring]);
             return new("connect backup", backup, BytesIn(target), restore);
         }
         finally

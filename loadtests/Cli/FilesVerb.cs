@@ -1,48 +1,29 @@
-using System.CommandLine;
 using Connect.LoadTests.Comparison;
 using Connect.LoadTests.Files;
 using Connect.LoadTests.Results;
-using Connect.Node.Settings;
 
 namespace Connect.LoadTests.Cli;
 
 internal static class FilesVerb
 {
-    public static Command Create()
+    public static Measurement Create()
     {
-        var (port, engine, results) = (Options.FreePort(), Options.Engine(), Options.ResultFolder());
         var rounds = Options.Number("--rounds", "Turns of each kind.", 3, 1, 20);
-        var verb = new Command("files", "Measures posts beside an upload into the database, and transfers to a bucket and back.")
+        const string What = "Measures posts beside an upload into the database, and transfers to a bucket and back.";
+        return new("files", What, Site.Servers(), [rounds], async (run, cancel) =>
         {
-            rounds,
-            engine,
-            port,
-            results,
-        };
-        verb.SetAction((parse, cancel) => MeasurementCommand.UntilInterruptedAsync(() => RunAsync(parse, cancel), cancel));
-        return verb;
+            var report = await run.Series.RunAsync("files", () => MeasureAsync(run, run.Get(rounds), cancel), cancel);
+            return new($"Large files, {run.Server}", report ?? new object(), report?.Body() ?? "", report?.Verdicts());
+        });
+    }
 
-        async Task<int> RunAsync(ParseResult parse, CancellationToken cancel)
-        {
-            var (provenance, server) = (Provenance.Now(CommandText.Of(parse)), parse.GetValue(engine)!);
-            var (series, report) = (new RunSeries(Console.Out), (FilesReport?)null);
-            await series.RunAsync("files", MeasureAsync, cancel);
-            return MeasurementCommand.Store(
-                new($"files-{server}", $"Large files, {server}", provenance, report!.Verdicts(), series.Void, report),
-                parse.GetValue(results)!,
-                report.Body()
-            );
-
-            async Task<FilesReport> MeasureAsync()
-            {
-                await using var cluster = new ConnectCluster(Enum.Parse<Engine>(server, ignoreCase: true), parse.GetValue(port));
-                await cluster.StartAsync(cancel);
-                await cluster.WarmUpAsync(TimeSpan.FromSeconds(35), cancel);
-                using var board = new BoardFiles(cluster.Ring);
-                var posts = await PostsBesideUploads.MeasureAsync(cluster, board, parse.GetValue(rounds), cancel);
-                var transfers = await BucketTransfers.MeasureAsync(cluster.Ring, board, parse.GetValue(rounds), cancel);
-                return report = new(RunSeries.FileSystem, posts, transfers);
-            }
-        }
+    private static async Task<FilesReport> MeasureAsync(Run run, int rounds, CancellationToken cancel)
+    {
+        await using var cluster = new ConnectCluster(run.Engine, run.Port);
+        await cluster.StartAsync(cancel);
+        await cluster.WarmUpAsync(TimeSpan.FromSeconds(35), cancel);
+        using var board = new BoardFiles(cluster.Ring);
+        var posts = await PostsBesideUploads.MeasureAsync(cluster, board, rounds, cancel);
+        return new(RunSeries.FileSystem, posts, await BucketTransfers.MeasureAsync(cluster.Ring, board, rounds, cancel));
     }
 }

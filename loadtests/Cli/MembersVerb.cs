@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Connect.LoadTests.Pages;
 using Connect.LoadTests.Results;
 
@@ -6,40 +5,15 @@ namespace Connect.LoadTests.Cli;
 
 internal static class MembersVerb
 {
-    public static Command Create()
+    private const string What = "Measures the list of members and the overview of a new board, with few and many members.";
+
+    public static Measurement Create() => new("members", What, Site.Ring(nodes: 1), [], MeasureAsync);
+
+    private static async Task<Findings?> MeasureAsync(Run run, CancellationToken cancel)
     {
-        var (data, port, engine, results) = (Options.Data(), Options.Port(), Options.Engine(), Options.ResultFolder());
-        var verb = new Command("members", "Measures the list of members and the overview of a new board, with few and many members.")
-        {
-            data,
-            port,
-            engine,
-            results,
-        };
-        verb.SetAction(
-            (parse, cancel) =>
-            {
-                var provenance = Provenance.Now(CommandText.Of(parse));
-                return MeasurementCommand.OnRingAsync(
-                    parse.GetValue(data)!,
-                    parse.GetValue(engine)!,
-                    size: 1,
-                    parse.GetValue(port),
-                    async ring =>
-                    {
-                        var times = await new MembersRun(ring).RunAsync(cancel);
-                        var server = ring.Nodes[0].Settings.Database.Engine.ToString().ToLowerInvariant();
-                        var verdicts = times.Select(t => new Verdict($"{t.Page}: as a multiple of the small board", 2, t.Large / t.Small));
-                        return MeasurementCommand.Store(
-                            new($"members-{server}", $"Many members, {server}", provenance, [.. verdicts], [], times),
-                            parse.GetValue(results)!,
-                            string.Concat(times.Select(t => $"- {t.Page}: {t.Small:0.0} ms with 10,000, {t.Large:0.0} ms with 100,000\n"))
-                        );
-                    },
-                    cancel
-                );
-            }
-        );
-        return verb;
+        var times = await new MembersRun(run.Ring).RunAsync(cancel);
+        var verdicts = times.Select(t => new Verdict($"{t.Page}: as a multiple of the small board", 2, t.Large / t.Small));
+        var table = MarkdownTable.Of(times, "page | ms with 10,000 | with 100,000", t => $"{t.Page} | {t.Small:0.0} | {t.Large:0.0}");
+        return new($"Many members, {run.Server}", times, table, verdicts);
     }
 }

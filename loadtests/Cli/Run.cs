@@ -31,6 +31,9 @@ internal sealed class Run(Measurement measurement, ParseResult parse)
 
     public int Port => Get(Named<int>("--port")!);
 
+    /// <summary>The last port that a ring may use. A single node leaves it free.</summary>
+    public int SparePort => Port + 99;
+
     public int Nodes => Get(Named<int>("--nodes")!);
 
     /// <summary>The usual name of the result: the verb, and the engine if it is an option.</summary>

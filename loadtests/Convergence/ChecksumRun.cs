@@ -1,4 +1,4 @@
-using System.Text;
+using System.Diagnostics;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
@@ -39,22 +39,21 @@ public sealed record ChecksumNumbers(int Posts, double LoadSeconds, IReadOnlyLis
             ),
         ];
 
-    public string Body()
-    {
-        var page = new StringBuilder(
-            $"{Posts:n0} posts of 33 to 528 bytes, inserted directly into the database in {LoadSeconds:0} s, in transactions of 10,000.\n\n"
-        );
-        page.Append("| step | ms | equal | rows reported |\n| --- | ---: | --- | ---: |\n");
-        foreach (var s in Steps)
-            page.Append(
-                $"| {s.What} | {string.Join(", ", s.Milliseconds.Select(m => $"{m:0}"))} "
-                    + $"| {(s.Equal is { } equal ? equal ? "yes" : "no" : "-")} | {s.Differences} |\n"
-            );
-        page.Append("\n## Memory\n\n| daemon | private MB before the first checksum | at the end |\n| --- | ---: | ---: |\n");
-        foreach (var d in Daemons)
-            page.Append($"| {d.Node} | {d.Before:0.0} | {d.After:0.0} |\n");
-        return page.ToString();
-    }
+    public string Body() =>
+        $"""
+            {Posts:n0} posts of 33 to 528 bytes, inserted directly into the database in {LoadSeconds:0} s, in transactions of 10,000.
+
+            {MarkdownTable.Of(Steps, "step | ms | equal | rows reported", RowOf)}
+            ## Memory
+
+            {MarkdownTable.Of(Daemons, "daemon | private MB before the first checksum | at the end", RowOf)}
+            """;
+
+    private static string RowOf(DaemonMemory d) => $"{d.Node} | {d.Before:0.0} | {d.After:0.0}";
+
+    private static string RowOf(ChecksumStep s) =>
+        $"{s.What} | {string.Join(", ", s.Milliseconds.Select(m => $"{m:0}"))} "
+        + $"| {(s.Equal is { } equal ? equal ? "yes" : "no" : "-")} | {s.Differences}";
 }
 
 /// <summary>Fills a ring and measures checksum when nothing, a few posts, and a row by hand have changed.</summary>
@@ -139,18 +138,14 @@ public static class ChecksumRun
 
     private static async Task ArrivedAsync(RingUnderTest ring, int posts, CancellationToken cancel)
     {
-        var deadline = Clock.After(Clock.Now, Timeout);
         foreach (var node in ring.Nodes)
         {
             using var database = node.OpenDatabase(driverSeconds: 30);
-            while (
-                await database.RunAsync(c => c.ExecuteScalar<long>("SELECT COUNT(*) FROM post"), TimeSpan.FromSeconds(30), cancel) < posts
-            )
-            {
-                if (Clock.Now > deadline)
-                    throw new MeasurementException($"{node.Name} did not have all posts after {Timeout.TotalMinutes:0} minutes.");
-                await Task.Delay(TimeSpan.FromMilliseconds(200), cancel);
-            }
+            if (!await Poll.WithinAsync(Timeout, TimeSpan.FromMilliseconds(200), HasAllAsync, cancel))
+                throw new MeasurementException($"{node.Name} did not have all posts after {Timeout.TotalMinutes:0} minutes.");
+
+            async Task<bool> HasAllAsync() =>
+                await database.RunAsync(c => c.ExecuteScalar<long>("SELECT COUNT(*) FROM post"), TimeSpan.FromSeconds(30), cancel) >= posts;
         }
     }
 
@@ -161,37 +156,21 @@ public static class ChecksumRun
         if (ring.Nodes[0].Settings.Database.Engine == Engine.MySQL)
         {
             using var database = ring.Nodes[0].OpenDatabase(accounts => accounts.Daemon);
-            await database.RunAsync(
-                c =>
-                {
-                    c.Execute(
-                        "SET SESSION sql_log_bin = 0; INSERT INTO post (id, node, topic_id, author_id, body) "
-                            + "VALUES (x'0190000000007000800000000000000f', 1, x'00', x'00', 'by hand'); SET SESSION sql_log_bin = 1"
-                    );
-                },
-                TimeSpan.FromSeconds(10),
-                cancel
-            );
+            const string Insert =
+                "SET SESSION sql_log_bin = 0; INSERT INTO post (id, node, topic_id, author_id, body) "
+                + "VALUES (x'0190000000007000800000000000000f', 1, x'00', x'00', 'by hand'); SET SESSION sql_log_bin = 1";
+            await database.RunAsync(c => c.Execute(Insert), TimeSpan.FromSeconds(10), cancel);
             return;
         }
         var folder = ring.Nodes[1].Settings.Database.DataFolder is { } data
             ? ring.Nodes[1].Settings.Resolve(data)
             : throw new MeasurementException("The node's data folder is not known.");
         var schema = ring.Nodes[1].Settings.Database.Schema;
-        var info = new System.Diagnostics.ProcessStartInfo("mariadb") { WorkingDirectory = folder };
-        foreach (
-            var argument in (string[])
-                [
-                    "--no-defaults",
-                    "--socket=server.sock",
-                    "--user=root",
-                    "--execute",
-                    $"SET SESSION sql_log_bin = 0; DELETE FROM {schema}.post "
-                        + $"WHERE id = (SELECT id FROM (SELECT id FROM {schema}.post ORDER BY id LIMIT 1 OFFSET 500) AS one)",
-                ]
-        )
-            info.ArgumentList.Add(argument);
-        using var client = System.Diagnostics.Process.Start(info)!;
+        var delete =
+            $"SET SESSION sql_log_bin = 0; DELETE FROM {schema}.post "
+            + $"WHERE id = (SELECT id FROM (SELECT id FROM {schema}.post ORDER BY id LIMIT 1 OFFSET 500) AS one)";
+        string[] arguments = ["--no-defaults", "--socket=server.sock", "--user=root", "--execute", delete];
+        using var client = Process.Start(new ProcessStartInfo("mariadb", arguments) { WorkingDirectory = folder })!;
         await client.WaitForExitAsync(cancel).WaitAsync(TimeSpan.FromSeconds(20), cancel);
         if (client.ExitCode != 0)
             throw new MeasurementException("The row could not be deleted by hand.");

@@ -23,13 +23,7 @@ public sealed record BucketTransfers(Summary DirectUp, Summary DirectDown, Summa
             0,
             50
         );
-        List<double>[] speeds =
-        [
-            [],
-            [],
-            [],
-            [],
-        ];
+        var speeds = Enumerable.Range(0, 4).Select(_ => new List<double>()).ToArray();
         for (var round = 0; round < rounds; round++)
         {
             var (key, address) = ($"direct-{round}", (Uri?)null);

@@ -2,7 +2,6 @@ using Connect.LoadTests.Load;
 using Connect.LoadTests.Pages;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
-using Connect.Node;
 using Connect.Node.Settings;
 using Dapper;
 
@@ -53,15 +52,7 @@ public sealed class ImportRun(RingUnderTest ring, CancellationToken cancel)
         var (seconds, pages) = await WhileReadingAsync(read, async () =>
         {
             var began = Clock.Now;
-            await ConnectCommand.WatchAsync(
-                Timeout,
-                pid => peak = Math.Max(peak, ProcessUsage.KilobytesOf(pid, "status", "VmHWM")),
-                cancel,
-                "import",
-                dump,
-                "--data",
-                ring.Folder
-            );
+            await ConnectCommand.WatchAsync(Timeout, Watch, cancel, "import", dump, "--data", ring.Folder);
             await Poll.UntilAsync("all nodes have all posts", () => AllHaveAsync(posts), cancel);
             return Clock.Milliseconds(began, Clock.Now) / 1000;
         });
@@ -69,6 +60,8 @@ public sealed class ImportRun(RingUnderTest ring, CancellationToken cancel)
         var web = ring.Nodes.Max(n => n.Process("web") is { } p ? ProcessUsage.KilobytesOf(p.Pid, "status", "VmHWM") : 0);
         var failed = pages.Samples.Count - pages.Outcomes[Outcome.Ok];
         return new(posts, seconds, searchSeconds, apiRate, peak * 1024 / 1e6, web * 1024 / 1e6, pages.Latency, failed);
+
+        void Watch(int pid) => peak = Math.Max(peak, ProcessUsage.KilobytesOf(pid, "status", "VmHWM"));
     }
 
     private async Task<bool> AllHaveAsync(int posts)
@@ -85,25 +78,21 @@ public sealed class ImportRun(RingUnderTest ring, CancellationToken cancel)
     /// <summary>Indexing pauses during an import, and the page of the search says so.</summary>
     private async Task<double> SecondsUntilIndexedAsync()
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }.WrapSocketErrors()) { Timeout = PageTimeout };
+        using var http = PlainClient.Create(PageTimeout);
         var began = Clock.Now;
         foreach (var search in ring.Nodes.Select(node => $"{node.Settings.Web.Url}/search?q=nothing"))
-            while ((await http.GetStringAsync(search, cancel)).Contains(Indexing, StringComparison.Ordinal))
-            {
-                if (Clock.Now > Clock.After(began, Timeout))
-                    throw new MeasurementException($"The index of {search} does not get complete.");
-                await Task.Delay(SearchInterval, cancel);
-            }
+            if (!await Poll.WithinAsync(Timeout, SearchInterval, () => IsCompleteAsync(search), cancel))
+                throw new MeasurementException($"The index of {search} does not get complete.");
         return Clock.Milliseconds(began, Clock.Now) / 1000;
+
+        async Task<bool> IsCompleteAsync(string search) =>
+            !(await http.GetStringAsync(search, cancel)).Contains(Indexing, StringComparison.Ordinal);
     }
 
     /// <summary>Guests ask for the front page and a topic in turn.</summary>
     private async Task<(T Result, LoadResult Pages)> WhileReadingAsync<T>(BoardTopic topic, Func<Task<T>> work)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, UseCookies = false }.WrapSocketErrors())
-        {
-            Timeout = PageTimeout,
-        };
+        using var http = PlainClient.Create(PageTimeout);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var guests = Scenario.Create("guests", async request =>
         {

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
+using Connect.Node.Settings;
 using Dapper;
 
 namespace Connect.LoadTests.Import;
@@ -40,8 +41,7 @@ public static partial class PictureImport
     /// <summary>The last release that started a process for each picture.</summary>
     public const string Release = "f47e6262";
 
-    private static readonly TimeSpan Timeout = TimeSpan.FromHours(3),
-        RingTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromHours(3);
 
     /// <exception cref="MeasurementException">An import failed, or left pictures out.</exception>
     public static async Task<PictureImportNumbers> RunAsync(int pictures, int port, CancellationToken cancel)
@@ -56,8 +56,8 @@ public static partial class PictureImport
             new GeneratedForum(pictures) { HasPictures = true }.Write(Path.Combine(forum, "forum.sql.gz"));
             // The launcher sets the second variable for this checkout.
             var old = new Dictionary<string, string> { ["CONNECT_PROGRAM"] = Path.Combine(programs, "Cli"), ["DOTNET_TieredPGO"] = "0" };
-            var before = await ImportAsync(old, forum, pictures, 1, port, cancel);
-            var now = await ImportAsync([], forum, pictures, 2, port, cancel);
+            var before = await ImportAsync(old, times: 1);
+            var now = await ImportAsync([], times: 2);
             if (ConvertedIn(now[0].Output) != pictures)
                 throw new MeasurementException($"The first run does not count {pictures:N0} conversions:\n{now[0].Output}");
             return new(pictures, before[0].Seconds, now[0].Seconds, now[1].Seconds, ConvertedIn(now[1].Output));
@@ -66,36 +66,20 @@ public static partial class PictureImport
         {
             Directory.Delete(forum, recursive: true);
         }
-    }
 
-    private static async Task<List<(double Seconds, string Output)>> ImportAsync(
-        Dictionary<string, string> environment,
-        string forum,
-        int pictures,
-        int times,
-        int port,
-        CancellationToken cancel
-    )
-    {
-        var (ring, runs) = (Path.Combine(forum, $"ring{times}"), new List<(double Seconds, string Output)>());
-        string[] import = ["import", Path.Combine(forum, "forum.sql.gz"), "--files", forum, "--json", "--data", ring];
-        string[] up = ["up", "--engine", "mariadb", "--nodes", "1", "--port", $"{port}", "--detach", "--data", ring];
-        try
+        async Task<List<(double Seconds, string Output)>> ImportAsync(Dictionary<string, string> environment, int times)
         {
-            await ConnectCommand.RunAsync(RingTimeout, environment, cancel, up);
+            await using var temporary = new TemporaryRing { Environment = environment };
+            var (ring, runs) = (await temporary.StartAsync(Engine.MariaDB, 1, port, cancel), new List<(double Seconds, string Output)>());
+            string[] import = ["import", Path.Combine(forum, "forum.sql.gz"), "--files", forum, "--json", "--data", ring.Folder];
             while (runs.Count < times)
             {
                 var (took, output) = await ConnectCommand.ReadAsync(Timeout, environment, cancel, import);
                 runs.Add((took / 1000, output));
             }
-            using var database = RingUnderTest.Open(ring).Nodes[0].OpenDatabase(driverSeconds: 60);
-            var files = await database.RunAsync(c => c.ExecuteScalar<int>("SELECT COUNT(*) FROM file WHERE node = 0"), RingTimeout, cancel);
+            using var database = ring.Nodes[0].OpenDatabase(driverSeconds: 60);
+            var files = await database.RunAsync(c => c.ExecuteScalar<int>("SELECT COUNT(*) FROM file WHERE node = 0"), Timeout, cancel);
             return files == pictures ? runs : throw new MeasurementException($"The board has {files:N0} files:\n{runs[0].Output}");
-        }
-        finally
-        {
-            if (Directory.Exists(ring))
-                await ConnectCommand.RunAsync(RingTimeout, environment, CancellationToken.None, "down", "--wipe", "--data", ring);
         }
     }
 

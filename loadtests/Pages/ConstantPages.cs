@@ -1,5 +1,5 @@
 using Connect.LoadTests.Load;
-using Connect.Node;
+using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Pages;
 
@@ -50,7 +50,7 @@ public sealed class ConstantPages : IDisposable
 
     private static async Task AnswersAsync(string url, CancellationToken cancel)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }.WrapSocketErrors()) { Timeout = Timeout };
+        using var http = PlainClient.Create(Timeout);
         var deadline = Clock.After(Clock.Now, Timeout);
         while (true)
         {

@@ -1,4 +1,3 @@
-using System.Text;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
 
@@ -68,6 +67,9 @@ public sealed record PagesNumbers(
     /// <summary>How many times slower a kind of page may be on the large board.</summary>
     private const double MaxRatio = 2;
 
+    /// <summary>How many times slower than its front page the notifications and conversations of the large board may be.</summary>
+    private const double MaxPersonalRatio = 3;
+
     /// <summary>The number of kinds with the highest ratios, and with the longest times, in the summary.</summary>
     private const int Summarised = 3;
 
@@ -76,6 +78,7 @@ public sealed record PagesNumbers(
             new($"highest ratio of {Judged.Count} kinds of pages, large to small board", MaxRatio, Judged.Max(k => (double?)k.Ratio)),
             new("kinds of pages that are more than twice as slow", 0, Judged.Count(k => k.Ratio > MaxRatio)),
             new("start of the large board, s", 10, Boards[^1].StartSeconds),
+            .. Kinds.Where(k => k.Kind == "front page").SelectMany(_ => Kinds.Where(IsPersonal), BesideFrontPage),
             // A verdict compares with a maximum, so it uses the inverse of the share.
             .. Hot.Select(h => new Verdict($"hot topic page ({h.Fetches}): times slower than a constant", 1 / HotShare, 1 / h.Ratio)),
         ];
@@ -96,38 +99,46 @@ public sealed record PagesNumbers(
             .Where(k => k.Kind is "front page" or "any topic" or "any profile" or "search: a common word")
             .Union(Kinds.OrderByDescending(k => k.Ratio).TakeWhile((k, place) => place < Summarised || k.Ratio > MaxRatio))
             .Union(Kinds.OrderByDescending(k => k.Large.Latency.P50).Take(Summarised));
-        var page = new StringBuilder(
-            "Two single nodes get the same requests in turns, from one reader. A request has a new address, and names a random topic, "
-                + "person or word. The ratio is that of the medians; one in brackets has no target, because the answer grows with the "
-                + $"board.\n\n{boards}\nCommon pages, those with the highest ratios, and the slowest ones:\n\n"
-        );
-        page.Append("| page | small board, ms | large board, ms | ratio |\n| --- | ---: | ---: | ---: |\n");
-        foreach (var k in shown)
-            page.Append(Times(k)).Append('\n');
-        page.Append("\n## All kinds\n\n| page | small board, ms | large board, ms | ratio | rows read | bytes |\n");
-        page.Append("| --- | ---: | ---: | ---: | ---: | ---: |\n");
-        foreach (var k in Kinds)
-            page.Append($"{Times(k)} {k.Small.RowsRead:n0}; {k.Large.RowsRead:n0} | {k.Small.Bytes:n0}; {k.Large.Bytes:n0} |\n");
-        if (Hot.Count == 0)
-            return page.ToString();
-        page.Append(
-            "\n## A hot page\n\nA topic page that many guests request at the same time, compared with the same bytes from a program that "
-                + "does nothing else. Both use Kestrel on this machine and are measured in turns.\n\n"
-        );
-        page.Append(
-            "| request | bytes | board, requests/s | constant page | share | board, µs of processor time | constant page |\n"
-                + "| --- | ---: | --- | --- | ---: | ---: | ---: |\n"
-        );
-        foreach (var h in Hot)
-            page.Append(
-                $"| {h.Fetches} | {h.Bytes:n0} | {string.Join(", ", h.Board.Select(r => $"{r:n0}"))} "
-                    + $"| {string.Join(", ", h.Constant.Select(r => $"{r:n0}"))} | {h.Ratio:0.00} | {h.BoardMicroseconds:0} "
-                    + $"| {h.ConstantMicroseconds:0} |\n"
-            );
-        return page.ToString();
+        var page = $"""
+            Two single nodes get the same requests in turns, from one reader. A request has a new address, and names a random topic, person
+            or word. The ratio is that of the medians; one in brackets has no target, because the answer grows with the board.
+
+            {boards}
+            Common pages, those with the highest ratios, and the slowest ones:
+
+            {MarkdownTable.Of(shown, "page | small board, ms | large board, ms | ratio", Times)}
+            ## All kinds
+
+            {MarkdownTable.Of(Kinds, "page | small board, ms | large board, ms | ratio | rows read | bytes", Details)}
+            """;
+        const string Headings = "request | bytes | board, requests/s | constant page | share | board, µs of processor time | constant page";
+        var hot = $"""
+
+            ## A hot page
+
+            A topic page that many guests request at the same time, compared with the same bytes from a program that does nothing else.
+            Both use Kestrel on this machine and are measured in turns.
+
+            {MarkdownTable.Of(Hot, Headings, Rates)}
+            """;
+        return Hot.Count == 0 ? page : page + hot;
     }
 
+    private static bool IsPersonal(PageKindTimes k) =>
+        k.Kind is "private messages" or "API: conversations" || k.Kind.Contains("notifications", StringComparison.Ordinal);
+
+    private static Verdict BesideFrontPage(PageKindTimes front, PageKindTimes k) =>
+        new($"{k.Kind}: times slower than the front page, large board", MaxPersonalRatio, k.Large.Latency.P50 / front.Large.Latency.P50);
+
     private static string Times(PageKindTimes k) =>
-        $"| {k.Kind} | {k.Small.Latency.P50:0.0} / {k.Small.Latency.P99:0} | {k.Large.Latency.P50:0.0} / {k.Large.Latency.P99:0} "
-        + (k.HasTarget ? $"| {k.Ratio:0.00} |" : $"| ({k.Ratio:0.00}) |");
+        $"{k.Kind} | {k.Small.Latency.P50:0.0} / {k.Small.Latency.P99:0} | {k.Large.Latency.P50:0.0} / {k.Large.Latency.P99:0} "
+        + (k.HasTarget ? $"| {k.Ratio:0.00}" : $"| ({k.Ratio:0.00})");
+
+    private static string Details(PageKindTimes k) =>
+        $"{Times(k)} | {k.Small.RowsRead:n0}; {k.Large.RowsRead:n0} | {k.Small.Bytes:n0}; {k.Large.Bytes:n0}";
+
+    private static string Rates(HotPage h) =>
+        $"{h.Fetches} | {h.Bytes:n0} | {string.Join(", ", h.Board.Select(r => $"{r:n0}"))} "
+        + $"| {string.Join(", ", h.Constant.Select(r => $"{r:n0}"))} | {h.Ratio:0.00} | {h.BoardMicroseconds:0} "
+        + $"| {h.ConstantMicroseconds:0}";
 }

@@ -87,7 +87,7 @@ public sealed class PagesRun(MeasuredBoard small, MeasuredBoard large, PagesOpti
                 (of, b) =>
                     new PageTimes(
                         Summary.Of(of.Select(a => a.Milliseconds)),
-                        (int)new Percentiles(of.Select(a => (double)a.Bytes))[50],
+                        (int)of.Median(a => a.Bytes),
                         (after[b] - before[b]) / requests,
                         string.Join(' ', of.Select(a => a.Milliseconds.ToString("0.#")))
                     )
@@ -96,19 +96,8 @@ public sealed class PagesRun(MeasuredBoard small, MeasuredBoard large, PagesOpti
 
         Task<long[]> RowsReadAsync() => Task.WhenAll(_boards.Select(board => board.RowsReadAsync(cancel)));
 
-        async Task<List<(double Milliseconds, int Bytes)>[]> RepeatAsync(int times)
-        {
-            List<(double Milliseconds, int Bytes)>[] found =
-            [
-                [],
-                [],
-            ];
-            // The order changes, because a request meets what the one before it has left to do.
-            for (var i = 0; i < times; i++)
-                foreach (var b in (int[])[i % 2, 1 - (i % 2)])
-                    found[b].Add(await RequestAsync(b, kind[b], cancel));
-            return found;
-        }
+        Task<List<(double Milliseconds, int Bytes)>[]> RepeatAsync(int times) =>
+            Enumerable.Range(0, kind.Length).ToList().TakeTurnsAsync(times, board => RequestAsync(board, kind[board], cancel));
     }
 
     private async Task<(double Milliseconds, int Bytes)> RequestAsync(int board, PageKind kind, CancellationToken cancel)

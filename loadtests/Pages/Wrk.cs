@@ -67,22 +67,8 @@ public static partial class Wrk
         try
         {
             await File.WriteAllTextAsync(file, $"{script}\n{Report}\n", cancel);
-            using var wrk = ChildProcess.Start(
-                "wrk",
-                [
-                    "--threads",
-                    "1",
-                    "--connections",
-                    $"{connections}",
-                    "--duration",
-                    $"{seconds}s",
-                    "--timeout",
-                    "10s",
-                    "--script",
-                    file,
-                    url,
-                ]
-            );
+            string[] load = ["--threads", "1", "--connections", $"{connections}", "--duration", $"{seconds}s", "--timeout", "10s"];
+            using var wrk = ChildProcess.Start("wrk", [.. load, "--script", file, url]);
             var said = await wrk.Output.ReadToEndAsync(cancel).WaitAsync(TimeSpan.FromSeconds(seconds) + Timeout, cancel);
             long[] numbers = [.. Result().Match(said).Groups[1].Captures.Select(c => long.Parse(c.Value, CultureInfo.InvariantCulture))];
             return numbers is [> 0 and var requests, var microseconds, var p99, 0]

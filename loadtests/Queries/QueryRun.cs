@@ -45,20 +45,10 @@ public sealed class QueryRun(RingUnderTest ring) : IDisposable
     {
         Filled[] both = [await FillAsync(small, cancel), await FillAsync(large, cancel)];
         double[] builds = [await IndexAsync(both[0], cancel), await IndexAsync(both[1], cancel)];
-        Dictionary<string, Summary>[] times =
-        [
-            [],
-            [],
-        ];
+        var times = Array.ConvertAll(both, _ => new Dictionary<string, Summary>());
         foreach (var (name, ask) in Kinds)
         {
-            List<double>[] samples =
-            [
-                [],
-                [],
-            ];
-            for (var i = 0; i < 2 * (WarmUp + queries); i++)
-                samples[i % 2].Add(await AskAsync(both[i % 2], ask(both[i % 2].Size, _random.Next(both[i % 2].Size)), cancel));
+            var samples = await both.TakeTurnsAsync(WarmUp + queries, c => AskAsync(c, ask(c.Size, _random.Next(c.Size)), cancel));
             (times[0][name], times[1][name]) = (Summary.Of(samples[0].Skip(WarmUp)), Summary.Of(samples[1].Skip(WarmUp)));
         }
         var settings = ring.Nodes[0].Settings;

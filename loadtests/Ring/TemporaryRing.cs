@@ -10,6 +10,9 @@ public sealed class TemporaryRing : IAsyncDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("connect-measure-").FullName;
     private RingUnderTest? _ring;
 
+    /// <summary>Further variables of its commands, like <c>CONNECT_PROGRAM</c> for another release.</summary>
+    public Dictionary<string, string> Environment { get; init; } = [];
+
     /// <exception cref="MeasurementException">The ring did not start.</exception>
     public Task<RingUnderTest> StartAsync(Engine engine, int nodes, int port, CancellationToken cancel) =>
         StartAsync(engine, nodes, port, [], cancel);
@@ -33,7 +36,7 @@ public sealed class TemporaryRing : IAsyncDisposable
             process.Send(KillSignal.Kill);
         try
         {
-            await ConnectCommand.RunAsync(CommandTimeout, CancellationToken.None, "down", "--wipe", "--data", _folder);
+            await ConnectCommand.RunAsync(CommandTimeout, Environment, CancellationToken.None, "down", "--wipe", "--data", _folder);
             if (Directory.Exists(_folder))
                 Directory.Delete(_folder, recursive: true);
         }
@@ -45,7 +48,7 @@ public sealed class TemporaryRing : IAsyncDisposable
 
     private async Task<RingUnderTest> RunAsync(CancellationToken cancel, params string[] command)
     {
-        await ConnectCommand.RunAsync(CommandTimeout, cancel, [.. command, "--data", _folder]);
+        await ConnectCommand.RunAsync(CommandTimeout, Environment, cancel, [.. command, "--data", _folder]);
         return _ring = RingUnderTest.Open(_folder);
     }
 }

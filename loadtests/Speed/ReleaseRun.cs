@@ -1,3 +1,4 @@
+using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
 
 namespace Connect.LoadTests.Speed;
@@ -6,32 +7,24 @@ namespace Connect.LoadTests.Speed;
 public static class ReleaseRun
 {
     /// <returns>The release is the baseline.</returns>
-    public static async Task<List<Comparison>> RunAsync(
-        SpeedRun current,
-        SpeedRun release,
-        int rounds,
-        int seconds,
-        CancellationToken cancel
-    )
+    public static async Task<List<Comparison>> RunAsync(SpeedRun current, SpeedRun release, int rounds, int seconds)
     {
         var results = new List<Comparison>();
-        foreach (var (ours, theirs) in (await current.LoadsAsync(cancel)).Zip(await release.LoadsAsync(cancel)))
+        foreach (var (ours, theirs) in (await current.LoadsAsync()).Zip(await release.LoadsAsync()))
         {
-            var result = new Comparison(ours.Kind, ours.Bytes, [], []);
-            (SpeedLoad Load, List<Turn> Turns)[] sides = [(ours, result.Board), (theirs, result.Baseline)];
+            SpeedLoad[] sides = [ours, theirs];
             // The runtime optimizes code only after it has run for some seconds, and all loads share much of it.
-            foreach (var (load, _) in sides)
-                await load.RunAsync(seconds * (results.Count == 0 ? 5 : 2));
-            for (var round = 0; round < rounds; round++, Array.Reverse(sides))
-                foreach (var (load, turns) in sides)
-                {
-                    await Task.WhenAll(current.RestAsync(cancel), release.RestAsync(cancel));
-                    turns.Add(await load.RunAsync(seconds));
-                }
-            results.Add(result);
-            await current.ReportAsync(result);
+            var turns = await sides.TakeTurnsAsync(rounds, TurnAsync, load => load.RunAsync(seconds * (results.Count == 0 ? 5 : 2), false));
+            results.Add(new(ours.Kind, ours.Bytes, turns[0], turns[1]));
+            await current.ReportAsync(results[^1]);
         }
         return results;
+
+        async Task<Turn> TurnAsync(SpeedLoad load)
+        {
+            await Task.WhenAll(current.RestAsync(), release.RestAsync());
+            return await load.RunAsync(seconds, true);
+        }
     }
 
     public static IReadOnlyList<Verdict> Verdicts(List<Comparison> results) =>
@@ -46,16 +39,16 @@ public static class ReleaseRun
 
         void Add(string side, Func<Comparison, List<Turn>> turns)
         {
-            table.Row($"**{side}**, per second", c => $"{Comparison.Median(turns(c), t => t.Rate):n0}");
+            table.Row($"**{side}**, per second", c => $"{turns(c).Median(t => t.Rate):n0}");
             table.Row("slowest and fastest turn", c => $"{turns(c).Min(t => t.Rate):n0} to {turns(c).Max(t => t.Rate):n0}");
-            table.Row("p99, ms", c => $"{Comparison.Median(turns(c), t => t.P99 ?? double.NaN):0}");
-            table.Row("web server, µs each", c => $"{Comparison.Median(turns(c), t => t.WebMicroseconds):0}");
-            table.Row("database server, µs each", c => $"{Comparison.Median(turns(c), t => t.DatabaseMicroseconds):0}");
+            table.Row("p99, ms", c => $"{turns(c).Median(t => t.P99 ?? double.NaN):0}");
+            table.Row("web server, µs each", c => $"{turns(c).Median(t => t.WebMicroseconds):0}");
+            table.Row("database server, µs each", c => $"{turns(c).Median(t => t.DatabaseMicroseconds):0}");
         }
     }
 }
 
 /// <summary>One kind of request to one node.</summary>
 /// <param name="Bytes">As in <see cref="Comparison"/>.</param>
-/// <param name="RunAsync">Sends them for so many seconds.</param>
-public sealed record SpeedLoad(string Kind, int Bytes, Func<int, Task<Turn>> RunAsync);
+/// <param name="RunAsync">Sends them for so many seconds, in a turn that counts or in a warm-up.</param>
+public sealed record SpeedLoad(string Kind, int Bytes, Func<int, bool, Task<Turn>> RunAsync);

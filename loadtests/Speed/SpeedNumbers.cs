@@ -1,4 +1,3 @@
-using System.Text;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Pages;
 using Connect.LoadTests.Results;
@@ -17,13 +16,11 @@ public sealed record Turn(double Rate, double? P99, double WebMicroseconds, doub
 /// <param name="Bytes">The size of the page as transferred, or of the post's text.</param>
 public sealed record Comparison(string Kind, int Bytes, List<Turn> Board, List<Turn> Baseline)
 {
-    public double Rate => Median(Board, t => t.Rate);
+    public double Rate => Board.Median(t => t.Rate);
 
-    public double P99 => Median(Board, t => t.P99 ?? double.NaN);
+    public double P99 => Board.Median(t => t.P99 ?? double.NaN);
 
-    public double Share => Rate / Median(Baseline, t => t.Rate);
-
-    public static double Median(IEnumerable<Turn> turns, Func<Turn, double> value) => new Percentiles(turns.Select(value))[50];
+    public double Share => Rate / Baseline.Median(t => t.Rate);
 }
 
 /// <param name="Pages">Has all kinds that this type names.</param>
@@ -37,9 +34,12 @@ public sealed record SpeedNumbers(string Engine, IReadOnlyList<Comparison> Pages
         OneMemberFront = "front page, one member",
         OneMemberChannel = "channel, one member",
         GuestTopic = "topic, guests",
-        GuestTopicWhilePosting = "topic, guests, posts elsewhere";
+        BalancedGuestTopic = "topic, guests, through the load balancer",
+        GuestTopicWhilePosting = "topic, guests, posts elsewhere",
+        MemberTopicWhilePosting = "topic, members, posts elsewhere",
+        MemberFrontWhilePosting = "front page, members, posts elsewhere";
 
-    /// <summary>The lowest shares of the guests' rate for a topic and for a list.</summary>
+    /// <summary>The lowest shares of the guests' rate for the topic of one member, and for a list.</summary>
     private const double TopicShare = 1.0 / 4,
         ListShare = 1.0 / 6;
 
@@ -48,49 +48,55 @@ public sealed record SpeedNumbers(string Engine, IReadOnlyList<Comparison> Pages
             BesideGuests(OneMemberTopic, TopicShare),
             BesideGuests(OneMemberFront, ListShare),
             BesideGuests(OneMemberChannel, ListShare),
-            BesideGuests(MemberTopic, TopicShare),
+            BesideGuests(MemberTopic, 0.33),
             BesideGuests(MemberFront, ListShare),
             BesideGuests(MemberChannel, ListShare),
+            BesideGuests(BalancedGuestTopic, 0.5),
+            BesideQuiet(MemberFrontWhilePosting, MemberFront, 0.5),
+            BesideQuiet(MemberTopicWhilePosting, MemberTopic, 0.8),
             new($"{GuestTopic}: times slower than a constant page", 2.5, 1 / PageOf(GuestTopic).Share),
             new($"{GuestTopicWhilePosting}: times slower than a constant page", 2.5, 1 / PageOf(GuestTopicWhilePosting).Share),
             new("posts: times slower than single rows", 4, 1 / Posts.Share),
         ];
 
     /// <summary>Why the results are not valid.</summary>
-    public IReadOnlyList<string> Void =>
-        PostsElsewhere.Min() < 0.9 * SpeedRun.PostsPerSecond ? [$"only {PostsElsewhere.Min():0} posts per second arrived elsewhere"] : [];
+    public IReadOnlyList<string> Void => SpeedRun.VoidOf(PostsElsewhere);
 
     public string Body()
     {
-        var page = new StringBuilder(
-            $"One node, {Engine}. Each value is the median of {SpeedRun.Rounds} turns. "
-                + $"Pages are requested on {SpeedRun.Readers} connections; \"members\" are {BigBoard.Accounts} people in turn. "
-                + "The baseline for members is the guests' topic page, and for guests a constant page of the same bytes. "
-                + $"Posts come from {SpeedRun.Writers} clients. Their baseline is single rows that as many clients insert.\n\n"
-                + "| request | per second | p99, ms | baseline | share |\n| --- | ---: | ---: | ---: | ---: |\n"
-        );
-        foreach (var c in Pages.Append(Posts))
-            page.Append($"| {c.Kind} | {c.Rate:n0} | {c.P99:0.0} | {Comparison.Median(c.Baseline, t => t.Rate):n0} | {c.Share:0.00} |\n");
-        page.Append("\n## Turns\n\n| request | bytes | per second |\n| --- | ---: | --- |\n");
-        foreach (var c in Pages.Append(Posts))
-            page.Append($"| {c.Kind} | {c.Bytes:n0} | {string.Join("; ", c.Board.Select(t => $"{t.Rate:n0}"))} |\n");
-        page.Append(
-            "\n## Processor time for each request, in µs\n\n"
-                + "| request | web server | database server | daemon |\n| --- | ---: | ---: | ---: |\n"
-        );
-        foreach (var c in Pages.Append(Posts))
-            AddTimes(c.Kind, c.Board);
-        AddTimes("constant topic page", PageOf(GuestTopic).Baseline);
-        AddTimes("single rows", Posts.Baseline);
-        return page.ToString();
+        Comparison[] all = [.. Pages, Posts];
+        (string Kind, List<Turn> Turns)[] times =
+        [
+            .. all.Select(c => (c.Kind, c.Board)),
+            ("constant topic page", PageOf(GuestTopic).Baseline),
+            ("single rows", Posts.Baseline),
+        ];
+        return $"""
+            One node, {Engine}. Each value is the median of {SpeedRun.Rounds} turns. Pages are requested on {SpeedRun.Readers} connections;
+            "members" are {BigBoard.Accounts} people in turn. The baseline for members and for the load balancer is the guests' topic page
+            from the node, and for guests a constant page of the same bytes. Posts come from {SpeedRun.Writers} clients. Their baseline is
+            single rows that as many clients insert.
 
-        void AddTimes(string kind, List<Turn> turns) =>
-            page.Append(
-                $"| {kind} | {Comparison.Median(turns, t => t.WebMicroseconds):0} "
-                    + $"| {Comparison.Median(turns, t => t.DatabaseMicroseconds):0} "
-                    + $"| {Comparison.Median(turns, t => t.DaemonMicroseconds):0} |\n"
-            );
+            {MarkdownTable.Of(all, "request | per second | p99, ms | baseline | share", Rates)}
+            ## Turns
+
+            {MarkdownTable.Of(all, "request | bytes | per second", EachTurn)}
+            ## Processor time for each request, in µs
+
+            {MarkdownTable.Of(times, "request | web server | database server | daemon", t => Times(t.Kind, t.Turns))}
+            """;
+
+        static string Rates(Comparison c) => $"{c.Kind} | {c.Rate:n0} | {c.P99:0.0} | {c.Baseline.Median(t => t.Rate):n0} | {c.Share:0.00}";
+
+        static string EachTurn(Comparison c) => $"{c.Kind} | {c.Bytes:n0} | {string.Join("; ", c.Board.Select(t => $"{t.Rate:n0}"))}";
+
+        static string Times(string kind, List<Turn> turns) =>
+            $"{kind} | {turns.Median(t => t.WebMicroseconds):0} | {turns.Median(t => t.DatabaseMicroseconds):0} "
+            + $"| {turns.Median(t => t.DaemonMicroseconds):0}";
     }
+
+    private Verdict BesideQuiet(string kind, string quiet, double share) =>
+        new($"{kind}: share of the rate on a quiet board", share, PageOf(kind).Rate / PageOf(quiet).Rate) { AtLeast = true };
 
     private Verdict BesideGuests(string kind, double share) =>
         new($"{kind}: share of the guests' topic pages", share, PageOf(kind).Share) { AtLeast = true };

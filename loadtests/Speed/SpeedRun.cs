@@ -2,13 +2,12 @@ using Connect.LoadTests.Load;
 using Connect.LoadTests.Pages;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
-using Connect.Node;
 using Dapper;
 
 namespace Connect.LoadTests.Speed;
 
 /// <summary>Measures how many pages and posts one node can serve, in turns with what each is compared with.</summary>
-public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter progress)
+public sealed class SpeedRun(RingUnderTest ring, TextWriter progress, CancellationToken cancel) : IDisposable
 {
     public const int Rounds = 3;
 
@@ -39,59 +38,63 @@ public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter pr
 
     private readonly BigBoard _board = new(topics: 1500, posts: 6000, bigTopicPosts: 300);
     private readonly RingMember _node = ring.Nodes[0];
+    private readonly HttpClient _api = PostingClient.Connect(ring.Nodes[0].Settings.Web.Url, ring.BoardToken);
+    private readonly List<string> _cookies = [];
     private readonly List<double> _elsewhere = [];
+
+    /// <summary>Why the turns so far are not valid.</summary>
+    public IReadOnlyList<string> Void => VoidOf(_elsewhere);
 
     private string Url => _node.Settings.Web.Url;
 
+    /// <param name="rates">Of the posts in another topic.</param>
+    public static IReadOnlyList<string> VoidOf(IReadOnlyList<double> rates) =>
+        rates.Min() < 0.9 * PostsPerSecond ? [$"only {rates.Min():0} posts per second arrived elsewhere"] : [];
+
     /// <exception cref="MeasurementException">A request failed, or an acknowledged post is missing.</exception>
-    public async Task<SpeedNumbers> RunAsync(CancellationToken cancel)
+    public async Task<SpeedNumbers> RunAsync(int constantPort)
     {
         using var daemons = new DaemonApi(ring);
         var engine = (await daemons.HealthyAsync(Timeout, cancel)).Nodes[0].Engine;
-        await _board.FillAsync(_node, progress, cancel);
-        var cookies = await SignInAsync(await _board.AddReadersAsync(_node, cancel), cancel);
-        await progress.WriteLineAsync($"{cookies.Count} members have signed in");
-        using var api = PostingClient.Connect(Url, ring.BoardToken);
-        var other = await BoardTopic.CreateAsync(api, "Elsewhere", cancel);
-        var pages = await ReadAsync(cookies, new PostingClient(api, other.Id, new Ledger()), cancel);
-        return new(engine, pages, await PostAsync(await BoardTopic.CreateAsync(api, "Posts", cancel), cancel), _elsewhere);
+        var pages = await ReadAsync(await PrepareAsync(), constantPort);
+        return new(engine, pages, await PostAsync(await BoardTopic.CreateAsync(_api, "Posts", cancel)), _elsewhere);
     }
 
-    /// <summary>Fills the board for <see cref="ReleaseRun"/>. Posts come last, because they change the pages.</summary>
-    internal async Task<List<SpeedLoad>> LoadsAsync(CancellationToken cancel)
-    {
-        await _board.FillAsync(_node, progress, cancel);
-        var cookies = await SignInAsync(await _board.AddReadersAsync(_node, cancel), cancel);
-        using var api = PostingClient.Connect(Url, ring.BoardToken);
-        var posts = $"{Url}/api/v1/topics/{(await BoardTopic.CreateAsync(api, "Posts", cancel)).Id}/posts";
-        return
-        [
-            await PageAsync(SpeedNumbers.MemberTopic, $"/t/{_board.BigTopic}", cookies),
-            await PageAsync(SpeedNumbers.GuestTopic, $"/t/{_board.BigTopic}", []),
-            await PageAsync(SpeedNumbers.MemberFront, "/", cookies),
-            await PageAsync(SpeedNumbers.MemberChannel, $"/c/{BigBoard.SlugOf(0)}", cookies),
-            new("posts", Text.Length, seconds =>
-                TimedAsync(PidOf("web"), posts, Wrk.Posting(ring.BoardToken, Text), Writers, seconds, cancel)
-            ),
-        ];
+    public void Dispose() => _api.Dispose();
 
-        async Task<SpeedLoad> PageAsync(string kind, string path, List<string> who)
+    /// <summary>Fills the board for <see cref="ReleaseRun"/>. Posts come last, because they change the pages.</summary>
+    internal async Task<List<SpeedLoad>> LoadsAsync()
+    {
+        var (kinds, loads) = (await PrepareAsync(), new List<SpeedLoad>());
+        var posts = await BoardTopic.CreateAsync(_api, "Posts", cancel);
+        string[] compared =
+        [
+            SpeedNumbers.MemberTopic,
+            SpeedNumbers.GuestTopic,
+            SpeedNumbers.MemberFront,
+            SpeedNumbers.MemberChannel,
+            SpeedNumbers.MemberTopicWhilePosting,
+            SpeedNumbers.MemberFrontWhilePosting,
+        ];
+        foreach (var kind in compared.Select(name => kinds.Single(k => k.Name == name)))
         {
             // An empty list would be fast.
-            if ((await CopyAsync(path, who.FirstOrDefault(), cancel, "identity")).AsSpan().Count("person"u8) < FewestNames)
-                throw new MeasurementException($"{Url}{path} does not show the inserted rows.");
-            var bytes = (await CopyAsync(path, who.FirstOrDefault(), cancel)).Length;
-            return new(kind, bytes, async seconds =>
-            {
-                var turn = await TurnAsync(path, who, null, seconds, cancel);
-                await CheckSignedInAsync(cookies[0], cancel);
-                return turn;
-            });
+            if ((await CopyAsync(kind, "identity")).AsSpan().Count("person"u8) < FewestNames)
+                throw new MeasurementException($"{kind.Url} does not show the inserted rows.");
+            loads.Add(new(kind.Name, (await CopyAsync(kind, Encodings)).Length, (seconds, counts) => CheckedAsync(kind, seconds, counts)));
+        }
+        return [.. loads, new("posts", Text.Length, async (seconds, _) => (await PostAsync(posts, seconds)).Turn)];
+
+        async Task<Turn> CheckedAsync(Kind kind, int seconds, bool counts)
+        {
+            var turn = await TurnAsync(kind, seconds, counts);
+            await CheckSignedInAsync(_cookies[0]);
+            return turn;
         }
     }
 
     /// <summary>Waits until the node uses less than a fifth of a core. After its turn, it still compiles code or indexes posts.</summary>
-    internal async Task RestAsync(CancellationToken cancel)
+    internal async Task RestAsync()
     {
         var look = TimeSpan.FromMilliseconds(250);
         for (var end = Clock.After(Clock.Now, LongestRest); Clock.Now < end; )
@@ -104,87 +107,83 @@ public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter pr
         await progress.WriteLineAsync($"{Url} is still busy, which slows the next turn");
     }
 
-    private async Task<List<string>> SignInAsync(string password, CancellationToken cancel)
+    /// <summary>Fills the board, and signs its members in.</summary>
+    private async Task<Kind[]> PrepareAsync()
     {
-        var cookies = new List<string>();
+        await _board.FillAsync(_node, progress, cancel);
+        var password = await _board.AddReadersAsync(_node, cancel);
         for (var i = 0; i < BigBoard.Accounts; i++)
         {
             using var browser = new Browser(Url, Timeout);
             await browser.SignInAsync($"person{i}", password, cancel, address: $"10.99.1.{i + 1}");
-            cookies.Add(browser.CookieHeader);
+            _cookies.Add(browser.CookieHeader);
         }
-        return cookies;
+        await progress.WriteLineAsync($"{_cookies.Count} members have signed in");
+        var elsewhere = new PostingClient(_api, (await BoardTopic.CreateAsync(_api, "Elsewhere", cancel)).Id, new Ledger());
+        var (topic, front, channel, one) = ($"{Url}/t/{_board.BigTopic}", $"{Url}/", $"{Url}/c/{BigBoard.SlugOf(0)}", _cookies[..1]);
+        return
+        [
+            new(SpeedNumbers.GuestTopic, topic, []) { HasConstant = true },
+            new(SpeedNumbers.MemberTopic, topic, _cookies),
+            new(SpeedNumbers.BalancedGuestTopic, $"{ring.BoardUrl}/t/{_board.BigTopic}", []),
+            new(SpeedNumbers.MemberFront, front, _cookies),
+            new(SpeedNumbers.MemberChannel, channel, _cookies),
+            new(SpeedNumbers.OneMemberTopic, topic, one),
+            new(SpeedNumbers.OneMemberFront, front, one),
+            new(SpeedNumbers.OneMemberChannel, channel, one),
+            new(SpeedNumbers.GuestTopicWhilePosting, topic, [], elsewhere) { HasConstant = true },
+            new(SpeedNumbers.MemberTopicWhilePosting, topic, _cookies, elsewhere),
+            new(SpeedNumbers.MemberFrontWhilePosting, front, _cookies, elsewhere),
+        ];
     }
 
-    private async Task<List<Comparison>> ReadAsync(List<string> cookies, PostingClient elsewhere, CancellationToken cancel)
+    private async Task<List<Comparison>> ReadAsync(Kind[] kinds, int constantPort)
     {
-        var (topic, channel, one) = ($"/t/{_board.BigTopic}", $"/c/{BigBoard.SlugOf(0)}", cookies[..1]);
-        (string Kind, string Path, List<string> Cookies, PostingClient? Posts)[] kinds =
-        [
-            (SpeedNumbers.GuestTopic, topic, [], null),
-            (SpeedNumbers.MemberTopic, topic, cookies, null),
-            (SpeedNumbers.MemberFront, "/", cookies, null),
-            (SpeedNumbers.MemberChannel, channel, cookies, null),
-            (SpeedNumbers.OneMemberTopic, topic, one, null),
-            (SpeedNumbers.OneMemberFront, "/", one, null),
-            (SpeedNumbers.OneMemberChannel, channel, one, null),
-            (SpeedNumbers.GuestTopicWhilePosting, topic, [], elsewhere),
-            ("topic, members, posts elsewhere", topic, cookies, elsewhere),
-            ("front page, members, posts elsewhere", "/", cookies, elsewhere),
-        ];
         var copies = new List<byte[]>();
         // For some seconds after the sign-ins from other addresses, the board slows one that asks for many pages. Guests are not slowed.
-        await TurnAsync(topic, [], null, TurnSeconds, cancel);
-        foreach (var (_, path, who, posts) in kinds)
+        await TurnAsync(kinds[0], TurnSeconds, counts: false);
+        foreach (var kind in kinds)
         {
-            var seconds = who == one || posts is not null ? ShortSeconds : TurnSeconds;
-            await TurnAsync(path, who, posts, copies.Count < 2 ? WarmUpSeconds : seconds, cancel);
-            copies.Add(await CopyAsync(path, who.FirstOrDefault(), cancel));
+            var seconds = kind.Cookies.Count == 1 || kind.Posts is not null ? ShortSeconds : TurnSeconds;
+            await TurnAsync(kind, copies.Count < 2 ? WarmUpSeconds : seconds, counts: false);
+            copies.Add(await CopyAsync(kind, Encodings));
         }
-        _elsewhere.Clear();
         using var constant = await ConstantPages.StartAsync(constantPort, copies, cancel);
         var ofGuests = Wrk.Reading(Encodings, []);
         await Wrk.RunAsync(constant.UrlOf(0), ofGuests, Readers, TurnSeconds, cancel);
-        var pages = kinds.Select((k, i) => new Comparison(k.Kind, copies[i].Length, [], [])).ToList();
-        var guests = pages.Single(p => p.Kind == SpeedNumbers.GuestTopic).Board;
-        for (var round = 0; round < Rounds; round++)
+        var pages = kinds.Select((k, i) => new Comparison(k.Name, copies[i].Length, [], [])).ToList();
+        foreach (var (_, i, kind) in kinds.InTurns(Rounds))
         {
-            foreach (var (i, (_, path, who, posts)) in kinds.Index())
-            {
-                pages[i].Board.Add(await TurnAsync(path, who, posts, TurnSeconds, cancel));
-                if (who.Count == 0)
-                    pages[i].Baseline.Add(await TimedAsync(constant.Pid, constant.UrlOf(i), ofGuests, Readers, ShortSeconds, cancel));
-            }
-            foreach (var page in pages)
-            {
-                if (page.Baseline.Count == round)
-                    page.Baseline.Add(guests[round]);
-                await ReportAsync(page);
-            }
+            await RestAsync(); // the posts of the turn before must not slow a quiet one
+            pages[i].Board.Add(await TurnAsync(kind, TurnSeconds, counts: true));
+            if (kind.HasConstant)
+                pages[i].Baseline.Add((await TimedAsync(constant.Pid, constant.UrlOf(i), ofGuests, Readers, ShortSeconds)).Turn);
+            await progress.WriteLineAsync($"{kind.Name}: {pages[i].Board[^1].Rate:n0}/s, p99 {pages[i].Board[^1].P99:0.0} ms");
         }
         // A member whose session had ended would have got the page for guests.
-        foreach (var cookie in cookies)
-            await CheckSignedInAsync(cookie, cancel);
-        return pages;
+        foreach (var cookie in _cookies)
+            await CheckSignedInAsync(cookie);
+        return [.. pages.Select(page => page.Baseline.Count > 0 ? page : page with { Baseline = pages[0].Board })];
     }
 
-    /// <param name="posts">Posts at the same time, if it is not null.</param>
-    private async Task<Turn> TurnAsync(string path, List<string> cookies, PostingClient? posts, int seconds, CancellationToken cancel)
+    /// <param name="counts">False for a warm-up.</param>
+    private async Task<Turn> TurnAsync(Kind kind, int seconds, bool counts)
     {
-        var reading = TimedAsync(PidOf("web"), Url + path, Wrk.Reading(Encodings, cookies), Readers, seconds, cancel);
-        if (posts is null)
-            return await reading;
+        var reading = TimedAsync(PidOf("web"), kind.Url, Wrk.Reading(Encodings, kind.Cookies), Readers, seconds);
+        if (kind.Posts is null)
+            return (await reading).Turn;
         var (sent, began) = (new List<Task<Response>>(), Clock.Now);
         for (; !reading.IsCompleted; await Task.Delay(1000 / PostsPerSecond, cancel))
             while (sent.Count < Clock.Milliseconds(began, Clock.Now) * PostsPerSecond / 1000)
-                sent.Add(posts.PostAsync($"{Guid.NewGuid():N}"));
-        _elsewhere.Add(sent.Count(p => p is { IsCompleted: true, Result.Outcome: Outcome.Ok }) / (double)seconds);
+                sent.Add(kind.Posts.PostAsync($"{Guid.NewGuid():N}"));
+        if (counts)
+            _elsewhere.Add(sent.Count(p => p is { IsCompleted: true, Result.Outcome: Outcome.Ok }) / (double)seconds);
         await Task.WhenAll(sent);
-        return await reading;
+        return (await reading).Turn;
     }
 
     /// <summary>The rows come first, because the board indexes posts for the search after their turn.</summary>
-    private async Task<Comparison> PostAsync(BoardTopic topic, CancellationToken cancel)
+    private async Task<Comparison> PostAsync(BoardTopic topic)
     {
         var posts = new Comparison("posts", Text.Length, [], []);
         for (var round = 0; round < Rounds; round++)
@@ -193,32 +192,30 @@ public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter pr
             var (rows, seconds) = await SingleRows.InsertAsync(_node, Text, Writers, TimeSpan.FromSeconds(TurnSeconds), cancel);
             posts.Baseline.Add(TurnOf(rows, seconds, null, before, TicksOf(PidOf("web"))));
         }
-        var url = $"{Url}/api/v1/topics/{topic.Id}/posts";
-        var acknowledged = (await Wrk.RunAsync(url, Wrk.Posting(ring.BoardToken, Text), Writers, WarmUpSeconds, cancel)).Requests;
+        var acknowledged = (await PostAsync(topic, WarmUpSeconds)).Requests;
         for (var round = 0; round < Rounds; round++)
         {
-            var before = TicksOf(PidOf("web"));
-            var result = await Wrk.RunAsync(url, Wrk.Posting(ring.BoardToken, Text), Writers, TurnSeconds, cancel);
-            posts.Board.Add(TurnOf(result.Requests, result.Seconds, result.P99, before, TicksOf(PidOf("web"))));
-            acknowledged += result.Requests;
-            await ReportAsync(posts);
+            var (turn, requests) = await PostAsync(topic, TurnSeconds);
+            posts.Board.Add(turn);
+            acknowledged += requests;
         }
+        await ReportAsync(posts);
         using var database = _node.OpenDatabase();
-        var saved = await database.RunAsync(
-            c => c.ExecuteScalar<long>($"SELECT COUNT(*) - 1 FROM post WHERE topic_id = x'{topic.Id:N}'"),
-            Timeout,
-            cancel
-        );
+        var count = $"SELECT COUNT(*) - 1 FROM post WHERE topic_id = x'{topic.Id:N}'";
+        var saved = await database.RunAsync(c => c.ExecuteScalar<long>(count), Timeout, cancel);
         return saved >= acknowledged
             ? posts
             : throw new MeasurementException($"{acknowledged} posts were acknowledged, but {saved} exist.");
     }
 
-    private async Task<Turn> TimedAsync(int server, string url, string script, int connections, int seconds, CancellationToken cancel)
+    private Task<(Turn Turn, long Requests)> PostAsync(BoardTopic topic, int seconds) =>
+        TimedAsync(PidOf("web"), $"{Url}/api/v1/topics/{topic.Id}/posts", Wrk.Posting(ring.BoardToken, Text), Writers, seconds);
+
+    private async Task<(Turn Turn, long Requests)> TimedAsync(int server, string url, string script, int connections, int seconds)
     {
         var before = TicksOf(server);
         var result = await Wrk.RunAsync(url, script, connections, seconds, cancel);
-        return TurnOf(result.Requests, result.Seconds, result.P99, before, TicksOf(server));
+        return (TurnOf(result.Requests, result.Seconds, result.P99, before, TicksOf(server)), result.Requests);
     }
 
     private static Turn TurnOf(long count, double seconds, double? p99, long[] before, long[] after)
@@ -236,25 +233,23 @@ public sealed class SpeedRun(RingUnderTest ring, int constantPort, TextWriter pr
     private int PidOf(string part) =>
         _node.Process(part)?.Pid ?? throw new MeasurementException($"The part '{part}' of {_node.Name} is not running.");
 
-    /// <summary>A page as it is transferred.</summary>
-    private async Task<byte[]> CopyAsync(string path, string? cookie, CancellationToken cancel, string encodings = Encodings)
-    {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, UseCookies = false }.WrapSocketErrors())
-        {
-            Timeout = Timeout,
-        };
-        http.DefaultRequestHeaders.Add("Accept-Encoding", encodings);
-        if (cookie is not null)
-            http.DefaultRequestHeaders.Add("Cookie", cookie);
-        return await http.GetByteArrayAsync(Url + path, cancel);
-    }
+    private Task<byte[]> CopyAsync(Kind kind, string encodings) =>
+        PlainClient.CopyAsync(kind.Url, encodings, kind.Cookies.FirstOrDefault(), cancel);
 
-    private async Task CheckSignedInAsync(string cookie, CancellationToken cancel)
+    private async Task CheckSignedInAsync(string cookie)
     {
-        if ((await CopyAsync("/channels", cookie, cancel, "identity")).AsSpan().IndexOf("/signout"u8) < 0)
+        if ((await PlainClient.CopyAsync($"{Url}/channels", "identity", cookie, cancel)).AsSpan().IndexOf("/signout"u8) < 0)
             throw new MeasurementException("A member is not signed in any more.");
     }
 
     internal Task ReportAsync(Comparison c) =>
-        progress.WriteLineAsync($"{c.Kind}: {c.Board[^1].Rate:n0}/s, p99 {c.Board[^1].P99:0.0} ms; beside it {c.Baseline[^1].Rate:n0}/s");
+        progress.WriteLineAsync($"{c.Kind}: {c.Rate:n0}/s, p99 {c.P99:0.0} ms; beside it {c.Baseline.Median(t => t.Rate):n0}/s");
+
+    /// <param name="Cookies">Of the members who read in turn; none for guests.</param>
+    /// <param name="Posts">Posts at the same time, if it is not null.</param>
+    private sealed record Kind(string Name, string Url, List<string> Cookies, PostingClient? Posts = null)
+    {
+        /// <summary>The baseline is a constant page, instead of the first kind.</summary>
+        public bool HasConstant { get; init; }
+    }
 }

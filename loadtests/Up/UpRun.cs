@@ -1,8 +1,6 @@
-using System.Text;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
-using Connect.Node;
 
 namespace Connect.LoadTests.Up;
 
@@ -37,17 +35,13 @@ public sealed record UpNumbers(string Engine, int RingSize, IReadOnlyList<UpRoun
     public string Body()
     {
         var up = Summary.Of(Rounds.Select(r => r.UpSeconds));
-        var page = new StringBuilder(
-            $"{RingSize} nodes on {Engine}, {Rounds.Count} times from an empty folder; the programs were already built. "
-                + $"Up: median {up.P50:0.0} s, longest {up.Max:0.0} s.\n\n## Each start\n\n"
-        );
-        page.Append("| # | up, s | first page, ms | status | down --wipe, s | left over |\n| ---: | ---: | ---: | ---: | ---: | --- |\n");
-        foreach (var r in Rounds)
-            page.Append(
-                $"| {r.Number} | {r.UpSeconds:0.0} | {r.FirstPageMs:0} | {r.FirstPageStatus} | {r.DownSeconds:0.0} "
-                    + $"| {(r.Left.Count == 0 ? "nothing" : string.Join("; ", r.Left))} |\n"
-            );
-        return page.ToString();
+        return $"{RingSize} nodes on {Engine}, {Rounds.Count} times from an empty folder; the programs were already built. "
+            + $"Up: median {up.P50:0.0} s, longest {up.Max:0.0} s.\n\n## Each start\n\n"
+            + MarkdownTable.Of(Rounds, "# | up, s | first page, ms | status | down --wipe, s | left over", RowOf);
+
+        static string RowOf(UpRound r) =>
+            $"{r.Number} | {r.UpSeconds:0.0} | {r.FirstPageMs:0} | {r.FirstPageStatus} | {r.DownSeconds:0.0} "
+            + $"| {string.Join("; ", r.Left.DefaultIfEmpty("nothing"))}";
     }
 }
 
@@ -56,42 +50,22 @@ public static class UpRun
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(4);
 
-    public static async Task<UpNumbers> RunAsync(
-        string engine,
-        int size,
-        int rounds,
-        string folder,
-        int port,
-        TextWriter progress,
-        CancellationToken cancel
-    )
+    /// <param name="path">An absolute one.</param>
+    public static async Task<UpNumbers> RunAsync(string engine, int size, int rounds, string path, int port, CancellationToken cancel)
     {
-        var path = Path.GetFullPath(folder);
         if (Directory.Exists(path) && Directory.EnumerateFileSystemEntries(path).Any())
             throw new MeasurementException($"{path} is not empty; this measurement needs an empty folder.");
         await ConnectCommand.RunAsync(Timeout, cancel, "--help"); // builds the program first, which is not part of the measurement
         var done = new List<UpRound>();
         for (var number = 1; number <= rounds; number++)
         {
-            var up = await ConnectCommand.RunAsync(
-                Timeout,
-                cancel,
-                "up",
-                "--engine",
-                engine,
-                "--nodes",
-                $"{size}",
-                "--data",
-                path,
-                "--port",
-                $"{port}",
-                "--detach"
-            );
+            string[] start = ["up", "--engine", engine, "--nodes", $"{size}", "--data", path, "--port", $"{port}", "--detach"];
+            var up = await ConnectCommand.RunAsync(Timeout, cancel, start);
             var (status, page) = await GetAsync($"http://127.0.0.1:{port}/", cancel);
             var down = await ConnectCommand.RunAsync(Timeout, cancel, "down", "--wipe", "--data", path);
             List<string> left = [.. RingLeftovers.Of(path), .. Directory.Exists(path) ? Directory.EnumerateFileSystemEntries(path) : []];
             done.Add(new(number, up / 1000, page, status, down / 1000, left));
-            await progress.WriteLineAsync(
+            Console.WriteLine(
                 $"{engine} {number}/{rounds}: up {up / 1000:0.0} s, first page {status} after {page:0} ms, "
                     + $"down {down / 1000:0.0} s, left over: {left.Count}"
             );
@@ -101,10 +75,7 @@ public static class UpRun
 
     private static async Task<(int Status, double Milliseconds)> GetAsync(string url, CancellationToken cancel)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = true }.WrapSocketErrors())
-        {
-            Timeout = TimeSpan.FromSeconds(10),
-        };
+        using var http = PlainClient.Create(TimeSpan.FromSeconds(10));
         var began = Clock.Now;
         try
         {
