@@ -34,7 +34,7 @@ public class TurnsAndTargetsTests
     }
 
     [Theory]
-    [InlineData(SpeedNumbers.MemberTopic, 33000)]
+    [InlineData(SpeedNumbers.MemberTopic, 3300)]
     [InlineData(SpeedNumbers.BalancedGuestTopic, 5000)]
     [InlineData(SpeedNumbers.MemberFrontWhilePosting, 3000)]
     [InlineData(SpeedNumbers.MemberTopicWhilePosting, 4800)]
