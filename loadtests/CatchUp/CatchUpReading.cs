@@ -44,9 +44,11 @@ public sealed record CatchUpReading(long Missed, double? Alive, double? Readers,
     public static IReadOnlyList<CatchUpProgress> Against(IReadOnlyList<CatchUpSample> samples, IReadOnlyList<double> acknowledged)
     {
         var progress = new List<CatchUpProgress>(samples.Count);
+        var until = 0;
         foreach (var sample in samples)
         {
-            var until = CountUntil(acknowledged, sample.At);
+            while (until < acknowledged.Count && acknowledged[until] <= sample.At)
+                until++;
             var behind = Math.Max(0, until - sample.Held);
             // The oldest missing post, if posts arrive in the order of their acknowledgements.
             var lag = behind == 0 ? 0 : Math.Max(0, sample.At - acknowledged[(int)sample.Held]);
@@ -75,19 +77,5 @@ public sealed record CatchUpReading(long Missed, double? Alive, double? Readers,
             end.Held - first,
             level - Math.Max(0, idle ?? 0)
         );
-    }
-
-    private static int CountUntil(IReadOnlyList<double> sorted, double at)
-    {
-        var (low, high) = (0, sorted.Count);
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            if (sorted[middle] <= at)
-                low = middle + 1;
-            else
-                high = middle;
-        }
-        return low;
     }
 }

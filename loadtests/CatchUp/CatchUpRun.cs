@@ -14,47 +14,30 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
     private static readonly TimeSpan Healthy = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan LedgerTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Reading = TimeSpan.FromMinutes(5);
-    private static readonly string[] Parts = ["mysql", "web", "daemon"];
 
     public async Task<CatchUpNumbers> RunAsync(CancellationToken cancel)
     {
         using var daemons = new DaemonApi(ring);
-        using var http = PostingClient.Connect(ring.BoardUrl, ring.BoardToken);
         var engine = (await daemons.HealthyAsync(Healthy, cancel)).Nodes[0].Engine;
-        var topic = await BoardTopic.CreateAsync(http, "Posts while a node is away", cancel);
-        await daemons.HealthyAsync(Healthy, cancel);
-        var ledger = new Ledger();
-        using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var posting = PostAsync(new(http, topic.Id, ledger), enough.Token);
-        var victim = ring[options.Victim];
-        long killedAt,
-            startedAt;
-        List<CatchUpSample> samples;
-        double machineBefore,
-            machineDuring;
-        try
-        {
-            await Task.Delay(options.Before, cancel);
-            var processes = Parts
-                .Select(part => victim.Process(part) ?? throw new MeasurementException($"{part} of {victim.Name} is not running."))
-                .ToArray();
-            killedAt = Clock.Now;
-            foreach (var process in processes)
-                process.Send(KillSignal.Kill);
-            await progress.WriteLineAsync($"{victim.Name} is killed; it starts again in {options.Away.TotalMinutes:0.#} minutes");
-            await AwayAsync(ledger, killedAt, cancel);
-            machineBefore = LoadAverage();
-            var starting = ConnectCommand.RunAsync(options.Patience, cancel, "start", victim.Name, "--no-wait", "--data", ring.Folder);
-            startedAt = await DaemonStartAsync(victim, starting, cancel);
-            samples = await WatchAsync(victim, daemons, topic, ledger, startedAt, cancel);
-            await starting;
-            machineDuring = LoadAverage();
-        }
-        finally
-        {
-            await enough.CancelAsync();
-        }
-        var load = await posting;
+        await using var posts = new BackgroundPosts(ring);
+        var inFlight = (int)(60 * options.Rate); // twice the client's time-out
+        var topic = await posts.StartAsync("Posts while a node is away", options.Rate, s => s.WithMaxInFlight(inFlight), cancel);
+        var (ledger, victim) = (posts.Ledger, ring[options.Victim]);
+        await Task.Delay(options.Before, cancel);
+        var processes = victim.Running(RingMember.Parts);
+        var killedAt = Clock.Now;
+        foreach (var process in processes)
+            process.Send(KillSignal.Kill);
+        await progress.WriteLineAsync($"{victim.Name} is killed; it starts again in {options.Away.TotalMinutes:0.#} minutes");
+        await AwayAsync(ledger, killedAt, cancel);
+
+        var machineBefore = LoadAverage();
+        var starting = ConnectCommand.RunAsync(options.Patience, cancel, "start", victim.Name, "--no-wait", "--data", ring.Folder);
+        var startedAt = await DaemonStartAsync(victim, starting, cancel);
+        var samples = await WatchAsync(victim, daemons, topic, ledger, startedAt, cancel);
+        await starting;
+        var machineDuring = LoadAverage();
+        var load = await posts.StopAsync();
         await daemons.HealthyAsync(Healthy, cancel);
 
         double Seconds(long at) => Clock.Milliseconds(startedAt, at) / 1000;
@@ -68,7 +51,7 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
             engine,
             [.. ring.Nodes.Select(n => n.Name)],
             options,
-            Seconds(killedAt) is var killed ? -killed : 0,
+            -Seconds(killedAt),
             acknowledged.Count(at => at > Seconds(killedAt) && at <= 0),
             reading,
             compared,
@@ -85,15 +68,6 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
             machineDuring
         );
     }
-
-    private Task<LoadResult> PostAsync(PostingClient client, CancellationToken stop) =>
-        LoadRunner.RunAsync(
-            Scenario
-                .Create("posts through the load balancer", _ => client.PostAsync(LedgerJudge.NewToken()))
-                .WithMaxInFlight((int)(60 * options.Rate)) // twice the client's time-out
-                .WithLoad(LoadSimulation.Inject(options.Rate, TimeSpan.FromHours(24))),
-            stop
-        );
 
     private async Task AwayAsync(Ledger ledger, long killedAt, CancellationToken cancel)
     {

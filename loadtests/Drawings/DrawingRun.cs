@@ -87,20 +87,15 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
             count,
             new ParallelOptions { MaxDegreeOfParallelism = 32, CancellationToken = cancel },
             async (person, token) =>
-                tokens[person] = (string)
-                    (
-                        await PostAsync(
-                            admin,
-                            "/api/v1/tokens",
-                            new
-                            {
-                                account = $"painter {person}",
-                                label = "drawing",
-                                unlimited = true,
-                            },
-                            token
-                        )
-                    )["token"]!
+            {
+                var body = new
+                {
+                    account = $"painter {person}",
+                    label = "drawing",
+                    unlimited = true,
+                };
+                tokens[person] = (string)(await PostAsync(admin, "/api/v1/tokens", body, token))["token"]!;
+            }
         );
         return tokens;
     }
@@ -140,21 +135,13 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
     {
         using var admin = PostingClient.Connect(ring.BoardUrl, ring.BoardToken);
         await BoardTopic.CreateAsync(admin, "Drawings", cancel); // creates the channel
-        var drawing = new { kind = load.IsCanvas ? "canvas" : "whiteboard", waitSeconds = load.IsCanvas ? 1 : 0 };
-        _topic = (Guid)
-            (
-                await PostAsync(
-                    admin,
-                    "/api/v1/channels/measurements/topics",
-                    new
-                    {
-                        title = load.Name,
-                        body = "Created by loadtests.",
-                        drawing,
-                    },
-                    cancel
-                )
-            )["id"]!;
+        var topic = new
+        {
+            title = load.Name,
+            body = "Created by loadtests.",
+            drawing = new { kind = load.IsCanvas ? "canvas" : "whiteboard", waitSeconds = load.IsCanvas ? 1 : 0 },
+        };
+        _topic = (Guid)(await PostAsync(admin, "/api/v1/channels/measurements/topics", topic, cancel))["id"]!;
     }
 
     private DrawingPage PageOn(int number)

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 
@@ -38,19 +37,11 @@ public sealed class BalancerWatch : IDisposable
     private void Sample()
     {
         var asked = Clock.Now;
-        try
-        {
-            if (OutSince != 0)
-                return;
-            var serves = _socket.Serving().Contains(_victim);
-            if (Clock.Now < Volatile.Read(ref _killed))
-                Volatile.Write(ref _served, serves ? 1 : 0);
-            else if (!serves && asked >= Volatile.Read(ref _killed))
-                Volatile.Write(ref _outSince, Clock.Now);
-        }
-        catch (SocketException)
-        {
-            // HAProxy did not answer this time.
-        }
+        if (OutSince != 0 || _socket.Serving()?.Contains(_victim) is not { } serves)
+            return;
+        if (Clock.Now < Volatile.Read(ref _killed))
+            Volatile.Write(ref _served, serves ? 1 : 0);
+        else if (!serves && asked >= Volatile.Read(ref _killed))
+            Volatile.Write(ref _outSince, Clock.Now);
     }
 }

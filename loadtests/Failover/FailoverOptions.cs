@@ -17,5 +17,5 @@ public sealed record FailoverOptions(string What, KillSignal Signal, int Rounds,
     public static readonly TimeSpan HealTimeout = TimeSpan.FromSeconds(180);
 
     /// <summary>The processes that get the signal, in this order.</summary>
-    public IReadOnlyList<string> Parts => What == "mysql" ? ["mysql"] : ["mysql", "web", "daemon"];
+    public IReadOnlyList<string> Parts => What == "mysql" ? ["mysql"] : RingMember.Parts;
 }

@@ -42,23 +42,18 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
         using var http = PostingClient.Connect(ring.BoardUrl, ring.BoardToken);
         var state = await daemons.HealthyAsync(FailoverOptions.HealTimeout, cancel);
         var probes = await BoardTopic.CreateAsync(http, "Probes", cancel);
-        var topic = await BoardTopic.CreateAsync(http, "Posts while nodes die", cancel);
-        await daemons.HealthyAsync(FailoverOptions.HealTimeout, cancel); // until every node has the new topics
-
-        var ledger = new Ledger();
-        using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var posting = options.Load > 0 ? PostAsync(new(http, topic.Id, ledger), enough.Token) : Task.FromResult<LoadResult>(null!);
+        await using var posts = new BackgroundPosts(ring);
+        var topic = options.Load > 0 ? await posts.StartAsync("Posts while nodes die", options.Load, WithLimits, cancel) : null;
         var rounds = new List<Round>();
         var ended = await BreakAsync(daemons, probes, rounds, cancel);
-        await enough.CancelAsync();
-        LoadResult? load = await posting;
+        var load = topic is null ? null : await posts.StopAsync();
 
         LedgerVerdict? verdict = null;
-        if (load is not null)
+        if (topic is not null)
         {
             try
             {
-                verdict = await LedgerCheck.RunAsync(ring, topic.Id, ledger, LedgerTimeout, cancel);
+                verdict = await LedgerCheck.RunAsync(ring, topic.Id, posts.Ledger, LedgerTimeout, cancel);
             }
             catch (DatabaseUnavailableException e)
             {
@@ -72,24 +67,19 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
             options,
             rounds,
             load,
-            [.. ledger.Failed.OrderBy(f => f.Ended).Select(f => FailureOffset.Of(f, rounds))],
+            [.. posts.Ledger.Failed.OrderBy(f => f.Ended).Select(f => FailureOffset.Of(f, rounds))],
             verdict,
             checksum,
             ended
         );
     }
 
-    private Task<LoadResult> PostAsync(PostingClient client, CancellationToken stop) =>
-        LoadRunner.RunAsync(
-            Scenario
-                .Create("posts through the load balancer", _ => client.PostAsync(LedgerJudge.NewToken()))
-                .WithWarmUp(TimeSpan.FromSeconds(3))
-                .WithMaxInFlight(2000) // 30 s of time-out at 50 posts per second, plus a reserve
-                // A node that starts again can take all cores. The failover time has its own probes, and these posts are only its load.
-                .WithMaxLateness(TimeSpan.FromMilliseconds(250))
-                .WithLoad(LoadSimulation.Inject(options.Load, TimeSpan.FromHours(12))),
-            stop
-        );
+    private static Scenario WithLimits(Scenario posts) =>
+        posts
+            .WithWarmUp(TimeSpan.FromSeconds(3))
+            .WithMaxInFlight(2000) // 30 s of time-out at 50 posts per second, plus a reserve
+            // A node that starts again can take all cores. The failover time has its own probes, and these posts are only its load.
+            .WithMaxLateness(TimeSpan.FromMilliseconds(250));
 
     /// <returns>Why the run ended early; empty if it did not.</returns>
     private async Task<string> BreakAsync(DaemonApi daemons, BoardTopic probes, List<Round> rounds, CancellationToken cancel)

@@ -29,9 +29,7 @@ public sealed class RoundRun(RingUnderTest ring, DaemonApi daemons, BoardTopic p
         balancer.Start();
         await ArriveAsync(writer, reader, $"Probe rows written on {before} do not reach {after} in a healthy ring", cancel);
         await Task.Delay(WarmUp + jitter, cancel);
-        var processes = options
-            .Parts.Select(part => ring[victim].Process(part) ?? throw new MeasurementException($"{part} of {victim} is not running."))
-            .ToArray();
+        var processes = ring[victim].Running(options.Parts);
 
         var wall = DateTimeOffset.UtcNow;
         var killedAt = Clock.Now;
@@ -77,15 +75,12 @@ public sealed class RoundRun(RingUnderTest ring, DaemonApi daemons, BoardTopic p
     /// <summary>Waits until a row of this round has arrived over the normal path.</summary>
     private static async Task ArriveAsync(ProbeWriter writer, ProbeReader reader, string otherwise, CancellationToken cancel)
     {
-        var deadline = Clock.After(Clock.Now, FirstProbe);
-        while (!reader.Seen().Any(s => writer.Find(s.Newest) is not null))
-        {
-            if (Clock.Now > deadline)
-                throw new MeasurementException(
-                    $"{otherwise} ({writer.Written} written, {writer.Failed} failed{(writer.Fault is { } fault ? $": {fault}" : "")})."
-                );
-            await Task.Delay(PollInterval, cancel);
-        }
+        if (!await Poll.WithinAsync(FirstProbe, PollInterval, HasArrived, cancel))
+            throw new MeasurementException(
+                $"{otherwise} ({writer.Written} written, {writer.Failed} failed{(writer.Fault is { } fault ? $": {fault}" : "")})."
+            );
+
+        Task<bool> HasArrived() => Task.FromResult(reader.Seen().Any(s => writer.Find(s.Newest) is not null));
     }
 
     /// <summary>The first row that was <em>sent</em> after the last signal and has arrived. The victim was dead or frozen by then, so the
@@ -100,16 +95,11 @@ public sealed class RoundRun(RingUnderTest ring, DaemonApi daemons, BoardTopic p
         return null;
     }
 
-    private async Task<bool> IsSourceAsync(RingMember node, string source, CancellationToken cancel)
-    {
-        var deadline = Clock.After(Clock.Now, TimeSpan.FromSeconds(3));
-        do
-        {
-            var report = await daemons.GetAsync<NodeReport>(node, "/v1/node", TimeSpan.FromSeconds(2), cancel);
-            if (report?.Source == source)
-                return true;
-            await Task.Delay(50, cancel);
-        } while (Clock.Now < deadline);
-        return false;
-    }
+    private Task<bool> IsSourceAsync(RingMember node, string source, CancellationToken cancel) =>
+        Poll.WithinAsync(
+            TimeSpan.FromSeconds(3),
+            TimeSpan.FromMilliseconds(50),
+            async () => (await daemons.GetAsync<NodeReport>(node, "/v1/node", TimeSpan.FromSeconds(2), cancel))?.Source == source,
+            cancel
+        );
 }

@@ -1,4 +1,4 @@
-using System.Net.Sockets;
+using System.Collections.Concurrent;
 using Connect.LoadTests.Failover;
 using Connect.LoadTests.Ring;
 
@@ -14,8 +14,7 @@ internal sealed class BalancerLog : IDisposable
 
     private readonly BalancerSocket _socket;
     private readonly PacedThread _thread;
-    private readonly Lock _gate = new();
-    private readonly List<BalancerChange> _changes = [];
+    private readonly ConcurrentQueue<BalancerChange> _changes = [];
     private IReadOnlySet<string>? _serving;
 
     public BalancerLog(BalancerSocket socket)
@@ -25,33 +24,17 @@ internal sealed class BalancerLog : IDisposable
         _thread.Start();
     }
 
-    public IReadOnlyList<BalancerChange> Changes
-    {
-        get
-        {
-            lock (_gate)
-                return [.. _changes];
-        }
-    }
+    public IReadOnlyList<BalancerChange> Changes => [.. _changes];
 
     public void Dispose() => _thread.Dispose();
 
     private void Sample()
     {
-        try
-        {
-            var serving = _socket.Serving();
-            var before = _serving ?? serving;
-            _serving = serving;
-            lock (_gate)
-            {
-                _changes.AddRange(before.Except(serving).Select(n => new BalancerChange(DateTimeOffset.UtcNow, n, false)));
-                _changes.AddRange(serving.Except(before).Select(n => new BalancerChange(DateTimeOffset.UtcNow, n, true)));
-            }
-        }
-        catch (SocketException)
-        {
-            // HAProxy did not answer this time.
-        }
+        if (_socket.Serving() is not { } serving)
+            return;
+        var before = _serving ?? serving;
+        _serving = serving;
+        foreach (var node in before.Except(serving).Concat(serving.Except(before)))
+            _changes.Enqueue(new(DateTimeOffset.UtcNow, node, serving.Contains(node)));
     }
 }

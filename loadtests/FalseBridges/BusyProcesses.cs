@@ -12,15 +12,9 @@ internal sealed class BusyProcesses : IDisposable
     /// <param name="longest">The time limit after which they end by themselves.</param>
     public BusyProcesses(int count, TimeSpan longest)
     {
+        string[] arguments = ["--signal=KILL", $"{Math.Ceiling(longest.TotalSeconds)}", "sh", "-c", "while :; do :; done"];
         for (var i = 0; i < count; i++)
-        {
-            var info = new ProcessStartInfo("timeout") { UseShellExecute = false };
-            foreach (
-                var argument in (string[])["--signal=KILL", $"{Math.Ceiling(longest.TotalSeconds)}", "sh", "-c", "while :; do :; done"]
-            )
-                info.ArgumentList.Add(argument);
-            _processes.Add(Process.Start(info)!);
-        }
+            _processes.Add(Process.Start("timeout", arguments));
     }
 
     /// <summary>The number of processes that still run. If some have ended, the machine was not as busy as intended.</summary>

@@ -14,67 +14,30 @@ public sealed class FalseBridgesRun(RingUnderTest ring, FalseBridgesOptions opti
     private static readonly string[] Kinds = ["node", "mysql", "daemon"];
 
     private readonly Random _random = new(options.Seed);
+    private readonly List<Pause> _pauses = [];
 
     public async Task<FalseBridgesNumbers> RunAsync(CancellationToken cancel)
     {
         using var daemons = new DaemonApi(ring);
-        using var http = PostingClient.Connect(ring.BoardUrl, ring.BoardToken);
         var engine = (await daemons.HealthyAsync(Healthy, cancel)).Nodes[0].Engine;
-        var topic = await BoardTopic.CreateAsync(http, "Posts while nodes are slow", cancel);
-        await daemons.HealthyAsync(Healthy, cancel);
-        var ledger = new Ledger();
-        using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var client = new PostingClient(http, topic.Id, ledger);
-        var posting = LoadRunner.RunAsync(
-            Scenario
-                .Create("posts through the load balancer", _ => client.PostAsync(LedgerJudge.NewToken()))
-                .WithMaxInFlight(2000)
-                .WithLoad(LoadSimulation.Inject(options.Rate, TimeSpan.FromHours(24))),
-            enough.Token
-        );
+        await using var posts = new BackgroundPosts(ring);
+        var topic = await posts.StartAsync("Posts while nodes are slow", options.Rate, load => load.WithMaxInFlight(2000), cancel);
         using var balancer = new BalancerLog(new(ring.BalancerSocket));
-        SaturatedPart saturated;
-        var pauses = new List<Pause>();
+        var saturated = await SaturateAsync(balancer, cancel);
         var ended = "";
         try
         {
-            saturated = await SaturateAsync(balancer, cancel);
-            try
-            {
-                await daemons.HealthyAsync(FalseBridgesOptions.ToHeal, cancel);
-                await PauseAsync(
-                    options.ShortPauses,
-                    FalseBridgesOptions.Shortest,
-                    FalseBridgesOptions.Unnoticed,
-                    daemons,
-                    heal: false,
-                    pauses,
-                    cancel
-                );
-                await daemons.HealthyAsync(FalseBridgesOptions.ToHeal, cancel);
-                await PauseAsync(
-                    options.LongPauses,
-                    FalseBridgesOptions.FromSeconds,
-                    FalseBridgesOptions.ToSeconds,
-                    daemons,
-                    heal: true,
-                    pauses,
-                    cancel
-                );
-            }
-            catch (MeasurementException e)
-            {
-                ended = e.Message;
-                await progress.WriteLineAsync(ended);
-            }
+            await PauseAsync(daemons, isLong: false, cancel);
+            await PauseAsync(daemons, isLong: true, cancel);
         }
-        finally
+        catch (MeasurementException e)
         {
-            await enough.CancelAsync();
+            ended = e.Message;
+            await progress.WriteLineAsync(ended);
         }
-        var load = await posting;
-        var verdict = await LedgerCheck.RunAsync(ring, topic.Id, ledger, LedgerTimeout, cancel);
-        return new(engine, options, saturated, pauses, balancer.Changes, load.Outcomes, load.Latency, verdict, ended);
+        var posted = await posts.StopAsync();
+        var verdict = await LedgerCheck.RunAsync(ring, topic.Id, posts.Ledger, LedgerTimeout, cancel);
+        return new(engine, options, saturated, _pauses, balancer.Changes, posted.Outcomes, posted.Latency, verdict, ended);
     }
 
     private async Task<SaturatedPart> SaturateAsync(BalancerLog balancer, CancellationToken cancel)
@@ -115,23 +78,16 @@ public sealed class FalseBridgesRun(RingUnderTest ring, FalseBridgesOptions opti
         );
     }
 
-    private async Task PauseAsync(
-        int each,
-        TimeSpan from,
-        TimeSpan to,
-        DaemonApi daemons,
-        bool heal,
-        List<Pause> pauses,
-        CancellationToken cancel
-    )
+    private async Task PauseAsync(DaemonApi daemons, bool isLong, CancellationToken cancel)
     {
+        var (each, from, to) = isLong
+            ? (options.LongPauses, FalseBridgesOptions.FromSeconds, FalseBridgesOptions.ToSeconds)
+            : (options.ShortPauses, FalseBridgesOptions.Shortest, FalseBridgesOptions.Unnoticed);
+        await daemons.HealthyAsync(FalseBridgesOptions.ToHeal, cancel);
         for (var i = 0; i < each * Kinds.Length; i++)
         {
             var (what, node) = (Kinds[i % Kinds.Length], ring.Nodes[i / Kinds.Length % ring.Nodes.Count]);
-            string[] parts = what == "node" ? ["mysql", "web", "daemon"] : [what];
-            var processes = parts
-                .Select(p => node.Process(p) ?? throw new MeasurementException($"{p} of {node.Name} is not running."))
-                .ToArray();
+            var processes = node.Running(what == "node" ? RingMember.Parts : [what]);
             var length = from + (to - from) * _random.NextDouble();
             // A random delay keeps pauses independent of the programs' timers.
             await Task.Delay(TimeSpan.FromMilliseconds(_random.Next(1000)), cancel);
@@ -154,14 +110,14 @@ public sealed class FalseBridgesRun(RingUnderTest ring, FalseBridgesOptions opti
                     process.Send(KillSignal.Continue);
             }
             double? healed = null;
-            if (heal)
+            if (isLong)
             {
                 await daemons.HealthyAsync(FalseBridgesOptions.ToHeal, cancel);
                 healed = Clock.Milliseconds(woken, Clock.Now) / 1000;
             }
             await Task.Delay(FalseBridgesOptions.Aftermath, cancel);
             var pause = new Pause(
-                pauses.Count + 1,
+                _pauses.Count + 1,
                 what,
                 node.Name,
                 length.TotalMilliseconds,
@@ -171,7 +127,7 @@ public sealed class FalseBridgesRun(RingUnderTest ring, FalseBridgesOptions opti
                 healed,
                 ChangesSince(at)
             );
-            pauses.Add(pause);
+            _pauses.Add(pause);
             await progress.WriteLineAsync(
                 $"pause {pause.Number}: {what} of {node.Name} for {pause.Lasted / 1000:0.00} s; "
                     + $"other nodes changed their source {pause.AwayByOthers} "
@@ -187,21 +143,9 @@ public sealed class FalseBridgesRun(RingUnderTest ring, FalseBridgesOptions opti
     private IReadOnlyList<SourceChange> ChangesSince(DateTimeOffset at) => [.. AuditFiles.Changes(ring).Where(c => c.DecidedAt >= at)];
 
     /// <summary>Counts the changes of source in the daemons' reports, as a check of the audit logs.</summary>
-    private static int SourcesSeen(IReadOnlyList<TimelineSample> samples)
-    {
-        var changes = 0;
-        var last = new Dictionary<int, string>();
-        foreach (var moment in samples)
-        {
-            for (var i = 0; i < moment.Sources.Count; i++)
-            {
-                if (moment.Sources[i] is not { } source)
-                    continue;
-                if (last.TryGetValue(i, out var before) && before != source)
-                    changes++;
-                last[i] = source;
-            }
-        }
-        return changes;
-    }
+    private int SourcesSeen(IReadOnlyList<TimelineSample> samples) =>
+        Enumerable
+            .Range(0, ring.Nodes.Count)
+            .Select(node => samples.Select(moment => moment.Sources[node]).OfType<string>())
+            .Sum(sources => sources.Zip(sources.Skip(1)).Count(pair => pair.First != pair.Second));
 }

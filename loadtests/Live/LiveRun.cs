@@ -90,22 +90,10 @@ public static class LiveRun
         List<string> urls = balancers == 0 ? [.. to.Select(node => ring[node].Settings.Web.Url)] : [ring.BoardUrl];
         while (urls.Count < balancers)
             urls.Add(await further.StartAsync(cancel));
-        using var pages = new OpenPages();
-        await pages.OpenAsync(urls, topic.Id, open, cancel);
-        return await MeasureAsync(from, balancers, [.. pages.All], http, topic, posts, perSecond, cancel);
-    }
+        using var opened = new OpenPages();
+        await opened.OpenAsync(urls, topic.Id, open, cancel);
+        List<OpenPage> pages = [.. opened.All];
 
-    private static async Task<LiveNumbers> MeasureAsync(
-        string from,
-        int balancers,
-        List<OpenPage> pages,
-        HttpClient http,
-        BoardTopic topic,
-        int posts,
-        double perSecond,
-        CancellationToken cancel
-    )
-    {
         var ledger = new Ledger();
         var client = new PostingClient(http, topic.Id, ledger);
         var due = new ConcurrentDictionary<string, long>();

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 using Connect.Node.Database;
@@ -86,16 +85,8 @@ public sealed class FaultContext(string folder, TextWriter progress)
     /// <param name="otherwise">What is wrong then.</param>
     public async Task ExpectAsync(string otherwise, Func<Task<bool>> condition, CancellationToken cancel)
     {
-        var deadline = Clock.After(Clock.Now, FailoverTimeout);
-        while (!await condition())
-        {
-            if (Clock.Now > deadline)
-            {
-                Violate($"{otherwise} for {FailoverTimeout.TotalSeconds:0} s");
-                return;
-            }
-            await Task.Delay(RetryInterval, cancel);
-        }
+        if (!await Poll.WithinAsync(FailoverTimeout, RetryInterval, condition, cancel))
+            Violate($"{otherwise} for {FailoverTimeout.TotalSeconds:0} s");
     }
 
     /// <summary>Sends a signal to processes of a node, to all of them before it waits. Returns when killed processes have ended.</summary>
@@ -133,16 +124,7 @@ public sealed class FaultContext(string folder, TextWriter progress)
     public async Task SqlAsync(string node, CancellationToken cancel, params string[] statements)
     {
         using var database = Ring[node].OpenDatabase(accounts => accounts.Daemon, driverSeconds: 20);
-        await database.RunAsync(
-            connection =>
-            {
-                foreach (var statement in statements)
-                    connection.Execute(statement);
-                return 0;
-            },
-            Timeout,
-            cancel
-        );
+        await database.RunAsync(connection => Array.ForEach(statements, statement => connection.Execute(statement)), Timeout, cancel);
     }
 
     /// <summary>Runs statements with all rights on a node's own server.</summary>
@@ -215,12 +197,7 @@ public sealed class FaultContext(string folder, TextWriter progress)
     /// <exception cref="MeasurementException">The condition was not met in time.</exception>
     public static async Task UntilAsync(Func<bool> condition, TimeSpan timeout, string what, CancellationToken cancel)
     {
-        var deadline = Clock.After(Clock.Now, timeout);
-        while (!condition())
-        {
-            if (Clock.Now > deadline)
-                throw new MeasurementException($"Waited {timeout.TotalSeconds:0} s for {what}.");
-            await Task.Delay(PollInterval, cancel);
-        }
+        if (!await Poll.WithinAsync(timeout, PollInterval, () => Task.FromResult(condition()), cancel))
+            throw new MeasurementException($"Waited {timeout.TotalSeconds:0} s for {what}.");
     }
 }

@@ -195,13 +195,8 @@ public sealed class FaultRound(
 
     private async Task<IReadOnlyList<string>> EqualAsync(Func<Task<IReadOnlyList<string>>> compare, CancellationToken cancel)
     {
-        var deadline = Clock.After(Clock.Now, options.ToConverge);
-        while (true)
-        {
-            var differences = await compare();
-            if (differences.Count == 0 || Clock.Now > deadline)
-                return differences;
-            await Task.Delay(PollInterval, cancel);
-        }
+        IReadOnlyList<string> differences = [];
+        await Poll.WithinAsync(options.ToConverge, PollInterval, async () => (differences = await compare()).Count == 0, cancel);
+        return differences;
     }
 }

@@ -121,21 +121,8 @@ public sealed class NemesisRun(NemesisOptions options, string engine, int nodes,
         var zones = options.Kinds.Max(kind => FaultKinds.Named(kind).Zones);
         var divided = zones > 1 ? $", in {zones} zones" : "";
         await progress.WriteLineAsync($"Starting {nodes} nodes with {engine} in {folder}, each in its own network namespace{divided}");
-        await ConnectAsync(
-            UpTimeout,
-            cancel,
-            "up",
-            "--engine",
-            engine,
-            "--nodes",
-            $"{nodes}",
-            "--zones",
-            $"{zones}",
-            "--port",
-            $"{port}",
-            "--namespaces",
-            "--detach"
-        );
+        string[] ring = ["--engine", engine, "--nodes", $"{nodes}", "--zones", $"{zones}", "--port", $"{port}"];
+        await ConnectAsync(UpTimeout, cancel, ["up", .. ring, "--namespaces", "--detach"]);
         if (!options.Kinds.Contains("disk-full"))
             return;
         await progress.WriteLineAsync($"Creating a disk of {options.DiskMiB} MiB for each node");

@@ -1,7 +1,6 @@
-using System.Net.Http.Json;
+using System.Collections.Concurrent;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
-using Connect.Node;
 using Connect.Node.Ring;
 
 namespace Connect.LoadTests.Nemesis;
@@ -23,29 +22,19 @@ public sealed class Observer : IAsyncDisposable
 
     private readonly RingUnderTest _ring;
     private readonly long _began;
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, ConnectTimeout = RequestTimeout }.WrapSocketErrors())
-    {
-        Timeout = TimeSpan.FromSeconds(5),
-    };
+    private readonly DaemonApi _daemons;
     private readonly CancellationTokenSource _stop = new();
-    private readonly List<TimelineSample> _samples = [];
+    private readonly ConcurrentQueue<TimelineSample> _samples = [];
     private readonly Task _running;
 
     public Observer(RingUnderTest ring, long began)
     {
         (_ring, _began) = (ring, began);
-        _http.DefaultRequestHeaders.Authorization = new("Bearer", ring.DaemonToken);
+        _daemons = new(ring, connectTimeout: RequestTimeout);
         _running = Task.Run(RunAsync);
     }
 
-    public IReadOnlyList<TimelineSample> Samples
-    {
-        get
-        {
-            lock (_samples)
-                return [.. _samples];
-        }
-    }
+    public IReadOnlyList<TimelineSample> Samples => [.. _samples];
 
     /// <summary>Combines the answers of all daemons. Pure.</summary>
     /// <param name="nodes">The names in ring order.</param>
@@ -72,7 +61,7 @@ public sealed class Observer : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _http.Dispose();
+        _daemons.Dispose();
         _stop.Dispose();
     }
 
@@ -84,25 +73,10 @@ public sealed class Observer : IAsyncDisposable
         {
             var at = Clock.Milliseconds(_began, Clock.Now) / 1000;
             var answers = await Task.WhenAll(_ring.Nodes.Select(AskAsync));
-            lock (_samples)
-                _samples.Add(Of(at, names, answers));
+            _samples.Enqueue(Of(at, names, answers));
         }
     }
 
-    private async Task<NodeReport?> AskAsync(RingMember node)
-    {
-        using var limited = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-        limited.CancelAfter(RequestTimeout);
-        try
-        {
-            return await _http.GetFromJsonAsync<NodeReport>(node.Settings.Daemon.Url + "/v1/node?position=false", limited.Token);
-        }
-        catch (Exception e)
-            when (e is HttpRequestException or System.Text.Json.JsonException
-                || (e is OperationCanceledException && !_stop.IsCancellationRequested)
-            )
-        {
-            return null;
-        }
-    }
+    private Task<NodeReport?> AskAsync(RingMember node) =>
+        _daemons.GetAsync<NodeReport>(node, "/v1/node?position=false", RequestTimeout, _stop.Token);
 }

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Net;
-using System.Net.Sockets;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 using Connect.Node;
@@ -59,7 +58,7 @@ public static class TrafficWatch
             var now = Clock.Now;
             began = began == 0 ? now : began;
             ended = ended == 0 && isBlocked == false ? now : ended;
-            if (IsServing(balancer, node.Name) is not { } isServing)
+            if (balancer.Serving()?.Contains(node.Name) is not { } isServing)
                 continue;
             if (left == 0 && ended == 0 && !isServing && (reason = await ReasonAsync(http, node)).Length > 0)
                 left = Clock.Now;
@@ -89,19 +88,6 @@ public static class TrafficWatch
             return await database.RunAsync(connection => connection.ExecuteScalar<long>(query) == 1, RequestTimeout);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
-        {
-            return null;
-        }
-    }
-
-    /// <summary>Null if HAProxy does not answer.</summary>
-    private static bool? IsServing(BalancerSocket balancer, string node)
-    {
-        try
-        {
-            return balancer.Serving().Contains(node);
-        }
-        catch (SocketException)
         {
             return null;
         }

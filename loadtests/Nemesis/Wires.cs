@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Text.Json.Nodes;
 using Connect.LoadTests.Ring;
@@ -13,7 +12,6 @@ public sealed class Wires
     public const string Machine = "machine";
 
     private const string Table = "nemesis";
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
     private readonly RingUnderTest _ring;
     private readonly string _name;
@@ -121,19 +119,6 @@ public sealed class Wires
         );
     }
 
-    private async Task NftAsync(string node, string commands, CancellationToken cancel)
-    {
-        var info = new ProcessStartInfo("nsenter", [$"--net=/run/netns/{_name}-{node}", "--", "nft", commands])
-        {
-            RedirectStandardError = true,
-            RedirectStandardOutput = true,
-        };
-        using var process = Process.Start(info)!;
-        using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limited.CancelAfter(Timeout);
-        var said = await process.StandardError.ReadToEndAsync(limited.Token);
-        await process.WaitForExitAsync(limited.Token);
-        if (process.ExitCode != 0)
-            throw new MeasurementException($"nft on {node} ended with {process.ExitCode} ({commands}): {said.Trim()}");
-    }
+    private Task NftAsync(string node, string commands, CancellationToken cancel) =>
+        Disks.RunAsync("nsenter", cancel, $"--net=/run/netns/{_name}-{node}", "--", "nft", commands);
 }

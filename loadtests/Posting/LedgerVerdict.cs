@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Connect.LoadTests.Results;
 
 namespace Connect.LoadTests.Posting;
 
@@ -34,6 +35,14 @@ public sealed record LedgerVerdict(
     public IReadOnlyList<string> Nodes { get; init; } = [];
 
     public bool Kept => Lost.Count == 0 && Doubled.Count == 0 && SharedIds == 0;
+
+    /// <param name="ledger">Null if the posts could not be compared, which misses both targets.</param>
+    public static Verdict[] Targets(LedgerVerdict? ledger) =>
+        [new("acknowledged posts lost", 0, ledger?.Lost.Count), new("posts doubled", 0, ledger?.Doubled.Count + ledger?.SharedIds)];
+
+    public string Sentence() =>
+        $"Acknowledged {Acknowledged}, lost {Lost.Count}, doubled {Doubled.Count}, late {Late}, "
+        + $"given up {GivenUp} (of these still saved: {UnacknowledgedButThere}).";
 }
 
 /// <summary>Compares acknowledged posts with stored rows.</summary>

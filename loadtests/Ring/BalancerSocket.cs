@@ -29,9 +29,18 @@ public sealed class BalancerSocket(string path, string backend = "boards")
     // means "disabled" in the configuration file, and stays set after the server was enabled.
     private const int MaintenanceOrDrain = 0x3B;
 
-    /// <summary>The servers that get traffic now. This call blocks; HAProxy usually answers within 2 ms.</summary>
-    /// <exception cref="SocketException">HAProxy does not answer.</exception>
-    public IReadOnlySet<string> Serving() => Parse(Ask($"show servers state {backend}"));
+    /// <summary>The servers that get traffic now; null if HAProxy does not answer. This call blocks, usually for less than 2 ms.</summary>
+    public IReadOnlySet<string>? Serving()
+    {
+        try
+        {
+            return Parse(Ask($"show servers state {backend}"));
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>The traffic of each node. This call blocks, too.</summary>
     /// <exception cref="SocketException">HAProxy does not answer.</exception>

@@ -12,14 +12,14 @@ public sealed class DaemonApi : IDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     private readonly RingUnderTest _ring;
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }.WrapSocketErrors())
-    {
-        Timeout = TimeSpan.FromMinutes(10),
-    };
+    private readonly HttpClient _http;
 
-    public DaemonApi(RingUnderTest ring)
+    /// <param name="connectTimeout">Null for none. Without one, a connection that hangs can also delay later requests.</param>
+    public DaemonApi(RingUnderTest ring, TimeSpan? connectTimeout = null)
     {
+        var handler = new SocketsHttpHandler { UseProxy = false, ConnectTimeout = connectTimeout ?? Timeout.InfiniteTimeSpan };
         _ring = ring;
+        _http = new(handler.WrapSocketErrors()) { Timeout = TimeSpan.FromMinutes(10) };
         _http.DefaultRequestHeaders.Authorization = new("Bearer", ring.DaemonToken);
     }
 

@@ -14,12 +14,20 @@ public static class Poll
     /// <exception cref="MeasurementException">The condition was not met in time.</exception>
     public static async Task UntilAsync(string what, Func<Task<bool>> condition, CancellationToken cancel)
     {
-        var deadline = Clock.After(Clock.Now, Timeout);
+        if (!await WithinAsync(Timeout, Interval, condition, cancel))
+            throw new MeasurementException($"After {Timeout.TotalSeconds:0} s, this is still not true: {what}.");
+    }
+
+    /// <returns>False if the condition was not met in time.</returns>
+    public static async Task<bool> WithinAsync(TimeSpan timeout, TimeSpan interval, Func<Task<bool>> condition, CancellationToken cancel)
+    {
+        var deadline = Clock.After(Clock.Now, timeout);
         while (!await condition())
         {
             if (Clock.Now > deadline)
-                throw new MeasurementException($"After {Timeout.TotalSeconds:0} s, this is still not true: {what}.");
-            await Task.Delay(Interval, cancel);
+                return false;
+            await Task.Delay(interval, cancel);
         }
+        return true;
     }
 }

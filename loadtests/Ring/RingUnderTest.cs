@@ -70,6 +70,8 @@ public sealed class RingUnderTest
 /// <summary>One node of the ring.</summary>
 public sealed class RingMember(NodeSettings settings, string folder)
 {
+    public static IReadOnlyList<string> Parts { get; } = ["mysql", "web", "daemon"];
+
     public string Name => settings.Name;
 
     public NodeSettings Settings => settings;
@@ -82,7 +84,11 @@ public sealed class RingMember(NodeSettings settings, string folder)
     public RingProcess? Process(string part) => RingProcess.Find(Path.Combine(folder, part + ".pid"));
 
     /// <summary>The node's processes that run.</summary>
-    public IEnumerable<RingProcess> Processes => ((string[])["mysql", "web", "daemon"]).Select(Process).OfType<RingProcess>();
+    public IEnumerable<RingProcess> Processes => Parts.Select(Process).OfType<RingProcess>();
+
+    /// <exception cref="MeasurementException">One of these processes does not run.</exception>
+    public RingProcess[] Running(IEnumerable<string> parts) =>
+        [.. parts.Select(part => Process(part) ?? throw new MeasurementException($"{part} of {Name} is not running."))];
 
     /// <summary>Opens one connection to the node's own server with the board's account.</summary>
     public Database OpenDatabase(int driverSeconds = 5) => OpenDatabase(accounts => accounts.Board, driverSeconds);

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Nemesis.Faults;
@@ -48,16 +47,7 @@ public sealed class LostLargePackets(string node, IReadOnlyList<string> others) 
 
     private static string LongText() => string.Concat(Enumerable.Range(0, Words).Select(_ => $" {Guid.NewGuid()}"));
 
-    private bool ServesOthers(BalancerSocket balancer)
-    {
-        try
-        {
-            var serving = balancer.Serving(); // also has the server that lets requests wait
-            return !serving.Contains(node) && serving.IsSupersetOf(others);
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
-    }
+    /// <summary>The list also has the server that lets requests wait.</summary>
+    private bool ServesOthers(BalancerSocket balancer) =>
+        balancer.Serving() is { } serving && !serving.Contains(node) && serving.IsSupersetOf(others);
 }

@@ -131,13 +131,8 @@ public sealed class WrongClock(string node, TimeSpan off) : Fault
     public override async Task BeginAsync(FaultContext context, CancellationToken cancel)
     {
         await context.KillAsync(node, cancel, "daemon", "web");
-        await context.ConnectAsync(
-            new Dictionary<string, string> { ["CONNECT__ClockOffsetSeconds"] = $"{off.TotalSeconds:0}" },
-            cancel,
-            "start",
-            node,
-            "--no-wait"
-        );
+        var wrong = new Dictionary<string, string> { ["CONNECT__ClockOffsetSeconds"] = $"{off.TotalSeconds:0}" };
+        await context.ConnectAsync(wrong, cancel, "start", node, "--no-wait");
     }
 
     public override async Task RepairAsync(FaultContext context, CancellationToken cancel)
