@@ -1,90 +1,33 @@
-using System.CommandLine;
 using Connect.LoadTests.Failover;
-using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Cli;
 
 internal static class FailoverVerb
 {
-    public static Command Create()
+    public static Measurement Create()
     {
-        var (data, port, engine, size, results) = (
-            Options.Data(),
-            Options.Port(),
-            Options.Engine(),
-            Options.RingSize(),
-            Options.ResultFolder()
-        );
-        var what = new Option<string>("--what")
-        {
-            Description = "Part of the node that fails.",
-            DefaultValueFactory = _ => "mysql",
-        }.AcceptOnly("mysql", "node");
-        var signal = new Option<string>("--signal")
-        {
-            Description = "KILL: a crash. STOP: the processes stop responding.",
-            DefaultValueFactory = _ => "KILL",
-        }.AcceptOnly("KILL", "STOP");
-        var rounds = new Option<int>("--rounds") { Description = "Number of kills; the nodes take turns.", DefaultValueFactory = _ => 30 };
-        var load = new Option<double>("--load")
-        {
-            Description = "Posts per second through the load balancer; 0 for none.",
-            DefaultValueFactory = _ => 50,
-        };
-        var seed = new Option<int>("--seed") { Description = "Seed of the random waits before kills.", DefaultValueFactory = _ => 1 };
-        var verb = new Command(
+        var what = Options.Choice("--what", "Part of the node that fails.", "mysql", "node");
+        var signal = Options.Choice("--signal", "KILL: a crash. STOP: the processes stop responding.", "KILL", "STOP");
+        var rounds = Options.Of("--rounds", "Number of kills; the nodes take turns.", 30);
+        var load = Options.Of("--load", "Posts per second through the load balancer; 0 for none.", 50.0);
+        var seed = Options.Of("--seed", "Seed of the random waits before kills.", 1);
+        return new(
             "failover",
-            "Kills nodes in turn and measures the failover time: until data uses the new link and the load balancer avoids the node."
-        )
-        {
-            data,
-            port,
-            engine,
-            size,
-            what,
-            signal,
-            rounds,
-            load,
-            seed,
-            results,
-        };
-        verb.SetAction(
-            (parse, cancel) =>
+            "Kills nodes in turn and measures the failover time: until data uses the new link and the load balancer avoids the node.",
+            Site.Ring(),
+            [what, signal, rounds, load, seed],
+            async (run, cancel) =>
             {
-                var provenance = Provenance.Now(CommandText.Of(parse));
-                var options = new FailoverOptions(
-                    parse.GetValue(what)!,
-                    Enum.Parse<KillSignal>(parse.GetValue(signal)!, ignoreCase: true),
-                    parse.GetValue(rounds),
-                    parse.GetValue(load),
-                    parse.GetValue(seed)
-                );
-                return MeasurementCommand.OnRingAsync(
-                    parse.GetValue(data)!,
-                    parse.GetValue(engine)!,
-                    parse.GetValue(size),
-                    parse.GetValue(port),
-                    async ring =>
-                    {
-                        var numbers = await new FailoverRun(ring, options, Console.Out).RunAsync(cancel);
-                        var server = ring.Nodes[0].Settings.Database.Engine.ToString().ToLowerInvariant();
-                        var name = $"failover-{server}-{options.What}-{options.Signal.ToString().ToLowerInvariant()}";
-                        var part = options.What == "node" ? "whole node" : "database server";
-                        var result = new StoredResult(
-                            name,
-                            $"Failover: {part}, SIG{options.Signal.ToString().ToUpperInvariant()}, {server}",
-                            provenance,
-                            FailoverReport.Verdicts(numbers),
-                            FailoverReport.Void(numbers),
-                            numbers
-                        );
-                        return MeasurementCommand.Store(result, parse.GetValue(results)!, FailoverReport.Body(numbers));
-                    },
-                    cancel
-                );
+                var sent = Enum.Parse<KillSignal>(run.Get(signal), ignoreCase: true);
+                var options = new FailoverOptions(run.Get(what), sent, run.Get(rounds), run.Get(load), run.Get(seed));
+                var numbers = await new FailoverRun(run.Ring, options, Console.Out).RunAsync(cancel);
+                var title = $"Failover: {(options.What == "node" ? "whole node" : "database server")}, SIG{run.Get(signal)}, {run.Server}";
+                return new(title, numbers, FailoverReport.Body(numbers), FailoverReport.Verdicts(numbers), FailoverReport.Void(numbers))
+                {
+                    Name = $"{run.Name}-{options.What}-{run.Get(signal).ToLowerInvariant()}",
+                };
             }
         );
-        return verb;
     }
 }

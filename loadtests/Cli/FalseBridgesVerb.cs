@@ -1,87 +1,29 @@
-using System.CommandLine;
 using Connect.LoadTests.FalseBridges;
-using Connect.LoadTests.Results;
 
 namespace Connect.LoadTests.Cli;
 
 internal static class FalseBridgesVerb
 {
-    public static Command Create()
+    public static Measurement Create()
     {
-        var (data, port, engine, size, results) = (
-            Options.Data(),
-            Options.Port(),
-            Options.Engine(),
-            Options.RingSize(),
-            Options.ResultFolder()
-        );
-        var minutes = new Option<double>("--minutes") { Description = "Minutes with all cores busy.", DefaultValueFactory = _ => 30 };
-        var busy = new Option<int>("--busy")
-        {
-            Description = "Number of busy processes; by default one for each core.",
-            DefaultValueFactory = _ => Environment.ProcessorCount,
-        };
-        var rate = new Option<double>("--rate")
-        {
-            Description = "Posts per second through the load balancer.",
-            DefaultValueFactory = _ => 10,
-        };
-        var shorts = new Option<int>("--short-pauses")
-        {
-            Description = "Pauses of 0.2 to 1 s, for each of node, server and daemon.",
-            DefaultValueFactory = _ => 15,
-        };
-        var longs = new Option<int>("--long-pauses")
-        {
-            Description = "Pauses of 3 to 20 s, for each of node, server and daemon.",
-            DefaultValueFactory = _ => 6,
-        };
-        var seed = new Option<int>("--seed") { Description = "Seed of the random lengths and pauses.", DefaultValueFactory = _ => 1 };
-        var verb = new Command("false-bridges", "Counts changes of source that were caused only by a busy machine or a paused process.")
-        {
-            data,
-            port,
-            engine,
-            size,
-            minutes,
-            busy,
-            rate,
-            shorts,
-            longs,
-            seed,
-            results,
-        };
-        verb.SetAction(
-            (parse, cancel) =>
+        var minutes = Options.Of("--minutes", "Minutes with all cores busy.", 30.0);
+        var busy = Options.Of("--busy", "Number of busy processes; by default one for each core.", Environment.ProcessorCount);
+        var rate = Options.Of("--rate", "Posts per second through the load balancer.", 10.0);
+        var shorts = Options.Of("--short-pauses", "Pauses of 0.2 to 1 s, for each of node, server and daemon.", 15);
+        var longs = Options.Of("--long-pauses", "Pauses of 3 to 20 s, for each of node, server and daemon.", 6);
+        var seed = Options.Of("--seed", "Seed of the random lengths and pauses.", 1);
+        return new(
+            "false-bridges",
+            "Counts changes of source that were caused only by a busy machine or a paused process.",
+            Site.Ring(),
+            [minutes, busy, rate, shorts, longs, seed],
+            async (run, cancel) =>
             {
-                var provenance = Provenance.Now(CommandText.Of(parse));
-                var options = new FalseBridgesOptions(
-                    TimeSpan.FromMinutes(parse.GetValue(minutes)),
-                    parse.GetValue(busy),
-                    parse.GetValue(rate),
-                    parse.GetValue(shorts),
-                    parse.GetValue(longs),
-                    parse.GetValue(seed)
-                );
-                return MeasurementCommand.OnRingAsync(
-                    parse.GetValue(data)!,
-                    parse.GetValue(engine)!,
-                    parse.GetValue(size),
-                    parse.GetValue(port),
-                    async ring =>
-                    {
-                        var numbers = await new FalseBridgesRun(ring, options, Console.Out).RunAsync(cancel);
-                        var server = ring.Nodes[0].Settings.Database.Engine.ToString().ToLowerInvariant();
-                        return MeasurementCommand.Store(
-                            new($"false-bridges-{server}", $"False bridges, {server}", provenance, numbers.Verdicts, numbers.Void, numbers),
-                            parse.GetValue(results)!,
-                            numbers.Body()
-                        );
-                    },
-                    cancel
-                );
+                var time = TimeSpan.FromMinutes(run.Get(minutes));
+                var options = new FalseBridgesOptions(time, run.Get(busy), run.Get(rate), run.Get(shorts), run.Get(longs), run.Get(seed));
+                var numbers = await new FalseBridgesRun(run.Ring, options, Console.Out).RunAsync(cancel);
+                return new($"False bridges, {run.Server}", numbers, numbers.Body(), numbers.Verdicts, numbers.Void);
             }
         );
-        return verb;
     }
 }

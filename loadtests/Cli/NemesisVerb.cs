@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Connect.LoadTests.Nemesis;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
@@ -7,158 +6,83 @@ namespace Connect.LoadTests.Cli;
 
 internal static class NemesisVerb
 {
-    private const int Wrong = 2;
-
-    public static Command Create()
+    public static Measurement Create()
     {
-        var minutes = new Option<double>("--minutes")
-        {
-            Description = "Time after which no new fault starts; it is divided between the engines.",
-            DefaultValueFactory = _ => 10,
-        };
-        var seed = new Option<ulong>("--seed")
-        {
-            Description = "Seed of the random faults.",
-            DefaultValueFactory = _ => (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds(),
-        };
-        var engine = new Option<string>("--engine")
-        {
-            Description = "mariadb, mysql, or both, one after the other.",
-            DefaultValueFactory = _ => "both",
-        }.AcceptOnly("mariadb", "mysql", "both");
-        var (size, port) = (Options.RingSize(), Options.Port());
-        var output = new Option<string>("--out")
-        {
-            Description = "Folder for nemesis-ENGINE-SEED.html, .json and .md.",
-            DefaultValueFactory = _ => Path.Combine(Provenance.Repository, "artifacts/nemesis"),
-        };
-        var data = new Option<string>("--data")
-        {
-            Description = "Data folder of the test rings.",
-            DefaultValueFactory = _ => Path.Combine(Path.GetTempPath(), "connect-nemesis"),
-        };
-        var only = new Option<string[]>("--only") { Description = "Only these kinds of faults.", AllowMultipleArgumentsPerToken = true };
-        var except = new Option<string[]>("--except")
-        {
-            Description = "Kinds of faults to exclude.",
-            AllowMultipleArgumentsPerToken = true,
-        };
-        var first = new Option<int>("--first")
-        {
-            Description = "Number of the first fault, to repeat one fault without those before it.",
-            DefaultValueFactory = _ => 1,
-        };
-        var faults = new Option<int>("--faults") { Description = "Maximum number of faults.", DefaultValueFactory = _ => int.MaxValue };
-        var rate = new Option<double>("--rate") { Description = "Posts per second.", DefaultValueFactory = _ => 30 };
-        var keepGoing = new Option<bool>("--keep-going") { Description = "Go on after a violation, as long as the ring becomes healthy." };
-        var list = new Option<bool>("--list") { Description = "List the kinds of faults and exit." };
-        var sum = new Option<string?>("--sum")
-        {
-            Description = "Combine all results of a folder in its nemesis.md and exit.",
-            HelpName = "FOLDER",
-        };
-        var verb = new Command(
+        var minutes = Options.Of("--minutes", "Time after which no new fault starts; it is divided between the engines.", 10.0);
+        var seed = Options.Of("--seed", "Seed of the random faults.", (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds());
+        var engine = Options.Choice("--engine", "mariadb, mysql, or both, one after the other.", "both", "mariadb", "mysql");
+        var data = Options.Of("--data", "Data folder of the test rings.", Path.Combine(Path.GetTempPath(), "connect-nemesis"));
+        var only = Options.Many<string>("--only", "Only these kinds of faults.");
+        var except = Options.Many<string>("--except", "Kinds of faults to exclude.");
+        var first = Options.Of("--first", "Number of the first fault, to repeat one fault without those before it.", 1);
+        var faults = Options.Of("--faults", "Maximum number of faults.", int.MaxValue);
+        var rate = Options.Of("--rate", "Posts per second.", 30.0);
+        var keepGoing = Options.Of<bool>("--keep-going", "Go on after a violation, as long as the ring becomes healthy.");
+        var list = Options.Of<bool>("--list", "List the kinds of faults and exit.");
+        var sum = Options.Of<string?>("--sum", "Combine all results of a folder in its nemesis.md and exit.");
+        sum.HelpName = "FOLDER";
+        var output = Path.Combine(Provenance.Repository, "artifacts/nemesis");
+        return new(
             "nemesis",
-            "Causes random faults in a ring of real servers under load " + "and stops at the first violation (docs/nemesis.md)."
+            "Causes random faults in a ring of real servers under load and stops at the first violation (docs/nemesis.md).",
+            Site.Own(engine, Options.RingSize(), Options.Port(), data),
+            [minutes, seed, only, except, first, faults, rate, keepGoing, list, sum],
+            async (run, cancel) =>
+            {
+                if (run.Get(list))
+                    Console.WriteLine(string.Join('\n', FaultKinds.All.Select(kind => $"{kind.Name, -20}{kind.What}")));
+                else if (run.Get(sum) is { } results)
+                    await File.WriteAllTextAsync(Path.Combine(results, "nemesis.md"), NemesisSummary.Of(results), cancel);
+                else
+                    await BreakAsync(run, cancel);
+                return null;
+            }
         )
         {
-            minutes,
-            seed,
-            engine,
-            size,
-            port,
-            output,
-            data,
-            only,
-            except,
-            first,
-            faults,
-            rate,
-            keepGoing,
-            list,
-            sum,
+            Folder = Options.Of("--out", "Folder for nemesis-ENGINE-SEED.html, .json and .md.", output),
         };
-        verb.SetAction(
-            async (parse, cancel) =>
+
+        async Task BreakAsync(Run run, CancellationToken cancel)
+        {
+            string[] engines = run.Get(engine) == "both" ? ["mariadb", "mysql"] : [run.Get(engine)];
+            var kinds = Kinds(run.Get(only) ?? [], run.Get(except) ?? [], run.Nodes);
+            var options = new NemesisOptions(run.Get(seed), TimeSpan.FromMinutes(run.Get(minutes) / engines.Length), kinds)
             {
-                if (parse.GetValue(list))
-                    return List();
-                var provenance = Provenance.Now(CommandText.Of(parse));
-                string[] engines = parse.GetValue(engine) == "both" ? ["mariadb", "mysql"] : [parse.GetValue(engine)!];
-                try
-                {
-                    if (parse.GetValue(sum) is { } results)
-                    {
-                        File.WriteAllText(Path.Combine(results, "nemesis.md"), NemesisSummary.Of(results));
-                        return 0;
-                    }
-                    var kinds = Kinds(parse.GetValue(only) ?? [], parse.GetValue(except) ?? [], parse.GetValue(size));
-                    var worst = 0;
-                    foreach (var server in engines)
-                    {
-                        var options = new NemesisOptions(
-                            parse.GetValue(seed),
-                            TimeSpan.FromMinutes(parse.GetValue(minutes) / engines.Length),
-                            kinds
-                        )
-                        {
-                            First = parse.GetValue(first),
-                            MaxFaults = parse.GetValue(faults),
-                            Rate = parse.GetValue(rate),
-                            KeepsGoing = parse.GetValue(keepGoing),
-                        };
-                        var folder = $"{Path.GetFullPath(parse.GetValue(data)!)}-{server}-{parse.GetValue(port)}";
-                        var numbers = await new NemesisRun(
-                            options,
-                            server,
-                            parse.GetValue(size),
-                            folder,
-                            parse.GetValue(port),
-                            Console.Out
-                        ).RunAsync(cancel);
-                        worst = Math.Max(worst, Store(numbers, server, provenance, parse.GetValue(output)!));
-                        if (numbers.Violation.Length == 0)
-                            continue;
-                        Console.WriteLine(
-                            $"VIOLATION of seed {options.Seed}, {numbers.Violation}\nThe ring is stopped; its data is in {folder}. "
-                                + $"Repeat it with: {Again(parse, numbers, server)}"
-                        );
-                        if (!options.KeepsGoing)
-                            return worst;
-                    }
-                    return worst;
-                }
-                catch (MeasurementException e)
-                {
-                    await Console.Error.WriteLineAsync(e.Message);
-                    return Wrong + 1;
-                }
+                First = run.Get(first),
+                MaxFaults = run.Get(faults),
+                Rate = run.Get(rate),
+                KeepsGoing = run.Get(keepGoing),
+            };
+            foreach (var server in engines)
+            {
+                var folder = $"{Path.GetFullPath(run.Data)}-{server}-{run.Port}";
+                var numbers = await new NemesisRun(options, server, run.Nodes, folder, run.Port, Console.Out).RunAsync(cancel);
+                run.Store(FindingsOf(numbers, server, run.Provenance));
+                if (numbers.Violation.Length == 0)
+                    continue;
+                Console.WriteLine($"VIOLATION of seed {options.Seed}, {numbers.Violation}");
+                Console.WriteLine($"The ring is stopped; its data is in {folder}. Repeat it with: {Again(run, numbers, server)}");
+                if (!options.KeepsGoing)
+                    return;
             }
-        );
-        return verb;
+        }
     }
 
-    private static int Store(NemesisNumbers numbers, string engine, Provenance provenance, string folder)
+    private static Findings FindingsOf(NemesisNumbers numbers, string engine, Provenance provenance)
     {
-        var (name, title) = ($"nemesis-{engine}-{numbers.Options.Seed}", $"Nemesis, {engine}, seed {numbers.Options.Seed}");
-        var code = MeasurementCommand.Store(
-            new(name, title, provenance, numbers.Verdicts, numbers.Void, numbers),
-            folder,
-            NemesisReport.Body(numbers)
-        );
-        File.WriteAllText(Path.Combine(folder, name + ".html"), NemesisReport.Page(title, provenance, numbers));
-        return code;
+        var title = $"Nemesis, {engine}, seed {numbers.Options.Seed}";
+        return new(title, numbers, NemesisReport.Body(numbers), numbers.Verdicts, numbers.Void)
+        {
+            Name = $"nemesis-{engine}-{numbers.Options.Seed}",
+            Attachment = (".html", NemesisReport.Page(title, provenance, numbers)),
+        };
     }
 
-    private static string Again(ParseResult parse, NemesisNumbers numbers, string engine) =>
-        $"scripts/nemesis --engine {engine} --seed {numbers.Options.Seed} --nodes {numbers.RingNodes.Count} --first "
+    private static string Again(Run run, NemesisNumbers numbers, string engine) =>
+        $"scripts/nemesis --engine {engine} --seed {numbers.Options.Seed} --nodes {run.Nodes} --first "
         + $"{numbers.Faults.First(f => f.Violation.Length > 0).Number} --faults 1"
-        + (
-            numbers.Options.Kinds.SequenceEqual(Kinds([], [], numbers.RingNodes.Count))
-                ? ""
-                : $" --only {string.Join(' ', numbers.Options.Kinds)}"
-        )
-        + (parse.Tokens.Any(t => t.Value == "--port") ? $" --port {parse.GetValue<int>("--port")}" : "");
+        + (numbers.Options.Kinds.SequenceEqual(Kinds([], [], run.Nodes)) ? "" : $" --only {string.Join(' ', numbers.Options.Kinds)}")
+        + (run.Parse.Tokens.Any(t => t.Value == "--port") ? $" --port {run.Port}" : "");
 
     /// <exception cref="MeasurementException">A name is unknown, or no kind is left.</exception>
     private static string[] Kinds(string[] only, string[] except, int nodes)
@@ -172,12 +96,5 @@ internal static class NemesisVerb
                 .Select(k => k.Name),
         ];
         return kinds.Length > 0 ? kinds : throw new MeasurementException("No kind of fault is left.");
-    }
-
-    private static int List()
-    {
-        foreach (var kind in FaultKinds.All)
-            Console.WriteLine($"{kind.Name, -20}{kind.What}");
-        return 0;
     }
 }

@@ -33,6 +33,20 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
 
     private string Api => $"/api/v1/topics/{_topic}/drawing";
 
+    /// <param name="loads">The first is the warm-up, which has no result.</param>
+    public static async Task<List<DrawingNumbers>> RunAllAsync(RingUnderTest ring, DrawingLoad[] loads, CancellationToken cancel)
+    {
+        var tokens = await TokensAsync(ring, loads.Max(load => load.People), cancel);
+        var runs = new List<DrawingNumbers>();
+        foreach (var load in loads)
+        {
+            using var run = new DrawingRun(ring, load);
+            runs.Add(await run.RunAsync(tokens, cancel));
+            Console.WriteLine($"{load.Name}: {runs[^1].Rate:N0} edits per second, p99 {runs[^1].Lag.P99:N0} ms");
+        }
+        return runs[1..];
+    }
+
     /// <param name="tokens">One for each person.</param>
     /// <exception cref="MeasurementException">The ring did not do its part.</exception>
     public async Task<DrawingNumbers> RunAsync(IReadOnlyList<string> tokens, CancellationToken cancel)
@@ -44,6 +58,7 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
         await Task.WhenAll(pages.Select(page => page.Opened)).WaitAsync(Deadline, cancel);
         var watchers = await WatchAsync(stop.Token);
 
+        Console.WriteLine($"{load.Name}: drawing for {load.Seconds} s");
         var (before, began) = (Ticks(), Clock.Now);
         await Task.WhenAll(
             Enumerable.Range(0, load.People).Select(person => DrawAsync(person, tokens[person], began, cancel)).Append(KillAsync(cancel))
@@ -316,7 +331,7 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
     }
 
     private Dictionary<string, long> Ticks() =>
-        ((string[])["web", "daemon", "mysql"]).ToDictionary(
+        RingMember.Parts.ToDictionary(
             part => part,
             part => ring.Nodes.Sum(node => node.Process(part) is { } process ? ProcessUsage.TryRead(process.Pid)?.CpuTicks ?? 0 : 0)
         );

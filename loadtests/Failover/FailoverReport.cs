@@ -1,5 +1,5 @@
-using System.Text;
 using Connect.LoadTests.Load;
+using Connect.LoadTests.Posting;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 
@@ -10,6 +10,8 @@ public static class FailoverReport
 {
     /// <summary>The smallest number of kills that says anything about a 99th percentile.</summary>
     public const int FewestRounds = 30;
+
+    private const string Headings = "# | victim | row arrived | balancer | failover time | detected | change of source | healthy again, s";
 
     /// <summary>Failover times of all rounds in ms. A failed failover counts with <see cref="FailoverOptions.RoundTimeout"/>.</summary>
     public static IReadOnlyList<double> Results(FailoverNumbers n) =>
@@ -28,8 +30,7 @@ public static class FailoverReport
         };
         if (n.Load is null)
             return verdicts;
-        verdicts.Add(new("acknowledged posts lost", 0, n.Ledger?.Lost.Count));
-        verdicts.Add(new("posts doubled", 0, n.Ledger?.Doubled.Count + n.Ledger?.SharedIds));
+        verdicts.AddRange(LedgerVerdict.Targets(n.Ledger));
         verdicts.Add(new("posts given up after 30 s", 0, n.Ledger?.GivenUp));
         verdicts.Add(new("failed requests outside the detection window", 0, n.Failures.Count(f => !f.Inside)));
         verdicts.Add(new("wrong answers", 0, n.Load.Outcomes[Outcome.Wrong]));
@@ -56,62 +57,38 @@ public static class FailoverReport
 
     public static string Body(FailoverNumbers n)
     {
-        var page = new StringBuilder(
-            $"{n.Engine}; SIG{n.Options.Signal.ToString().ToUpperInvariant()} to "
-                + $"{(n.Options.What == "node" ? "server, board and daemon" : "the server")} of each node in turn, "
+        var (signal, parts) = (n.Options.Signal.ToString(), n.Options.What == "node" ? "server, board and daemon" : "the server");
+        Summary Times(Func<Round, double?> time) => Summary.Of(n.Rounds.Select(time).OfType<double>());
+        var times = SummaryTable.Of(
+            "ms after the kill",
+            ("**failover time** (the later of the next two)", Summary.Of(Results(n))),
+            ("a row written after the kill has reached the successor", Times(r => r.FlowMs)),
+            ("removed from the load balancer", Times(r => r.BalancerMs)),
+            ("the successor starts to change its source (its audit log)", Times(r => r.DetectedMs)),
+            ("duration of the change", Times(r => r.RepointMs)),
+            ("healthy again after `start`, **s**", Times(r => r.HealedSeconds))
         );
-        page.Append($"{n.Rounds.Count} times, under {n.Options.Load:0.#} posts a second; seed {n.Options.Seed}.\n\n");
-        page.Append("| ms after the kill | min | median | p90 | p99 | max | n |\n| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n");
-        Row(page, "**failover time** (the later of the next two)", Results(n));
-        Row(page, "a row written after the kill has reached the successor", n.Rounds.Select(r => r.FlowMs));
-        Row(page, "removed from the load balancer", n.Rounds.Select(r => r.BalancerMs));
-        Row(page, "the successor starts to change its source (its audit log)", n.Rounds.Select(r => r.DetectedMs));
-        Row(page, "duration of the change", n.Rounds.Select(r => r.RepointMs));
-        Row(page, "healthy again after `start`, **s**", n.Rounds.Select(r => r.HealedSeconds));
-        if (n.Load is { } load)
-        {
-            page.Append($"\n## Load\n\n```\n{LoadText.Of(load).TrimEnd()}\n```\n\n");
-            page.Append(
-                $"Failed requests (each was repeated with the same idempotency key): {n.Failures.Count}, "
-                    + $"of these {n.Failures.Count(f => !f.Inside)} outside the window from a kill to its result + 100 ms"
-            );
-            page.Append(
-                n.Failures.Count > 0
-                    ? $"; {string.Join(", ", n.Failures.GroupBy(f => f.Detail).Select(g => $"{g.Count()} × {g.Key}"))}.\n"
-                    : ".\n"
-            );
-            if (n.Ledger is { } ledger)
-            {
-                page.Append(
-                    $"Acknowledged {ledger.Acknowledged}, lost {ledger.Lost.Count}, doubled {ledger.Doubled.Count}, "
-                        + $"late {ledger.Late}, given up {ledger.GivenUp} "
-                );
-                page.Append($"(of these still saved: {ledger.UnacknowledgedButThere}).\n");
-            }
-        }
-        page.Append(
-            "\n## Every kill\n\n| # | victim | row arrived | balancer | failover time | detected | change of source | healthy again, s |\n"
-                + "| ---: | --- | ---: | ---: | ---: | ---: | ---: | ---: |\n"
-        );
-        foreach (var r in n.Rounds)
-            page.Append(
-                $"| {r.Number} | {r.Victim} | {Shown(r.FlowMs)} | {Shown(r.BalancerMs)} | {Shown(r.ResultMs)} | {Shown(r.DetectedMs)} "
-                    + $"| {Shown(r.RepointMs)} | {Shown(r.HealedSeconds, "0.0")} |\n"
-            );
-        return page.ToString();
+        return $"""
+            {n.Engine}; SIG{signal.ToUpperInvariant()} to {parts} of each node in turn,
+            {n.Rounds.Count} times, under {n.Options.Load:0.#} posts a second; seed {n.Options.Seed}.
+
+            {times}{(n.Load is { } load ? LoadSection(n, load) : "")}
+            ## Every kill
+
+            {MarkdownTable.Of(n.Rounds, Headings, Row)}
+            """;
     }
 
-    private static void Row(StringBuilder page, string name, IEnumerable<double> values)
-    {
-        var s = Summary.Of(values);
-        page.Append(
-            s.Count == 0
-                ? $"| {name} | - | - | - | - | - | 0 |\n"
-                : $"| {name} | {s.Min:0.#} | {s.P50:0.#} | {s.P90:0.#} | {s.P99:0.#} | {s.Max:0.#} | {s.Count} |\n"
-        );
-    }
+    private static string LoadSection(FailoverNumbers n, LoadResult load) =>
+        $"\n## Load\n\n```\n{LoadText.Of(load).TrimEnd()}\n```\n\n"
+        + $"Failed requests (each was repeated with the same idempotency key): {n.Failures.Count}, "
+        + $"of these {n.Failures.Count(f => !f.Inside)} outside the window from a kill to its result + 100 ms"
+        + string.Concat(n.Failures.CountBy(f => f.Detail).Select(same => $"; {same.Value} × {same.Key}"))
+        + $".\n{n.Ledger?.Sentence()}\n";
 
-    private static void Row(StringBuilder page, string name, IEnumerable<double?> values) => Row(page, name, values.OfType<double>());
+    private static string Row(Round r) =>
+        $"{r.Number} | {r.Victim} | {Shown(r.FlowMs)} | {Shown(r.BalancerMs)} | {Shown(r.ResultMs)} | {Shown(r.DetectedMs)} "
+        + $"| {Shown(r.RepointMs)} | {Shown(r.HealedSeconds, "0.0")}";
 
     private static string Shown(double? value, string format = "0") => value?.ToString(format) ?? "none";
 }

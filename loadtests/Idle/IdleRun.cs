@@ -1,4 +1,3 @@
-using System.Text;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
@@ -47,33 +46,24 @@ public sealed record IdleNumbers(
             new("binary logs of a server in a day, MB (maximum)", 100, LogMegabytesPerDay.Values.Max()),
         ];
 
-    public string Body()
-    {
-        var page = new StringBuilder(
-            $"A ring without users: {SettledSeconds:0} s of warm-up, then {MeasuredSeconds:0.0} s measured. "
-                + $"One tick is {1000 / TicksPerSecond} ms.\n\n"
-        );
-        page.Append(
-            "| node | process | % of a core | ticks | resident MB | peak | proportional | private |\n"
-                + "| --- | --- | ---: | ---: | ---: | ---: | ---: | ---: |\n"
-        );
-        foreach (var p in Processes)
-        {
-            page.Append(
-                $"| {p.Node} | {p.Part} | {p.CpuPercent:0.00} | {p.CpuTicks} | {p.ResidentMegabytes:0.0} | {p.PeakMegabytes:0.0} "
-                    + $"| {p.ProportionalMegabytes:0.0} | {p.PrivateMegabytes:0.0} |\n"
-            );
-        }
-        page.Append(
-            "\nResident memory includes shared files in full for each process; "
-                + "proportional memory (Pss) divides them between the processes; "
-                + "private memory is used by this process only.\n\n"
-                + $"Binary logs in a day: {string.Join(", ", LogMegabytesPerDay.Select(log => $"{log.Key} {log.Value:0.0} MB"))}. "
-                + "In an idle ring, they contain only heartbeats.\n\n"
-                + $"The processor time of heartbeats was measured with {Heartbeats.Sent} additional ones.\n"
-        );
-        return page.ToString();
-    }
+    public string Body() =>
+        $"""
+            A ring without users: {SettledSeconds:0} s of warm-up, then {MeasuredSeconds:0.0} s measured.
+            One tick is {1000 / TicksPerSecond} ms.
+
+            {MarkdownTable.Of(Processes, "node | process | % of a core | ticks | resident MB | peak | proportional | private", Row)}
+            Resident memory includes shared files in full for each process; proportional memory (Pss) divides them between the processes;
+            private memory is used by this process only.
+
+            Binary logs in a day: {string.Join(", ", LogMegabytesPerDay.Select(log => $"{log.Key} {log.Value:0.0} MB"))}.
+            In an idle ring, they contain only heartbeats.
+
+            The processor time of heartbeats was measured with {Heartbeats.Sent} additional ones.
+            """;
+
+    private static string Row(IdleUse p) =>
+        $"{p.Node} | {p.Part} | {p.CpuPercent:0.00} | {p.CpuTicks} | {p.ResidentMegabytes:0.0} | {p.PeakMegabytes:0.0} "
+        + $"| {p.ProportionalMegabytes:0.0} | {p.PrivateMegabytes:0.0}";
 }
 
 /// <summary>Measures the processes of an idle ring through /proc.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Text;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Results;
@@ -39,47 +38,29 @@ public sealed record LiveNumbers(
             new("acknowledged posts without an event", 0, Missing),
         ];
 
-    public string Body()
-    {
-        var page = new StringBuilder(
-            $"{Posts} posts, {PerSecond:0.##} a second, to the board of {From}. "
-                + $"Open pages of guests, all on the same topic: {string.Join(", ", To.Select(n => $"{n.Value:n0} on {n.Key}"))}. "
-                + $"Load balancers between them and the boards: {Balancers}. There is no other load.\n\n"
+    public string Body() =>
+        $"{Posts} posts, {PerSecond:0.##} a second, to the board of {From}. "
+        + $"Open pages of guests, all on the same topic: {string.Join(", ", To.Select(n => $"{n.Value:n0} on {n.Key}"))}. "
+        + $"Load balancers between them and the boards: {Balancers}. There is no other load.\n\n"
+        + SummaryTable.Of(
+            "ms",
+            ("from the POST (planned send time) to the event", Arrival),
+            ("from the response to the author to the event", AfterAcknowledgement),
+            ("from the POST to the response to the author", Posting.Latency)
         );
-        page.Append("| ms | min | median | p90 | p99 | max | n |\n| --- | ---: | ---: | ---: | ---: | ---: | ---: |\n");
-        foreach (
-            var (name, s) in new[]
-            {
-                ("from the POST (planned send time) to the event", Arrival),
-                ("from the response to the author to the event", AfterAcknowledgement),
-                ("from the POST to the response to the author", Posting.Latency),
-            }
-        )
-            page.Append($"| {name} | {s.Min:0.#} | {s.P50:0.#} | {s.P90:0.#} | {s.P99:0.#} | {s.Max:0.#} | {s.Count} |\n");
-        return page.ToString();
-    }
 }
 
 /// <summary>Measures the delay of live updates.</summary>
-public static class LiveRun
+/// <param name="to">The nodes on which pages are opened, in turn, if there are no <paramref name="balancers"/>.</param>
+/// <param name="balancers">The number of load balancers through which pages are opened. The first is that of the ring.</param>
+public sealed class LiveRun(RingUnderTest ring, string from, IReadOnlyList<string> to, int balancers)
 {
     /// <summary>Until then, new boards optimize their code, and the events of many pages take several times as long.</summary>
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(10);
 
-    /// <param name="to">The nodes on which pages are opened, in turn, if there are no <paramref name="balancers"/>.</param>
-    /// <param name="balancers">The number of load balancers through which pages are opened. The first is that of the ring.</param>
-    public static async Task<LiveNumbers> RunAsync(
-        RingUnderTest ring,
-        string from,
-        IReadOnlyList<string> to,
-        int balancers,
-        int open,
-        int posts,
-        double perSecond,
-        CancellationToken cancel
-    )
+    public async Task<LiveNumbers> RunAsync(int open, int posts, double perSecond, CancellationToken cancel)
     {
         using var daemons = new DaemonApi(ring);
         await daemons.HealthyAsync(TimeSpan.FromSeconds(60), cancel);

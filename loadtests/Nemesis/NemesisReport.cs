@@ -90,16 +90,14 @@ public static class NemesisReport
             body.Append($"**Violation:** {violation}\n\n");
         if (n.Traffic.Length > 0)
             body.Append($"{n.Traffic}\n\n");
-        body.Append(
-            "| fault | times | healed | lost | diverged | not healthy | by operator | heal min, s | median | max |\n"
-                + "| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |\n"
-        );
-        foreach (var k in n.Kinds)
-            body.Append(
-                $"| {k.Kind}: {k.What} | {k.Times} | {k.Healed} | {k.Lost} | {k.Diverged} | {k.NotWhole} | {k.ByOperator} "
-                    + $"| {k.MinHeal:0.0} | {k.MedianHeal:0.0} | {k.MaxHeal:0.0} |\n"
+        return body
+            + MarkdownTable.Of(
+                n.Kinds,
+                "fault | times | healed | lost | diverged | not healthy | by operator | heal min, s | median | max",
+                k =>
+                    $"{k.Kind}: {k.What} | {k.Times} | {k.Healed} | {k.Lost} | {k.Diverged} | {k.NotWhole} | {k.ByOperator} "
+                    + $"| {k.MinHeal:0.0} | {k.MedianHeal:0.0} | {k.MaxHeal:0.0}"
             );
-        return body.ToString();
     }
 
     private static string Kinds(NemesisNumbers n)

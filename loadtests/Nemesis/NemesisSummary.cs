@@ -1,7 +1,7 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.LoadTests.Load;
+using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Nemesis;
@@ -25,67 +25,52 @@ public static class NemesisSummary
         string[] files = Directory.Exists(folder) ? [.. Directory.EnumerateFiles(folder, "nemesis-*.json").Order()] : [];
         if (files.Length == 0)
             throw new MeasurementException($"There is no nemesis-*.json in {folder}.");
-        var page = new StringBuilder(
-            "# Nemesis: all runs together\n\n| run | commit | from, UTC | length | nodes | faults | 201 | 202 | never answered "
-                + "| violation |\n| --- | --- | --- | --- | ---: | ---: | ---: | ---: | ---: | --- |\n"
-        );
-        var entries = new List<Entry>();
-        var seconds = 0.0;
-        foreach (var file in files)
-        {
-            var run = JsonNode.Parse(File.ReadAllText(file))!;
-            var numbers = run["numbers"]!;
-            var faults = numbers["faults"]!.AsArray();
-            var (name, length) = (Path.GetFileNameWithoutExtension(file), (double)numbers["seconds"]!);
-            seconds += length;
-            entries.AddRange(faults.Select(f => EntryOf((string)numbers["engine"]!, f!)));
-            int Sum(string field) => faults.Sum(f => (int)f![field]!);
-            page.Append(
-                $"| [{name}]({name}.md) | {((string)run["provenance"]!["commit"]!)[..8]} "
-                    + $"| {(DateTimeOffset)run["provenance"]!["at"]!:yyyy-MM-dd HH:mm} | {TimeSpan.FromSeconds(length):h\\:mm\\:ss} "
-                    + $"| {numbers["ringNodes"]!.AsArray().Count} "
-                    + $"| {faults.Count} | {Sum("acknowledged")} | {Sum("pending")} | {Sum("unknown")} "
-                    + $"| {((string)numbers["violation"]! is { Length: > 0 } bad ? bad : "none")} |\n"
-            );
-        }
+        var runs = files.Select(f => (Name: Path.GetFileNameWithoutExtension(f), Json: JsonNode.Parse(File.ReadAllText(f))!)).ToList();
+        var numbers = runs.ConvertAll(run => run.Json["numbers"]!);
+        var entries = numbers.SelectMany(n => n["faults"]!.AsArray().Select(fault => EntryOf((string)n["engine"]!, fault!))).ToList();
         string[] engines = [.. entries.Select(e => e.Engine).Distinct().Order()];
-        page.Append(
-            $"\n{entries.Count} faults in {TimeSpan.FromSeconds(seconds).TotalHours:0.00} hours.\n\n"
-                + $"| fault | {string.Join(" | ", engines)} | lost | diverged | other violation | by operator "
-                + $"| heal min, s | median | max |\n"
-                + $"| --- |{string.Concat(engines.Select(_ => " ---: |"))} ---: | ---: | ---: | ---: | ---: | ---: | ---: |\n"
-        );
-        foreach (var kind in FaultKinds.All)
-        {
-            var of = entries.Where(e => e.Kind == kind.Name).ToArray();
-            var heal = new Percentiles(of.Select(e => e.Heal).OfType<double>());
-            var times = heal.Count == 0 ? " | | " : $"{heal[1e-6]:0.0} | {heal[50]:0.0} | {heal[100]:0.0}";
-            page.Append(
-                $"| {kind.Name}: {kind.What} | {string.Join(" | ", engines.Select(engine => of.Count(e => e.Engine == engine)))} "
-                    + $"| {of.Count(e => e.Lost)} | {of.Count(e => e.Diverged)} "
-                    + $"| {of.Count(e => e is { Violation: true, Lost: false, Diverged: false })} "
-                    + $"| {of.Count(e => e.ByOperator)} | {times} |\n"
-            );
-        }
-        var traffic = TrafficLoss.Describe(entries.Select(e => e.Leave).OfType<double>(), entries.Select(e => e.Return).OfType<double>());
-        if (traffic.Length > 0)
-            page.Append($"\n{traffic}\n");
-        return page.Append(Diagnoses(entries)).ToString();
+        const string RunHeadings = "run | commit | from, UTC | length | nodes | faults | 201 | 202 | never answered | violation";
+        const string KindHeadings = "lost | diverged | other violation | by operator | heal min, s | median | max";
+        return $"""
+            # Nemesis: all runs together
+
+            {MarkdownTable.Of(runs, RunHeadings, run => RunRow(run.Name, run.Json["provenance"]!, run.Json["numbers"]!))}
+            {entries.Count} faults in {numbers.Sum(n => (double)n["seconds"]!) / 3600:0.00} hours.
+
+            {MarkdownTable.Of(FaultKinds.All, $"fault | {string.Join(" | ", engines)} | {KindHeadings}", k => KindRow(k, entries, engines))}
+            {TrafficLoss.Describe(entries.Select(e => e.Leave).OfType<double>(), entries.Select(e => e.Return).OfType<double>())}
+
+            {Diagnoses(entries)}
+            """;
+    }
+
+    private static string RunRow(string name, JsonNode provenance, JsonNode numbers)
+    {
+        var faults = numbers["faults"]!.AsArray();
+        int Sum(string field) => faults.Sum(f => (int)f![field]!);
+        return $"[{name}]({name}.md) | {((string)provenance["commit"]!)[..8]} | {(DateTimeOffset)provenance["at"]!:yyyy-MM-dd HH:mm} "
+            + $"| {TimeSpan.FromSeconds((double)numbers["seconds"]!):h\\:mm\\:ss} | {numbers["ringNodes"]!.AsArray().Count} "
+            + $"| {faults.Count} | {Sum("acknowledged")} | {Sum("pending")} | {Sum("unknown")} "
+            + $"| {((string)numbers["violation"]! is { Length: > 0 } bad ? bad : "none")}";
+    }
+
+    private static string KindRow(FaultKind kind, List<Entry> entries, string[] engines)
+    {
+        var of = entries.Where(e => e.Kind == kind.Name).ToArray();
+        var heal = Summary.Of(of.Select(e => e.Heal).OfType<double>());
+        return $"{kind.Name}: {kind.What} | {string.Join(" | ", engines.Select(engine => of.Count(e => e.Engine == engine)))} "
+            + $"| {of.Count(e => e.Lost)} | {of.Count(e => e.Diverged)} "
+            + $"| {of.Count(e => e is { Violation: true, Lost: false, Diverged: false })} | {of.Count(e => e.ByOperator)} "
+            + (heal.Count == 0 ? "| - | - | -" : $"| {heal.Min:0.0} | {heal.P50:0.0} | {heal.Max:0.0}");
     }
 
     private static string Diagnoses(List<Entry> entries) =>
-        "\n| fault | named by status | repaired, and named in the audit log | not named | longest time, s | example |\n"
-        + "| --- | ---: | ---: | ---: | ---: | --- |\n"
-        + string.Concat(
-            entries
-                .Where(e => e.Diagnosis is not null)
-                .GroupBy(e => e.Kind, e => e.Diagnosis!)
-                .OrderBy(kind => kind.Key)
-                .Select(kind =>
-                    $"| {kind.Key} | {kind.Count(d => d is { Seconds: not null, InAuditLog: false })} | {kind.Count(d => d.InAuditLog)} "
-                    + $"| {kind.Count(d => d.Seconds is null)} | {kind.Max(d => d.Seconds):0.0} "
-                    + $"| {kind.MinBy(d => d.Text.Length)!.Text} |\n"
-                )
+        MarkdownTable.Of(
+            entries.Where(e => e.Diagnosis is not null).GroupBy(e => e.Kind, e => e.Diagnosis!).OrderBy(kind => kind.Key),
+            "fault | named by status | repaired, and named in the audit log | not named | longest time, s | example",
+            kind =>
+                $"{kind.Key} | {kind.Count(d => d is { Seconds: not null, InAuditLog: false })} | {kind.Count(d => d.InAuditLog)} "
+                + $"| {kind.Count(d => d.Seconds is null)} | {kind.Max(d => d.Seconds):0.0} | {kind.MinBy(d => d.Text.Length)!.Text}"
         );
 
     private static Entry EntryOf(string engine, JsonNode fault) =>

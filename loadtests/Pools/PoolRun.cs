@@ -136,11 +136,10 @@ public sealed class PoolRun(RingUnderTest ring, CancellationToken cancel) : IDis
     /// <summary>The page below the verdicts.</summary>
     /// <param name="image">The name of the file with the charts.</param>
     public string Body(string image) =>
-        "| load | requests | errors | median, ms | p99, ms | sizes of the pool |\n| --- | ---: | ---: | ---: | ---: | --- |\n"
-        + string.Concat(
-            Traces.Select(t =>
-                $"| {t.Name} | {t.Requests:N0} | {t.Errors} | {t.Latency.P50:0.0} | {t.Latency.P99:0.0} | {string.Join(", ", t.Sizes)} |\n"
-            )
+        MarkdownTable.Of(
+            Traces,
+            "load | requests | errors | median, ms | p99, ms | sizes of the pool",
+            t => $"{t.Name} | {t.Requests:N0} | {t.Errors} | {t.Latency.P50:0.0} | {t.Latency.P99:0.0} | {string.Join(", ", t.Sizes)}"
         )
         + $"\nPictures have 48 KiB, and cache nodes {CapacityMegabytes} MB. Every answer is compared with the uploaded picture.\n"
         + (Charts.Count > 0 ? $"\n![Charts]({image})\n" : "");
@@ -201,28 +200,13 @@ public sealed class PoolRun(RingUnderTest ring, CancellationToken cancel) : IDis
                 await _cache.ChangeAsync(new() { Size = size }, cancel);
             return false;
         });
-        var (all, title) = (
-            trace.Seconds,
-            $"A {name} of {string.Join(", ", sizes)} nodes{(sizes.Length > 1 ? $", {StepSeconds} s each" : "")}"
-        );
+        var all = trace.Seconds;
+        var title = $"A {name} of {string.Join(", ", sizes)} nodes{(sizes.Length > 1 ? $", {StepSeconds} s each" : "")}";
         int[] seconds = [.. all.Select(s => s.Second)];
         double[] misses = [.. seconds.Select(second => trace.Moments.LastOrDefault(m => m.Second <= second)?.MissRate ?? 0)];
-        Charts.Add(
-            new(
-                $"{title}: latency in ms",
-                seconds,
-                new("median", "c", [.. all.Select(s => s.P50)]),
-                new("99th percentile", "a", [.. all.Select(s => s.P99)])
-            )
-        );
-        Charts.Add(
-            new(
-                $"{title}: throughput in pictures a second",
-                seconds,
-                new("answered correctly", "c", [.. all.Select(s => (double)s.Ok)]),
-                new("requested", "a", [.. all.Select(s => (double)s.Due)]),
-                new("misses, %", "b", misses)
-            )
-        );
+        ChartLine Line(string label, string style, Func<SecondOfRun, double> value) => new(label, style, [.. all.Select(value)]);
+        Charts.Add(new($"{title}: latency in ms", seconds, Line("median", "c", s => s.P50), Line("99th percentile", "a", s => s.P99)));
+        var (answered, requested) = (Line("answered correctly", "c", s => s.Ok), Line("requested", "a", s => s.Due));
+        Charts.Add(new($"{title}: throughput in pictures a second", seconds, answered, requested, new("misses, %", "b", misses)));
     }
 }

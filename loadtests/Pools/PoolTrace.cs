@@ -23,6 +23,13 @@ public sealed record PoolTrace(string Name, int Requests, int Errors, Summary La
     /// <summary>The decided sizes in their order.</summary>
     public IReadOnlyList<int> Sizes => [.. Moments.Select(m => m.Wanted).Where((size, i) => i == 0 || size != Moments[i - 1].Wanted)];
 
+    /// <summary>Without the moments at which nothing changed.</summary>
+    public PoolTrace OnlyChanges() =>
+        this with
+        {
+            Moments = [.. Moments.Where((m, i) => i == 0 || m with { Second = 0 } != Moments[i - 1] with { Second = 0 })],
+        };
+
     /// <summary>The first second from which this is true until the end; null if it is false then.</summary>
     public int? Since(Func<PoolMoment, bool> condition) => Moments.Reverse().TakeWhile(condition).LastOrDefault()?.Second;
 }
@@ -37,11 +44,8 @@ public sealed class PoolOperator(RingUnderTest ring, PoolKind pool) : IDisposabl
     /// <exception cref="MeasurementException">The daemon refused it.</exception>
     public async Task OrderAsync(PoolOrder order, CancellationToken cancel)
     {
-        if (
-            await _daemons.PostAsync<ConsoleAnswer>(ring.Nodes[0], "/v1/pools", order, Timeout, cancel)
-            is not { Answer: not null }
-                and var answer
-        )
+        var answer = await _daemons.PostAsync<ConsoleAnswer>(ring.Nodes[0], "/v1/pools", order, Timeout, cancel);
+        if (answer?.Answer is null)
             throw new MeasurementException($"The pool was not changed: {answer?.Fault ?? "the daemon does not answer"}");
     }
 

@@ -9,6 +9,7 @@ namespace Connect.LoadTests.Zones;
 public sealed record ZoneReport(IReadOnlyList<ZoneOutage> Outages, LedgerVerdict Posts)
 {
     private const double TargetSeconds = 5;
+    private const string Headings = "zone | power off, s | its 201 | its 202 | missing | can post, s | no wait, s | failed requests";
 
     public IReadOnlyList<Verdict> Verdicts() =>
         [
@@ -32,14 +33,8 @@ public sealed record ZoneReport(IReadOnlyList<ZoneOutage> Outages, LedgerVerdict
 
     public string Body()
     {
-        var (canPost, noWait) = (
-            Summary.Of(Outages.Select(o => o.CanPost).OfType<double>()),
-            Summary.Of(Outages.Select(o => o.NoWait).OfType<double>())
-        );
-        var lines = Outages.Select(o =>
-            $"| {o.Zone} | {o.Power:0.0} | {o.Acknowledged} | {o.Pending} | {o.Missing} "
-            + $"| {o.CanPost:0.0} | {o.NoWait:0.0} | {o.FailedRequests.Count} |\n"
-        );
+        var canPost = Summary.Of(Outages.Select(o => o.CanPost).OfType<double>());
+        var noWait = Summary.Of(Outages.Select(o => o.NoWait).OfType<double>());
         return $"""
             - {Outages.Count} outages of a zone with two of four nodes, and {Posts.Acknowledged:N0} posts with status 201 or 202.
             - People could post after {canPost.P50:0.0} s (median), and {canPost.Max:0.0} s at most.
@@ -47,9 +42,11 @@ public sealed record ZoneReport(IReadOnlyList<ZoneOutage> Outages, LedgerVerdict
 
             ## Outages
 
-            | zone | power off, s | its 201 | its 202 | missing | can post, s | no wait, s | failed requests |
-            | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |
-            {string.Concat(lines)}
+            {MarkdownTable.Of(Outages, Headings, Row)}
             """;
     }
+
+    private static string Row(ZoneOutage o) =>
+        $"{o.Zone} | {o.Power:0.0} | {o.Acknowledged} | {o.Pending} | {o.Missing} "
+        + $"| {o.CanPost:0.0} | {o.NoWait:0.0} | {o.FailedRequests.Count}";
 }
