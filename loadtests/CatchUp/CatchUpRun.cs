@@ -1,7 +1,7 @@
-using System.Globalization;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Nemesis;
 using Connect.LoadTests.Posting;
+using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 using Connect.Node.Database;
 using Connect.Node.Ring;
@@ -31,12 +31,12 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
         await progress.WriteLineAsync($"{victim.Name} is killed; it starts again in {options.Away.TotalMinutes:0.#} minutes");
         await AwayAsync(ledger, killedAt, cancel);
 
-        var machineBefore = LoadAverage();
+        var machineBefore = ProcessorUse.LoadAverage();
         var starting = ConnectCommand.RunAsync(options.Patience, cancel, "start", victim.Name, "--no-wait", "--data", ring.Folder);
         var startedAt = await DaemonStartAsync(victim, starting, cancel);
         var samples = await WatchAsync(victim, daemons, topic, ledger, startedAt, cancel);
         await starting;
-        var machineDuring = LoadAverage();
+        var machineDuring = ProcessorUse.LoadAverage();
         var load = await posts.StopAsync();
         await daemons.HealthyAsync(Healthy, cancel);
 
@@ -80,7 +80,7 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
                 await Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(left)), cancel);
             await progress.WriteLineAsync(
                 $"away for {Clock.Milliseconds(killedAt, Clock.Now) / 60000:0.0} minutes: {ledger.Acknowledged.Count} posts "
-                    + $"acknowledged, {ledger.Failed.Count} requests failed, load average {LoadAverage():0.0}"
+                    + $"acknowledged, {ledger.Failed.Count} requests failed, load average {ProcessorUse.LoadAverage():0.0}"
             );
         }
     }
@@ -115,10 +115,8 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
         var deadline = Clock.After(startedAt, options.Patience);
         long? level = null;
         var told = 0.0;
-        while (level is null || Clock.Now < Clock.After(level.Value, options.After))
+        while (Clock.Now <= deadline && (level is null || Clock.Now < Clock.After(level.Value, options.After)))
         {
-            if (Clock.Now > deadline)
-                break;
             var began = Clock.Now;
             try
             {
@@ -127,13 +125,8 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
                 var held = await database.RunAsync(c => posts.Read(c, exactly: nearlyLevel), TimeSpan.FromSeconds(5), cancel);
                 var counted = Clock.Now;
                 var says = await daemons.GetAsync<NodeReport>(node, "/v1/node?position=false", TimeSpan.FromSeconds(1), cancel);
-                var sample = new CatchUpSample(
-                    Clock.Milliseconds(startedAt, counted) / 1000,
-                    held,
-                    says?.State,
-                    says?.Serving ?? false,
-                    says?.LagSeconds
-                );
+                var at = Clock.Milliseconds(startedAt, counted) / 1000;
+                var sample = new CatchUpSample(at, held, says?.State, says?.Serving ?? false, says?.LagSeconds);
                 samples.Add(sample);
                 // Roughly, to know when to stop; the reading is made afterwards.
                 if (level is null && sample.State == NodeState.Alive && acknowledged - held <= options.Rate / 2)
@@ -159,6 +152,4 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
 
     private static async Task<IReadOnlyList<AuditEntry>> AuditAsync(DaemonApi daemons, RingMember node, CancellationToken cancel) =>
         (await daemons.GetAsync<AuditReport>(node, "/v1/audit?limit=20", TimeSpan.FromSeconds(5), cancel))?.Items ?? [];
-
-    private static double LoadAverage() => double.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[0], CultureInfo.InvariantCulture);
 }

@@ -5,7 +5,6 @@ using System.Text.Json.Nodes;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
-using Connect.Node;
 using Connect.Node.Database;
 using Dapper;
 
@@ -78,17 +77,8 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
         var different =
             pages.Count(page => page.Hash != hash) + states.Count(state => (string?)state["hash"] != (string?)states[0]["hash"]);
         var disconnected = (await Task.WhenAll(watchers)).Count(lasted => !lasted);
-        return new(
-            load,
-            _saved.Count,
-            _saved.Count / seconds,
-            Summary.Of(_lags),
-            await LostAsync(cancel),
-            different,
-            disconnected,
-            used,
-            await SizeAsync(cancel)
-        );
+        var (lost, bytes) = (await LostAsync(cancel), await SizeAsync(cancel));
+        return new(load, _saved.Count, _saved.Count / seconds, Summary.Of(_lags), lost, different, disconnected, used, bytes);
     }
 
     /// <summary>Creates accounts whose tokens have no rate limits, because they all use one address. The waiting time still
@@ -122,15 +112,7 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
     }
 
     private static HttpClient Connect(RingMember node, int address) =>
-        new(
-            new SocketsHttpHandler { UseProxy = false, UseCookies = false }
-                .From(new IPAddress([127, 0, 2, (byte)address]))
-                .WrapSocketErrors()
-        )
-        {
-            BaseAddress = new(node.Settings.Web.Url),
-            Timeout = TimeSpan.FromSeconds(30),
-        };
+        PlainHttp.Connect(TimeSpan.FromSeconds(30), node.Settings.Web.Url, new IPAddress([127, 0, 2, (byte)address]));
 
     /// <summary>Repeats a request while the board is busy.</summary>
     private static async Task<JsonNode> PostAsync(HttpClient http, string path, object body, CancellationToken cancel)
@@ -214,15 +196,7 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
     private static (string, object) Pixel(int number, Random random)
     {
         var pixel = (int)((long)number * Stride % (Side * Side));
-        return (
-            $"{pixel}",
-            new
-            {
-                x = pixel % Side,
-                y = pixel / Side,
-                color = random.Next(1, 16),
-            }
-        );
+        return ($"{pixel}", new PixelEdit(X: pixel % Side, Y: pixel / Side, Color: random.Next(1, 16)));
     }
 
     /// <summary>Most edits are strokes of 40 points. The others move or remove one of the first shapes, as everybody else does.</summary>
@@ -335,4 +309,6 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
             part => part,
             part => ring.Nodes.Sum(node => node.Process(part) is { } process ? ProcessUsage.TryRead(process.Pid)?.CpuTicks ?? 0 : 0)
         );
+
+    private sealed record PixelEdit(int X, int Y, int Color);
 }

@@ -74,22 +74,11 @@ public sealed record EvaluationReport(string Name, Provenance Provenance, IReadO
 
     /// <summary>The results as Markdown, without a heading and the targets. Its pictures are in the same folder.</summary>
     public string Summary() =>
-        string.Join(
-            '\n',
-            (string[])
-                [
-                    Method,
-                    "",
-                    "| figure | value | report of 2012 | here |",
-                    "| --- | --- | ---: | ---: |",
-                    .. Values.Select(v => $"| {NumbersOf(v.Figure)} | {v.Label} | {v.Reported} | {v.Measured} |"),
-                    "",
-                    $"Refused or failed while all nodes were up: {Refusals.Sum(r => r.Count):#,0} of "
-                        + $"{Result.Runs.Sum(run => run.Result.Load.Samples.Count):#,0} requests.",
-                    .. Figures.SelectMany(PicturesOf).Select(picture => $"\n![{picture.Title}]({picture.FileName})"),
-                    "",
-                ]
-        );
+        $"{Method}\n\n"
+        + MarkdownTable.Of(Values, "figure | value | report of 2012 | here", Row)
+        + $"\nRefused or failed while all nodes were up: {Refusals.Sum(r => r.Count):#,0} of "
+        + $"{Result.Runs.Sum(run => run.Result.Load.Samples.Count):#,0} requests.\n"
+        + string.Concat(Figures.SelectMany(PicturesOf).Select(picture => $"\n![{picture.Title}]({picture.FileName})\n"));
 
     public IEnumerable<ComparedValue> ValuesOf(Figure figure)
     {
@@ -116,5 +105,6 @@ public sealed record EvaluationReport(string Name, Provenance Provenance, IReadO
         return ReportPage.SaveAsync(folder, Name, "/Evaluation/EvaluationReport.cshtml", this);
     }
 
-    private string NumbersOf(string figure) => string.Join(", ", Figures.First(f => f.Name == figure).Numbers);
+    private string Row(ComparedValue v) =>
+        $"{string.Join(", ", Figures.First(f => f.Name == v.Figure).Numbers)} | {v.Label} | {v.Reported} | {v.Measured}";
 }

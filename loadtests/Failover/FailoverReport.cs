@@ -11,7 +11,7 @@ public static class FailoverReport
     /// <summary>The smallest number of kills that says anything about a 99th percentile.</summary>
     public const int FewestRounds = 30;
 
-    private const string Headings = "# | victim | row arrived | balancer | failover time | detected | change of source | healthy again, s";
+    internal const string Headings = "# | victim | row arrived | balancer | failover time | detected | change of source | healthy again, s";
 
     /// <summary>Failover times of all rounds in ms. A failed failover counts with <see cref="FailoverOptions.RoundTimeout"/>.</summary>
     public static IReadOnlyList<double> Results(FailoverNumbers n) =>
@@ -86,7 +86,7 @@ public static class FailoverReport
         + string.Concat(n.Failures.CountBy(f => f.Detail).Select(same => $"; {same.Value} × {same.Key}"))
         + $".\n{n.Ledger?.Sentence()}\n";
 
-    private static string Row(Round r) =>
+    internal static string Row(Round r) =>
         $"{r.Number} | {r.Victim} | {Shown(r.FlowMs)} | {Shown(r.BalancerMs)} | {Shown(r.ResultMs)} | {Shown(r.DetectedMs)} "
         + $"| {Shown(r.RepointMs)} | {Shown(r.HealedSeconds, "0.0")}";
 

@@ -89,6 +89,7 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
         try
         {
             var state = await daemons.HealthyAsync(FailoverOptions.HealTimeout, cancel);
+            await progress.WriteLineAsync(FailoverReport.Headings);
             for (var number = 1; number <= options.Rounds; number++)
             {
                 var victim = state.Ring.Order[(number - 1) % state.Ring.Order.Count];
@@ -98,13 +99,8 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
                 await ConnectCommand.RunAsync(FailoverOptions.HealTimeout, cancel, "start", victim, "--data", ring.Folder);
                 state = await daemons.HealthyAsync(FailoverOptions.HealTimeout, cancel);
                 rounds[^1] = round = round with { HealedSeconds = Clock.Milliseconds(began, Clock.Now) / 1000 };
-                await progress.WriteLineAsync(
-                    $"round {number}/{options.Rounds}: "
-                        + $"{victim}  flow {Shown(round.FlowMs)}  balancer {Shown(round.BalancerMs)}  result {Shown(round.ResultMs)} ms"
-                        + $"  (detected {Shown(round.DetectedMs)}, "
-                        + $"re-point {Shown(round.RepointMs)}{(round.SourceProven ? "" : ", SOURCE NOT PROVEN")}; "
-                        + $"healthy again after {round.HealedSeconds:0.0} s)"
-                );
+                var doubt = round.SourceProven ? "" : " | SOURCE NOT PROVEN";
+                await progress.WriteLineAsync(FailoverReport.Row(round) + doubt);
             }
             return "";
         }
@@ -114,6 +110,4 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
             return e.Message;
         }
     }
-
-    private static string Shown(double? milliseconds) => milliseconds is { } ms ? ms.ToString("0") : "-";
 }

@@ -24,7 +24,7 @@ internal sealed class BalancerLog : IDisposable
         _thread.Start();
     }
 
-    public IReadOnlyList<BalancerChange> Changes => [.. _changes];
+    public IReadOnlyList<BalancerChange> Changes => _changes.ToArray();
 
     public void Dispose() => _thread.Dispose();
 

@@ -38,29 +38,3 @@ internal sealed class BusyProcesses : IDisposable
         }
     }
 }
-
-/// <summary>The share of the machine's processor time that was used, from /proc/stat.</summary>
-internal sealed class ProcessorUse
-{
-    private readonly (long Busy, long All) _began = Read();
-
-    /// <summary>The share since this object was created, 0 to 1.</summary>
-    public double Share()
-    {
-        var now = Read();
-        return now.All > _began.All ? (double)(now.Busy - _began.Busy) / (now.All - _began.All) : 0;
-    }
-
-    private static (long Busy, long All) Read()
-    {
-        // Fields: user nice system idle iowait irq softirq steal guest guest_nice. User and nice already include the guests' time.
-        var times = File.ReadLines("/proc/stat")
-            .First()
-            .Split(' ', StringSplitOptions.RemoveEmptyEntries)
-            .Skip(1)
-            .Take(8)
-            .Select(long.Parse)
-            .ToArray();
-        return (times.Sum() - times[3] - times[4], times.Sum());
-    }
-}

@@ -1,7 +1,7 @@
-using System.Globalization;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Nemesis;
 using Connect.LoadTests.Posting;
+using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.FalseBridges;
@@ -53,7 +53,7 @@ public sealed class FalseBridgesRun(RingUnderTest ring, FalseBridgesOptions opti
             for (var told = 0; Clock.Now < end; told++)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(Clock.Milliseconds(Clock.Now, end), 1, 10_000)), cancel);
-                averages.Add(double.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[0], CultureInfo.InvariantCulture));
+                averages.Add(ProcessorUse.LoadAverage());
                 fewest = Math.Min(fewest, busy.Running);
                 if (told % 6 == 5)
                     await progress.WriteLineAsync(

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Connect.LoadTests.Ring;
-using Connect.Node;
 
 namespace Connect.LoadTests.Nemesis;
 
@@ -33,10 +32,7 @@ public static partial class AnswerCheck
             "/api/v1/notifications",
             "/api/v1/search?q=measured&limit=200",
         ];
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, UseCookies = false }.WrapSocketErrors())
-        {
-            Timeout = Deadline,
-        };
+        using var http = PlainHttp.Connect(Deadline);
         http.DefaultRequestHeaders.Host = new Uri(ring.BoardUrl).Authority; // for equal links
         var answers = new List<BoardAnswer>();
         foreach (var address in addresses)

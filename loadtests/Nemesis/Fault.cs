@@ -33,6 +33,31 @@ public abstract class Fault
         span < TimeSpan.FromSeconds(1) ? $"{span.TotalMilliseconds:0} ms" : $"{span.TotalSeconds:0.0} s";
 }
 
+/// <summary>A fault that begins and ends several times.</summary>
+/// <param name="what">A description of one flap.</param>
+public abstract class FlappingFault(string what, IReadOnlyList<(TimeSpan Down, TimeSpan Up)> flaps) : Fault
+{
+    public override string Story =>
+        $"{what} {flaps.Count} times: {string.Join(", ", flaps.Select(f => $"{Shown(f.Down)} down, {Shown(f.Up)} up"))}";
+
+    public override Symptom? Symptom => null;
+
+    public override Task BeginAsync(FaultContext context, CancellationToken cancel) => Task.CompletedTask;
+
+    public override async Task HoldAsync(FaultContext context, CancellationToken cancel)
+    {
+        foreach (var (down, up) in flaps)
+        {
+            await BreakAsync(context, cancel);
+            await Task.Delay(down, cancel);
+            await RepairAsync(context, cancel);
+            await Task.Delay(up, cancel);
+        }
+    }
+
+    protected abstract Task BreakAsync(FaultContext context, CancellationToken cancel);
+}
+
 /// <summary>A kind of fault.</summary>
 /// <param name="Name">The name on the command line and in reports.</param>
 /// <param name="What">What it breaks, for reports and help.</param>

@@ -22,43 +22,29 @@ public static class FaultKinds
         {
             var one = d.Node();
             var other = d.Other(one);
-            return new CutWires($"{one} and {other} do not reach each other", [.. CutWires.Between(one, [other])])
-            {
-                Hold = d.Seconds(1, 8),
-            };
+            return Cut(d, $"{one} and {other} do not reach each other", CutWires.Between(one, [other]));
         }),
         new("cut-one-way", "one node does not reach another; the opposite direction works", d =>
         {
             var from = d.Node();
             var to = d.Other(from);
-            return new CutWires($"packets from {from} do not reach {to}", [(from, to)]) { Hold = d.Seconds(1, 8) };
+            return Cut(d, $"packets from {from} do not reach {to}", [(from, to)]);
         }),
         new("isolate", "a node is cut off from the other nodes, the load balancer and the users", d =>
         {
             var one = d.Node();
-            return new CutWires(
-                $"{one} is cut off from the other nodes, the load balancer and the users",
-                [.. CutWires.Between(one, d.Nodes.Where(n => n != one).Append(Wires.Machine))]
-            )
-            {
-                Hold = d.Seconds(1, 8),
-            };
+            var cuts = CutWires.Between(one, d.Nodes.Where(n => n != one).Append(Wires.Machine));
+            return Cut(d, $"{one} is cut off from the other nodes, the load balancer and the users", cuts);
         }),
         new("isolate-from-peers", "a node is cut off from the other nodes, but not from the load balancer and the users", d =>
         {
             var one = d.Node();
-            return new CutWires($"{one} is cut off from the other nodes", [.. CutWires.Between(one, d.Nodes.Where(n => n != one))])
-            {
-                Hold = d.Seconds(1, 8),
-            };
+            return Cut(d, $"{one} is cut off from the other nodes", CutWires.Between(one, d.Nodes.Where(n => n != one)));
         }),
         new("deaf", "a node receives nothing from the other nodes, but they receive its packets", d =>
         {
             var one = d.Node();
-            return new CutWires($"{one} receives nothing from the other nodes", [.. d.Nodes.Where(n => n != one).Select(n => (n, one))])
-            {
-                Hold = d.Seconds(1, 8),
-            };
+            return Cut(d, $"{one} receives nothing from the other nodes", d.Nodes.Where(n => n != one).Select(n => (n, one)));
         }),
         new("halves", "two groups of nodes do not reach each other; the load balancer reaches one group or both", Halves) { Nodes = 3 },
         new("flap-wires", "the network of a node fails and returns every second or two", d => new FlappingWires(d.Node(), Flaps(d))
@@ -296,6 +282,9 @@ public static class FaultKinds
 
     private static FaultKind Frozen(string name, string what, params string[] parts) =>
         new(name, what, d => new FrozenProcesses(d.Node(), parts) { Hold = d.Seconds(0.3, 8) });
+
+    private static CutWires Cut(FaultRandom random, string story, IEnumerable<(string From, string To)> cuts) =>
+        new(story, [.. cuts]) { Hold = random.Seconds(1, 8) };
 
     private static CutWires Halves(FaultRandom random)
     {

@@ -34,7 +34,7 @@ public sealed class Observer : IAsyncDisposable
         _running = Task.Run(RunAsync);
     }
 
-    public IReadOnlyList<TimelineSample> Samples => [.. _samples];
+    public IReadOnlyList<TimelineSample> Samples => _samples.ToArray();
 
     /// <summary>Combines the answers of all daemons. Pure.</summary>
     /// <param name="nodes">The names in ring order.</param>

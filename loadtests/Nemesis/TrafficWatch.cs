@@ -2,7 +2,6 @@ using System.Data.Common;
 using System.Net;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
-using Connect.Node;
 using Connect.Node.Database;
 using Dapper;
 
@@ -46,7 +45,7 @@ public static class TrafficWatch
     {
         var node = ring[blocked.Name];
         using var database = node.OpenDatabase(accounts => accounts.Daemon, driverSeconds: 1);
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }.WrapSocketErrors()) { Timeout = RequestTimeout };
+        using var http = PlainHttp.Connect(RequestTimeout);
         var balancer = new BalancerSocket(ring.BalancerSocket);
         var (began, left, ended, returned, reason) = (0L, 0L, 0L, 0L, "");
         while (!stop.IsCancellationRequested && (ended == 0 || (left != 0 && returned == 0)))

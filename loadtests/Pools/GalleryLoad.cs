@@ -2,7 +2,6 @@ using System.Net;
 using System.Text;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
-using Connect.Node;
 using Connect.Node.Files;
 
 namespace Connect.LoadTests.Pools;
@@ -18,12 +17,7 @@ public sealed class GalleryLoad : IDisposable
 
     public GalleryLoad(RingUnderTest ring)
     {
-        // With the load balancer's cookie, all requests would go to one node.
-        _http = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false }.WrapSocketErrors())
-        {
-            BaseAddress = new(ring.BoardUrl),
-            Timeout = TimeSpan.FromSeconds(30),
-        };
+        _http = PlainHttp.Connect(TimeSpan.FromSeconds(30), ring.BoardUrl);
         _http.DefaultRequestHeaders.Authorization = new("Bearer", ring.BoardToken);
     }
 

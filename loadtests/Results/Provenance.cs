@@ -24,7 +24,7 @@ public sealed record Provenance(string Command, string Commit, DateTimeOffset At
             Line("git", "-C", Repository, "rev-parse", "HEAD") + (changes ? Changed : ""),
             DateTimeOffset.UtcNow,
             Machine.This(),
-            double.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[0])
+            ProcessorUse.LoadAverage()
         );
     }
 

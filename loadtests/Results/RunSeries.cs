@@ -28,10 +28,9 @@ public sealed class RunSeries(TextWriter progress)
     public async Task<T?> RunAsync<T>(string name, Func<Task<T>> run, CancellationToken cancel)
         where T : class
     {
-        var before = ProcessorTicks();
+        var use = new ProcessorUse();
         await Task.Delay(Sample, cancel);
-        var after = ProcessorTicks();
-        _otherWork.Add((double)(after.Busy - before.Busy) / Math.Max(1, after.All - before.All));
+        _otherWork.Add(use.Share());
         return await TryAsync(name, run, cancel);
     }
 
@@ -51,12 +50,5 @@ public sealed class RunSeries(TextWriter progress)
             _failures.Enqueue($"{name} failed: {e.Message.Split('\n')[0].TrimEnd('.', ':')}");
             return null;
         }
-    }
-
-    /// <summary>The first line of /proc/stat has the ticks of user, nice, system, idle, iowait, irq and softirq.</summary>
-    private static (long Busy, long All) ProcessorTicks()
-    {
-        long[] ticks = [.. File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..8].Select(long.Parse)];
-        return (ticks.Sum() - ticks[3] - ticks[4], ticks.Sum());
     }
 }

@@ -1,6 +1,5 @@
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
-using Connect.Node;
 
 namespace Connect.LoadTests.Scale;
 
@@ -15,10 +14,7 @@ public sealed record IdleCost(double GossipPackets, double Kilobytes, double Pro
 {
     public static async Task<IdleCost> MeasureAsync(RingUnderTest ring, TimeSpan during, CancellationToken cancel)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }.WrapSocketErrors())
-        {
-            Timeout = TimeSpan.FromSeconds(30),
-        };
+        using var http = PlainHttp.Connect(TimeSpan.FromSeconds(30));
         var processes = ring.Nodes.SelectMany(n => n.Processes).ToArray();
         long Ticks() => processes.Sum(p => ProcessUsage.TryRead(p.Pid)?.CpuTicks ?? 0);
 

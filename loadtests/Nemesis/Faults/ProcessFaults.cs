@@ -29,28 +29,12 @@ public sealed class FrozenProcesses(string node, params string[] parts) : Fault
 }
 
 /// <summary>Kills a server several times, a second or two after each start.</summary>
-public sealed class FlappingServer(string node, IReadOnlyList<(TimeSpan Down, TimeSpan Up)> flaps) : Fault
+public sealed class FlappingServer(string node, IReadOnlyList<(TimeSpan Down, TimeSpan Up)> flaps)
+    : FlappingFault($"mysqld of {node} is killed and started", flaps)
 {
-    public override string Story =>
-        $"mysqld of {node} is killed and started {flaps.Count} times: "
-        + $"{string.Join(", ", flaps.Select(f => $"{Shown(f.Down)} down, {Shown(f.Up)} up"))}";
-
-    public override Symptom? Symptom => null;
-
-    public override Task BeginAsync(FaultContext context, CancellationToken cancel) => Task.CompletedTask;
-
-    public override async Task HoldAsync(FaultContext context, CancellationToken cancel)
-    {
-        foreach (var (down, up) in flaps)
-        {
-            await context.KillAsync(node, cancel, "mysql");
-            await Task.Delay(down, cancel);
-            await context.StartAsync(node, cancel);
-            await Task.Delay(up, cancel);
-        }
-    }
-
     public override Task RepairAsync(FaultContext context, CancellationToken cancel) => context.StartAsync(node, cancel);
+
+    protected override Task BreakAsync(FaultContext context, CancellationToken cancel) => context.KillAsync(node, cancel, "mysql");
 }
 
 /// <summary>Kills a server, and shortly after that the daemon of its replica, which is then changing its source.</summary>

@@ -23,29 +23,16 @@ public sealed class CutWires(string what, IReadOnlyList<(string From, string To)
 }
 
 /// <summary>Cuts and restores a node's network links several times.</summary>
-public sealed class FlappingWires(string node, IReadOnlyList<(TimeSpan Down, TimeSpan Up)> flaps) : Fault
+public sealed class FlappingWires(string node, IReadOnlyList<(TimeSpan Down, TimeSpan Up)> flaps)
+    : FlappingFault($"the network of {node} fails and returns", flaps)
 {
-    public override string Story =>
-        $"the network of {node} fails and returns {flaps.Count} times: "
-        + $"{string.Join(", ", flaps.Select(f => $"{Shown(f.Down)} down, {Shown(f.Up)} up"))}";
-
-    public override Symptom? Symptom => null;
-
-    public override Task BeginAsync(FaultContext context, CancellationToken cancel) => Task.CompletedTask;
-
-    public override async Task HoldAsync(FaultContext context, CancellationToken cancel)
-    {
-        foreach (var (down, up) in flaps)
-        {
-            foreach (var other in context.Ring.Nodes.Select(n => n.Name).Where(n => n != node).Append(Wires.Machine))
-                await context.Wires.CutBothAsync(node, other, cancel);
-            await Task.Delay(down, cancel);
-            await context.Wires.MendAsync(cancel);
-            await Task.Delay(up, cancel);
-        }
-    }
-
     public override Task RepairAsync(FaultContext context, CancellationToken cancel) => context.Wires.MendAsync(cancel);
+
+    protected override async Task BreakAsync(FaultContext context, CancellationToken cancel)
+    {
+        foreach (var other in context.Ring.Nodes.Select(n => n.Name).Where(n => n != node).Append(Wires.Machine))
+            await context.Wires.CutBothAsync(node, other, cancel);
+    }
 }
 
 /// <summary>A firewall drops all UDP packets to a node.</summary>
