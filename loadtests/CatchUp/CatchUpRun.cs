@@ -1,7 +1,7 @@
-using System.Globalization;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Nemesis;
 using Connect.LoadTests.Posting;
+using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 using Connect.Node.Database;
 using Connect.Node.Ring;
@@ -14,47 +14,30 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
     private static readonly TimeSpan Healthy = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan LedgerTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Reading = TimeSpan.FromMinutes(5);
-    private static readonly string[] Parts = ["mysql", "web", "daemon"];
 
     public async Task<CatchUpNumbers> RunAsync(CancellationToken cancel)
     {
         using var daemons = new DaemonApi(ring);
-        using var http = PostingClient.Connect(ring.BoardUrl, ring.BoardToken);
         var engine = (await daemons.HealthyAsync(Healthy, cancel)).Nodes[0].Engine;
-        var topic = await BoardTopic.CreateAsync(http, "Posts while a node is away", cancel);
-        await daemons.HealthyAsync(Healthy, cancel);
-        var ledger = new Ledger();
-        using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var posting = PostAsync(new(http, topic.Id, ledger), enough.Token);
-        var victim = ring[options.Victim];
-        long killedAt,
-            startedAt;
-        List<CatchUpSample> samples;
-        double machineBefore,
-            machineDuring;
-        try
-        {
-            await Task.Delay(options.Before, cancel);
-            var processes = Parts
-                .Select(part => victim.Process(part) ?? throw new MeasurementException($"{part} of {victim.Name} is not running."))
-                .ToArray();
-            killedAt = Clock.Now;
-            foreach (var process in processes)
-                process.Send(KillSignal.Kill);
-            await progress.WriteLineAsync($"{victim.Name} is killed; it starts again in {options.Away.TotalMinutes:0.#} minutes");
-            await AwayAsync(ledger, killedAt, cancel);
-            machineBefore = LoadAverage();
-            var starting = ConnectCommand.RunAsync(options.Patience, cancel, "start", victim.Name, "--no-wait", "--data", ring.Folder);
-            startedAt = await DaemonStartAsync(victim, starting, cancel);
-            samples = await WatchAsync(victim, daemons, topic, ledger, startedAt, cancel);
-            await starting;
-            machineDuring = LoadAverage();
-        }
-        finally
-        {
-            await enough.CancelAsync();
-        }
-        var load = await posting;
+        await using var posts = new BackgroundPosts(ring);
+        var inFlight = (int)(60 * options.Rate); // twice the client's time-out
+        var topic = await posts.StartAsync("Posts while a node is away", options.Rate, s => s.WithMaxInFlight(inFlight), cancel);
+        var (ledger, victim) = (posts.Ledger, ring[options.Victim]);
+        await Task.Delay(options.Before, cancel);
+        var processes = victim.Running(RingMember.Parts);
+        var killedAt = Clock.Now;
+        foreach (var process in processes)
+            process.Send(KillSignal.Kill);
+        await progress.WriteLineAsync($"{victim.Name} is killed; it starts again in {options.Away.TotalMinutes:0.#} minutes");
+        await AwayAsync(ledger, killedAt, cancel);
+
+        var machineBefore = ProcessorUse.LoadAverage();
+        var starting = ConnectCommand.RunAsync(options.Patience, cancel, "start", victim.Name, "--no-wait", "--data", ring.Folder);
+        var startedAt = await DaemonStartAsync(victim, starting, cancel);
+        var samples = await WatchAsync(victim, daemons, topic, ledger, startedAt, cancel);
+        await starting;
+        var machineDuring = ProcessorUse.LoadAverage();
+        var load = await posts.StopAsync();
         await daemons.HealthyAsync(Healthy, cancel);
 
         double Seconds(long at) => Clock.Milliseconds(startedAt, at) / 1000;
@@ -68,7 +51,7 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
             engine,
             [.. ring.Nodes.Select(n => n.Name)],
             options,
-            Seconds(killedAt) is var killed ? -killed : 0,
+            -Seconds(killedAt),
             acknowledged.Count(at => at > Seconds(killedAt) && at <= 0),
             reading,
             compared,
@@ -86,15 +69,6 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
         );
     }
 
-    private Task<LoadResult> PostAsync(PostingClient client, CancellationToken stop) =>
-        LoadRunner.RunAsync(
-            Scenario
-                .Create("posts through the load balancer", _ => client.PostAsync(LedgerJudge.NewToken()))
-                .WithMaxInFlight((int)(60 * options.Rate)) // twice the client's time-out
-                .WithLoad(LoadSimulation.Inject(options.Rate, TimeSpan.FromHours(24))),
-            stop
-        );
-
     private async Task AwayAsync(Ledger ledger, long killedAt, CancellationToken cancel)
     {
         var end = Clock.After(killedAt, options.Away);
@@ -106,7 +80,7 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
                 await Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(left)), cancel);
             await progress.WriteLineAsync(
                 $"away for {Clock.Milliseconds(killedAt, Clock.Now) / 60000:0.0} minutes: {ledger.Acknowledged.Count} posts "
-                    + $"acknowledged, {ledger.Failed.Count} requests failed, load average {LoadAverage():0.0}"
+                    + $"acknowledged, {ledger.Failed.Count} requests failed, load average {ProcessorUse.LoadAverage():0.0}"
             );
         }
     }
@@ -141,10 +115,8 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
         var deadline = Clock.After(startedAt, options.Patience);
         long? level = null;
         var told = 0.0;
-        while (level is null || Clock.Now < Clock.After(level.Value, options.After))
+        while (Clock.Now <= deadline && (level is null || Clock.Now < Clock.After(level.Value, options.After)))
         {
-            if (Clock.Now > deadline)
-                break;
             var began = Clock.Now;
             try
             {
@@ -153,13 +125,8 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
                 var held = await database.RunAsync(c => posts.Read(c, exactly: nearlyLevel), TimeSpan.FromSeconds(5), cancel);
                 var counted = Clock.Now;
                 var says = await daemons.GetAsync<NodeReport>(node, "/v1/node?position=false", TimeSpan.FromSeconds(1), cancel);
-                var sample = new CatchUpSample(
-                    Clock.Milliseconds(startedAt, counted) / 1000,
-                    held,
-                    says?.State,
-                    says?.Serving ?? false,
-                    says?.LagSeconds
-                );
+                var at = Clock.Milliseconds(startedAt, counted) / 1000;
+                var sample = new CatchUpSample(at, held, says?.State, says?.Serving ?? false, says?.LagSeconds);
                 samples.Add(sample);
                 // Roughly, to know when to stop; the reading is made afterwards.
                 if (level is null && sample.State == NodeState.Alive && acknowledged - held <= options.Rate / 2)
@@ -185,6 +152,4 @@ public sealed class CatchUpRun(RingUnderTest ring, CatchUpOptions options, TextW
 
     private static async Task<IReadOnlyList<AuditEntry>> AuditAsync(DaemonApi daemons, RingMember node, CancellationToken cancel) =>
         (await daemons.GetAsync<AuditReport>(node, "/v1/audit?limit=20", TimeSpan.FromSeconds(5), cancel))?.Items ?? [];
-
-    private static double LoadAverage() => double.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[0], CultureInfo.InvariantCulture);
 }

@@ -5,7 +5,6 @@ using System.Text.Json.Nodes;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
-using Connect.Node;
 using Connect.Node.Database;
 using Dapper;
 
@@ -33,6 +32,20 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
 
     private string Api => $"/api/v1/topics/{_topic}/drawing";
 
+    /// <param name="loads">The first is the warm-up, which has no result.</param>
+    public static async Task<List<DrawingNumbers>> RunAllAsync(RingUnderTest ring, DrawingLoad[] loads, CancellationToken cancel)
+    {
+        var tokens = await TokensAsync(ring, loads.Max(load => load.People), cancel);
+        var runs = new List<DrawingNumbers>();
+        foreach (var load in loads)
+        {
+            using var run = new DrawingRun(ring, load);
+            runs.Add(await run.RunAsync(tokens, cancel));
+            Console.WriteLine($"{load.Name}: {runs[^1].Rate:N0} edits per second, p99 {runs[^1].Lag.P99:N0} ms");
+        }
+        return runs[1..];
+    }
+
     /// <param name="tokens">One for each person.</param>
     /// <exception cref="MeasurementException">The ring did not do its part.</exception>
     public async Task<DrawingNumbers> RunAsync(IReadOnlyList<string> tokens, CancellationToken cancel)
@@ -44,6 +57,7 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
         await Task.WhenAll(pages.Select(page => page.Opened)).WaitAsync(Deadline, cancel);
         var watchers = await WatchAsync(stop.Token);
 
+        Console.WriteLine($"{load.Name}: drawing for {load.Seconds} s");
         var (before, began) = (Ticks(), Clock.Now);
         await Task.WhenAll(
             Enumerable.Range(0, load.People).Select(person => DrawAsync(person, tokens[person], began, cancel)).Append(KillAsync(cancel))
@@ -63,17 +77,8 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
         var different =
             pages.Count(page => page.Hash != hash) + states.Count(state => (string?)state["hash"] != (string?)states[0]["hash"]);
         var disconnected = (await Task.WhenAll(watchers)).Count(lasted => !lasted);
-        return new(
-            load,
-            _saved.Count,
-            _saved.Count / seconds,
-            Summary.Of(_lags),
-            await LostAsync(cancel),
-            different,
-            disconnected,
-            used,
-            await SizeAsync(cancel)
-        );
+        var (lost, bytes) = (await LostAsync(cancel), await SizeAsync(cancel));
+        return new(load, _saved.Count, _saved.Count / seconds, Summary.Of(_lags), lost, different, disconnected, used, bytes);
     }
 
     /// <summary>Creates accounts whose tokens have no rate limits, because they all use one address. The waiting time still
@@ -87,20 +92,15 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
             count,
             new ParallelOptions { MaxDegreeOfParallelism = 32, CancellationToken = cancel },
             async (person, token) =>
-                tokens[person] = (string)
-                    (
-                        await PostAsync(
-                            admin,
-                            "/api/v1/tokens",
-                            new
-                            {
-                                account = $"painter {person}",
-                                label = "drawing",
-                                unlimited = true,
-                            },
-                            token
-                        )
-                    )["token"]!
+            {
+                var body = new
+                {
+                    account = $"painter {person}",
+                    label = "drawing",
+                    unlimited = true,
+                };
+                tokens[person] = (string)(await PostAsync(admin, "/api/v1/tokens", body, token))["token"]!;
+            }
         );
         return tokens;
     }
@@ -112,15 +112,7 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
     }
 
     private static HttpClient Connect(RingMember node, int address) =>
-        new(
-            new SocketsHttpHandler { UseProxy = false, UseCookies = false }
-                .From(new IPAddress([127, 0, 2, (byte)address]))
-                .WrapSocketErrors()
-        )
-        {
-            BaseAddress = new(node.Settings.Web.Url),
-            Timeout = TimeSpan.FromSeconds(30),
-        };
+        PlainHttp.Connect(TimeSpan.FromSeconds(30), node.Settings.Web.Url, new IPAddress([127, 0, 2, (byte)address]));
 
     /// <summary>Repeats a request while the board is busy.</summary>
     private static async Task<JsonNode> PostAsync(HttpClient http, string path, object body, CancellationToken cancel)
@@ -140,21 +132,13 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
     {
         using var admin = PostingClient.Connect(ring.BoardUrl, ring.BoardToken);
         await BoardTopic.CreateAsync(admin, "Drawings", cancel); // creates the channel
-        var drawing = new { kind = load.IsCanvas ? "canvas" : "whiteboard", waitSeconds = load.IsCanvas ? 1 : 0 };
-        _topic = (Guid)
-            (
-                await PostAsync(
-                    admin,
-                    "/api/v1/channels/measurements/topics",
-                    new
-                    {
-                        title = load.Name,
-                        body = "Created by loadtests.",
-                        drawing,
-                    },
-                    cancel
-                )
-            )["id"]!;
+        var topic = new
+        {
+            title = load.Name,
+            body = "Created by loadtests.",
+            drawing = new { kind = load.IsCanvas ? "canvas" : "whiteboard", waitSeconds = load.IsCanvas ? 1 : 0 },
+        };
+        _topic = (Guid)(await PostAsync(admin, "/api/v1/channels/measurements/topics", topic, cancel))["id"]!;
     }
 
     private DrawingPage PageOn(int number)
@@ -212,15 +196,7 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
     private static (string, object) Pixel(int number, Random random)
     {
         var pixel = (int)((long)number * Stride % (Side * Side));
-        return (
-            $"{pixel}",
-            new
-            {
-                x = pixel % Side,
-                y = pixel / Side,
-                color = random.Next(1, 16),
-            }
-        );
+        return ($"{pixel}", new PixelEdit(X: pixel % Side, Y: pixel / Side, Color: random.Next(1, 16)));
     }
 
     /// <summary>Most edits are strokes of 40 points. The others move or remove one of the first shapes, as everybody else does.</summary>
@@ -329,8 +305,10 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
     }
 
     private Dictionary<string, long> Ticks() =>
-        ((string[])["web", "daemon", "mysql"]).ToDictionary(
+        RingMember.Parts.ToDictionary(
             part => part,
             part => ring.Nodes.Sum(node => node.Process(part) is { } process ? ProcessUsage.TryRead(process.Pid)?.CpuTicks ?? 0 : 0)
         );
+
+    private sealed record PixelEdit(int X, int Y, int Color);
 }

@@ -42,23 +42,18 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
         using var http = PostingClient.Connect(ring.BoardUrl, ring.BoardToken);
         var state = await daemons.HealthyAsync(FailoverOptions.HealTimeout, cancel);
         var probes = await BoardTopic.CreateAsync(http, "Probes", cancel);
-        var topic = await BoardTopic.CreateAsync(http, "Posts while nodes die", cancel);
-        await daemons.HealthyAsync(FailoverOptions.HealTimeout, cancel); // until every node has the new topics
-
-        var ledger = new Ledger();
-        using var enough = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var posting = options.Load > 0 ? PostAsync(new(http, topic.Id, ledger), enough.Token) : Task.FromResult<LoadResult>(null!);
+        await using var posts = new BackgroundPosts(ring);
+        var topic = options.Load > 0 ? await posts.StartAsync("Posts while nodes die", options.Load, WithLimits, cancel) : null;
         var rounds = new List<Round>();
         var ended = await BreakAsync(daemons, probes, rounds, cancel);
-        await enough.CancelAsync();
-        LoadResult? load = await posting;
+        var load = topic is null ? null : await posts.StopAsync();
 
         LedgerVerdict? verdict = null;
-        if (load is not null)
+        if (topic is not null)
         {
             try
             {
-                verdict = await LedgerCheck.RunAsync(ring, topic.Id, ledger, LedgerTimeout, cancel);
+                verdict = await LedgerCheck.RunAsync(ring, topic.Id, posts.Ledger, LedgerTimeout, cancel);
             }
             catch (DatabaseUnavailableException e)
             {
@@ -72,24 +67,19 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
             options,
             rounds,
             load,
-            [.. ledger.Failed.OrderBy(f => f.Ended).Select(f => FailureOffset.Of(f, rounds))],
+            [.. posts.Ledger.Failed.OrderBy(f => f.Ended).Select(f => FailureOffset.Of(f, rounds))],
             verdict,
             checksum,
             ended
         );
     }
 
-    private Task<LoadResult> PostAsync(PostingClient client, CancellationToken stop) =>
-        LoadRunner.RunAsync(
-            Scenario
-                .Create("posts through the load balancer", _ => client.PostAsync(LedgerJudge.NewToken()))
-                .WithWarmUp(TimeSpan.FromSeconds(3))
-                .WithMaxInFlight(2000) // 30 s of time-out at 50 posts per second, plus a reserve
-                // A node that starts again can take all cores. The failover time has its own probes, and these posts are only its load.
-                .WithMaxLateness(TimeSpan.FromMilliseconds(250))
-                .WithLoad(LoadSimulation.Inject(options.Load, TimeSpan.FromHours(12))),
-            stop
-        );
+    private static Scenario WithLimits(Scenario posts) =>
+        posts
+            .WithWarmUp(TimeSpan.FromSeconds(3))
+            .WithMaxInFlight(2000) // 30 s of time-out at 50 posts per second, plus a reserve
+            // A node that starts again can take all cores. The failover time has its own probes, and these posts are only its load.
+            .WithMaxLateness(TimeSpan.FromMilliseconds(250));
 
     /// <returns>Why the run ended early; empty if it did not.</returns>
     private async Task<string> BreakAsync(DaemonApi daemons, BoardTopic probes, List<Round> rounds, CancellationToken cancel)
@@ -99,6 +89,7 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
         try
         {
             var state = await daemons.HealthyAsync(FailoverOptions.HealTimeout, cancel);
+            await progress.WriteLineAsync(FailoverReport.Headings);
             for (var number = 1; number <= options.Rounds; number++)
             {
                 var victim = state.Ring.Order[(number - 1) % state.Ring.Order.Count];
@@ -108,13 +99,8 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
                 await ConnectCommand.RunAsync(FailoverOptions.HealTimeout, cancel, "start", victim, "--data", ring.Folder);
                 state = await daemons.HealthyAsync(FailoverOptions.HealTimeout, cancel);
                 rounds[^1] = round = round with { HealedSeconds = Clock.Milliseconds(began, Clock.Now) / 1000 };
-                await progress.WriteLineAsync(
-                    $"round {number}/{options.Rounds}: "
-                        + $"{victim}  flow {Shown(round.FlowMs)}  balancer {Shown(round.BalancerMs)}  result {Shown(round.ResultMs)} ms"
-                        + $"  (detected {Shown(round.DetectedMs)}, "
-                        + $"re-point {Shown(round.RepointMs)}{(round.SourceProven ? "" : ", SOURCE NOT PROVEN")}; "
-                        + $"healthy again after {round.HealedSeconds:0.0} s)"
-                );
+                var doubt = round.SourceProven ? "" : " | SOURCE NOT PROVEN";
+                await progress.WriteLineAsync(FailoverReport.Row(round) + doubt);
             }
             return "";
         }
@@ -124,6 +110,4 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
             return e.Message;
         }
     }
-
-    private static string Shown(double? milliseconds) => milliseconds is { } ms ? ms.ToString("0") : "-";
 }

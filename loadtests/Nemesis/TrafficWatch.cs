@@ -1,9 +1,7 @@
 using System.Data.Common;
 using System.Net;
-using System.Net.Sockets;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
-using Connect.Node;
 using Connect.Node.Database;
 using Dapper;
 
@@ -47,7 +45,7 @@ public static class TrafficWatch
     {
         var node = ring[blocked.Name];
         using var database = node.OpenDatabase(accounts => accounts.Daemon, driverSeconds: 1);
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }.WrapSocketErrors()) { Timeout = RequestTimeout };
+        using var http = PlainHttp.Connect(RequestTimeout);
         var balancer = new BalancerSocket(ring.BalancerSocket);
         var (began, left, ended, returned, reason) = (0L, 0L, 0L, 0L, "");
         while (!stop.IsCancellationRequested && (ended == 0 || (left != 0 && returned == 0)))
@@ -59,7 +57,7 @@ public static class TrafficWatch
             var now = Clock.Now;
             began = began == 0 ? now : began;
             ended = ended == 0 && isBlocked == false ? now : ended;
-            if (IsServing(balancer, node.Name) is not { } isServing)
+            if (balancer.Serving()?.Contains(node.Name) is not { } isServing)
                 continue;
             if (left == 0 && ended == 0 && !isServing && (reason = await ReasonAsync(http, node)).Length > 0)
                 left = Clock.Now;
@@ -89,19 +87,6 @@ public static class TrafficWatch
             return await database.RunAsync(connection => connection.ExecuteScalar<long>(query) == 1, RequestTimeout);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
-        {
-            return null;
-        }
-    }
-
-    /// <summary>Null if HAProxy does not answer.</summary>
-    private static bool? IsServing(BalancerSocket balancer, string node)
-    {
-        try
-        {
-            return balancer.Serving().Contains(node);
-        }
-        catch (SocketException)
         {
             return null;
         }
