@@ -1,3 +1,4 @@
+using Connect.LoadTests.FarApart;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
@@ -19,12 +20,7 @@ public sealed record ClusterNode(
     IReadOnlyList<RingProcess> Processes
 )
 {
-    /// <summary>Sends a signal to all processes.</summary>
-    public void Send(KillSignal signal)
-    {
-        foreach (var process in Processes.Where(p => p.IsAlive))
-            process.Send(signal);
-    }
+    public void Send(KillSignal signal) => Cluster.Send(signal, Processes);
 }
 
 /// <summary>The nodes of a compared system. Disposing stops them and deletes their data, also if the start has failed.</summary>
@@ -39,6 +35,12 @@ public abstract class Cluster : IAsyncDisposable
     /// <summary>Empty before the start. In a ring, each node replicates from the one before it.</summary>
     public IReadOnlyList<ClusterNode> Nodes { get; protected set; } = [];
 
+    /// <summary>Set before the start: each node gets a zone and a network namespace.</summary>
+    public bool InZones { get; set; }
+
+    /// <summary>Null unless it has started in zones.</summary>
+    public ZoneNetwork? Network { get; protected set; }
+
     /// <summary>All acknowledged writes.</summary>
     public Ledger Ledger { get; } = new();
 
@@ -47,6 +49,10 @@ public abstract class Cluster : IAsyncDisposable
 
     /// <summary>All processes of the system.</summary>
     protected virtual IEnumerable<RingProcess> Processes => Nodes.SelectMany(n => n.Processes);
+
+    /// <summary>Sends a signal to those of the processes that are alive.</summary>
+    public static void Send(KillSignal signal, IEnumerable<RingProcess> processes) =>
+        processes.Where(p => p.IsAlive).ToList().ForEach(p => p.Send(signal));
 
     /// <summary>Returns when all nodes accept writes.</summary>
     /// <exception cref="MeasurementException">The system did not start.</exception>
@@ -59,13 +65,13 @@ public abstract class Cluster : IAsyncDisposable
     public Task<long> BufferPoolAsync(CancellationToken cancel) => ScalarAsync<long>(Nodes[0], "SELECT @@innodb_buffer_pool_size", cancel);
 
     /// <summary>Stops all processes at once, so that the system uses no processor time while another one is measured.</summary>
-    public void Suspend() => Send(KillSignal.Stop);
+    public void Suspend() => Send(KillSignal.Stop, Processes);
 
     /// <summary>Continues all processes, and returns when all nodes work again.</summary>
     /// <exception cref="MeasurementException">They do not.</exception>
     public Task ResumeAsync(CancellationToken cancel)
     {
-        Send(KillSignal.Continue);
+        Send(KillSignal.Continue, Processes);
         return WorkingAsync(cancel);
     }
 
@@ -108,25 +114,21 @@ public abstract class Cluster : IAsyncDisposable
     /// <exception cref="DatabaseUnavailableException">A server does not answer.</exception>
     public async Task<int> LostAsync(IReadOnlyList<ClusterNode> on, CancellationToken cancel)
     {
-        var verdict = await LedgerCheck.RunAsync(
-            async () =>
+        return (await LedgerCheck.RunAsync(ReadAsync, Ledger, ReadTimeout, cancel)).Lost.DistinctBy(l => l.Token).Count();
+
+        async Task<IReadOnlyDictionary<string, IReadOnlyCollection<StoredPost>>> ReadAsync()
+        {
+            var stored = new Dictionary<string, IReadOnlyCollection<StoredPost>>();
+            foreach (var node in on)
             {
-                var stored = new Dictionary<string, IReadOnlyCollection<StoredPost>>();
-                foreach (var node in on)
-                {
-                    using var database = node.OpenDatabase();
-                    var posts = new List<StoredPost>();
-                    foreach (var writer in Nodes)
-                        posts.AddRange(await LedgerCheck.ReadAsync(database, writer.Topic, ReadTimeout, cancel));
-                    stored[node.Name] = posts;
-                }
-                return stored;
-            },
-            Ledger,
-            ReadTimeout,
-            cancel
-        );
-        return verdict.Lost.DistinctBy(l => l.Token).Count();
+                using var database = node.OpenDatabase();
+                var posts = new List<StoredPost>();
+                foreach (var writer in Nodes)
+                    posts.AddRange(await LedgerCheck.ReadAsync(database, writer.Topic, ReadTimeout, cancel));
+                stored[node.Name] = posts;
+            }
+            return stored;
+        }
     }
 
     public abstract ValueTask DisposeAsync();
@@ -142,12 +144,6 @@ public abstract class Cluster : IAsyncDisposable
     /// <summary>Waits until the search of every node has all posts of these topics.</summary>
     /// <returns>False if the system has no search.</returns>
     protected virtual Task<bool> SearchedAsync(Guid[] topics, CancellationToken cancel) => Task.FromResult(false);
-
-    private void Send(KillSignal signal)
-    {
-        foreach (var process in Processes.Where(p => p.IsAlive).ToList())
-            process.Send(signal);
-    }
 
     /// <summary>Waits for rows as long as some of them arrive.</summary>
     /// <returns>Those that did not.</returns>

@@ -1,3 +1,4 @@
+using Connect.LoadTests.Load;
 using Connect.LoadTests.Peers;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
@@ -15,14 +16,24 @@ namespace Connect.LoadTests.Comparison;
 public sealed record ComparisonOptions(int Clients, int WarmUp, int ConnectWarmUp, int During, IReadOnlyList<string> Faults, int After)
 {
     public const string Kill = "kill",
-        Freeze = "freeze";
+        Freeze = "freeze",
+        Zone = "zone";
 
-    /// <summary>The names of the faults, and their signals.</summary>
+    /// <summary>The names of the faults, and their signals. A lost zone first loses its network.</summary>
     public static IReadOnlyDictionary<string, KillSignal> Signals { get; } =
-        new Dictionary<string, KillSignal> { [Kill] = KillSignal.Kill, [Freeze] = KillSignal.Stop };
+        new[] { Kill, Freeze, Zone }.ToDictionary(fault => fault, fault => fault == Freeze ? KillSignal.Stop : KillSignal.Kill);
+
+    /// <summary>The round trip between any two nodes in ms, half of it each way; 0 without zones.</summary>
+    public int Distance { get; init; }
 
     public double TurnSeconds => (double)During / Throughput.Turns;
+
+    /// <summary>Whether pings confirm the distance. The link rounds each way to 1 ms, and a busy machine adds some time.</summary>
+    public bool IsDistance(Summary pings) => pings.Count > 0 && pings.Min >= Distance - 2 && pings.P50 <= Distance * 1.25 + 2;
 }
+
+/// <summary>Between zones, in ms: the waits of a single client, and pings after the start and during the turns.</summary>
+public sealed record DistanceNumbers(Summary OneWrite, Summary RoundTrip, Summary LoadedRoundTrip);
 
 /// <summary>The results of one fault of a cluster, or of a cluster without faults.</summary>
 /// <param name="Version">Of its database servers.</param>
@@ -41,7 +52,7 @@ public sealed record ClusterNumbers(string Version, Throughput? Throughput, stri
 /// <param name="Name">Its name on the command line.</param>
 /// <param name="Title">Its name in the report.</param>
 /// <param name="Clusters">Without those that could not be measured.</param>
-public sealed record SystemNumbers(string Name, string Title, IReadOnlyList<ClusterNumbers> Clusters);
+public sealed record SystemNumbers(string Name, string Title, IReadOnlyList<ClusterNumbers> Clusters, DistanceNumbers? Far = null);
 
 /// <summary>Measures the throughput of all systems in turns, so that a drift of the machine's speed affects them alike, and then their
 /// faults. All systems but the measured one are suspended.</summary>
@@ -99,10 +110,17 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
                 .Select(c => PrepareAsync(c, "light load", () => ((ConnectCluster)c.Cluster!).WarmUpAsync(light, cancel), cancel)),
             .. others.Select(c => PrepareAsync(c, "start", () => c.StartAsync(BufferPool, cancel), cancel)),
         ]);
+        EndIfIncomplete();
         foreach (var c in Running([.. rings, .. others]).Where(_ => options.WarmUp > 0))
             await PrepareAsync(c, "warm-up", () => WarmUpAsync(c.Cluster!), cancel);
-        foreach (var contestant in all)
-            contestant.Cluster?.Suspend();
+        EndIfIncomplete();
+        all.ForEach(contestant => contestant.Cluster?.Suspend());
+
+        void EndIfIncomplete()
+        {
+            if (options.Distance > 0 && series.Void.Count > 0)
+                throw new MeasurementException($"The zones could not be set up: {string.Join("; ", series.Void)}");
+        }
 
         async Task StartRingAsync(Contestant ring)
         {
@@ -119,12 +137,13 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
         }
     }
 
-    /// <summary>Kills come last, because a node that is started again has lost its optimized code.</summary>
+    /// <summary>Kills come last, because a node that is started again has lost its optimized code. Only the loss of a
+    /// zone follows them, because it is not repaired.</summary>
     private async Task BreakAsync(Contestant c, CancellationToken cancel)
     {
-        var hasTargets = c.System.Name == ComparedSystem.ConnectName;
+        var hasTargets = c.System.Name == ComparedSystem.ConnectName && options.Distance == 0;
         var faults = options.Faults.Where(f => f == ComparisonOptions.Freeze || !c.System.OnlyFrozen);
-        foreach (var fault in faults.OrderBy(f => f == ComparisonOptions.Kill))
+        foreach (var fault in faults.OrderBy(f => (f == ComparisonOptions.Zone, f == ComparisonOptions.Kill)))
         {
             await RunAsync(fault, () => c.BreakAsync(fault, options.After, cancel));
             for (var kill = 2; hasTargets && fault == ComparisonOptions.Kill && kill <= ConnectKills; kill++)
@@ -133,17 +152,13 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
                 await RunAsync($"{fault} while people post", () => c.BreakUnderPeopleAsync(fault, cancel));
         }
 
-        Task RunAsync(string name, Func<Task<string>> measure) =>
-            MeasureAsync(
-                c,
-                name,
-                async () =>
-                {
-                    await c.PrepareAsync(BufferPool, cancel);
-                    return await measure();
-                },
-                cancel
-            );
+        Task RunAsync(string name, Func<Task<string>> measure) => MeasureAsync(c, name, () => PreparedAsync(measure), cancel);
+
+        async Task<string> PreparedAsync(Func<Task<string>> measure)
+        {
+            await c.PrepareAsync(BufferPool, cancel);
+            return await measure();
+        }
     }
 
     /// <summary>A cluster that fails a step is removed, so that it does not disturb the others.</summary>

@@ -1,8 +1,10 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Connect.LoadTests.Load;
+using Connect.LoadTests.Nemesis;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
+using Connect.Node.Database;
 using Connect.Node.Settings;
 
 namespace Connect.LoadTests.Comparison;
@@ -30,7 +32,9 @@ public sealed class ConnectCluster(Engine engine, int port) : Cluster
 
     public override async Task StartAsync(CancellationToken cancel)
     {
-        var ring = Ring = await _ring.StartAsync(engine, 3, port, SecondSource ? ["--second-source"] : [], cancel);
+        string[] zones = InZones ? ["--zones", "3", "--namespaces"] : [];
+        var ring = Ring = await _ring.StartAsync(engine, 3, port, SecondSource ? ["--second-source", .. zones] : zones, cancel);
+        Network = InZones ? new(new Wires(ring).Bridge, string.Join('.', ring.Nodes[0].Settings.Database.Host.Split('.')[..3])) : null;
         _balancer = RingProcess.Find(Path.Combine(ring.Folder, "haproxy", "haproxy.pid"));
         using var daemons = new DaemonApi(ring);
         var nodes = new List<ClusterNode>();
@@ -41,15 +45,9 @@ public sealed class ConnectCluster(Engine engine, int port) : Cluster
             _clients.Add(http);
             var topic = await BoardTopic.CreateAsync(http, $"Posts on {node.Name}", cancel);
             var client = new PostingClient(http, topic.Id, Ledger);
-            nodes.Add(
-                new(
-                    node.Name,
-                    topic.Id,
-                    () => client.PostAsync(LedgerJudge.NewToken()),
-                    () => node.OpenDatabase((int)ReadTimeout.TotalSeconds),
-                    [.. node.Processes]
-                )
-            );
+            nodes.Add(new(node.Name, topic.Id, () => client.PostAsync(LedgerJudge.NewToken()), Open, [.. node.Processes]));
+
+            Database Open() => node.OpenDatabase((int)ReadTimeout.TotalSeconds);
         }
         Nodes = nodes;
     }

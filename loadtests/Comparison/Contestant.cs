@@ -1,11 +1,22 @@
+using Connect.LoadTests.FarApart;
+using Connect.LoadTests.Load;
+using Connect.LoadTests.Ring;
+
 namespace Connect.LoadTests.Comparison;
 
 /// <summary>One system during a comparison: its current cluster, and its results so far.</summary>
 /// <param name="port">The first port of the comparison.</param>
 internal sealed class Contestant(ComparedSystem system, ComparisonOptions options, int port) : IAsyncDisposable
 {
+    /// <summary>Writes of a single client after each turn between zones.</summary>
+    private const int SingleWrites = 30;
+
+    private readonly List<double> _waits = [],
+        _loadedPings = [];
     private readonly List<LoadTurn> _turns = [];
     private readonly List<ClusterNumbers> _faults = [];
+    private DelayedLink? _link;
+    private Summary _quietPings = Summary.None;
     private string _version = "";
     private (int Acknowledged, int Lost) _counted;
 
@@ -31,7 +42,8 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
                 Acknowledged = first.Acknowledged + _turns.Sum(t => t.Log.Accepted.Count()),
                 Lost = first.Lost + _turns.Sum(t => t.Lost),
             };
-            return new(system.Name, system.Title, [first, .. _faults.Skip(1)]);
+            var far = _waits.Count == 0 ? null : new DistanceNumbers(Summary.Of(_waits), _quietPings, Summary.Of(_loadedPings));
+            return new(system.Name, system.Title, [first, .. _faults.Skip(1)], far);
         }
     }
 
@@ -43,15 +55,32 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
         (Cluster, IsBroken, _counted) = (system.Create(port + system.PortOffset), false, default);
         if (Cluster is SqlCluster plain)
             plain.Servers.BufferPoolBytes = bufferPool;
+        Cluster.InZones = options.Distance > 0 && system.Replicated;
         await Cluster.StartAsync(cancel);
         _version = await Cluster.VersionAsync(cancel);
+        if (Cluster.Network is not { } network)
+            return;
+        _link = await DelayedLink.StartAsync(network.Name, [["n1"], ["n2"], ["n3"]], options.Distance / 2, loss: 0, cancel);
+        _quietPings = Summary.Of(await network.PingAsync(seconds: 2, cancel));
+        if (!options.IsDistance(_quietPings))
+            throw new MeasurementException($"A round trip between the zones must take {options.Distance} ms, but is: {_quietPings}");
     }
 
     /// <summary>Continues the suspended cluster for one turn of full load.</summary>
     public async Task<string> TakeTurnAsync(CancellationToken cancel)
     {
         await Cluster!.ResumeAsync(cancel);
-        var turn = await Cluster.LoadAsync(options.Clients, Throughput.LeadInSeconds + (int)Math.Ceiling(options.TurnSeconds), cancel);
+        var seconds = Throughput.LeadInSeconds + (int)Math.Ceiling(options.TurnSeconds);
+        var pings = Cluster.Network?.PingAsync(seconds, cancel);
+        var turn = await Cluster.LoadAsync(options.Clients, seconds, cancel);
+        _loadedPings.AddRange(pings is null ? [] : await pings);
+        for (var write = 0; pings is not null && write < SingleWrites; write++)
+        {
+            var began = Clock.Now;
+            if (await Cluster.Nodes[write % Cluster.Nodes.Count].WriteAsync() is { Outcome: not Outcome.Ok } answer)
+                throw new MeasurementException($"A single write was not accepted: {answer}");
+            _waits.Add(Clock.Milliseconds(began, Clock.Now));
+        }
         Cluster.Suspend();
         _turns.Add(turn);
         return $"{Throughput.Of([turn], options.TurnSeconds).Rate:0} writes per second";
@@ -75,7 +104,8 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
     /// <param name="after">The measured seconds after the fault.</param>
     public async Task<string> BreakAsync(string fault, int after, CancellationToken cancel)
     {
-        var outage = await OutageRun.RunAsync(Cluster!, ComparisonOptions.Signals[fault], after, cancel);
+        var cut = fault == ComparisonOptions.Zone ? _link : null;
+        var outage = await OutageRun.RunAsync(Cluster!, ComparisonOptions.Signals[fault], after, cut, cancel);
         _faults.Add(await CountAsync(fault, cancel) with { Outage = outage });
         return $"no write for {outage.BothNodes} s, no data flow for {outage.DataFlow} s";
     }
@@ -89,10 +119,9 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
 
     public async ValueTask DisposeAsync()
     {
-        var cluster = Cluster;
-        Cluster = null;
-        if (cluster is not null)
-            await cluster.DisposeAsync();
+        await using var cluster = Cluster;
+        await using var link = _link;
+        (Cluster, _link) = (null, null);
     }
 
     /// <summary>The ledger of a repaired ring also has the writes of earlier faults, which are not counted again.</summary>

@@ -1,4 +1,5 @@
 using Connect.LoadTests.Failover;
+using Connect.LoadTests.FarApart;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 
@@ -20,8 +21,9 @@ public static class OutageRun
     /// <param name="cluster">Three running nodes. The second one stays broken.</param>
     /// <param name="signal">Sent to all processes of the node.</param>
     /// <param name="after">The measured seconds after the fault.</param>
+    /// <param name="cut">If given, the node first loses this link, so that the others get no sign of its end.</param>
     /// <exception cref="MeasurementException">The cluster did not work before the fault.</exception>
-    public static async Task<Outage> RunAsync(Cluster cluster, KillSignal signal, int after, CancellationToken cancel)
+    public static async Task<Outage> RunAsync(Cluster cluster, KillSignal signal, int after, DelayedLink? cut, CancellationToken cancel)
     {
         var (predecessor, victim, successor) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
         using var reader = new ProbeReader(successor.OpenDatabase(), predecessor.Topic);
@@ -30,6 +32,8 @@ public static class OutageRun
         var clients = cluster.Nodes.Select(node => WriteAsync(node, stop.Token)).ToArray();
         await Task.Delay(WarmUp + TimeSpan.FromSeconds(Before), cancel);
         var failedAt = Clock.Now;
+        if (cut is not null)
+            await cut.CutAsync(1, cancel);
         victim.Send(signal);
         stop.CancelAfter(TimeSpan.FromSeconds(after));
         var answers = await Task.WhenAll(clients);

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
@@ -58,7 +57,7 @@ public static class PostingPeople
             while (await timer.WaitForNextTickAsync(CancellationToken.None) && !stop.IsCancellationRequested)
             {
                 var began = Clock.Now;
-                var saving = PostAsync(http, node, cluster.Ledger);
+                var saving = new PostingClient(http, node.Topic, cluster.Ledger) { Repeats = false }.PostAsync(LedgerJudge.NewToken());
                 if (node == victim && began > failAt && failedAt == long.MaxValue)
                 {
                     await Task.Delay(1, CancellationToken.None); // the request reaches the board
@@ -66,7 +65,7 @@ public static class PostingPeople
                     victim.Send(signal);
                     stop.CancelAfter(After);
                 }
-                var saved = await saving;
+                var saved = (await saving).Outcome is Outcome.Ok or Outcome.Pending;
                 requests.Add((began, Clock.Now, saved));
             }
             return requests;
@@ -85,35 +84,10 @@ public static class PostingPeople
             };
             http.DefaultRequestHeaders.Authorization = new("Bearer", ring.BoardToken);
             using var answer = await http.GetAsync("/api/v1/channels", cancel);
-            if (answer.Headers.TryGetValues("X-Connect-Node", out var names) && names.First() == node.Name)
+            if (NodeHeader.Of(answer) == node.Name)
                 return http;
             http.Dispose();
         }
         throw new MeasurementException($"The load balancer sends no request to {node.Name}.");
     }
-
-    private static async Task<bool> PostAsync(HttpClient http, ClusterNode node, Ledger ledger)
-    {
-        var token = LedgerJudge.NewToken();
-        using var request = new HttpRequestMessage(HttpMethod.Post, $"/api/v1/topics/{node.Topic}/posts")
-        {
-            Content = JsonContent.Create(new { body = PostingClient.BodyStart + token }),
-            Headers = { { "Idempotency-Key", token } },
-        };
-        try
-        {
-            using var answer = await http.SendAsync(request);
-            if ((int)answer.StatusCode is not (201 or 202))
-                return false;
-            var post = await answer.Content.ReadFromJsonAsync<CreatedPost>();
-            ledger.Add(new Acknowledged(token, token, post!.Id, post.Node, Clock.Now, (int)answer.StatusCode, Attempts: 1));
-            return true;
-        }
-        catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
-        {
-            return false;
-        }
-    }
-
-    private sealed record CreatedPost(Guid Id, string Node);
 }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Security.Cryptography;
+using Connect.LoadTests.FarApart;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Peers;
 using Connect.LoadTests.Posting;
@@ -29,6 +30,7 @@ public sealed class SqlCluster(Engine engine, int port, Func<PlainServers, Cance
 
     public override async Task StartAsync(CancellationToken cancel)
     {
+        Servers.Network = Network = InZones ? await ZoneNetwork.CreateAsync(Servers.Port, cancel) : null;
         await start(Servers, cancel);
         Nodes = [.. Servers.All.Select((server, index) => NodeOf(server, index + 1))];
     }
@@ -37,7 +39,7 @@ public sealed class SqlCluster(Engine engine, int port, Func<PlainServers, Cance
     {
         _writers.ForEach(writer => writer.Dispose());
         Servers.Dispose();
-        return ValueTask.CompletedTask;
+        return new(Network?.RemoveAsync() ?? Task.CompletedTask);
     }
 
     /// <summary>A node outside of its group refuses writes.</summary>
@@ -52,7 +54,7 @@ public sealed class SqlCluster(Engine engine, int port, Func<PlainServers, Cance
         Task.FromResult<Guid[]>([.. Nodes.Select(_ => Guid.CreateVersion7())]);
 
     protected override Task<ClientLog> WriteFromOutsideAsync(Guid[] topics, int clients, int seconds, CancellationToken cancel) =>
-        OutsideClient.InsertAsync(Servers.All, topics, clients, seconds, cancel);
+        OutsideClient.InsertAsync(Servers, topics, clients, seconds, cancel);
 
     private ClusterNode NodeOf(PlainServer server, int node)
     {

@@ -1,18 +1,6 @@
 -- sysbench: each client inserts one row after the other, like those that a board writes for posts.
 -- OutsideClient.cs defines `topics` (one for each server) and `body`, and reads the output.
-local ffi = require("ffi")
-ffi.cdef([[
-  typedef struct { long seconds, nanoseconds; } measured_time;
-  int clock_gettime(int clock, measured_time *time);
-]])
-local REALTIME, MONOTONIC = 0, 1
-local time = ffi.new("measured_time")
 local connection, node, sent
-
-local function microseconds(clock)
-  ffi.C.clock_gettime(clock, time)
-  return tonumber(time.seconds) * 1e6 + math.floor(tonumber(time.nanoseconds) / 1e3)
-end
 
 local function random_hex(words)
   local text = ""

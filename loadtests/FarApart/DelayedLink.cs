@@ -1,56 +1,53 @@
 using System.Diagnostics;
-using Connect.LoadTests.Load;
 using Connect.LoadTests.Nemesis;
 using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.FarApart;
 
 /// <summary>
-/// Delays and loses the packets between two groups of nodes, in the namespace of the ring's bridge. It uses VDE's wirefilter, because not
-/// every kernel has netem. The machine with the load balancer and the clients stays near to all nodes.
+/// Delays and loses the packets between groups of nodes, in the namespace of their bridge. Each pair of groups gets a wirefilter of VDE,
+/// because not every kernel has netem. The machine with the load balancer and the clients stays near to all nodes.
 /// <code>
-///   n1, n2 - side-a - far-a = wirefilter = far-b - side-b - n3, n4
-///              |                                     |
-///           down-a, up-a ------ switch ------ up-b, down-b
+///   n1, n2 - side-0 - far-0-1 = wirefilter = far-1-0 - side-1 - n3, n4
+///              |                                         |
+///           down-0, up-0 -------- switch -------- up-1, down-1
 /// </code>
 /// The ports far, down and up are isolated: a bridge forwards nothing between two of them, so there is no shortcut and no loop.
 /// </summary>
 public sealed class DelayedLink : IAsyncDisposable
 {
-    /// <summary>The delay in each direction.</summary>
-    public const int DelayMilliseconds = 40;
-
-    /// <summary>The share of lost packets in each direction.</summary>
-    public const int LossPercent = 1;
-
-    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
-    private static readonly string[] Sides = ["a", "b"];
+    /// <summary>The delay and the share of lost packets in each direction, between two zones that are far apart.</summary>
+    public const int DelayMilliseconds = 40,
+        LossPercent = 1;
 
     private readonly string _namespace;
-    private readonly string[] _nodes;
-    private Process? _filter;
+    private readonly string[][] _groups;
+    private readonly List<Process> _filters = [];
+    private readonly string _folder = Directory.CreateTempSubdirectory("connect-measure-").FullName;
 
-    private DelayedLink(string name, string[] nodes) => (_namespace, _nodes) = (name, nodes);
+    private DelayedLink(string name, string[][] groups) => (_namespace, _groups) = (name, groups);
 
-    /// <param name="near">The nodes of one side.</param>
-    /// <param name="far">The nodes of the other side.</param>
-    /// <exception cref="MeasurementException">The ring has no namespaces, or a program is missing.</exception>
-    public static async Task<DelayedLink> StartAsync(RingUnderTest ring, string[] near, string[] far, CancellationToken cancel)
+    private IEnumerable<int> Sides => Enumerable.Range(0, _groups.Length);
+
+    /// <summary>Separates two groups of a ring's nodes by <see cref="DelayMilliseconds"/> and <see cref="LossPercent"/>.</summary>
+    public static Task<DelayedLink> StartAsync(RingUnderTest ring, string[] near, string[] far, CancellationToken cancel) =>
+        StartAsync(new Wires(ring).Bridge, [near, far], DelayMilliseconds, LossPercent, cancel);
+
+    /// <param name="bridge">The namespace of the bridge.</param>
+    /// <param name="delay">In each direction, in ms.</param>
+    /// <param name="loss">In each direction, in %.</param>
+    /// <exception cref="MeasurementException">A namespace or a program is missing.</exception>
+    public static async Task<DelayedLink> StartAsync(string bridge, string[][] groups, int delay, int loss, CancellationToken cancel)
     {
-        var link = new DelayedLink(new Wires(ring).Bridge, [.. near, .. far]);
+        var link = new DelayedLink(bridge, groups);
         try
         {
-            await link.IpAsync(Sides.SelectMany(Build), cancel);
-            await link.FilterAsync(cancel);
-            await link.IpAsync(
-                [
-                    .. near.Select(node => $"link set {node} master side-a"),
-                    .. far.Select(node => $"link set {node} master side-b"),
-                    .. Sides.Select(side => $"link set side-{side} type bridge fdb_flush"),
-                ],
-                cancel
-            );
+            await link.IpAsync(link.Sides.SelectMany(link.Build), cancel);
+            foreach (var side in link.Sides)
+                link._filters.AddRange(link.Sides.Take(side).Select(other => link.Filter(side, other, delay, loss)));
+            await Poll.UntilAsync("the delayed link forwards packets", () => link.ForwardsAsync(cancel), cancel);
+            var moves = link.Sides.SelectMany(side => groups[side].Select(node => $"link set {node} master side-{side}"));
+            await link.IpAsync([.. moves, .. link.Sides.Select(side => $"link set side-{side} type bridge fdb_flush")], cancel);
             return link;
         }
         catch
@@ -60,80 +57,56 @@ public sealed class DelayedLink : IAsyncDisposable
         }
     }
 
+    /// <summary>From now on, all packets between this group and the others are lost.</summary>
+    public Task CutAsync(int side, CancellationToken cancel) => IpAsync(Taps(side).Select(tap => $"link set {tap} nomaster"), cancel);
+
     /// <summary>Connects all nodes directly again.</summary>
     public async ValueTask DisposeAsync()
     {
-        try
+        foreach (var filter in _filters)
         {
-            await IpAsync(
-                [
-                    .. _nodes.Select(node => $"link set {node} master switch"),
-                    .. Sides.SelectMany(side => new[] { $"link delete up-{side}", $"link delete far-{side}", $"link delete side-{side}" }),
-                ],
-                CancellationToken.None
-            );
+            filter.Kill();
+            filter.Dispose();
         }
-        finally
-        {
-            _filter?.StandardInput.Close();
-            _filter?.WaitForExit(Timeout);
-            _filter?.Dispose();
-            _filter = null;
-        }
+        Directory.Delete(_folder, recursive: true);
+        var moves = _groups.SelectMany(nodes => nodes).Select(node => $"link set {node} master switch");
+        var links = Sides.SelectMany(side => Taps(side).Append($"up-{side}").Append($"side-{side}"));
+        await IpAsync([.. moves, .. links.Select(name => $"link delete {name}")], CancellationToken.None);
     }
-
-    private static string[] Build(string side) =>
-        [
-            $"link add side-{side} up type bridge",
-            $"tuntap add dev far-{side} mode tap",
-            $"link add up-{side} type veth peer name down-{side}",
-            .. Isolated($"far-{side}", $"side-{side}"),
-            .. Isolated($"down-{side}", $"side-{side}"),
-            .. Isolated($"up-{side}", "switch"),
-        ];
 
     private static string[] Isolated(string port, string bridge) =>
         [$"link set {port} master {bridge}", $"link set {port} type bridge_slave isolated on", $"link set {port} up"];
 
-    /// <summary>The filter ends when its input is closed, so also if this program is killed.</summary>
-    private async Task FilterAsync(CancellationToken cancel)
+    private IEnumerable<string> Taps(int side) => Sides.Where(other => other != side).Select(other => $"far-{side}-{other}");
+
+    private string[] Build(int side) =>
+        [
+            $"link add side-{side} up type bridge",
+            $"link add up-{side} type veth peer name down-{side}",
+            .. Taps(side).Select(tap => $"tuntap add dev {tap} mode tap"),
+            .. Taps(side).Append($"down-{side}").SelectMany(port => Isolated(port, $"side-{side}")),
+            .. Isolated($"up-{side}", "switch"),
+        ];
+
+    /// <summary>It opens the devices itself, because it damages packets from busy pipes. Their addresses are in files, because its option
+    /// cannot contain their colons. It ends when its input is closed, so also if this program is killed.</summary>
+    private Process Filter(int side, int other, int delay, int loss)
     {
-        var filter = $"dpipe vde_plug tap://far-a = wirefilter -d {DelayMilliseconds} -l {LossPercent} = vde_plug tap://far-b";
-        _filter = Start("sh", "-c", $"trap '' INT; {filter} >/dev/null 2>&1 & read -r _; kill -TERM -$!");
-        var deadline = Clock.After(Clock.Now, Timeout);
-        var show = Sides
-            .SelectMany(side => new[] { $"far-{side}", $"down-{side}", $"up-{side}" })
-            .Select(port => $"link show {port}")
-            .ToArray();
-        while ((await IpAsync(show, cancel)).Split("state forwarding").Length <= show.Length)
-        {
-            if (Clock.Now > deadline)
-                throw new MeasurementException("wirefilter did not start. It needs /dev/net/tun, and: scripts/setup --measure");
-            await Task.Delay(Pause, cancel);
-        }
+        string[] taps = [$"far-{side}-{other}", $"far-{other}-{side}"];
+        foreach (var tap in taps)
+            File.WriteAllText($"{_folder}/{tap}", $"tap://{tap}\n");
+        string[] filter = ["wirefilter", "-d", $"{delay}", "-l", $"{loss}", "-v", $"{_folder}/{taps[0]}:{_folder}/{taps[1]}"];
+        return ZoneNetwork.Start([.. ZoneNetwork.Enter(_namespace), "nice", "-n", "-15", .. filter]); // a load must not lengthen the delay
     }
 
-    private async Task<string> IpAsync(IEnumerable<string> commands, CancellationToken cancel)
+    private async Task<bool> ForwardsAsync(CancellationToken cancel)
     {
-        using var ip = Start("ip", "-details", "-force", "-batch", "-");
-        using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limited.CancelAfter(Timeout);
-        await ip.StandardInput.WriteLineAsync(string.Join('\n', commands).AsMemory(), limited.Token);
-        ip.StandardInput.Close();
-        var said = await Task.WhenAll(ip.StandardOutput.ReadToEndAsync(limited.Token), ip.StandardError.ReadToEndAsync(limited.Token));
-        await ip.WaitForExitAsync(limited.Token);
-        return ip.ExitCode == 0
-            ? said[0]
-            : throw new MeasurementException($"ip in {_namespace} ended with {ip.ExitCode}: {said[1].Trim()}");
+        if (_filters.Find(filter => filter.HasExited) is { } ended)
+            throw new MeasurementException($"wirefilter has ended: {await ended.StandardError.ReadToEndAsync(cancel)}");
+        string[] ports = [.. Sides.SelectMany(side => Taps(side).Append($"down-{side}").Append($"up-{side}"))];
+        return (await IpAsync(ports.Select(port => $"link show {port}"), cancel)).Split("state forwarding").Length > ports.Length;
     }
 
-    private Process Start(params string[] command) =>
-        Process.Start(
-            new ProcessStartInfo("nsenter", [$"--net=/run/netns/{_namespace}", "--", .. command])
-            {
-                RedirectStandardInput = true,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            }
-        )!;
+    private Task<string> IpAsync(IEnumerable<string> commands, CancellationToken cancel) =>
+        ZoneNetwork.RunAsync([.. ZoneNetwork.Enter(_namespace), "ip", "-details", "-force", "-batch", "-"], commands, cancel);
 }

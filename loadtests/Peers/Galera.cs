@@ -5,6 +5,9 @@ namespace Connect.LoadTests.Peers;
 /// <summary>Starts three MariaDB servers as a Galera cluster, with default time-outs.</summary>
 public static class Galera
 {
+    /// <summary>For a WAN, the manual advises these windows. With the default of fc_limit, flow control would undo them.</summary>
+    public const string FarOptions = "evs.send_window=1024;evs.user_send_window=512;gcs.fc_limit=512";
+
     private const int Size = 3;
 
     private const string Provider = "/usr/lib/galera/libgalera_smm.so";
@@ -40,8 +43,9 @@ public static class Galera
 
     private static string[] Options(PlainServers servers, int number)
     {
-        string Address(int of, int distance) => $"127.0.0.1:{servers.Port + of + distance}";
+        string Address(int of, int distance) => $"{servers.HostOf(of)}:{servers.Port + of + distance}";
         var earlier = Enumerable.Range(1, number - 1).Select(n => Address(n, GroupPorts)); // none for the founder
+        var far = servers.Network is null ? "" : $";gmcast.segment={number};{FarOptions}";
         return
         [
             "wsrep_on = ON",
@@ -51,7 +55,7 @@ public static class Galera
             $"wsrep_node_name = n{number}",
             $"wsrep_node_address = {Address(number, GroupPorts)}",
             $"wsrep_provider_options = \"gmcast.listen_addr=tcp://{Address(number, GroupPorts)};"
-                + $"ist.recv_addr={Address(number, TransferPorts)}\"",
+                + $"ist.recv_addr={Address(number, TransferPorts)}{far}\"",
             "wsrep_sst_method = incremental", // scripts/wsrep_sst_incremental
             $"wsrep_slave_threads = {servers.Appliers}",
             "innodb_autoinc_lock_mode = 2",

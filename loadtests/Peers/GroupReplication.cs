@@ -6,17 +6,21 @@ namespace Connect.LoadTests.Peers;
 /// <summary>Starts three MySQL servers as a group in which all members accept writes, with default time-outs.</summary>
 public static class GroupReplication
 {
+    /// <summary>Parallel instances of consensus between zones. For a WAN, the manual advises more than the default of 10.</summary>
+    public const int FarConcurrency = 100;
+
     private const int Size = 3;
 
     /// <summary>The distance from a server's port to its port for the group.</summary>
     private const int GroupPorts = 10;
 
+    private const string Start = "START GROUP_REPLICATION USER = @User, PASSWORD = @Password";
     private const string OnlineMembers = "SELECT COUNT(*) FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE'";
 
     /// <exception cref="MeasurementException">The group did not start.</exception>
     public static async Task StartAsync(PlainServers servers, CancellationToken cancel)
     {
-        string Address(int number) => $"127.0.0.1:{servers.Port + number + GroupPorts}";
+        string Address(int number) => $"{servers.HostOf(number)}:{servers.Port + number + GroupPorts}";
         var group = Guid.NewGuid();
         await servers.StartAsync(
             Size,
@@ -32,27 +36,22 @@ public static class GroupReplication
                     "group_replication_enforce_update_everywhere_checks = ON",
                     "group_replication_recovery_get_public_key = ON",
                     $"replica_parallel_workers = {servers.Appliers}",
-                    "report_host = 127.0.0.1",
+                    $"report_host = {servers.HostOf(number)}",
                 ],
             cancel
         );
-        for (var size = 1; size <= Size; size++)
+        foreach (var (index, joining) in servers.All.Index())
         {
-            var joining = servers.All[size - 1];
-            await joining.RunAsync(
-                c =>
-                    c.Execute(
-                        "START GROUP_REPLICATION USER = @User, PASSWORD = @Password",
-                        new { joining.Account.User, joining.Account.Password }
-                    ),
-                cancel
-            );
-            foreach (var server in servers.All.Take(size))
-                await server.UntilAsync(
-                    $"is in a group of {size}",
-                    () => server.RunAsync(c => c.ExecuteScalar<int>(OnlineMembers) == size, cancel),
-                    cancel
-                );
+            await joining.RunAsync(c => c.Execute(Start, new { joining.Account.User, joining.Account.Password }), cancel);
+            foreach (var server in servers.All.Take(index + 1))
+                await UntilAsync(server, OnlineMembers, index + 1);
         }
+        if (servers.Network is null)
+            return;
+        await servers.All[0].RunAsync(c => c.Execute($"SELECT group_replication_set_write_concurrency({FarConcurrency})"), cancel);
+        await UntilAsync(servers.All[0], "SELECT group_replication_get_write_concurrency()", FarConcurrency);
+
+        Task UntilAsync(PlainServer member, string sql, int value) =>
+            member.UntilAsync($"answers {value} to {sql}", () => member.RunAsync(c => c.ExecuteScalar<int>(sql) == value, cancel), cancel);
     }
 }

@@ -20,12 +20,14 @@ public sealed class PlainServer : IDisposable
     private readonly string _log;
     private readonly Database _database;
 
-    internal PlainServer(Process process, string log, int port, Account account)
+    internal PlainServer(Process process, string log, string host, int port, Account account)
     {
-        (_process, _log, Port, Account) = (process, log, port, account);
+        (_process, _log, Host, Port, Account) = (process, log, host, port, account);
         Process = new(process.Id, ProcessUsage.TryRead(process.Id)?.StartTicks ?? 0);
         _database = Open(connections: 1, Timeout);
     }
+
+    public string Host { get; }
 
     public int Port { get; }
 
@@ -37,7 +39,7 @@ public sealed class PlainServer : IDisposable
     /// <param name="connections">The maximum number of connections.</param>
     /// <param name="timeout">The driver's time limit for one statement.</param>
     public Database Open(int connections, TimeSpan timeout) =>
-        new(new("127.0.0.1", Port), Account, Schema, tls: false, connections, (int)timeout.TotalSeconds);
+        new(new(Host, Port), Account, Schema, tls: false, connections, (int)timeout.TotalSeconds);
 
     /// <summary>Runs statements on the server's one connection for administration.</summary>
     public Task<T> RunAsync<T>(Func<DbConnection, T> work, CancellationToken cancel) => _database.RunAsync(work, Timeout, cancel);
@@ -53,7 +55,7 @@ public sealed class PlainServer : IDisposable
     {
         try
         {
-            await Poll.UntilAsync($"the server on port {Port} {what}", IsMetAsync, cancel);
+            await Poll.UntilAsync($"the server at {Host}:{Port} {what}", IsMetAsync, cancel);
         }
         catch (MeasurementException e)
         {
@@ -64,7 +66,7 @@ public sealed class PlainServer : IDisposable
         {
             try
             {
-                return _process.HasExited ? throw new MeasurementException($"The server on port {Port} has ended.") : await condition();
+                return _process.HasExited ? throw new MeasurementException($"The server at {Host}:{Port} has ended.") : await condition();
             }
             catch (Exception e) when (e is DatabaseUnavailableException or DbException)
             {

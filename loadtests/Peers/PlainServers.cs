@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Connect.LoadTests.FarApart;
 using Connect.LoadTests.Ring;
 using Connect.Node.Settings;
 using Dapper;
@@ -8,7 +9,7 @@ namespace Connect.LoadTests.Peers;
 /// <summary>New database servers in a temporary folder, with the durability and the table <c>post</c> of a Connect node.
 /// Disposing kills them and deletes the folder.</summary>
 /// <param name="engine">The engine of all servers.</param>
-/// <param name="port">Server n, counted from 1, listens on this port + n.</param>
+/// <param name="port">Server n, counted from 1, listens on this port + n. In zones, all have the port of the first.</param>
 public sealed class PlainServers(Engine engine, int port) : IDisposable
 {
     /// <summary>The default of both engines. 128 MiB.</summary>
@@ -27,6 +28,9 @@ public sealed class PlainServers(Engine engine, int port) : IDisposable
     /// <summary>Of each server that is started from now on.</summary>
     public long BufferPoolBytes { get; set; } = DefaultBufferPoolBytes;
 
+    /// <summary>The namespaces of servers in zones; null for the loopback address.</summary>
+    public ZoneNetwork? Network { get; set; }
+
     /// <summary>The port before that of the first server.</summary>
     public int Port => port;
 
@@ -36,8 +40,12 @@ public sealed class PlainServers(Engine engine, int port) : IDisposable
     /// <summary>Lets replicas apply with as many threads as a Connect node.</summary>
     public int Appliers => engine == Engine.MariaDB ? 32 : 16;
 
+    private string Clients => Network is null ? "127.0.0.1" : $"{Network.Prefix}.0/255.255.255.0";
+
     /// <summary>The data folder that is copied for each new server.</summary>
     private string Template => Path.Combine(_folder, "template");
+
+    public string HostOf(int number) => Network is null ? "127.0.0.1" : $"{Network.Prefix}.{number}";
 
     /// <summary>Starts further servers, and waits until they answer.</summary>
     /// <param name="count">The number of new servers.</param>
@@ -56,11 +64,12 @@ public sealed class PlainServers(Engine engine, int port) : IDisposable
             var folder = Directory.CreateDirectory(Path.Combine(_folder, $"n{number}")).FullName;
             await RunAsync(["cp", "--archive", Template, $"{folder}/data"], cancel);
             await File.WriteAllLinesAsync($"{folder}/my.cnf", [.. OptionLines(folder, number), .. options(number)], cancel);
-            var process = ServerProgram.Start([.. _program.Server, $"--defaults-file={folder}/my.cnf", .. AsRoot], $"{folder}/log");
-            _servers.Add(new(process, $"{folder}/log", port + number, _account));
+            string[] server = [.. _program.Server, $"--defaults-file={folder}/my.cnf", .. AsRoot];
+            string[] command = Network is null ? server : [.. ZoneNetwork.Enter($"{Network.Name}-n{number}"), .. server];
+            _servers.Add(new(ServerProgram.Start(command, $"{folder}/log"), $"{folder}/log", HostOf(number), PortOf(number), _account));
         }
-        foreach (var server in _servers)
-            await server.UntilAsync("answers", () => server.RunAsync(c => c.ExecuteScalar<bool>("SELECT 1"), cancel), cancel);
+        foreach (var started in _servers)
+            await started.UntilAsync("answers", () => started.RunAsync(c => c.ExecuteScalar<bool>("SELECT 1"), cancel), cancel);
     }
 
     /// <summary>Shuts the only server down and removes it. Servers that start later begin with a copy of its data.</summary>
@@ -84,6 +93,9 @@ public sealed class PlainServers(Engine engine, int port) : IDisposable
         Directory.Delete(_folder, recursive: true);
     }
 
+    /// <summary>sysbench combines each host with each port, so only one of them may vary.</summary>
+    private int PortOf(int number) => port + (Network is null ? number : 1);
+
     private IEnumerable<string> OptionLines(string folder, int number) =>
         [
             "[mysqld]",
@@ -93,8 +105,8 @@ public sealed class PlainServers(Engine engine, int port) : IDisposable
             $"init_file = {_folder}/init.sql",
             "socket = server.sock",
             "pid_file = server.pid",
-            "bind_address = 127.0.0.1",
-            $"port = {port + number}",
+            $"bind_address = {HostOf(number)}",
+            $"port = {PortOf(number)}",
             $"server_id = {number}",
             "skip_name_resolve = ON",
             "max_connections = 1100",
@@ -110,8 +122,8 @@ public sealed class PlainServers(Engine engine, int port) : IDisposable
     private string InitSql() =>
         $"""
             SET SESSION sql_log_bin = 0{(engine == Engine.MariaDB ? ", wsrep_on = OFF" : "")};
-            CREATE USER IF NOT EXISTS '{_account.User}'@'127.0.0.1' IDENTIFIED BY '{_account.Password}';
-            GRANT ALL ON *.* TO '{_account.User}'@'127.0.0.1';
+            CREATE USER IF NOT EXISTS '{_account.User}'@'{Clients}' IDENTIFIED BY '{_account.Password}';
+            GRANT ALL ON *.* TO '{_account.User}'@'{Clients}';
             CREATE DATABASE IF NOT EXISTS {PlainServer.Schema} CHARACTER SET utf8mb4 COLLATE utf8mb4_bin;
             CREATE TABLE IF NOT EXISTS {PlainServer.Schema}.post (
               id BINARY(16) NOT NULL PRIMARY KEY, node INT UNSIGNED NOT NULL, topic_id BINARY(16) NOT NULL, author_id BINARY(16) NOT NULL,

@@ -89,7 +89,7 @@ public sealed class SecondSourceRun(TimeSpan during, int port)
     {
         try
         {
-            return await OutageRun.RunAsync(cluster, KillSignal.Stop, FrozenSeconds, cancel);
+            return await OutageRun.RunAsync(cluster, KillSignal.Stop, FrozenSeconds, cut: null, cancel);
         }
         finally
         {
