@@ -1,5 +1,6 @@
 using Connect.LoadTests.Burst;
 using Connect.LoadTests.Comparison;
+using Connect.LoadTests.FarApart;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 using Connect.Node.Settings;
@@ -31,6 +32,27 @@ public sealed class ComparisonStories
             cluster.Nodes[1].Send(KillSignal.Stop);
         }
         Assert.DoesNotContain(processes, p => p.IsAlive);
+    }
+
+    [Theory]
+    [InlineData("galera")]
+    [InlineData("group-replication")]
+    [InlineData("connect")]
+    public async Task A_compared_system_works_in_three_zones_with_a_delay_between_each_pair(string name)
+    {
+        using var place = new RingPlace(Engine.MariaDB);
+        await using var cluster = ComparedSystem.All.Single(s => s.Name == name).Create(place.Port);
+        cluster.InZones = true;
+        await cluster.StartAsync(Cancel);
+        await using var link = await DelayedLink.StartAsync(cluster.Network!.Name, [["n1"], ["n2"], ["n3"]], delay: 20, loss: 0, Cancel);
+        Assert.InRange((await cluster.Network.PingAsync(seconds: 2, Cancel)).Min(), 38, double.MaxValue);
+        await cluster.ResumeAsync(Cancel);
+        foreach (var node in cluster.Nodes)
+            Assert.Equal(Outcome.Ok, (await node.WriteAsync()).Outcome);
+        Assert.Equal(0, await cluster.LostAsync(cluster.Nodes, Cancel));
+
+        await link.CutAsync(1, Cancel);
+        await Assert.ThrowsAsync<MeasurementException>(() => cluster.Network.PingAsync(seconds: 1, Cancel));
     }
 
     [Fact]

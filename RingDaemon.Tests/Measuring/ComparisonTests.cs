@@ -45,6 +45,39 @@ public sealed class ComparisonTests
         Assert.Equal(passes, Report(Measured("galera", 1000, 0, pause: 9), Measured("connect", rate, lost)).Verdicts().All(v => v.Passed));
 
     [Theory]
+    [InlineData(1000, true)]
+    [InlineData(999, false)]
+    public void Until_the_search_has_all_posts_Connect_must_be_as_fast_as_Galera(double rate, bool passes)
+    {
+        var load = new Throughput([2000], Summary.None, 0, 0, 0) { RateWithSearch = rate };
+        var report = Report(Measured("galera", 1000, 0), new("connect", "Connect", [new("10.11", load, null, null, 100, 0)]));
+        Assert.Equal(passes, report.Verdicts().All(v => v.Passed));
+    }
+
+    [Theory]
+    [InlineData(41, true)]
+    [InlineData(53, false)]
+    [InlineData(0.1, false)]
+    public void Between_zones_the_report_names_the_winners_and_needs_the_right_round_trip(double ping, bool valid)
+    {
+        SystemNumbers[] systems = [Far("galera", 3000, wait: 50), Far("connect", 1000, wait: 45)];
+        var report = new ComparisonReport(ComparisonOptions.Far with { Distance = 40 }, "ext4", systems);
+        Assert.Contains("one write: connect.\n- Most writes per second: galera.", report.Body(null));
+        Assert.Equal("connect: acknowledged posts lost", Assert.Single(report.Verdicts()).Target);
+        Assert.Equal(valid, !report.Void().Any());
+
+        SystemNumbers Far(string name, double rate, double wait) =>
+            Measured(name, rate, 0) with { Far = new(Summary.Of([wait]), Summary.Of([40]), Summary.Of([ping])) };
+    }
+
+    [Theory]
+    [InlineData(0, true, "The fault zone needs --distance")]
+    [InlineData(41, true, "--distance must be even")]
+    [InlineData(40, false, "--distance needs root")]
+    public void A_distance_that_cannot_be_measured_is_refused(int distance, bool isRoot, string reason) =>
+        Assert.StartsWith(reason, (ComparisonOptions.Far with { Distance = distance }).Problem(isRoot));
+
+    [Theory]
     [InlineData("connect", "kill", new[] { 0.3, 0.1, 0.125 }, 48.0)]
     [InlineData("connect-second-source", "freeze", new[] { 0.5 }, 12.0)]
     [InlineData("connect", "kill", new[] { 20.0 }, null)] // the pause did not end

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Connect.LoadTests.Comparison;
 using Connect.LoadTests.Results;
 
@@ -6,71 +5,54 @@ namespace Connect.LoadTests.Cli;
 
 internal static class CompareVerb
 {
-    private const string Name = "compare";
-
-    public static Command Create()
+    public static Measurement Create()
     {
-        var (port, results) = (Options.FreePort(), Options.ResultFolder());
-        var systems = new Option<string[]>("--systems")
+        var distance = Options.Number("--distance", "Round trip in ms between three zones, half of it each way. Needs root.", 0, 0, 400);
+        var systems = Options.Many<string>("--systems", "Systems to measure (by default those of loadtests/README.md).");
+        systems.AcceptOnly([.. ComparedSystem.All.Select(s => s.Name)]);
+        var faults = Options.Many<string>("--faults", "What happens to one node (kill and freeze; with a distance, zone).");
+        faults.AcceptOnly([.. ComparisonOptions.Signals.Keys, "none"]);
+        var clients = Options.Of<int?>("--clients", "Clients of the full load (64; with a distance, 512).");
+        var warmUp = Options.Of<int?>("--warm-up", "Seconds of full load before the turns (30; with a distance, 15).").AcceptRange(0, 120);
+        var light = Options.Number("--connect-warm-up", "Seconds of light load on a ring of Connect before that.", 45, 1, 120);
+        var during = Options.Of<int?>("--during", "Seconds of a system's three turns (24; with a distance, 15).").AcceptRange(1, 120);
+        var after = Options.Of<int?>("--after", "Seconds that are measured after a fault (12; with a distance, 20).").AcceptRange(2, 600);
+        return new(
+            "compare",
+            "Measures a single server, Galera, Group Replication and Connect with the same load and faults.",
+            Site.Own(Options.FreePort()),
+            [distance, systems, faults, clients.AcceptRange(1, Throughput.MaxClients), warmUp, light, during, after],
+            MeasureAsync
+        )
         {
-            Description = "Systems to measure.",
-            AllowMultipleArgumentsPerToken = true,
-            DefaultValueFactory = _ => ["mariadb", "galera", "group-replication", "connect", ComparedSystem.SecondSourceName],
-        }.AcceptOnly([.. ComparedSystem.All.Select(s => s.Name)]);
-        var faults = new Option<string[]>("--faults")
-        {
-            Description = "What happens to one node; none measures only the throughput.",
-            AllowMultipleArgumentsPerToken = true,
-            DefaultValueFactory = _ => [.. ComparisonOptions.Signals.Keys],
-        }.AcceptOnly([.. ComparisonOptions.Signals.Keys, "none"]);
-        var clients = Options.Number("--clients", "Clients while the throughput is measured.", 64, 1, Throughput.MaxClients);
-        var warmUp = Options.Number("--warm-up", "Seconds of full load before the throughput is measured.", 30, 0, 120);
-        var connectWarmUp = Options.Number("--connect-warm-up", "Seconds of light load on a ring of Connect before that.", 45, 1, 120);
-        var during = Options.Number("--during", "Seconds in which the throughput of a system is measured, in three turns.", 24, 1, 120);
-        var after = Options.Number("--after", "Seconds that are measured after a fault.", 12, 2, 600);
-        var verb = new Command(Name, "Measures a single server, Galera, Group Replication and Connect with the same load and faults.")
-        {
-            systems,
-            faults,
-            clients,
-            warmUp,
-            connectWarmUp,
-            during,
-            after,
-            port,
-            results,
+            WrongUsage = run => OptionsOf(run).Problem(Environment.IsPrivilegedProcess),
         };
-        verb.SetAction((parse, cancel) => MeasurementCommand.UntilInterruptedAsync(() => RunAsync(parse, cancel), cancel));
-        return verb;
 
-        async Task<int> RunAsync(ParseResult parse, CancellationToken cancel)
+        ComparisonOptions OptionsOf(Run run)
         {
-            var provenance = Provenance.Now(CommandText.Of(parse));
-            var options = new ComparisonOptions(
-                parse.GetValue(clients),
-                parse.GetValue(warmUp),
-                parse.GetValue(connectWarmUp),
-                parse.GetValue(during),
-                [.. parse.GetValue(faults)!.Intersect(ComparisonOptions.Signals.Keys)],
-                parse.GetValue(after)
-            );
-            var series = new RunSeries(Console.Out);
-            var run = new ComparisonRun(options, parse.GetValue(port), series, Console.Out);
+            var usual = run.Get(distance) > 0 ? ComparisonOptions.Far : ComparisonOptions.Near;
+            string[] chosen = run.Get(faults) is [_, ..] named ? [.. named.Intersect(ComparisonOptions.Signals.Keys)] : [.. usual.Faults];
+            var (count, warm) = (run.Get(clients) ?? usual.Clients, run.Get(warmUp) ?? usual.WarmUp);
+            var (turns, rest) = (run.Get(during) ?? usual.During, run.Get(after) ?? usual.After);
+            return new(count, warm, run.Get(light), turns, chosen, rest) { Distance = run.Get(distance) };
+        }
+
+        async Task<Findings?> MeasureAsync(Run run, CancellationToken cancel)
+        {
+            var (options, named) = (OptionsOf(run), run.Get(systems));
+            var comparison = new ComparisonRun(options, run.Port, run.Series, Console.Out);
             // Each further failure would double the time until a node is used again. That time is not measured here.
             Environment.SetEnvironmentVariable("CONNECT__Daemon__LongestHoldDownSeconds", "2");
-            var numbers = await run.RunAsync(ComparedSystem.All.Where(s => parse.GetValue(systems)!.Contains(s.Name)), cancel);
-
-            var report = new ComparisonReport(options, RunSeries.FileSystem, numbers) { BufferPoolBytes = run.BufferPool };
-            var (folder, chart) = (Directory.CreateDirectory(parse.GetValue(results)!).FullName, report.Chart());
-            if (chart is null)
-                File.Delete(Path.Combine(folder, Name + ".svg")); // that of an earlier run
-            else
-                await File.WriteAllTextAsync(Path.Combine(folder, Name + ".svg"), chart, cancel);
-            return MeasurementCommand.Store(
-                new(Name, "Connect and other replicated databases", provenance, report.Verdicts(), series.Void, report),
-                folder,
-                report.Body(chart is null ? null : Name + ".svg")
-            );
+            var chosen = ComparedSystem.All.Where(s => named is [_, ..] ? named.Contains(s.Name) : s.IsUsual(options.Distance > 0));
+            var numbers = await comparison.RunAsync(chosen, cancel);
+            var report = new ComparisonReport(options, RunSeries.FileSystem, numbers) { BufferPoolBytes = comparison.BufferPool };
+            var (name, chart) = (options.Distance > 0 ? "compare-distance" : "compare", report.Chart());
+            var body = report.Body(chart is null ? null : name + ".svg");
+            return new("Connect and other replicated databases", report, body, report.Verdicts(), report.Void())
+            {
+                Name = name,
+                Attachment = (".svg", chart),
+            };
         }
     }
 }

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.SecondSource;
 using Connect.Node.Settings;
@@ -7,44 +6,20 @@ namespace Connect.LoadTests.Cli;
 
 internal static class SecondSourceVerb
 {
-    private const string Name = "second-source";
-
-    public static Command Create()
+    public static Measurement Create()
     {
-        var (port, results) = (Options.FreePort(), Options.ResultFolder());
         var during = Options.Number("--during", "Seconds of each load.", 8, 1, 120);
-        var verb = new Command(Name, "Measures on plain servers of both engines what a second replication source for each server costs.")
-        {
-            during,
-            port,
-            results,
-        };
-        verb.SetAction((parse, cancel) => MeasurementCommand.UntilInterruptedAsync(() => RunAsync(parse, cancel), cancel));
-        return verb;
+        const string description = "Measures on plain servers of both engines what a second replication source for each server costs.";
+        return new("second-source", description, Site.Own(Options.FreePort()), [during], MeasureAsync);
 
-        async Task<int> RunAsync(ParseResult parse, CancellationToken cancel)
+        async Task<Findings?> MeasureAsync(Run run, CancellationToken cancel)
         {
-            var provenance = Provenance.Now(CommandText.Of(parse));
-            var series = new RunSeries(Console.Out);
-            var run = new SecondSourceRun(TimeSpan.FromSeconds(parse.GetValue(during)), parse.GetValue(port));
-            var rings = new List<SourceNumbers>();
+            var (ring, all) = (new SecondSourceRun(TimeSpan.FromSeconds(run.Get(during)), run.Port), new List<SourceNumbers?>());
             foreach (var engine in (Engine[])[Engine.MariaDB, Engine.MySQL])
-            {
-                foreach (var sources in (int[])[1, 2])
-                {
-                    if (
-                        await series.RunAsync($"{engine}, sources: {sources}", () => run.RunAsync(engine, sources, cancel), cancel) is
-                        { } ring
-                    )
-                        rings.Add(ring);
-                }
-            }
-            var report = new SecondSourceReport(parse.GetValue(during), RunSeries.FileSystem, rings);
-            return MeasurementCommand.Store(
-                new(Name, "The cost of a second replication source", provenance, report.Verdicts(), series.Void, report),
-                parse.GetValue(results)!,
-                report.Body()
-            );
+                foreach (var count in (int[])[1, 2])
+                    all.Add(await run.Series.RunAsync($"{engine}, sources: {count}", () => ring.RunAsync(engine, count, cancel), cancel));
+            var report = new SecondSourceReport(run.Get(during), RunSeries.FileSystem, [.. all.OfType<SourceNumbers>()]);
+            return new("The cost of a second replication source", report, report.Body(), report.Verdicts());
         }
     }
 }

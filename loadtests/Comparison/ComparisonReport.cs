@@ -1,3 +1,4 @@
+using Connect.LoadTests.Load;
 using Connect.LoadTests.Peers;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Scenarios;
@@ -25,58 +26,39 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
     public long BufferPoolBytes { get; init; } = PlainServers.DefaultBufferPoolBytes;
 
     /// <summary>Connect's posts per second ÷ Galera's rows per second; null unless both were measured.</summary>
-    public double? Ratio => RateOf(ComparedSystem.ConnectName) / RateOf(ComparedSystem.GaleraName);
+    public double? Ratio => ThroughputOf(ComparedSystem.ConnectName)?.Rate / ThroughputOf(ComparedSystem.GaleraName)?.Rate;
 
-    /// <summary>The targets for what was measured. They apply only to Connect.</summary>
+    /// <summary>The targets for what was measured. They apply only to Connect. Between zones, it only must lose nothing.</summary>
     public IReadOnlyList<Verdict> Verdicts()
     {
-        var verdicts = new List<Verdict>();
-        if (Ratio is { } ratio)
-            verdicts.Add(new("Connect's posts per second ÷ Galera's rows", TargetRatio, ratio) { AtLeast = true });
-        foreach (var (fault, system, name, times) in PauseTargets)
-        {
-            if (
-                PauseOf(ClustersOf(ComparedSystem.GaleraName), fault) is not { } theirs
-                || PauseOf(ClustersOf(system), fault) is not { } ours
-            )
-                continue;
-            var target = $"{fault}: Galera's pause of the data flow ÷ {name}";
-            verdicts.Add(new(target, times, ours.Ended ? theirs.Seconds / ours.Seconds : null) { AtLeast = true });
-        }
-        foreach (var (fault, seconds) in WaitTargets)
-        {
-            if (PeopleOf(ClustersOf(ComparedSystem.ConnectName), fault) is not { } people)
-                continue;
-            verdicts.Add(new($"{fault}: longest wait of a posting person, s", seconds, people.LongestWait));
-            verdicts.Add(new($"{fault}: failed requests of posting people", 0, people.Failed));
-        }
         var rings = Systems.Where(s => s.Name.StartsWith(ComparedSystem.ConnectName, StringComparison.Ordinal) && s.Clusters.Count > 0);
-        return [.. verdicts, .. rings.Select(s => new Verdict($"{s.Title}: acknowledged posts lost", 0, s.Clusters.Sum(c => c.Lost)))];
+        var lost = rings.Select(s => new Verdict($"{s.Title}: acknowledged posts lost", 0, s.Clusters.Sum(c => c.Lost)));
+        return [.. Options.Distance > 0 ? lost : SpeedVerdicts().Concat(lost)];
     }
+
+    public IEnumerable<string> Void() =>
+        Systems
+            .Where(s => s.Far is not null && !Options.IsDistance(s.Far.LoadedRoundTrip))
+            .Select(s => $"{s.Title}: under load, the round trip between the zones was not {Options.Distance} ms");
 
     /// <summary>The chart as SVG; null if no node was broken.</summary>
     public string? Chart()
     {
         int[] seconds = [.. Enumerable.Range(-OutageRun.Before, OutageRun.Before + Options.After)];
         var styles = Systems.Where(s => s.Clusters.Any(c => c.Outage is not null)).Zip(ChartImage.Styles).ToArray();
-        if (styles.Length == 0)
-            return null;
-        return ChartImage.Of([
-            .. Options.Faults.Select(fault => new TimeChart(
-                $"Writes per second on the two other nodes, {fault} of one node at 0 s",
-                seconds,
-                [
-                    .. styles
-                        .Where(s => OutageOf(s.First, fault) is not null)
-                        .Select(s => new ChartLine(s.First.Title, s.Second, OutageOf(s.First, fault)!.PerSecond)),
-                ]
-            )),
-        ]);
+        return styles.Length == 0 ? null : ChartImage.Of([.. Options.Faults.Select(ChartOf)]);
+
+        TimeChart ChartOf(string fault)
+        {
+            var broken = styles.Where(s => OutageOf(s.First, fault) is not null);
+            var lines = broken.Select(s => new ChartLine(s.First.Title, s.Second, OutageOf(s.First, fault)!.PerSecond));
+            return new($"Writes per second on the two other nodes, {fault} of one node at 0 s", seconds, [.. lines]);
+        }
     }
 
     /// <param name="chart">The name of the chart's file; null if there is none.</param>
     public string Body(string? chart) =>
-        $"{Summary()}\n"
+        $"{Overview()}\n{(Options.Distance > 0 ? Zones() : "")}"
         + (chart is null ? "" : $"![Accepted writes per second while one node fails]({chart})\n\n")
         + $"""
             ## Details
@@ -92,10 +74,10 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
               The systems take turns, and all but the measured one are suspended.
             - Each system first gets {Options.WarmUp} s of full load. Before that, Connect gets {Options.ConnectWarmUp} s of light load,
               because .NET optimizes code while it runs.
-            - Each fault was measured once, for {Options.After} s. Only Connect's pause after a kill is the median of
-              {ComparisonRun.ConnectKills} kills. One client on each node wrote every {OutageRun.Pace.TotalMilliseconds:0} ms, so that much
-              of a pause is normal.
-            - Posting people have faults of their own. One is on each node, and none repeats a request.
+            - Each fault was measured once, for {Options.After} s. One client on each node wrote every
+              {OutageRun.Pace.TotalMilliseconds:0} ms, but only after its last answer, so that much of a pause is normal.
+            - Without zones, Connect's pause after a kill is the median of {ComparisonRun.ConnectKills} kills, and posting people have
+              faults of their own. One is on each node, and none repeats a request.
 
             ## What differs
 
@@ -110,10 +92,12 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
             - **Galera and Group Replication do more.** They detect conflicts between any transactions, and a minority stops writing. They
               wait for seconds before they exclude a node, and these time-outs can be shortened. Connect relies on rows that cannot
               conflict.
-            - **All nodes share one machine** with the clients: its processors and its disk. There is no network delay.
+            - **All nodes share one machine** with the clients: its processors and its disk. Only zones have a network delay.
             """;
 
-    private static Throughput? ThroughputOf(SystemNumbers system) => system.Clusters.Select(c => c.Throughput).FirstOrDefault();
+    private static double? Sustained(Throughput? load) => load?.RateWithSearch ?? load?.Rate;
+
+    private static string Pair(Summary times) => $"{times.P50:0.0} / {times.P99:0.0}";
 
     private static List<Outage> OutagesOf(IEnumerable<ClusterNumbers> clusters, string fault) =>
         [.. clusters.Where(c => c.Fault == fault).Select(c => c.Outage).OfType<Outage>()];
@@ -131,14 +115,58 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
     private static PeopleNumbers? PeopleOf(IEnumerable<ClusterNumbers> clusters, string fault) =>
         clusters.FirstOrDefault(c => c.Fault == fault && c.People is not null)?.People;
 
-    private static Func<SystemNumbers, string?> Load(Func<Throughput, string?> cell) => s => ThroughputOf(s) is { } t ? cell(t) : null;
-
     private static Func<SystemNumbers, string?> Fault(string fault, Func<Outage, string> cell) =>
         s => OutageOf(s, fault) is { } o ? cell(o) : null;
 
-    private MarkdownTable<SystemNumbers> Summary()
+    private IEnumerable<Verdict> SpeedVerdicts()
+    {
+        if (Ratio is { } ratio)
+            yield return new("Connect's posts per second ÷ Galera's rows", TargetRatio, ratio) { AtLeast = true };
+        if (ThroughputOf(ComparedSystem.ConnectName)?.RateWithSearch / ThroughputOf(ComparedSystem.GaleraName)?.Rate is { } searched)
+            yield return new("Connect's posts per second until the search has them all ÷ Galera's rows", 1, searched) { AtLeast = true };
+        foreach (var (fault, system, name, times) in PauseTargets)
+        {
+            var (theirs, ours) = (PauseOf(ClustersOf(ComparedSystem.GaleraName), fault), PauseOf(ClustersOf(system), fault));
+            var target = $"{fault}: Galera's pause of the data flow ÷ {name}";
+            if (theirs is not null && ours is not null)
+                yield return new(target, times, ours.Ended ? theirs.Seconds / ours.Seconds : null) { AtLeast = true };
+        }
+        foreach (var (fault, seconds) in WaitTargets)
+        {
+            if (PeopleOf(ClustersOf(ComparedSystem.ConnectName), fault) is not { } people)
+                continue;
+            yield return new($"{fault}: longest wait of a posting person, s", seconds, people.LongestWait);
+            yield return new($"{fault}: failed requests of posting people", 0, people.Failed);
+        }
+    }
+
+    private string Zones() =>
+        $"""
+            Each node has its own zone. A round trip between two zones takes {Options.Distance} ms: {Options.Distance / 2} ms each way,
+            without loss. Clients are near to their nodes. Galera has a segment for each zone, and `{Galera.FarOptions}`.
+            Group Replication has a write concurrency of {GroupReplication.FarConcurrency}. Connect has its defaults.
+
+            - Shortest wait for one write: {Best(s => s.Far!.OneWrite.P50)}.
+            - Most writes per second: {Best(s => -ThroughputOf(s.Name)?.Rate)}.
+            - The same, with the time for Connect's search: {Best(s => -Sustained(ThroughputOf(s.Name)))}.
+            - Shortest pause of writes after the loss of a zone: {Best(s => OutageOf(s, ComparisonOptions.Zone)?.OneNode.Seconds)}.
+
+
+            """;
+
+    private string Best(Func<SystemNumbers, double?> cost) =>
+        Systems.Where(s => s.Far is not null && cost(s) is not null).MinBy(cost)?.Title ?? "not measured";
+
+    private MarkdownTable<SystemNumbers> Overview()
     {
         var table = new MarkdownTable<SystemNumbers>(Systems, s => s.Title);
+        if (Options.Distance > 0)
+        {
+            table.Row("**wait for one write**, median / p99, ms", s => s.Far is null ? null : $"**{Pair(s.Far.OneWrite)}**");
+            table.Row("round trip of a ping, ms", s => s.Far is null ? null : Pair(s.Far.RoundTrip));
+            table.Row("the same under full load, ms", s => s.Far is null ? null : Pair(s.Far.LoadedRoundTrip));
+            table.Row("clients ÷ wait: the highest possible rate", s => (Options.Clients * 1000 / s.Far?.OneWrite.P50)?.ToString("N0"));
+        }
         table.Row($"**rows or posts per second**, {Options.Clients} clients", Load(t => $"**{t.Rate:N0}**"));
         table.Row("slowest and fastest turn", Load(t => $"{t.Parts.Min():N0} to {t.Parts.Max():N0}"));
         table.Row("per second, until the search has all posts", Load(t => t.RateWithSearch?.ToString("N0")));
@@ -179,5 +207,7 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
 
     private IEnumerable<ClusterNumbers> ClustersOf(string name) => Systems.Where(s => s.Name == name).SelectMany(s => s.Clusters);
 
-    private double? RateOf(string name) => ClustersOf(name).FirstOrDefault()?.Throughput?.Rate;
+    private Throughput? ThroughputOf(string name) => ClustersOf(name).FirstOrDefault()?.Throughput;
+
+    private Func<SystemNumbers, string?> Load(Func<Throughput, string?> cell) => s => ThroughputOf(s.Name) is { } t ? cell(t) : null;
 }

@@ -23,10 +23,24 @@ public sealed record ComparisonOptions(int Clients, int WarmUp, int ConnectWarmU
     public static IReadOnlyDictionary<string, KillSignal> Signals { get; } =
         new[] { Kill, Freeze, Zone }.ToDictionary(fault => fault, fault => fault == Freeze ? KillSignal.Stop : KillSignal.Kill);
 
+    /// <summary>The defaults. Between zones, a client mostly waits, so there are more.</summary>
+    public static ComparisonOptions Near { get; } = new(64, 30, 45, 24, [Kill, Freeze], 12);
+    public static ComparisonOptions Far { get; } = new(Throughput.MaxClients, 15, 45, 15, [Zone], 20);
+
     /// <summary>The round trip between any two nodes in ms, half of it each way; 0 without zones.</summary>
     public int Distance { get; init; }
 
     public double TurnSeconds => (double)During / Throughput.Turns;
+
+    /// <summary>Why these options cannot be measured; null if they can.</summary>
+    public string? Problem(bool isRoot) =>
+        Distance switch
+        {
+            0 when Faults.Contains(Zone) => "The fault zone needs --distance.",
+            > 0 when Distance % 2 != 0 => "--distance must be even: each way takes half of it, in whole milliseconds.",
+            > 0 when !isRoot => "--distance needs root, because it creates network namespaces.",
+            _ => null,
+        };
 
     /// <summary>Whether pings confirm the distance. The link rounds each way to 1 ms, and a busy machine adds some time.</summary>
     public bool IsDistance(Summary pings) => pings.Count > 0 && pings.Min >= Distance - 2 && pings.P50 <= Distance * 1.25 + 2;
@@ -78,9 +92,8 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
         try
         {
             await StartAsync(all.FindAll(c => !c.System.OnlyFrozen), cancel);
-            for (var turn = 1; turn <= Throughput.Turns; turn++)
-                foreach (var contestant in Running(all))
-                    await MeasureAsync(contestant, $"turn {turn}", () => contestant.TakeTurnAsync(cancel), cancel);
+            foreach (var (round, _, next) in all.InTurns(Throughput.Turns).Where(turn => turn.Side.Cluster is not null))
+                await MeasureAsync(next, $"turn {round + 1}", () => next.TakeTurnAsync(cancel), cancel);
             foreach (var contestant in all)
             {
                 if (contestant.System.Replicated)
@@ -96,22 +109,18 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
         }
     }
 
-    private static List<Contestant> Running(List<Contestant> all) => all.FindAll(c => c.Cluster is not null);
-
     /// <summary>Nothing is measured yet, so the rings optimize their code while the other systems start and warm up.</summary>
     private async Task StartAsync(List<Contestant> all, CancellationToken cancel)
     {
         var (rings, others) = (all.FindAll(c => c.System.IsConnect), all.FindAll(c => !c.System.IsConnect));
         foreach (var ring in rings)
             await PrepareAsync(ring, "start", () => StartRingAsync(ring), cancel);
-        var light = TimeSpan.FromSeconds(options.ConnectWarmUp);
         await Task.WhenAll([
-            .. Running(rings)
-                .Select(c => PrepareAsync(c, "light load", () => ((ConnectCluster)c.Cluster!).WarmUpAsync(light, cancel), cancel)),
+            .. rings.Where(c => c.Cluster is not null).Select(c => PrepareAsync(c, "light load", () => c.WarmUpAsync(1, cancel), cancel)),
             .. others.Select(c => PrepareAsync(c, "start", () => c.StartAsync(BufferPool, cancel), cancel)),
         ]);
         EndIfIncomplete();
-        foreach (var c in Running([.. rings, .. others]).Where(_ => options.WarmUp > 0))
+        foreach (var c in rings.Concat(others).Where(c => c.Cluster is not null && options.WarmUp > 0))
             await PrepareAsync(c, "warm-up", () => WarmUpAsync(c.Cluster!), cancel);
         EndIfIncomplete();
         all.ForEach(contestant => contestant.Cluster?.Suspend());

@@ -66,6 +66,10 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
             throw new MeasurementException($"A round trip between the zones must take {options.Distance} ms, but is: {_quietPings}");
     }
 
+    /// <summary>Gives a ring of Connect this share of its light load.</summary>
+    public Task WarmUpAsync(double share, CancellationToken cancel) =>
+        (Cluster as ConnectCluster)?.WarmUpAsync(TimeSpan.FromSeconds(options.ConnectWarmUp * share), cancel) ?? Task.CompletedTask;
+
     /// <summary>Continues the suspended cluster for one turn of full load.</summary>
     public async Task<string> TakeTurnAsync(CancellationToken cancel)
     {
@@ -81,6 +85,8 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
                 throw new MeasurementException($"A single write was not accepted: {answer}");
             _waits.Add(Clock.Milliseconds(began, Clock.Now));
         }
+        if (pings is not null)
+            await Cluster.LostAsync(Cluster.Nodes, cancel); // no write may be on its way when the nodes stop
         Cluster.Suspend();
         _turns.Add(turn);
         return $"{Throughput.Of([turn], options.TurnSeconds).Rate:0} writes per second";
@@ -96,8 +102,7 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
         else
         {
             await StartAsync(bufferPool, cancel);
-            if (Cluster is ConnectCluster ring)
-                await ring.WarmUpAsync(TimeSpan.FromSeconds(options.ConnectWarmUp / 2.0), cancel);
+            await WarmUpAsync(0.5, cancel);
         }
     }
 

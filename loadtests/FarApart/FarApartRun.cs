@@ -34,27 +34,14 @@ public sealed class FarApartRun(RingUnderTest ring, int rate, TextWriter progres
         using var balancer = new BalancerLog(new(ring.BalancerSocket));
         var after = await PostAsync("far apart", far);
         var verdict = await LedgerCheck.RunAsync(ring, topic.Id, ledger, LedgerTimeout, cancel);
-        return new(
-            engine,
-            rate,
-            before,
-            after,
-            AuditFiles.Changes(ring).Count(c => c.DecidedAt >= since),
-            balancer.Changes.Count,
-            verdict.Lost.Count,
-            AuditFiles.Since(ring, since)
-        );
+        var changes = AuditFiles.Changes(ring).Count(c => c.DecidedAt >= since);
+        return new(engine, rate, before, after, changes, balancer.Changes.Count, verdict.Lost.Count, AuditFiles.Since(ring, since));
 
         async Task<PostingPart> PostAsync(string name, TimeSpan during)
         {
             await progress.WriteLineAsync($"{DateTime.Now:HH:mm:ss} {name}, {during.TotalSeconds:0} s");
-            var load = await LoadRunner.RunAsync(
-                Scenario
-                    .Create(name, _ => client.PostAsync(LedgerJudge.NewToken()))
-                    .WithMaxInFlight(2000)
-                    .WithLoad(LoadSimulation.Inject(rate, during)),
-                cancel
-            );
+            var posts = Scenario.Create(name, _ => client.PostAsync(LedgerJudge.NewToken())).WithMaxInFlight(2000);
+            var load = await LoadRunner.RunAsync(posts.WithLoad(LoadSimulation.Inject(rate, during)), cancel);
             cancel.ThrowIfCancellationRequested();
             return new(name, during.TotalSeconds, load.Latency, load.Outcomes[Outcome.Ok], load.Outcomes[Outcome.Pending], load.Void);
         }

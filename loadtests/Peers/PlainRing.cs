@@ -33,15 +33,9 @@ public static class PlainRing
     public static Task<List<string>> StoppedAsync(Engine engine, PlainServer server, CancellationToken cancel)
     {
         var (sql, word) = engine == Engine.MariaDB ? ("SHOW ALL SLAVES STATUS", "Slave") : ("SHOW REPLICA STATUS", "Replica");
-        return server.RunAsync(
-            c =>
-                c.Query(sql)
-                    .Cast<IDictionary<string, object>>()
-                    .Where(row => $"{row[word + "_IO_Running"]}" != "Yes" || $"{row[word + "_SQL_Running"]}" != "Yes")
-                    .Select(row => $"{row["Last_IO_Error"]}{row["Last_SQL_Error"]}")
-                    .ToList(),
-            cancel
-        );
+        bool IsStopped(IDictionary<string, object> row) => $"{row[word + "_IO_Running"]} {row[word + "_SQL_Running"]}" != "Yes Yes";
+        string Error(IDictionary<string, object> row) => $"{row["Last_IO_Error"]}{row["Last_SQL_Error"]}";
+        return server.RunAsync(c => c.Query(sql).Cast<IDictionary<string, object>>().Where(IsStopped).Select(Error).ToList(), cancel);
     }
 
     /// <summary>The states of a server's replication threads, and how many threads are in each.</summary>
