@@ -93,7 +93,7 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
         {
             await StartAsync(all.FindAll(c => !c.System.OnlyFrozen), cancel);
             foreach (var (round, _, next) in all.InTurns(Throughput.Turns).Where(turn => turn.Side.Cluster is not null))
-                await MeasureAsync(next, $"turn {round + 1}", () => next.TakeTurnAsync(cancel), cancel);
+                await StepAsync(next, $"turn {round + 1}", alone: true, () => next.TakeTurnAsync(cancel), cancel);
             foreach (var contestant in all)
             {
                 if (contestant.System.Replicated)
@@ -114,14 +114,17 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
     {
         var (rings, others) = (all.FindAll(c => c.System.IsConnect), all.FindAll(c => !c.System.IsConnect));
         foreach (var ring in rings)
-            await PrepareAsync(ring, "start", () => StartRingAsync(ring), cancel);
+        {
+            await PrepareAsync(ring, "start", () => ring.StartAsync(BufferPool, cancel));
+            BufferPool = ring.Cluster is null ? BufferPool : await ring.Cluster.BufferPoolAsync(cancel);
+        }
         await Task.WhenAll([
-            .. rings.Where(c => c.Cluster is not null).Select(c => PrepareAsync(c, "light load", () => c.WarmUpAsync(1, cancel), cancel)),
-            .. others.Select(c => PrepareAsync(c, "start", () => c.StartAsync(BufferPool, cancel), cancel)),
+            .. rings.Where(c => c.Cluster is not null).Select(c => PrepareAsync(c, "light load", () => c.WarmUpAsync(1, cancel))),
+            .. others.Select(c => PrepareAsync(c, "start", () => c.StartAsync(BufferPool, cancel))),
         ]);
         EndIfIncomplete();
         foreach (var c in rings.Concat(others).Where(c => c.Cluster is not null && options.WarmUp > 0))
-            await PrepareAsync(c, "warm-up", () => WarmUpAsync(c.Cluster!), cancel);
+            await PrepareAsync(c, "warm-up", () => WarmUpAsync(c.Cluster!));
         EndIfIncomplete();
         all.ForEach(contestant => contestant.Cluster?.Suspend());
 
@@ -131,19 +134,12 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
                 throw new MeasurementException($"The zones could not be set up: {string.Join("; ", series.Void)}");
         }
 
-        async Task StartRingAsync(Contestant ring)
-        {
-            await ring.StartAsync(BufferPool, cancel);
-            BufferPool = await ring.Cluster!.BufferPoolAsync(cancel);
-        }
+        Task PrepareAsync(Contestant contestant, string step, Func<Task<string>> run) => StepAsync(contestant, step, false, run, cancel);
 
-        async Task WarmUpAsync(Cluster cluster)
-        {
-            var turn = await cluster.LoadAsync(options.Clients, options.WarmUp, cancel);
-            if (turn.Lost > 0)
-                throw new MeasurementException($"A node lacks {turn.Lost} acknowledged writes.");
-            await progress.WriteLineAsync($"  {turn.Log.Accepted.Count() / turn.Log.Seconds:0} writes per second");
-        }
+        async Task<string> WarmUpAsync(Cluster cluster) =>
+            await cluster.LoadAsync(options.Clients, options.WarmUp, cancel) is var turn && turn.Lost == 0
+                ? $"{turn.Log.Accepted.Count() / turn.Log.Seconds:0} writes per second"
+                : throw new MeasurementException($"A node lacks {turn.Lost} acknowledged writes.");
     }
 
     /// <summary>Kills come last, because a node that is started again has lost its optimized code. Only the loss of a
@@ -161,7 +157,7 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
                 await RunAsync($"{fault} while people post", () => c.BreakUnderPeopleAsync(fault, cancel));
         }
 
-        Task RunAsync(string name, Func<Task<string>> measure) => MeasureAsync(c, name, () => PreparedAsync(measure), cancel);
+        Task RunAsync(string name, Func<Task<string>> measure) => StepAsync(c, name, !c.IsBroken, () => PreparedAsync(measure), cancel);
 
         async Task<string> PreparedAsync(Func<Task<string>> measure)
         {
@@ -171,26 +167,13 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
     }
 
     /// <summary>A cluster that fails a step is removed, so that it does not disturb the others.</summary>
-    private async Task MeasureAsync(Contestant contestant, string step, Func<Task<string>> measure, CancellationToken cancel)
+    /// <param name="alone">False if servers of the comparison run before it, which would count as other programs.</param>
+    private async Task StepAsync(Contestant c, string step, bool alone, Func<Task<string>> run, CancellationToken cancel)
     {
-        var name = $"{contestant.System.Title}, {step}";
-        // After a fault, the remaining nodes still run, and would count as other programs.
-        var result = await (contestant.IsBroken ? series.TryAsync(name, measure, cancel) : series.RunAsync(name, measure, cancel));
-        if (result is null)
-            await contestant.DisposeAsync();
+        var name = $"{c.System.Title}, {step}";
+        if (await (alone ? series.RunAsync(name, run, cancel) : series.TryAsync(name, run, cancel)) is { } result)
+            await progress.WriteLineAsync($"  {name}: {result}");
         else
-            await progress.WriteLineAsync($"  {result}");
-    }
-
-    private async Task PrepareAsync(Contestant contestant, string step, Func<Task> prepare, CancellationToken cancel)
-    {
-        if (await series.TryAsync($"{contestant.System.Title}, {step}", DoneAsync, cancel) is null)
-            await contestant.DisposeAsync();
-
-        async Task<string> DoneAsync()
-        {
-            await prepare();
-            return step;
-        }
+            await c.DisposeAsync();
     }
 }

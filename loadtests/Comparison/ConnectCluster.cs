@@ -78,8 +78,13 @@ public sealed class ConnectCluster(Engine engine, int port) : Cluster
         await daemons.HealthyAsync(HealthyTimeout, cancel);
     }
 
-    protected override Task<Guid[]> NewTopicsAsync(CancellationToken cancel) =>
-        Task.WhenAll(_clients.Select(async http => (await BoardTopic.CreateAsync(http, $"Full load {Guid.NewGuid():N}", cancel)).Id));
+    protected override async Task<Guid[]> NewTopicsAsync(CancellationToken cancel)
+    {
+        var topics = new List<Guid>();
+        foreach (var http in _clients)
+            topics.Add((await BoardTopic.CreateAsync(http, $"Full load {Guid.NewGuid():N}", cancel)).Id);
+        return [.. topics];
+    }
 
     protected override Task<ClientLog> WriteFromOutsideAsync(Guid[] topics, int clients, int seconds, CancellationToken cancel) =>
         OutsideClient.PostAsync(Ring, topics, clients, seconds, cancel);

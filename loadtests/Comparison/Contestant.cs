@@ -49,7 +49,7 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
 
     /// <summary>Starts a new cluster.</summary>
     /// <param name="bufferPool">In bytes. A ring of Connect chooses its own.</param>
-    public async Task StartAsync(long bufferPool, CancellationToken cancel)
+    public async Task<string> StartAsync(long bufferPool, CancellationToken cancel)
     {
         await DisposeAsync();
         (Cluster, IsBroken, _counted) = (system.Create(port + system.PortOffset), false, default);
@@ -59,16 +59,21 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
         await Cluster.StartAsync(cancel);
         _version = await Cluster.VersionAsync(cancel);
         if (Cluster.Network is not { } network)
-            return;
+            return _version;
         _link = await DelayedLink.StartAsync(network.Name, [["n1"], ["n2"], ["n3"]], options.Distance / 2, loss: 0, cancel);
         _quietPings = Summary.Of(await network.PingAsync(seconds: 2, cancel));
         if (!options.IsDistance(_quietPings))
             throw new MeasurementException($"A round trip between the zones must take {options.Distance} ms, but is: {_quietPings}");
+        return $"{_version}, round trip {_quietPings.P50:0.0} ms";
     }
 
     /// <summary>Gives a ring of Connect this share of its light load.</summary>
-    public Task WarmUpAsync(double share, CancellationToken cancel) =>
-        (Cluster as ConnectCluster)?.WarmUpAsync(TimeSpan.FromSeconds(options.ConnectWarmUp * share), cancel) ?? Task.CompletedTask;
+    public async Task<string> WarmUpAsync(double share, CancellationToken cancel)
+    {
+        if (Cluster is ConnectCluster ring)
+            await ring.WarmUpAsync(TimeSpan.FromSeconds(options.ConnectWarmUp * share), cancel);
+        return "done";
+    }
 
     /// <summary>Continues the suspended cluster for one turn of full load.</summary>
     public async Task<string> TakeTurnAsync(CancellationToken cancel)

@@ -44,19 +44,17 @@ public sealed record Throughput(
     public static Throughput Of(IReadOnlyList<LoadTurn> turns, double seconds)
     {
         var measured = turns.Select(t => t.Log.Writes.Where(w => w.Ended >= LeadInSeconds && w.Ended < LeadInSeconds + seconds)).ToList();
+        var searched = turns.All(t => t.SearchSeconds is not null);
         return new(
             [.. measured.Select(writes => writes.Count(w => w.Id is not null) / seconds)],
             Summary.Of(measured.SelectMany(writes => writes).Select(w => (w.Ended - w.Began) * 1000)),
             turns.Sum(t => t.Log.NotAccepted),
-            Median(t => t.CatchUpSeconds) ?? 0,
+            turns.Median(t => t.CatchUpSeconds),
             100 * turns.Sum(t => t.Log.ProcessorSeconds) / turns.Sum(t => t.Log.Seconds) / Environment.ProcessorCount
         )
         {
-            SearchSeconds = Median(t => t.SearchSeconds),
-            RateWithSearch = Median(t => t.Log.Accepted.Count() / (t.Log.Seconds + t.SearchSeconds)),
+            SearchSeconds = searched ? turns.Median(t => t.SearchSeconds ?? 0) : null,
+            RateWithSearch = searched ? turns.Median(t => t.Log.Accepted.Count() / (t.Log.Seconds + (t.SearchSeconds ?? 0))) : null,
         };
-
-        double? Median(Func<LoadTurn, double?> value) =>
-            Summary.Of(turns.Select(value).OfType<double>()) is { Count: > 0 } values ? values.P50 : null;
     }
 }

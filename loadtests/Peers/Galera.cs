@@ -32,13 +32,11 @@ public static class Galera
     {
         await servers.StartAsync(1, number => Options(servers, number), cancel);
         foreach (var server in servers.All)
-            await server.UntilAsync(
-                $"is in a cluster of {servers.All.Count}",
-                async () =>
-                    await server.StatusAsync("wsrep_local_state_comment", cancel) == "Synced"
-                    && await server.StatusAsync("wsrep_cluster_size", cancel) == $"{servers.All.Count}",
-                cancel
-            );
+            await server.UntilAsync($"is in a cluster of {servers.All.Count}", () => HasJoinedAsync(server), cancel);
+
+        async Task<bool> HasJoinedAsync(PlainServer member) =>
+            await member.StatusAsync("wsrep_local_state_comment", cancel) == "Synced"
+            && await member.StatusAsync("wsrep_cluster_size", cancel) == $"{servers.All.Count}";
     }
 
     private static string[] Options(PlainServers servers, int number)

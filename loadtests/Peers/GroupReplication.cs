@@ -22,24 +22,21 @@ public static class GroupReplication
     {
         string Address(int number) => $"{servers.HostOf(number)}:{servers.Port + number + GroupPorts}";
         var group = Guid.NewGuid();
-        await servers.StartAsync(
-            Size,
-            number =>
-                [
-                    "plugin_load_add = group_replication.so",
-                    $"group_replication_group_name = {group}",
-                    $"group_replication_local_address = {Address(number)}",
-                    $"group_replication_group_seeds = {Address(1)}",
-                    $"group_replication_bootstrap_group = {(number == 1 ? "ON" : "OFF")}",
-                    "group_replication_start_on_boot = OFF",
-                    "group_replication_single_primary_mode = OFF",
-                    "group_replication_enforce_update_everywhere_checks = ON",
-                    "group_replication_recovery_get_public_key = ON",
-                    $"replica_parallel_workers = {servers.Appliers}",
-                    $"report_host = {servers.HostOf(number)}",
-                ],
-            cancel
-        );
+        string[] Options(int number) =>
+            [
+                "plugin_load_add = group_replication.so",
+                $"group_replication_group_name = {group}",
+                $"group_replication_local_address = {Address(number)}",
+                $"group_replication_group_seeds = {Address(1)}",
+                $"group_replication_bootstrap_group = {(number == 1 ? "ON" : "OFF")}",
+                "group_replication_start_on_boot = OFF",
+                "group_replication_single_primary_mode = OFF",
+                "group_replication_enforce_update_everywhere_checks = ON",
+                "group_replication_recovery_get_public_key = ON",
+                $"replica_parallel_workers = {servers.Appliers}",
+                $"report_host = {servers.HostOf(number)}",
+            ];
+        await servers.StartAsync(Size, Options, cancel);
         foreach (var (index, joining) in servers.All.Index())
         {
             await joining.RunAsync(c => c.Execute(Start, new { joining.Account.User, joining.Account.Password }), cancel);

@@ -42,10 +42,7 @@ public static class PlainRing
     public static Task<string> ThreadsAsync(PlainServer server, CancellationToken cancel)
     {
         const string sql = "SELECT COUNT(*), STATE FROM information_schema.PROCESSLIST WHERE USER = 'system user' GROUP BY STATE";
-        return server.RunAsync(
-            c => string.Join(", ", c.Query<(long Count, string State)>(sql).Select(t => $"{t.Count} \"{t.State}\"")),
-            cancel
-        );
+        return server.RunAsync(c => string.Join(", ", c.Query<(long N, string State)>(sql).Select(t => $"{t.N} \"{t.State}\"")), cancel);
     }
 
     private static string[] Options(PlainServers servers, int number, int sources) =>

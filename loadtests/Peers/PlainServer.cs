@@ -8,7 +8,7 @@ using Dapper;
 namespace Connect.LoadTests.Peers;
 
 /// <summary>A database server without a daemon and a board. Disposing kills it.</summary>
-public sealed class PlainServer : IDisposable
+public sealed class PlainServer(Process process, string log, string host, int port, Account account) : IDisposable
 {
     /// <summary>The schema with the table <c>post</c>.</summary>
     public const string Schema = "board";
@@ -16,25 +16,17 @@ public sealed class PlainServer : IDisposable
     /// <summary>The time for one statement. Joining a group is the slowest. 120 s.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(120);
 
-    private readonly Process _process;
-    private readonly string _log;
-    private readonly Database _database;
+    private readonly Process _process = process;
+    private readonly Database _database = new(new(host, port), account, Schema, tls: false, 1, (int)Timeout.TotalSeconds);
 
-    internal PlainServer(Process process, string log, string host, int port, Account account)
-    {
-        (_process, _log, Host, Port, Account) = (process, log, host, port, account);
-        Process = new(process.Id, ProcessUsage.TryRead(process.Id)?.StartTicks ?? 0);
-        _database = Open(connections: 1, Timeout);
-    }
+    public string Host { get; } = host;
 
-    public string Host { get; }
-
-    public int Port { get; }
+    public int Port { get; } = port;
 
     /// <summary>An account with all privileges.</summary>
-    public Account Account { get; }
+    public Account Account { get; } = account;
 
-    public RingProcess Process { get; }
+    public RingProcess Process { get; } = new(process.Id, ProcessUsage.TryRead(process.Id)?.StartTicks ?? 0);
 
     /// <param name="connections">The maximum number of connections.</param>
     /// <param name="timeout">The driver's time limit for one statement.</param>
@@ -59,7 +51,7 @@ public sealed class PlainServer : IDisposable
         }
         catch (MeasurementException e)
         {
-            throw ServerProgram.Failure(e.Message.TrimEnd('.'), _log);
+            throw ServerProgram.Failure(e.Message.TrimEnd('.'), log);
         }
 
         async Task<bool> IsMetAsync()

@@ -69,12 +69,14 @@ public sealed class SecondSourceRun(TimeSpan during, int port)
             numbers = numbers with { Rate = rows * 1000 / Clock.Milliseconds(began, Clock.Now) };
 
             if (sources > 1)
-                numbers = numbers with { Freeze = await FreezeAsync(cluster, cancel) };
+                numbers = numbers with { Freeze = await OutageRun.RunAsync(cluster, KillSignal.Stop, FrozenSeconds, cut: null, cancel) };
+            cluster.Nodes[1].Send(KillSignal.Continue); // it gets the rows that it missed from both sources at once
             await cluster.CaughtUpAsync(cancel);
             numbers = numbers with { Missing = await cluster.LostAsync(cluster.Nodes, cancel) };
         }
         catch (MeasurementException e)
         {
+            cluster.Nodes[1].Send(KillSignal.Continue);
             problems.Add(e.Message);
             foreach (var (index, server) in cluster.Servers.All.Index())
                 problems.Add($"Replication threads of n{index + 1}: {await PlainRing.ThreadsAsync(server, cancel)}");
@@ -82,19 +84,6 @@ public sealed class SecondSourceRun(TimeSpan during, int port)
         foreach (var server in cluster.Servers.All)
             problems.AddRange(await PlainRing.StoppedAsync(engine, server, cancel));
         return numbers with { Acknowledged = cluster.Ledger.Acknowledged.Count, Problems = problems };
-    }
-
-    /// <summary>Freezes a server for a while. Afterwards, it gets the rows that it missed from both sources at once.</summary>
-    private static async Task<Outage> FreezeAsync(Cluster cluster, CancellationToken cancel)
-    {
-        try
-        {
-            return await OutageRun.RunAsync(cluster, KillSignal.Stop, FrozenSeconds, cut: null, cancel);
-        }
-        finally
-        {
-            cluster.Nodes[1].Send(KillSignal.Continue);
-        }
     }
 
     /// <summary>Writes on the servers in turn, and waits until all have the rows.</summary>
