@@ -1,3 +1,4 @@
+using Connect.LoadTests.Load;
 using Connect.LoadTests.Peers;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
@@ -15,14 +16,38 @@ namespace Connect.LoadTests.Comparison;
 public sealed record ComparisonOptions(int Clients, int WarmUp, int ConnectWarmUp, int During, IReadOnlyList<string> Faults, int After)
 {
     public const string Kill = "kill",
-        Freeze = "freeze";
+        Freeze = "freeze",
+        Zone = "zone";
 
-    /// <summary>The names of the faults, and their signals.</summary>
+    /// <summary>The names of the faults, and their signals. A lost zone first loses its network.</summary>
     public static IReadOnlyDictionary<string, KillSignal> Signals { get; } =
-        new Dictionary<string, KillSignal> { [Kill] = KillSignal.Kill, [Freeze] = KillSignal.Stop };
+        new[] { Kill, Freeze, Zone }.ToDictionary(fault => fault, fault => fault == Freeze ? KillSignal.Stop : KillSignal.Kill);
+
+    /// <summary>The defaults. Between zones, a client mostly waits, so there are more.</summary>
+    public static ComparisonOptions Near { get; } = new(64, 30, 45, 24, [Kill, Freeze], 12);
+    public static ComparisonOptions Far { get; } = new(Throughput.MaxClients, 15, 45, 15, [Zone], 20);
+
+    /// <summary>The round trip between any two nodes in ms, half of it each way; 0 without zones.</summary>
+    public int Distance { get; init; }
 
     public double TurnSeconds => (double)During / Throughput.Turns;
+
+    /// <summary>Why these options cannot be measured; null if they can.</summary>
+    public string? Problem(bool isRoot) =>
+        Distance switch
+        {
+            0 when Faults.Contains(Zone) => "The fault zone needs --distance.",
+            > 0 when Distance % 2 != 0 => "--distance must be even: each way takes half of it, in whole milliseconds.",
+            > 0 when !isRoot => "--distance needs root, because it creates network namespaces.",
+            _ => null,
+        };
+
+    /// <summary>Whether pings confirm the distance. The link rounds each way to 1 ms, and a busy machine adds some time.</summary>
+    public bool IsDistance(Summary pings) => pings.Count > 0 && pings.Min >= Distance - 2 && pings.P50 <= Distance * 1.25 + 2;
 }
+
+/// <summary>Between zones, in ms: the waits of a single client, and pings after the start and during the turns.</summary>
+public sealed record DistanceNumbers(Summary OneWrite, Summary RoundTrip, Summary LoadedRoundTrip);
 
 /// <summary>The results of one fault of a cluster, or of a cluster without faults.</summary>
 /// <param name="Version">Of its database servers.</param>
@@ -41,7 +66,7 @@ public sealed record ClusterNumbers(string Version, Throughput? Throughput, stri
 /// <param name="Name">Its name on the command line.</param>
 /// <param name="Title">Its name in the report.</param>
 /// <param name="Clusters">Without those that could not be measured.</param>
-public sealed record SystemNumbers(string Name, string Title, IReadOnlyList<ClusterNumbers> Clusters);
+public sealed record SystemNumbers(string Name, string Title, IReadOnlyList<ClusterNumbers> Clusters, DistanceNumbers? Far = null);
 
 /// <summary>Measures the throughput of all systems in turns, so that a drift of the machine's speed affects them alike, and then their
 /// faults. All systems but the measured one are suspended.</summary>
@@ -67,9 +92,8 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
         try
         {
             await StartAsync(all.FindAll(c => !c.System.OnlyFrozen), cancel);
-            for (var turn = 1; turn <= Throughput.Turns; turn++)
-                foreach (var contestant in Running(all))
-                    await MeasureAsync(contestant, $"turn {turn}", () => contestant.TakeTurnAsync(cancel), cancel);
+            foreach (var (round, _, next) in all.InTurns(Throughput.Turns).Where(turn => turn.Side.Cluster is not null))
+                await StepAsync(next, $"turn {round + 1}", alone: true, () => next.TakeTurnAsync(cancel), cancel);
             foreach (var contestant in all)
             {
                 if (contestant.System.Replicated)
@@ -85,46 +109,46 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
         }
     }
 
-    private static List<Contestant> Running(List<Contestant> all) => all.FindAll(c => c.Cluster is not null);
-
     /// <summary>Nothing is measured yet, so the rings optimize their code while the other systems start and warm up.</summary>
     private async Task StartAsync(List<Contestant> all, CancellationToken cancel)
     {
         var (rings, others) = (all.FindAll(c => c.System.IsConnect), all.FindAll(c => !c.System.IsConnect));
         foreach (var ring in rings)
-            await PrepareAsync(ring, "start", () => StartRingAsync(ring), cancel);
-        var light = TimeSpan.FromSeconds(options.ConnectWarmUp);
+        {
+            await PrepareAsync(ring, "start", () => ring.StartAsync(BufferPool, cancel));
+            BufferPool = ring.Cluster is null ? BufferPool : await ring.Cluster.BufferPoolAsync(cancel);
+        }
         await Task.WhenAll([
-            .. Running(rings)
-                .Select(c => PrepareAsync(c, "light load", () => ((ConnectCluster)c.Cluster!).WarmUpAsync(light, cancel), cancel)),
-            .. others.Select(c => PrepareAsync(c, "start", () => c.StartAsync(BufferPool, cancel), cancel)),
+            .. rings.Where(c => c.Cluster is not null).Select(c => PrepareAsync(c, "light load", () => c.WarmUpAsync(1, cancel))),
+            .. others.Select(c => PrepareAsync(c, "start", () => c.StartAsync(BufferPool, cancel))),
         ]);
-        foreach (var c in Running([.. rings, .. others]).Where(_ => options.WarmUp > 0))
-            await PrepareAsync(c, "warm-up", () => WarmUpAsync(c.Cluster!), cancel);
-        foreach (var contestant in all)
-            contestant.Cluster?.Suspend();
+        EndIfIncomplete();
+        foreach (var c in rings.Concat(others).Where(c => c.Cluster is not null && options.WarmUp > 0))
+            await PrepareAsync(c, "warm-up", () => WarmUpAsync(c.Cluster!));
+        EndIfIncomplete();
+        all.ForEach(contestant => contestant.Cluster?.Suspend());
 
-        async Task StartRingAsync(Contestant ring)
+        void EndIfIncomplete()
         {
-            await ring.StartAsync(BufferPool, cancel);
-            BufferPool = await ring.Cluster!.BufferPoolAsync(cancel);
+            if (options.Distance > 0 && series.Void.Count > 0)
+                throw new MeasurementException($"The zones could not be set up: {string.Join("; ", series.Void)}");
         }
 
-        async Task WarmUpAsync(Cluster cluster)
-        {
-            var turn = await cluster.LoadAsync(options.Clients, options.WarmUp, cancel);
-            if (turn.Lost > 0)
-                throw new MeasurementException($"A node lacks {turn.Lost} acknowledged writes.");
-            await progress.WriteLineAsync($"  {turn.Log.Accepted.Count() / turn.Log.Seconds:0} writes per second");
-        }
+        Task PrepareAsync(Contestant contestant, string step, Func<Task<string>> run) => StepAsync(contestant, step, false, run, cancel);
+
+        async Task<string> WarmUpAsync(Cluster cluster) =>
+            await cluster.LoadAsync(options.Clients, options.WarmUp, cancel) is var turn && turn.Lost == 0
+                ? $"{turn.Log.Accepted.Count() / turn.Log.Seconds:0} writes per second"
+                : throw new MeasurementException($"A node lacks {turn.Lost} acknowledged writes.");
     }
 
-    /// <summary>Kills come last, because a node that is started again has lost its optimized code.</summary>
+    /// <summary>Kills come last, because a node that is started again has lost its optimized code. Only the loss of a
+    /// zone follows them, because it is not repaired.</summary>
     private async Task BreakAsync(Contestant c, CancellationToken cancel)
     {
-        var hasTargets = c.System.Name == ComparedSystem.ConnectName;
+        var hasTargets = c.System.Name == ComparedSystem.ConnectName && options.Distance == 0;
         var faults = options.Faults.Where(f => f == ComparisonOptions.Freeze || !c.System.OnlyFrozen);
-        foreach (var fault in faults.OrderBy(f => f == ComparisonOptions.Kill))
+        foreach (var fault in faults.OrderBy(f => (f == ComparisonOptions.Zone, f == ComparisonOptions.Kill)))
         {
             await RunAsync(fault, () => c.BreakAsync(fault, options.After, cancel));
             for (var kill = 2; hasTargets && fault == ComparisonOptions.Kill && kill <= ConnectKills; kill++)
@@ -133,40 +157,23 @@ public sealed class ComparisonRun(ComparisonOptions options, int port, RunSeries
                 await RunAsync($"{fault} while people post", () => c.BreakUnderPeopleAsync(fault, cancel));
         }
 
-        Task RunAsync(string name, Func<Task<string>> measure) =>
-            MeasureAsync(
-                c,
-                name,
-                async () =>
-                {
-                    await c.PrepareAsync(BufferPool, cancel);
-                    return await measure();
-                },
-                cancel
-            );
+        Task RunAsync(string name, Func<Task<string>> measure) => StepAsync(c, name, !c.IsBroken, () => PreparedAsync(measure), cancel);
+
+        async Task<string> PreparedAsync(Func<Task<string>> measure)
+        {
+            await c.PrepareAsync(BufferPool, cancel);
+            return await measure();
+        }
     }
 
     /// <summary>A cluster that fails a step is removed, so that it does not disturb the others.</summary>
-    private async Task MeasureAsync(Contestant contestant, string step, Func<Task<string>> measure, CancellationToken cancel)
+    /// <param name="alone">False if servers of the comparison run before it, which would count as other programs.</param>
+    private async Task StepAsync(Contestant c, string step, bool alone, Func<Task<string>> run, CancellationToken cancel)
     {
-        var name = $"{contestant.System.Title}, {step}";
-        // After a fault, the remaining nodes still run, and would count as other programs.
-        var result = await (contestant.IsBroken ? series.TryAsync(name, measure, cancel) : series.RunAsync(name, measure, cancel));
-        if (result is null)
-            await contestant.DisposeAsync();
+        var name = $"{c.System.Title}, {step}";
+        if (await (alone ? series.RunAsync(name, run, cancel) : series.TryAsync(name, run, cancel)) is { } result)
+            await progress.WriteLineAsync($"  {name}: {result}");
         else
-            await progress.WriteLineAsync($"  {result}");
-    }
-
-    private async Task PrepareAsync(Contestant contestant, string step, Func<Task> prepare, CancellationToken cancel)
-    {
-        if (await series.TryAsync($"{contestant.System.Title}, {step}", DoneAsync, cancel) is null)
-            await contestant.DisposeAsync();
-
-        async Task<string> DoneAsync()
-        {
-            await prepare();
-            return step;
-        }
+            await c.DisposeAsync();
     }
 }

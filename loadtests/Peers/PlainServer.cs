@@ -8,7 +8,7 @@ using Dapper;
 namespace Connect.LoadTests.Peers;
 
 /// <summary>A database server without a daemon and a board. Disposing kills it.</summary>
-public sealed class PlainServer : IDisposable
+public sealed class PlainServer(Process process, string log, string host, int port, Account account) : IDisposable
 {
     /// <summary>The schema with the table <c>post</c>.</summary>
     public const string Schema = "board";
@@ -16,28 +16,22 @@ public sealed class PlainServer : IDisposable
     /// <summary>The time for one statement. Joining a group is the slowest. 120 s.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(120);
 
-    private readonly Process _process;
-    private readonly string _log;
-    private readonly Database _database;
+    private readonly Process _process = process;
+    private readonly Database _database = new(new(host, port), account, Schema, tls: false, 1, (int)Timeout.TotalSeconds);
 
-    internal PlainServer(Process process, string log, int port, Account account)
-    {
-        (_process, _log, Port, Account) = (process, log, port, account);
-        Process = new(process.Id, ProcessUsage.TryRead(process.Id)?.StartTicks ?? 0);
-        _database = Open(connections: 1, Timeout);
-    }
+    public string Host { get; } = host;
 
-    public int Port { get; }
+    public int Port { get; } = port;
 
     /// <summary>An account with all privileges.</summary>
-    public Account Account { get; }
+    public Account Account { get; } = account;
 
-    public RingProcess Process { get; }
+    public RingProcess Process { get; } = new(process.Id, ProcessUsage.TryRead(process.Id)?.StartTicks ?? 0);
 
     /// <param name="connections">The maximum number of connections.</param>
     /// <param name="timeout">The driver's time limit for one statement.</param>
     public Database Open(int connections, TimeSpan timeout) =>
-        new(new("127.0.0.1", Port), Account, Schema, tls: false, connections, (int)timeout.TotalSeconds);
+        new(new(Host, Port), Account, Schema, tls: false, connections, (int)timeout.TotalSeconds);
 
     /// <summary>Runs statements on the server's one connection for administration.</summary>
     public Task<T> RunAsync<T>(Func<DbConnection, T> work, CancellationToken cancel) => _database.RunAsync(work, Timeout, cancel);
@@ -53,18 +47,18 @@ public sealed class PlainServer : IDisposable
     {
         try
         {
-            await Poll.UntilAsync($"the server on port {Port} {what}", IsMetAsync, cancel);
+            await Poll.UntilAsync($"the server at {Host}:{Port} {what}", IsMetAsync, cancel);
         }
         catch (MeasurementException e)
         {
-            throw ServerProgram.Failure(e.Message.TrimEnd('.'), _log);
+            throw ServerProgram.Failure(e.Message.TrimEnd('.'), log);
         }
 
         async Task<bool> IsMetAsync()
         {
             try
             {
-                return _process.HasExited ? throw new MeasurementException($"The server on port {Port} has ended.") : await condition();
+                return _process.HasExited ? throw new MeasurementException($"The server at {Host}:{Port} has ended.") : await condition();
             }
             catch (Exception e) when (e is DatabaseUnavailableException or DbException)
             {
