@@ -13,6 +13,16 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
     /// <summary>In the long run, the requests of an address can run for one second in this many seconds.</summary>
     public const int OneSecondIn = 8;
 
+    /// <summary>On a slow node, the budget grows so that it still holds this many usual pages. That is twice what a very fast reader
+    /// opens.</summary>
+    private const int PagesPerSecond = 3;
+
+    /// <summary>It grows by at most this factor, to half of the time, because attackers with many addresses decide what is usual.</summary>
+    private const int MaxSlowness = 4;
+
+    /// <summary>An ordinary request, like a search, takes up to this many times as long as a usual one.</summary>
+    private const int OrdinarySpread = 4;
+
     /// <summary>The longest pause after a request. 3 s, less than the next request waits for its turn.</summary>
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(3);
 
@@ -23,10 +33,7 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
 
     private readonly LeakyBuckets<string> _seconds = new((burst ?? DefaultBurst).TotalSeconds, (burst ?? DefaultBurst) * OneSecondIn, time);
     private readonly Cache<string, (TimeSpan Length, long Since)> _pauses = new(MaxPauses);
-
-    /// <summary>The latest requests of two different addresses that were within their budgets.</summary>
-    private volatile Request? _latest,
-        _latestOfAnother;
+    private readonly RecentReaders _readers = new(time);
 
     /// <summary>How long a request of another address shows that others use the node. 10 s.</summary>
     public TimeSpan OthersCountFor { get; init; } = TimeSpan.FromSeconds(10);
@@ -34,11 +41,9 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
     /// <summary>Notes a request. True if it must run alone among those of its address, and after <see cref="PauseOf"/>.</summary>
     public bool MustRunAlone(string address)
     {
-        var latest = _latest;
-        var other = latest?.Address == address ? _latestOfAnother : latest;
         if (!IsExceeded(address))
-            (_latestOfAnother, _latest) = (other, new(address, time.GetTimestamp()));
-        return other is not null && other.Address != address && time.GetElapsedTime(other.At) < OthersCountFor;
+            _readers.Arrive(address);
+        return _readers.HasOthers(address, OthersCountFor);
     }
 
     /// <summary>The rest of the pause after the last request of an address that exceeds its budget; zero if it is over.</summary>
@@ -48,7 +53,11 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
             : TimeSpan.Zero;
 
     /// <summary>Counts the time until the result is disposed.</summary>
-    public IDisposable Measure(string address) => new Work(this, new(address, time.GetTimestamp()));
+    public IDisposable Measure(string address)
+    {
+        _readers.Begin(address);
+        return new Work(this, address, time.GetTimestamp());
+    }
 
     /// <summary>Counts work that is done for an address.</summary>
     public void Add(string address, TimeSpan work)
@@ -61,13 +70,25 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
     /// <summary>True while an address has used more than its budget.</summary>
     public bool IsExceeded(string address) => _seconds.WaitFor(address, 0) is not null;
 
-    private void End(Request request) => Add(request.Address, time.GetElapsedTime(request.At));
-
-    /// <param name="At">Its start, as a timestamp.</param>
-    private sealed record Request(string Address, long At);
-
-    private sealed class Work(WorkBudget budget, Request request) : IDisposable
+    /// <summary>The part of a request's duration that counts. The time that everybody needs for slow or busy processors is not the work of
+    /// this address. What the request took beyond an ordinary one is.</summary>
+    /// <param name="usual">How long the requests of other addresses take now.</param>
+    private static TimeSpan WorkOf(TimeSpan duration, TimeSpan usual)
     {
-        public void Dispose() => budget.End(request);
+        var slowness = Math.Clamp(usual.TotalSeconds * PagesPerSecond * OneSecondIn, 1, MaxSlowness);
+        var ordinary = TimeSpan.FromTicks(Math.Min(duration.Ticks, usual.Ticks * OrdinarySpread));
+        return duration - ordinary + (ordinary / slowness);
+    }
+
+    private void End(string address, long began)
+    {
+        var duration = time.GetElapsedTime(began);
+        _readers.End(address, duration);
+        Add(address, WorkOf(duration, _readers.UsualDuration(address, OthersCountFor)));
+    }
+
+    private sealed class Work(WorkBudget budget, string address, long began) : IDisposable
+    {
+        public void Dispose() => budget.End(address, began);
     }
 }
