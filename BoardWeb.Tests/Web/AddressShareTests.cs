@@ -89,6 +89,24 @@ public sealed class AddressShareTests(MariaDbStage ring)
         }
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task A_long_text_beyond_the_budget_is_refused_while_an_earlier_page_still_waits()
+    {
+        var budget = new WorkBudget(_time);
+        using var shares = Shares(budget);
+        (await shares.EnterAsync(SharedResource.Pages, Request(Other, null))).Dispose();
+        var running = await shares.EnterAsync(SharedResource.Pages, Request(Greedy, "one"));
+        var page = shares.EnterAsync(SharedResource.Pages, Request(Greedy, "two")).AsTask();
+        budget.Add(Greedy, TimeSpan.FromSeconds(3));
+        var post = Request(Greedy, "three");
+        (post.Request.Method, post.Request.ContentLength) = (HttpMethods.Post, 32_000);
+        var work = new WriteWork(ClientOf, budget, shares);
+        await Assert.ThrowsAsync<TooManyRequestsException>(() => work.RunAsync(post, _ => Task.CompletedTask));
+        _time.Advance(budget.PauseOf(Greedy));
+        running.Dispose();
+        (await page).Dispose();
+    }
+
     [Fact]
     public async Task Written_bytes_are_limited_for_an_account_and_for_all_accounts_at_an_address()
     {

@@ -77,10 +77,11 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
     }
 
     /// <summary>Waits for the turn of a request, or of a part of it. The turn lasts until the result is disposed.</summary>
+    /// <param name="maxWait">Null for <see cref="ShareLimit.MaxWait"/>.</param>
     /// <inheritdoc cref="RunAsync" path="/exception"/>
-    public async ValueTask<IDisposable> EnterAsync(SharedResource resource, HttpContext context)
+    public async ValueTask<IDisposable> EnterAsync(SharedResource resource, HttpContext context, TimeSpan? maxWait = null)
     {
-        var turn = new Turn();
+        var turn = new Turn(maxWait);
         try
         {
             if (clientOf(context) is { } client)
@@ -147,7 +148,8 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
         if (turn.TryAdd(_running.AttemptAcquire(share)))
             return;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(LimitOf(share.Resource).MaxWait - turn.Age is { Ticks: > 0 } left ? left : TimeSpan.Zero);
+        var maxWait = turn.MaxWait ?? LimitOf(share.Resource).MaxWait;
+        deadline.CancelAfter(maxWait - turn.Age is { Ticks: > 0 } left ? left : TimeSpan.Zero);
         try
         {
             if (turn.TryAdd(await _running.AcquireAsync(share, 1, deadline.Token)))
@@ -164,10 +166,12 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
     private readonly record struct Share(SharedResource Resource, Holder Holder, string Name);
 
     /// <summary>What a request holds. It is released in reverse order.</summary>
-    private sealed class Turn : IDisposable
+    private sealed class Turn(TimeSpan? maxWait) : IDisposable
     {
         private readonly long _began = Stopwatch.GetTimestamp();
         private readonly Stack<IDisposable> _held = new();
+
+        public TimeSpan? MaxWait => maxWait;
 
         public TimeSpan Age => Stopwatch.GetElapsedTime(_began);
 

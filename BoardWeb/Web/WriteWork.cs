@@ -16,6 +16,10 @@ public sealed class WriteWork(Func<HttpContext, LimitedClient?> clientOf, WorkBu
     /// <summary>An estimate for hostile Markdown on all nodes together. 20 µs.</summary>
     private static readonly TimeSpan PerByte = TimeSpan.FromMicroseconds(20);
 
+    /// <summary>Longer than one pause, so that a person's next text is accepted. A queue of texts is refused instead of being written
+    /// later. 5 s.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(5);
+
     /// <summary>Must run after <see cref="WriteQuota"/>, which makes the length of a body in chunks known.</summary>
     public static void Use(WebApplication app) => app.Use(app.Services.GetRequiredService<WriteWork>().RunAsync);
 
@@ -34,7 +38,7 @@ public sealed class WriteWork(Func<HttpContext, LimitedClient?> clientOf, WorkBu
 
     private async Task CountAsync(string address, HttpContext context, RequestDelegate next)
     {
-        using var turn = budget.IsExceeded(address) ? await shares.EnterAsync(SharedResource.Pages, context) : null;
+        using var turn = budget.IsExceeded(address) ? await shares.EnterAsync(SharedResource.Pages, context, MaxWait) : null;
         var (request, body) = (context.Request, context.Request.Body);
         try
         {
