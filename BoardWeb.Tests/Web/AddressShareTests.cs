@@ -102,7 +102,6 @@ public sealed class AddressShareTests(MariaDbStage ring)
         (post.Request.Method, post.Request.ContentLength) = (HttpMethods.Post, 32_000);
         var work = new WriteWork(ClientOf, budget, shares);
         await Assert.ThrowsAsync<TooManyRequestsException>(() => work.RunAsync(post, _ => Task.CompletedTask));
-        _time.Advance(budget.PauseOf(Greedy));
         running.Dispose();
         (await page).Dispose();
     }
