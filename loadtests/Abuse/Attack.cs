@@ -60,7 +60,10 @@ internal sealed record Attack(string Name, string Description, Func<Attacker, Ho
             a.RepeatAsync(20, i => As(c, i, Get($"/api/v1/search?q={HostileContent.Word}")))
         ),
         new("previews", "previews hostile Markdown with 4 accounts on 8 connections", (a, c) => a.RepeatAsync(8, i => Preview(c, i))),
-        new("writes", "posts 32 KB with 20 accounts as often as possible", (a, c) => a.RepeatAsync(20, i => As(c, i, Post(c)))),
+        new("writes", "posts 32 KB with 20 accounts as often as possible", (a, c) => a.RepeatAsync(20, i => As(c, i, Post(c))))
+        {
+            Refusal = "429",
+        },
         new("guesses", "guesses a password on 4 connections, with a false X-Forwarded-For", (a, c) => a.RepeatAsync(4, i => Guess(c, i)))
         {
             Refusal = "429",

@@ -11,10 +11,9 @@ internal sealed class Bystanders : IDisposable
     public const int ReadsPerSecond = 20,
         PostsPerSecond = 2;
 
-    /// <summary>With this many, each stays within the limit for posts, and within the budget of time for an address while a page takes
-    /// less than 180 ms. Beyond it, the board would pause them like the attacker.</summary>
-    private const int Members = 17,
-        Guests = 12;
+    /// <summary>With this many, each member stays within the limit for posts, and each person reads 90 pages a minute.</summary>
+    private const int Members = 7,
+        Guests = 6;
 
     private const int FileBytes = 50_000;
 

@@ -85,8 +85,7 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
                 .Create("posts through the load balancer", _ => client.PostAsync(LedgerJudge.NewToken()))
                 .WithWarmUp(TimeSpan.FromSeconds(3))
                 .WithMaxInFlight(2000) // 30 s of time-out at 50 posts per second, plus a reserve
-                // A node that starts again can take all cores. The failover time has its own probes, and these posts are only its load.
-                .WithMaxLateness(TimeSpan.FromMilliseconds(250))
+                .WithMaxLateness(TimeSpan.FromMilliseconds(50)) // the generator shares its cores with servers that start and end
                 .WithLoad(LoadSimulation.Inject(options.Load, TimeSpan.FromHours(12))),
             stop
         );

@@ -63,9 +63,7 @@ public sealed record LiveNumbers(
 /// <summary>Measures the delay of live updates.</summary>
 public static class LiveRun
 {
-    /// <summary>Until then, new boards optimize their code, and the events of many pages take several times as long.</summary>
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(30);
-
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(10);
 
     /// <param name="to">The nodes on which pages are opened, in turn, if there are no <paramref name="balancers"/>.</param>

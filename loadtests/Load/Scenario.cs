@@ -23,8 +23,8 @@ public sealed record Scenario
     public int MaxInFlight { get; private init; } = 1000;
 
     /// <summary>The largest accepted 99th percentile of the generator's lateness (sent - due). If it is exceeded, the generator was the
-    /// bottleneck. It shares its cores with the ring. 50 ms.</summary>
-    public TimeSpan MaxLateness { get; private init; } = TimeSpan.FromMilliseconds(50);
+    /// bottleneck. 20 ms.</summary>
+    public TimeSpan MaxLateness { get; private init; } = TimeSpan.FromMilliseconds(20);
 
     /// <summary>True if an iteration sends several requests, and records each as a step. Otherwise, it is one request.</summary>
     public bool CountsSteps { get; private init; }

@@ -49,6 +49,8 @@ public static class BoardLoad
     /// <summary>The time in which a ring must get healthy, and in which posts must reach all nodes.</summary>
     internal static readonly TimeSpan RingTimeout = TimeSpan.FromSeconds(60);
 
+    private static readonly TimeSpan MaxLateness = TimeSpan.FromMilliseconds(50);
+
     private const int MaxInFlight = 2000;
 
     /// <param name="target">The board.</param>
@@ -114,7 +116,7 @@ public static class BoardLoad
             if (scenario.IsRequest(sample))
                 progress.Count(sample);
         });
-        var run = LoadRunner.RunAsync(load(observed.WithMaxInFlight(MaxInFlight)), stop);
+        var run = LoadRunner.RunAsync(load(observed.WithMaxLateness(MaxLateness).WithMaxInFlight(MaxInFlight)), stop);
         var other = meanwhile?.Invoke(run) ?? Task.CompletedTask;
         await progress.PrintAsync(run);
         var (result, stopped) = (await run, stop.IsCancellationRequested);
