@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Connect.LoadTests.Benchmarks;
 using Connect.LoadTests.Results;
 
 namespace Connect.LoadTests.Cli;
@@ -8,10 +7,10 @@ internal static class PublishVerb
 {
     public static Command Create()
     {
-        var part = new Option<string>("--part") { Description = "The marked region of the page.", Required = true };
+        var part = new Option<string>("--part") { Description = "The name of the part.", Required = true };
         var commit = new Option<string>("--commit") { Description = "The commit that was measured.", Required = true };
         var results = new Option<string>("--results") { Description = "Has a folder for each command of the part.", Required = true };
-        var verb = new Command("publish", "Writes the results of one part into docs/benchmarks.md. scripts/benchmarks calls it.")
+        var verb = new Command("publish", "Adds the reports of one part to artifacts/benchmarks/COMMIT/README.md. scripts/benchmarks calls it.")
         {
             part,
             commit,
@@ -22,8 +21,8 @@ internal static class PublishVerb
 
         int Publish(ParseResult parse)
         {
-            var (docs, folder) = (Path.Combine(Provenance.Repository, "docs"), parse.GetValue(results)!);
-            BenchmarkPage.Publish(docs, parse.GetValue(part)!, parse.GetValue(commit)!, folder);
+            var folder = Path.Combine(Provenance.Repository, "artifacts", "benchmarks", parse.GetValue(commit)!);
+            ReportCollection.Add(folder, parse.GetValue(part)!, parse.GetValue(results)!);
             return 0;
         }
     }
