@@ -45,6 +45,8 @@ public sealed record SpeedNumbers(string Engine, IReadOnlyList<Comparison> Pages
 
     public IReadOnlyList<Verdict> Verdicts =>
         [
+            new($"{MemberTopic}: ms for 1,000 pages", 400, 1e6 / PageOf(MemberTopic).Rate),
+            new($"{MemberTopic}: p99, ms", 30, PageOf(MemberTopic).P99),
             BesideGuests(OneMemberTopic, TopicShare),
             BesideGuests(OneMemberFront, ListShare),
             BesideGuests(OneMemberChannel, ListShare),
