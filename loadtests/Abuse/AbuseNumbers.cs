@@ -1,4 +1,3 @@
-using System.Text;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Results;
 
@@ -27,9 +26,9 @@ public sealed record AbuseRound(
 {
     /// <summary>A row of the table in the report.</summary>
     public string Row() =>
-        $"| {Name} | {Seconds:0} | {Reads.Count} | {Reads.P50:0} | {Reads.P99:0} | {List(FailedReads)} "
+        $"{Name} | {Seconds:0} | {Reads.Count} | {Reads.P50:0} | {Reads.P99:0} | {List(FailedReads)} "
         + $"| {Posts.Count} | {Posts.P99:0} | {FailedPosts} | {List(Answers)}"
-        + (MissingRefusal is null ? " |" : $"; **never {MissingRefusal}** |");
+        + (MissingRefusal is null ? "" : $"; **never {MissingRefusal}**");
 
     private static string List(IReadOnlyDictionary<string, int> counts) =>
         counts.Count == 0 ? "none" : string.Join(", ", counts.Select(c => $"{c.Key} × {c.Value:n0}"));
@@ -39,10 +38,8 @@ public sealed record AbuseRound(
 /// <param name="Lost">Acknowledged posts of the other people that a node lacks at the end.</param>
 public sealed record AbuseNumbers(IReadOnlyList<AbuseRound> Rounds, IReadOnlyList<SecurityCheck> Checks, int Lost)
 {
-    public const string TableHead = """
-        | attack | seconds | reads | median, ms | p99, ms | failed reads | posts | p99, ms | failed posts | answers to the attacker |
-        | --- | ---: | ---: | ---: | ---: | --- | ---: | ---: | ---: | --- |
-        """;
+    public const string Headings =
+        "attack | seconds | reads | median, ms | p99, ms | failed reads | posts | p99, ms | failed posts | answers to the attacker";
 
     private const int MaxP99Milliseconds = 300;
 
@@ -58,17 +55,13 @@ public sealed record AbuseNumbers(IReadOnlyList<AbuseRound> Rounds, IReadOnlyLis
             new("checks of sessions and passwords that failed", 0, Checks.Count(c => !c.Holds)),
         ];
 
-    public string Body()
-    {
-        var page = new StringBuilder(
-            $"One address attacks. People at other addresses read {Bystanders.ReadsPerSecond} times and post "
-                + $"{Bystanders.PostsPerSecond} times a second.\n\n## Each attack\n\n{TableHead}\n"
+    public string Body() =>
+        $"One address attacks. People at other addresses read {Bystanders.ReadsPerSecond} times and post "
+        + $"{Bystanders.PostsPerSecond} times a second.\n\n## Each attack\n\n"
+        + string.Join(
+            '\n',
+            MarkdownTable.Of(Rounds, Headings, r => r.Row()),
+            MarkdownTable.Of(Rounds, "attack | what the attacker does", r => $"{r.Name} | {r.Description}"),
+            MarkdownTable.Of(Checks, "check | result", c => $"{c.Claim} | {(c.Holds ? "pass" : "**fail**")}")
         );
-        page.AppendJoin("", Rounds.Select(r => r.Row() + "\n"));
-        page.Append("\n| attack | what the attacker does |\n| --- | --- |\n");
-        page.AppendJoin("", Rounds.Select(r => $"| {r.Name} | {r.Description} |\n"));
-        page.Append("\n| check | |\n| --- | --- |\n");
-        page.AppendJoin("", Checks.Select(c => $"| {c.Claim} | {(c.Holds ? "pass" : "**fail**")} |\n"));
-        return page.ToString();
-    }
 }

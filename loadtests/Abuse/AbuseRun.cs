@@ -58,7 +58,7 @@ internal sealed class AbuseRun(AbuseTarget target, HostileContent content, Bysta
     )
     {
         await people.RunAsync(WarmUp, cancel);
-        await output.WriteLineAsync(AbuseNumbers.TableHead);
+        await output.WriteLineAsync(AbuseNumbers.Headings);
         List<AbuseRound> rounds = [await RoundAsync("none", "nothing", [], alone, cancel)];
         foreach (var attack in attacks)
             rounds.Add(await RoundAsync(attack.Name, attack.Description, [attack], alone, cancel));

@@ -1,29 +1,28 @@
-using System.CommandLine;
 using Connect.LoadTests.Results;
 
 namespace Connect.LoadTests.Cli;
 
 internal static class PublishVerb
 {
-    public static Command Create()
+    public static Measurement Create()
     {
-        var part = new Option<string>("--part") { Description = "The name of the part.", Required = true };
-        var commit = new Option<string>("--commit") { Description = "The commit that was measured.", Required = true };
-        var results = new Option<string>("--results") { Description = "Has a folder for each command of the part.", Required = true };
-        var verb = new Command("publish", "Adds the reports of one part to artifacts/benchmarks/COMMIT/README.md. scripts/benchmarks calls it.")
+        var part = Options.Required("--part", "The name of the part.");
+        var commit = Options.Required("--commit", "The commit that was measured.");
+        var results = Options.Required("--results", "Has a folder for each command of the part.");
+        return new(
+            "publish",
+            "Adds the reports of one part to artifacts/benchmarks/COMMIT/README.md. scripts/benchmarks calls it.",
+            Site.Own(),
+            [part, commit],
+            (run, _) =>
+            {
+                var folder = Path.Combine(Provenance.Repository, "artifacts", "benchmarks", run.Get(commit));
+                ReportCollection.Add(folder, run.Get(part), run.Get(results));
+                return Task.FromResult<Findings?>(null);
+            }
+        )
         {
-            part,
-            commit,
-            results,
+            Folder = results,
         };
-        verb.SetAction((parse, _) => MeasurementCommand.RunAsync(() => Task.FromResult(Publish(parse))));
-        return verb;
-
-        int Publish(ParseResult parse)
-        {
-            var folder = Path.Combine(Provenance.Repository, "artifacts", "benchmarks", parse.GetValue(commit)!);
-            ReportCollection.Add(folder, parse.GetValue(part)!, parse.GetValue(results)!);
-            return 0;
-        }
     }
 }
