@@ -78,8 +78,7 @@ public sealed class FailoverRun(RingUnderTest ring, FailoverOptions options, Tex
         posts
             .WithWarmUp(TimeSpan.FromSeconds(3))
             .WithMaxInFlight(2000) // 30 s of time-out at 50 posts per second, plus a reserve
-            // A node that starts again can take all cores. The failover time has its own probes, and these posts are only its load.
-            .WithMaxLateness(TimeSpan.FromMilliseconds(250));
+            .WithMaxLateness(TimeSpan.FromMilliseconds(50)); // the generator shares its cores with servers that start and end
 
     /// <returns>Why the run ended early; empty if it did not.</returns>
     private async Task<string> BreakAsync(DaemonApi daemons, BoardTopic probes, List<Round> rounds, CancellationToken cancel)

@@ -55,9 +55,7 @@ public sealed record LiveNumbers(
 /// <param name="balancers">The number of load balancers through which pages are opened. The first is that of the ring.</param>
 public sealed class LiveRun(RingUnderTest ring, string from, IReadOnlyList<string> to, int balancers)
 {
-    /// <summary>Until then, new boards optimize their code, and the events of many pages take several times as long.</summary>
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(30);
-
+    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ArrivalTimeout = TimeSpan.FromSeconds(10);
 
     public async Task<LiveNumbers> RunAsync(int open, int posts, double perSecond, CancellationToken cancel)
