@@ -65,6 +65,7 @@ internal static class ConversationEndpoints
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;
         var found = await inbox.PageAsync(call.User, cursor, count + 1, call.Cancel);
+        var people = await participants.OfAsync(found.Take(count).Select(topic => topic.Id), call.Cancel);
         var items = new List<ConversationItem>();
         foreach (var row in await rows.OfAsync([.. found.Take(count)], call.User, call.Cancel))
         {
@@ -73,7 +74,7 @@ internal static class ConversationEndpoints
                 new(
                     id,
                     row.Topic.Title,
-                    [.. (await participants.OfAsync(id, call.Cancel)).Select(p => p.Name)],
+                    [.. people[id].Select(p => p.Name)],
                     (await participants.PeopleAsync(id, call.Cancel)).Contains(Conversations.Moderators),
                     row.Topic.LastActivity,
                     row.Unread?.Count ?? 0

@@ -71,6 +71,7 @@ internal static class NotificationEndpoints
             .AddSingleton<RecipientFinder>()
             .AddSingleton<ReaderTopics>()
             .AddSingleton<Unread>()
+            .AddSingleton<TopicNews>()
             .AddSingleton<NotificationReader>()
             .AddSingleton<NotificationCount>()
             .AddSingleton<ModerationCount>();

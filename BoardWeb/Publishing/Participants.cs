@@ -50,11 +50,19 @@ public sealed class Participants(
 
     /// <summary>The people in a conversation by name, without <see cref="Conversations.Moderators"/>; empty for other topics.</summary>
     public async Task<IReadOnlyList<AccountView>> OfAsync(Guid topic, CancellationToken cancel) =>
-        [
-            .. (
-                await accounts.FindAsync([.. (await access.PeopleAsync(topic, cancel)).Where(p => p != Conversations.Moderators)], cancel)
-            ).OrderBy(a => a.Name, StringComparer.CurrentCultureIgnoreCase),
-        ];
+        [.. (await OfAsync([topic], cancel))[topic]];
+
+    /// <summary>The same for several conversations, with one query.</summary>
+    public async Task<ILookup<Guid, AccountView>> OfAsync(IEnumerable<Guid> conversations, CancellationToken cancel)
+    {
+        var people = new List<(Guid Topic, Guid Person)>();
+        foreach (var topic in conversations)
+            people.AddRange((await access.PeopleAsync(topic, cancel)).Where(p => p != Conversations.Moderators).Select(p => (topic, p)));
+        return (await accounts.FindAsync([.. people.Select(p => p.Person).Distinct()], cancel))
+            .OrderBy(a => a.Name, StringComparer.CurrentCultureIgnoreCase)
+            .Join(people, a => a.Id, p => p.Person, (a, p) => (p.Topic, Account: a))
+            .ToLookup(p => p.Topic, p => p.Account);
+    }
 
     /// <summary>Adds people to a conversation. They can read all of its posts, and are notified. People who have left are invited
     /// instead, once for each time that they leave.</summary>

@@ -48,7 +48,7 @@ public sealed class RowDates(BoardDatabase database, Versions versions, Uuid7 id
     internal WakeSignal Undated { get; } = new();
 
     /// <summary>The date of a row while its id is ahead, else its id. So dates from a clock that was behind end with that fault.</summary>
-    public Guid Of(Guid id) => !_dates.IsEmpty && _dates.TryGetValue(id, out var date) && id > Horizon ? date : id;
+    public Guid Of(Guid id) => _dates.TryGetValue(id, out var date) && id > Horizon ? date : id;
 
     /// <summary>The date of a row, also after the time of its id; else its id. For what must not become valid again then.</summary>
     public Guid Earliest(Guid id) => _dates.GetValueOrDefault(id, id);

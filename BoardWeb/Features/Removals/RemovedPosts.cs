@@ -32,6 +32,6 @@ public sealed class RemovedPosts(BoardSearch search, TopicReader topics, TopicAc
         var own = await topics.FindAsync([.. posts.Hits.Select(hit => hit.Post.Topic).Distinct()], moderator, cancel);
         own.RemoveAll(topic => topic.AuthorId != account);
         var recent = await activity.RecentAsync(own.Select(topic => topic.Id), cancel);
-        return own.FindAll(topic => recent[topic.Id].Exists(post => post.Author != account));
+        return own.FindAll(topic => recent[topic.Id].Posts.Exists(post => post.Author != account));
     }
 }

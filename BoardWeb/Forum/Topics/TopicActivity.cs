@@ -12,6 +12,10 @@ namespace Connect.BoardWeb.Forum.Topics;
 /// <param name="Name">The displayed name.</param>
 public sealed record RecentAuthor(Guid Id, string Name);
 
+/// <summary>As <see cref="TopicActivity.Recent"/>.</summary>
+/// <param name="Since">The time of the versions before they were read.</param>
+public sealed record RecentPosts(List<(Guid Id, Guid Author)> Posts, long Since);
+
 /// <summary>What happened in a topic, for lists.</summary>
 /// <param name="Posts">The number of posts, without replies that are held for review, deleted or removed. At most about
 /// <see cref="MaxCounted"/>.</param>
@@ -35,6 +39,12 @@ public sealed record TopicActivity(
 
     public static readonly TopicActivity None = new(0, [], Excerpt.Empty, Excerpt.Empty, []);
 
+    /// <summary>The number of public posts up to the latest of <see cref="Recent"/>, and the earliest one.</summary>
+    internal (int Posts, Guid First) Counted { get; init; }
+
+    /// <summary>The <see cref="RecentPosts.Since"/> of <see cref="Recent"/>.</summary>
+    internal long Since { get; init; }
+
     public int Replies => Math.Max(0, Posts - 1);
 
     /// <summary>The number of replies for people: "999+" if there may be more.</summary>
@@ -42,7 +52,8 @@ public sealed record TopicActivity(
 }
 
 /// <summary>
-/// Reads the activity of topics. The results are cached until a post of the topic arrives or changes, so most lists need no query.
+/// Reads the activity of topics. The results are cached until a post of the topic arrives or changes, so most lists need no query. New
+/// posts are added to the earlier result, so a busy topic is not counted again.
 /// </summary>
 public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory directory, MergedAccounts merged, Versions versions)
 {
@@ -59,25 +70,70 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
     {
         ChecksOnce = true,
     };
-    private readonly Cache<Guid, List<(Guid Id, Guid Author)>> _recent = new(MaxKnown, versions, (topic, _) => directory.VersionOf(topic))
+    private readonly Cache<Guid, RecentPosts> _recent = new(MaxKnown, versions, (topic, _) => directory.VersionOf(topic))
     {
         ChecksOnce = true,
     };
 
-    /// <summary>Only <see cref="TopicActivity.Recent"/> of each topic. After a new post, this costs much less than <see cref="OfAsync"/>,
-    /// which counts the posts.</summary>
-    public Task<Dictionary<Guid, List<(Guid Id, Guid Author)>>> RecentAsync(IEnumerable<Guid> topics, CancellationToken cancel) =>
-        _recent.GetAllAsync(topics, missing => database.ReadAsync(c => Latest(c, missing)), cancel);
+    /// <summary>Only <see cref="TopicActivity.Recent"/> of each topic, as of the feed's last step. A new post causes no query.</summary>
+    public Task<Dictionary<Guid, RecentPosts>> RecentAsync(IEnumerable<Guid> topics, CancellationToken cancel) =>
+        _recent.GetAllAsync(topics, ReadRecentAsync, cancel);
 
     /// <summary>The activity of these topics, as current as the list that they come from. Topics without public posts are left
     /// out.</summary>
     public async Task<IReadOnlyDictionary<Guid, TopicActivity>> OfAsync(IReadOnlyCollection<Guid> topics, CancellationToken cancel) =>
         await _known.GetAllAsync(topics, ReadAsync, cancel);
 
+    private async Task<Dictionary<Guid, RecentPosts>> ReadRecentAsync(List<Guid> topics)
+    {
+        var (since, found) = (versions.Now, new Dictionary<Guid, RecentPosts>());
+        foreach (var topic in topics)
+            if (_recent.Last(topic) is { } earlier && directory.AddedSince(topic, earlier.Since) is { } added)
+            {
+                var all = earlier.Posts.Union(added.Select(p => (p.Id, p.Author)));
+                found[topic] = new([.. all.OrderDescending().Take(TopicActivity.MaxRecent)], since);
+            }
+        if (topics.FindAll(t => !found.ContainsKey(t)) is [_, ..] missing)
+            foreach (var (topic, posts) in await database.ReadAsync(c => Latest(c, missing)))
+                found[topic] = new(posts, since);
+        return found;
+    }
+
     private async Task<Dictionary<Guid, TopicActivity>> ReadAsync(List<Guid> topics)
     {
-        var latest = (await RecentAsync(topics, CancellationToken.None)).Where(t => t.Value.Count > 0).ToDictionary();
-        return (await database.ReadAsync(c => Read(c, latest))).ToDictionary(t => t.Key, t => WithMerges(t.Key, t.Value()));
+        var recent = await RecentAsync(topics, CancellationToken.None);
+        var found = new Dictionary<Guid, TopicActivity>();
+        var latest = new Dictionary<Guid, List<(Guid Id, Guid Author)>>();
+        var counts = new Dictionary<Guid, (int Posts, Guid First)>();
+        foreach (var (topic, (posts, _)) in recent.Where(t => t.Value.Posts.Count > 0))
+        {
+            var earlier = _known.Last(topic);
+            var added = earlier is null ? null : NumberAfter(earlier, topic, posts);
+            if (added == 0)
+            {
+                found[topic] = earlier!;
+                continue;
+            }
+            latest[topic] = posts;
+            if (posts.Count < TopicActivity.MaxRecent)
+                counts[topic] = (posts.Count, posts[^1].Id);
+            else if (added is { } more)
+                counts[topic] = (Math.Min(earlier!.Counted.Posts + more, TopicActivity.MaxCounted), earlier.Counted.First);
+        }
+        if (latest.Count > 0)
+            foreach (var (topic, activity) in await database.ReadAsync(c => Read(c, latest, counts)))
+                found[topic] = WithMerges(topic, activity() with { Since = recent[topic].Since });
+        return found;
+    }
+
+    /// <summary>How many of these latest posts follow those of an earlier result. Null if anything else can have changed.</summary>
+    private int? NumberAfter(TopicActivity earlier, Guid topic, List<(Guid Id, Guid Author)> posts)
+    {
+        var last = earlier.Recent[0].Id;
+        var added = directory.AddedSince(topic, earlier.Since);
+        if (added is null || added.Exists(p => p.Id < last && !earlier.Recent.Contains((p.Id, p.Author))))
+            return null;
+        return posts.FindIndex(p => p.Id == last) is >= 0 and var number ? number : null;
     }
 
     private TopicActivity WithMerges(Guid topic, TopicActivity activity)
@@ -88,15 +144,15 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
     }
 
     /// <summary>The results parse Markdown when they are called, so that no thread of the database does it.</summary>
+    /// <param name="known">The counts that need no query.</param>
     private static Dictionary<Guid, Func<TopicActivity>> Read(
         DbConnection connection,
-        Dictionary<Guid, List<(Guid Id, Guid Author)>> latest
+        Dictionary<Guid, List<(Guid Id, Guid Author)>> latest,
+        Dictionary<Guid, (int Posts, Guid First)> known
     )
     {
-        var counts = latest
-            .Where(t => t.Value.Count < TopicActivity.MaxRecent)
-            .ToDictionary(t => t.Key, t => (Posts: t.Value.Count, First: t.Value[^1].Id));
-        foreach (var (topic, count) in Counts(connection, [.. latest.Keys.Where(t => !counts.ContainsKey(t))]))
+        var counts = known.ToDictionary();
+        foreach (var (topic, count) in Counts(connection, [.. latest.ExceptBy(known.Keys, t => t.Key).Select(t => (t.Key, t.Value[0].Id))]))
             counts[topic] = count;
         var texts = Beginnings(connection, [.. counts.Values.Select(c => c.First)], [.. latest.Values.Select(p => p[0].Id)]);
         var authors = latest.ToDictionary(t => t.Key, t => t.Value.Select(p => p.Author).Distinct().Take(MaxParticipants).ToList());
@@ -112,6 +168,9 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
                         ExcerptOf(latest[c.Key][0].Id),
                         latest[c.Key]
                     )
+                    {
+                        Counted = c.Value,
+                    }
         );
 
         RecentAuthor Named(Guid author) => new(author, names.GetValueOrDefault(author) ?? AccountName.DisplayName(null, author));
@@ -122,7 +181,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
         bool IsReply(Guid earliest) => texts.GetValueOrDefault(earliest).IsReply;
     }
 
-    private static Dictionary<Guid, (int Posts, Guid First)> Counts(DbConnection connection, List<Guid> topics)
+    private static Dictionary<Guid, (int Posts, Guid First)> Counts(DbConnection connection, List<(Guid Id, Guid Last)> topics)
     {
         if (topics.Count == 0)
             return [];
@@ -130,10 +189,10 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
         var each = topics.Select(
             (topic, i) =>
             {
-                parameters.Add($"t{i}", Ids.Bytes(topic));
+                parameters.Add($"t{i}", Ids.Bytes(topic.Id));
                 return $"(SELECT c.topic_id, COUNT(*), MIN(c.id) FROM (SELECT p.topic_id, p.id FROM {PostSql.Public.From} "
-                    + $"WHERE p.topic_id = @t{i} AND {PostSql.Public.Condition} ORDER BY p.id LIMIT {TopicActivity.MaxCounted}) c "
-                    + "GROUP BY c.topic_id)";
+                    + $"WHERE p.topic_id = @t{i} AND COALESCE(p.id) <= 0x{topic.Last:N} AND {PostSql.Public.Condition} "
+                    + $"ORDER BY p.id LIMIT {TopicActivity.MaxCounted}) c GROUP BY c.topic_id)";
             }
         );
         return connection

@@ -38,7 +38,9 @@ public sealed class TopicDirectory(
     private const int QueriesAtStart = 3;
 
     private readonly TopicEntryReader _entries = new(feed, groups.Known, dates);
+    private readonly PostJournal _journal = new(feed.Versions);
     private volatile TaskCompletionSource _reset = new();
+    private long _postsVersion;
 
     /// <summary>The topics as of the feed's last step, without waiting. It is incomplete before the feed has started.</summary>
     public TopicTable Known { get; } = new();
@@ -60,6 +62,12 @@ public sealed class TopicDirectory(
     /// <summary>As <see cref="VersionOf"/>, but edits and posts that arrive in time do not count.</summary>
     public long StateVersionOf(Guid topic) =>
         Math.Max(feed.Versions.Of(topic, CoreTables.Topic, CoreTables.Decision), feed.Versions.Of(CoreTables.Account));
+
+    /// <summary>When any topic or post last changed, as of the feed's last step. Reactions, votes and the like do not count.</summary>
+    public long VersionOfAll => Math.Max(Volatile.Read(ref _postsVersion), feed.Versions.Of(CoreTables.Topic, CoreTables.Decision));
+
+    /// <summary>As <see cref="PostJournal.AddedSince"/>, as of the feed's last step. Also null if the topic itself has changed.</summary>
+    public List<PostEntry>? AddedSince(Guid topic, long since) => StateVersionOf(topic) > since ? null : _journal.AddedSince(topic, since);
 
     /// <summary>The topics after <see cref="ChangeFeed.CurrentAsync"/>.</summary>
     public async Task<TopicTable> CurrentAsync(CancellationToken cancel)
@@ -122,6 +130,13 @@ public sealed class TopicDirectory(
         changed.UnionWith(topics.Where(t => !Known.IsListed(t.Key) || t.Any(p => !p.IsLive || reviewed.Contains(p.Id))).Select(t => t.Key));
         // First, so that no list shows a post to those for whom its topic was closed before.
         await ReadAsync(changed);
+        var arrived = PostsOf(rows[CoreTables.Post]);
+        HashSet<Guid> revised = [.. PostsOf(rows[CoreTables.PostRevision]), .. reviewed, .. relatives];
+        var written = posts.FindAll(p => arrived.Contains(p.Id) || revised.Contains(p.Id) || !p.IsPublic);
+        written.ForEach(p => _journal.Add(p, isNew: p.IsPublic && !revised.Contains(p.Id)));
+        // Nothing that is computed during the loop may stay valid.
+        if (written.Count > 0)
+            Volatile.Write(ref _postsVersion, long.MaxValue);
         foreach (var topic in topics)
         {
             if (!changed.Contains(topic.Key) && topic.Where(p => p.IsLive).MaxBy(p => dates.Of(p.Id)) is { } latest)
@@ -130,6 +145,8 @@ public sealed class TopicDirectory(
                 feed.Versions.Add(CoreTables.Topic, topic.Key);
             feed.Versions.Add(CoreTables.Post, topic.Key, Known.ChannelOf(topic.Key));
         }
+        if (written.Count > 0)
+            Volatile.Write(ref _postsVersion, feed.Versions.Now);
         dates.Changed.Clear();
 
         static HashSet<Guid> PostsOf(IEnumerable<RowChange> rows) => [.. rows.Select(ChangedPosts.PostOf).OfType<Guid>()];

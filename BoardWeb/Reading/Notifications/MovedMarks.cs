@@ -1,5 +1,3 @@
-using Connect.BoardWeb.Data;
-
 namespace Connect.BoardWeb.Reading.Notifications;
 
 /// <summary>
@@ -10,9 +8,10 @@ public static class MovedMarks
 {
     public static Guid SubjectOf(Guid topic)
     {
-        var bytes = Ids.Bytes(topic);
-        Array.Reverse(bytes);
-        return Ids.Of(bytes);
+        Span<byte> bytes = stackalloc byte[16];
+        _ = topic.TryWriteBytes(bytes, bigEndian: true, out _);
+        bytes.Reverse();
+        return new(bytes, bigEndian: true);
     }
 
     /// <summary>The same in SQL.</summary>

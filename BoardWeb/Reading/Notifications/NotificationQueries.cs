@@ -63,45 +63,32 @@ internal sealed class NotificationQueries(
 
     /// <summary>The topic of each of the latest rows, whether it is a new notification, whether the user need not belong to its audience,
     /// and whether it counts also in a muted place.</summary>
-    public string New =>
+    /// <param name="seen">The user has seen all rows up to this id.</param>
+    public string New(Guid seen) =>
         $"""
             SELECT x.topic_id, x.shown AND NOT x.seen, x.closing, x.closing OR x.kind = '{NotificationKind.Decision}'
-            FROM ({Addressed("", MaxNew)}) x
-            UNION ALL SELECT y.topic_id, 1, 0, 0 FROM ({Followed}) y WHERE NOT y.seen
-            UNION ALL (SELECT d.id, 1, 1, 1 {NewOfAccount(dates)} LIMIT {MaxNew})
+            FROM ({Addressed($"AND id > 0x{seen:N}", MaxNew)}) x
             """;
 
-    /// <summary>The topics whose arrival or posts can add rows to <see cref="New"/>.</summary>
-    public string Sources =>
-        $"""
-            (SELECT topic_id FROM attention WHERE account_id = @me AND {ValidId.Is("id")}
-              ORDER BY id DESC LIMIT {NotificationReader.MaxFollowed})
-            UNION SELECT m.topic_id FROM ({Mentions("", MaxNew)}) m
-            """;
+    /// <summary>The topics whose arrival or posts can add rows to <see cref="New"/>. If there are none, it has no rows.</summary>
+    public string Sources(Guid seen) => $"SELECT DISTINCT m.topic_id FROM ({Mentions($"AND id > 0x{seen:N}", MaxNew)}) m";
 
-    /// <summary>Followed topics whose newest post is unread and by another user. Not if it is a reply or mention, which has a notification
-    /// of its own.</summary>
-    public string Followed =>
+    /// <summary>Each of these topics with its newest post that can notify the user, and the author.</summary>
+    public string Newest(IEnumerable<Guid> followed) =>
         $"""
-            SELECT n.id, n.topic_id, n.author_id, {dates.Sql("f.since")} AS since,
-              (SELECT r.up_to FROM read_mark r WHERE r.account_id = @me AND r.subject_id = n.topic_id AND {MarkCounts}
-                ORDER BY r.up_to DESC LIMIT 1) AS up_to,
-              ({dates.Sql("n.id")} <= {SeenUpTo}) AS seen
-            FROM (
-              SELECT g.topic_id, g.since, (
-                SELECT p.id FROM {Telling} AND p.topic_id = g.topic_id {IsNotOvertaken}
-                ORDER BY p.topic_id DESC, p.id DESC LIMIT 1
-              ) AS newest
-              FROM ({Watched}) g WHERE g.since IS NOT NULL
+            SELECT n.topic_id, n.id, n.author_id FROM (
+              SELECT (SELECT p.id FROM {Telling} AND p.topic_id = g.id {IsNotOvertaken}
+                ORDER BY p.topic_id DESC, p.id DESC LIMIT 1) AS newest
+              FROM topic g WHERE g.id IN ({ListOf(followed)})
             ) f JOIN post n ON n.id = f.newest
-            WHERE {dates.Sql("n.id")} > {dates.Sql("f.since")} AND n.author_id <> @me
-              AND {Unmuted("n.topic_id")} AND {topics.Is(Visibility.Shown, "n.topic_id", hasPost: true)}
-              AND {LevelOf("n.topic_id", "TRUE")} <> '{NotificationLevel.Normal}'
-              AND NOT EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post) WHERE e.post_id = n.id
-                AND (e.account_id = @me OR {IsForGroup("e")})
-                AND e.kind IN ('{NotificationKind.Reply}', '{NotificationKind.Mention}') AND {ValidId.Is("e.id")})
-              AND NOT EXISTS (SELECT 1 FROM read_mark r WHERE r.account_id = @me AND r.subject_id = n.topic_id
-                AND r.up_to >= {dates.Sql("n.id")} AND {MarkCounts})
+            """;
+
+    /// <summary>Those of these posts that reply to the user or mention them.</summary>
+    public string Addressing(IEnumerable<Guid> posts) =>
+        $"""
+            SELECT e.post_id FROM mention e FORCE INDEX (by_post) WHERE e.post_id IN ({ListOf(posts)})
+              AND (e.account_id = @me OR {IsForGroup("e")})
+              AND e.kind IN ('{NotificationKind.Reply}', '{NotificationKind.Mention}') AND {ValidId.Is("e.id")}
             """;
 
     /// <summary>A further condition: no public post is later than <c>p</c> although a wrong clock gave <c>p</c> the higher id.</summary>
@@ -115,7 +102,7 @@ internal sealed class NotificationQueries(
 
     /// <summary>The topics that the user may follow, and since when: those of their latest choices, their conversations, and topics of
     /// followed channels. A topic's own choice gives the time if there is one, so each topic has one row.</summary>
-    private string Watched
+    public string Watched
     {
         get
         {
@@ -183,7 +170,7 @@ internal sealed class NotificationQueries(
             """;
 
     /// <summary>Tables and conditions: the post <c>p</c> can be a new one in a followed topic, unless the user wrote it.</summary>
-    public string Telling =>
+    private string Telling =>
         $"""
             post p FORCE INDEX (by_topic) {_posts.Joins} WHERE {_posts.Condition} AND p.author_id NOT IN @ignored
               AND (p.node <> {ImportedRow.Origin} OR NOT EXISTS (SELECT 1 FROM read_mark k WHERE k.account_id = @me
@@ -248,6 +235,8 @@ internal sealed class NotificationQueries(
     /// <param name="row">The alias of its table.</param>
     private string IsForGroup(string row) =>
         $"({string.Join(" OR ", scope.Groups.Select((_, i) => $"{row}.account_id = @g{i} AND {row}.id > @j{i}").DefaultIfEmpty("FALSE"))})";
+
+    private static string ListOf(IEnumerable<Guid> ids) => string.Join(',', ids.Select(id => $"0x{id:N}"));
 
     /// <summary>As in <see cref="NotificationLevel.Of"/>.</summary>
     private static string Unmuted(string topic) =>

@@ -25,6 +25,8 @@ public sealed class NotificationReader(
     IEnumerable<INoticeDetails> details,
     BoardDatabase database,
     NotificationScopes scopes,
+    TopicNews news,
+    Unread unread,
     TopicReader topics,
     PostReader posts,
     DecisionReader decisions,
@@ -37,7 +39,7 @@ public sealed class NotificationReader(
     public const int PageSize = 50;
 
     /// <summary>The maximum number of counted new posts in a topic.</summary>
-    public const int MaxCounted = 100;
+    public const int MaxCounted = Unread.MaxCounted;
 
     /// <summary>The maximum number of followed topics that are checked: the latest ones.</summary>
     public const int MaxFollowed = 200;
@@ -61,19 +63,13 @@ public sealed class NotificationReader(
     {
         var scope = await scopes.OfAsync(Viewer.Of(user), cancel);
         var sql = new NotificationQueries(scope, await access.SqlAsync(scope.Viewer, cancel), notices, grouped, dates);
-        var (found, sources) = await database.ReadAsync(
-            c =>
-            {
-                using var rows = c.QueryMultiple($"{sql.New}; {sql.Sources}", sql.Parameters());
-                var latest = rows.Read<(byte[] Topic, long IsNew, long Closing, long Always)>().ToList();
-                var all = rows.Read<byte[]>().Concat(latest.Select(r => r.Topic)).Select(Ids.Of);
-                return (
-                    latest.Where(r => r.IsNew != 0).Select(r => (Topic: Ids.Of(r.Topic), r.Closing, r.Always)).ToList(),
-                    all.Union(scope.Conversations).Union(scope.Watched).ToList()
-                );
-            },
-            cancel
-        );
+        var seen = await news.SeenUpToAsync(scope.Viewer.Account!.Value, cancel);
+        var (watched, addressedIn, ofAccount, latest) = await database.ReadAsync(c => Unseen(c, sql, seen), cancel);
+        var all = addressedIn.Concat(watched.Select(w => w.Topic)).Concat(latest.Select(r => r.Topic)).Select(Ids.Of);
+        var sources = all.Union(scope.Conversations).Union(scope.Watched).ToList();
+        var found = latest.Where(r => r.IsNew != 0).Select(r => (Topic: Ids.Of(r.Topic), r.Closing, r.Always)).ToList();
+        found.AddRange((await news.FindAsync(scope, sql, watched, cancel)).Where(n => !n.IsSeen).Select(n => (n.Topic, 0L, 0L)));
+        found.AddRange(ofAccount.Select(id => (Ids.Of(id), 1L, 1L)));
         if (found.Count == 0)
             return (0, sources);
         var table = await directory.CurrentAsync(cancel);
@@ -101,7 +97,7 @@ public sealed class NotificationReader(
         await directory.CurrentAsync(cancel);
         var scope = await scopes.OfAsync(Viewer.Of(user), cancel);
         var sql = new NotificationQueries(scope, await access.SqlAsync(scope.Viewer, cancel), notices, grouped, dates);
-        var (page, next, latest) = await database.ReadAsync(c => Candidates(c, sql, after, limit, withGrouped), cancel);
+        var (page, next, latest) = await CandidatesAsync(scope, sql, after, limit, withGrouped, cancel);
         var silent = await scopes.SilentAsync(scope, page.Select(p => p.Topic), cancel);
         page.RemoveAll(p => !p.IsClosing && p.Kind != NotificationKind.Decision && silent.Contains(p.Topic));
         var visible = (await topics.FindAsync([.. page.Select(p => p.Topic).Distinct()], user, cancel)).ToDictionary(t => t.Id);
@@ -232,7 +228,66 @@ public sealed class NotificationReader(
                     .ToDictionary(t => Ids.Of(t.Id), t => t.Title)
             );
 
-    private (List<Candidate> Page, Guid? Next, Guid? Latest) Candidates(
+    /// <summary>The rule for replies and mentions is slow to plan, so it is only applied if there are unseen ones.</summary>
+    private (
+        List<(byte[] Topic, byte[]? Since)> Watched,
+        List<byte[]> Sources,
+        List<byte[]> OfAccount,
+        List<(byte[] Topic, long IsNew, long Closing, long Always)> Latest
+    ) Unseen(DbConnection connection, NotificationQueries sql, Guid seen)
+    {
+        List<(byte[], byte[]?)> watched;
+        List<byte[]> sources,
+            ofAccount;
+        var ownNotices = $"SELECT d.id {NotificationQueries.NewOfAccount(dates)} LIMIT {NotificationQueries.MaxNew}";
+        using (var rows = connection.QueryMultiple($"{sql.Watched}; {sql.Sources(seen)}; {ownNotices}", sql.Parameters()))
+        {
+            watched = rows.Read<(byte[], byte[]?)>().AsList();
+            sources = rows.Read<byte[]>().AsList();
+            ofAccount = rows.Read<byte[]>().AsList();
+        }
+        var latest = sources.Count == 0 ? [] : connection.Query<(byte[], long, long, long)>(sql.New(seen), sql.Parameters()).AsList();
+        return (watched, sources, ofAccount, latest);
+    }
+
+    private async Task<(List<Candidate> Page, Guid? Next, Guid? Latest)> CandidatesAsync(
+        NotificationScope scope,
+        NotificationQueries sql,
+        Guid? after,
+        int limit,
+        bool withGrouped,
+        CancellationToken cancel
+    )
+    {
+        var (addressed, watched) = await database.ReadAsync(c => Addressed(c, sql, after, limit, withGrouped), cancel);
+        var followed = (await news.FindAsync(scope, sql, watched, cancel)).ToDictionary(n => n.Topic);
+        var found = followed
+            .Values.Select(n => new Candidate(n.Id, NotificationKind.Topic, n.Topic, n.Id, Guid.Empty, n.Author, n.Mark, 1, true, n.IsSeen))
+            .Concat(addressed)
+            .Where(f => after is null || f.Id.CompareTo(after.Value) < 0)
+            .OrderByDescending(f => f.Id)
+            .ToList();
+        var page = found.Take(limit).Where(f => f.Shown).ToList();
+        var counted = page.Where(f => f.Kind == NotificationKind.Topic).Select(f => followed[f.Topic]);
+        var counts = await unread.OfNewsAsync(scope.Viewer.Account!.Value, counted, cancel);
+        return (
+            page.ConvertAll(WithCount),
+            found.Count > limit ? found[limit - 1].Id : null,
+            found.Count > 0 ? found.Max(f => dates.Of(f.Id)) : null
+        );
+
+        // A post that only repeats an earlier one is not counted.
+        Candidate WithCount(Candidate one) =>
+            one.Kind == NotificationKind.Topic && counts.TryGetValue(one.Topic, out var some)
+                ? one with
+                {
+                    Post = some.First,
+                    Posts = some.Count,
+                }
+                : one;
+    }
+
+    private static (List<Candidate> Addressed, List<(byte[] Topic, byte[]? Since)> Watched) Addressed(
         DbConnection connection,
         NotificationQueries sql,
         Guid? after,
@@ -245,8 +300,11 @@ public sealed class NotificationReader(
             parameters.Add("after", Ids.Bytes(cursor));
         var before = after is null ? "" : "AND id < @after";
         var condition = before + (withGrouped ? "" : " AND kind NOT IN @grouped");
-        var found = connection
-            .Query($"{sql.Addressed(condition, limit + 1)} UNION ALL ({sql.OfAccount(before, limit + 1)})", parameters)
+        using var rows = connection.QueryMultiple(
+            $"{sql.Addressed(condition, limit + 1)} UNION ALL ({sql.OfAccount(before, limit + 1)}); {sql.Watched}",
+            parameters
+        );
+        var found = rows.Read()
             .Select(r => new Candidate(
                 Ids.Of((byte[])r.id),
                 (string)r.kind,
@@ -261,64 +319,8 @@ public sealed class NotificationReader(
                 Convert.ToBoolean(r.closing),
                 (string?)r.item is { Length: > 0 } item ? item : null
             ))
-            .Concat(
-                connection
-                    .Query(sql.Followed, parameters)
-                    .Select(r => new Candidate(
-                        Ids.Of((byte[])r.id),
-                        NotificationKind.Topic,
-                        Ids.Of((byte[])r.topic_id),
-                        Guid.Empty,
-                        Guid.Empty,
-                        Ids.Of((byte[])r.author_id),
-                        Later((byte[])r.since, (byte[]?)r.up_to),
-                        0,
-                        true,
-                        Convert.ToBoolean(r.seen)
-                    ))
-            )
-            .Where(f => after is null || f.Id.CompareTo(after.Value) < 0)
-            .OrderByDescending(f => f.Id)
             .ToList();
-        var page = found.Take(limit).ToList();
-        return (
-            [.. Counted(connection, sql, parameters, [.. page.Where(f => f.Shown)])],
-            found.Count > limit ? page[^1].Id : null,
-            found.Count > 0 ? found.Max(f => dates.Of(f.Id)) : null
-        );
-
-        static Guid Later(byte[] since, byte[]? upTo) => upTo is null ? Ids.Of(since) : new[] { Ids.Of(since), Ids.Of(upTo) }.Max();
-    }
-
-    /// <summary>For followed topics, counts the new posts and finds the first one.</summary>
-    private IEnumerable<Candidate> Counted(
-        DbConnection connection,
-        NotificationQueries sql,
-        DynamicParameters parameters,
-        List<Candidate> page
-    )
-    {
-        var followed = page.Where(p => p.Kind == NotificationKind.Topic).ToList();
-        if (followed.Count == 0)
-            return page;
-        var each = followed.Select(
-            (topic, i) =>
-            {
-                parameters.Add($"t{i}", Ids.Bytes(topic.Topic));
-                parameters.Add($"m{i}", Ids.Bytes(topic.Mark));
-                return $"""
-                    SELECT {i} AS place, COUNT(*) AS posts, MIN(x{i}.id) AS first
-                    FROM (SELECT p.id FROM {sql.Telling} AND p.topic_id = @t{i} AND p.id > @m{i} AND p.author_id <> @me
-                      AND {dates.Sql("p.id")} > @m{i} ORDER BY p.id LIMIT {MaxCounted}) x{i}
-                    """;
-            }
-        );
-        var counts = connection
-            .Query<(long Place, long Posts, byte[]? First)>(string.Join(" UNION ALL ", each), parameters)
-            .Where(r => r.First is not null)
-            .ToDictionary(r => followed[(int)r.Place].Id, r => (Posts: (int)r.Posts, First: Ids.Of(r.First!)));
-        return page.Where(p => p.Kind != NotificationKind.Topic || counts.ContainsKey(p.Id))
-            .Select(p => p.Kind == NotificationKind.Topic ? p with { Post = counts[p.Id].First, Posts = counts[p.Id].Posts } : p);
+        return (found, rows.Read<(byte[], byte[]?)>().AsList());
     }
 
     /// <param name="Text">The text or decision that it is about; the empty id for new posts in a topic.</param>

@@ -32,7 +32,23 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
     /// <summary>The maximum number of pairs of a reader and a topic or channel, about 350 bytes each.</summary>
     private const int MaxKnown = 100_000;
 
+    /// <summary>The marks and levels of a reader are read at once if they are not more. Reading them takes about a millisecond.</summary>
+    private const int MaxOfReader = 1000;
+
+    /// <summary>32 MiB: 4,000 readers with 100 subjects each, and the size of a subject.</summary>
+    private const int MaxBytes = 32 << 20,
+        SubjectBytes = 80;
+
     private static readonly Table[] Tables = [CoreTables.ReadMark, CoreTables.Attention];
+
+    /// <summary>All subjects for which a reader has rows. So topics that are new to their lists need no query, and only their own rows
+    /// outdate it. Null for readers with too many, who use pairs.</summary>
+    private readonly Cache<Guid, Dictionary<Guid, ReaderSubject>?> _whole = new(MaxBytes, feed.Versions, (account, whole) =>
+        whole is null ? 0 : feed.Versions.Of(account, Tables)
+    )
+    {
+        SizeOf = whole => SubjectBytes * (4 + (whole?.Count ?? 0)),
+    };
 
     /// <summary>A row about a pair changes the versions of both its parts, so the lower one is enough.</summary>
     private readonly Cache<(Guid Account, Guid Subject), ReaderSubject> _known = new(MaxKnown, feed.Versions, (key, _) =>
@@ -58,21 +74,34 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
     {
         await feed.CurrentAsync(cancel);
         var tree = directory.Known.Tree;
-        if (StatesOf(account, topics, tree, subject => _known.TryGet((account, subject), out var known) ? known : null) is { } states)
-            return states;
         var subjects = topics.SelectMany(t => tree.WithParent(t.Channel).Prepend(t.Topic)).Append(CoreTables.AllTopics);
-        var read = await OfAsync(subjects.Select(subject => (account, subject)), cancel);
-        return StatesOf(account, topics, tree, subject => read[(account, subject)])!;
+        return StatesOf(account, topics, tree, await OfReaderAsync(account, subjects, cancel));
+    }
+
+    /// <summary>Finds the marks and levels of at least these subjects, as of the feed's last step.</summary>
+    internal async ValueTask<Func<Guid, ReaderSubject>> OfReaderAsync(Guid account, IEnumerable<Guid> subjects, CancellationToken cancel)
+    {
+        if (await _whole.GetAsync(account, () => database.ReadAsync(c => ReadWhole(c, account)), cancel) is { } whole)
+            return subject => Find(whole, subject);
+        var pairs = await PairsAsync(subjects.Select(subject => (account, subject)), cancel);
+        return subject => pairs[(account, subject)];
     }
 
     /// <summary>The marks and levels of just these subjects, as of the feed's last step.</summary>
-    internal Task<Dictionary<(Guid Account, Guid Subject), ReaderSubject>> OfAsync(
-        IEnumerable<(Guid, Guid)> pairs,
+    internal async Task<Dictionary<(Guid Account, Guid Subject), ReaderSubject>> OfAsync(
+        IEnumerable<(Guid Account, Guid Subject)> pairs,
         CancellationToken cancel
-    ) => _known.GetAllAsync(pairs, missing => database.ReadAsync(c => Read(c, missing)), cancel);
+    )
+    {
+        var known = pairs.Distinct().Select(pair => (Pair: pair, State: Known(pair.Account, pair.Subject))).ToList();
+        var found = await PairsAsync(known.Where(k => k.State is null).Select(k => k.Pair), cancel);
+        foreach (var (pair, state) in known.Where(k => k.State is not null))
+            found[pair] = state!.Value;
+        return found;
+    }
 
     /// <summary>True if it is known without a query that the reader has read this far.</summary>
-    internal bool HasRead(Guid account, Guid subject, Guid upTo) => _known.TryGet((account, subject), out var known) && known.Mark >= upTo;
+    internal bool HasRead(Guid account, Guid subject, Guid upTo) => Known(account, subject)?.Mark >= upTo;
 
     /// <summary>The mark for a reader who has got to this row. One in the future would hide new posts, so it is never ahead.</summary>
     internal Guid MarkAt(Guid subject, Guid upTo)
@@ -85,30 +114,44 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
         return mark <= dates.Horizon ? mark : Uuid7.LowestAt(time.GetUtcNow());
     }
 
-    /// <returns>Null if a subject is not found.</returns>
-    private ReaderTopic[]? StatesOf(Guid account, List<TopicInChannel> topics, ChannelTree tree, Func<Guid, ReaderSubject?> find)
+    private static ReaderSubject Find(Dictionary<Guid, ReaderSubject> whole, Guid subject) =>
+        whole.GetValueOrDefault(subject) with
+        {
+            MovedMark = whole.GetValueOrDefault(MovedMarks.SubjectOf(subject)).Mark,
+        };
+
+    /// <summary>Null if it needs a query.</summary>
+    private ReaderSubject? Known(Guid account, Guid subject)
     {
-        if (find(CoreTables.AllTopics) is not { } all)
-            return null;
+        if (_whole.TryGet(account, out var whole) && whole is not null)
+            return Find(whole, subject);
+        return _known.TryGet((account, subject), out var known) ? known : null;
+    }
+
+    private Task<Dictionary<(Guid Account, Guid Subject), ReaderSubject>> PairsAsync(
+        IEnumerable<(Guid, Guid)> pairs,
+        CancellationToken cancel
+    ) => _known.GetAllAsync(pairs, missing => database.ReadAsync(c => Read(c, missing)), cancel);
+
+    private ReaderTopic[] StatesOf(Guid account, List<TopicInChannel> topics, ChannelTree tree, Func<Guid, ReaderSubject> find)
+    {
+        var least = Later(dates.Of(account), find(CoreTables.AllTopics).Mark);
         var states = new ReaderTopic[topics.Count];
-        ReaderSubject? ofChannel = null;
+        ReaderSubject channel = default;
         for (var i = 0; i < states.Length; i++)
         {
             if (i == 0 || topics[i].Channel != topics[i - 1].Channel)
-                ofChannel = WithLevelOfParent(topics[i].Channel);
-            if (find(topics[i].Topic) is not { } topic || ofChannel is not { } channel)
-                return null;
-            var mark = Later(Later(dates.Of(account), all.Mark), Later(topic.Mark, channel.Mark));
+                channel = WithLevelOfParent(topics[i].Channel);
+            var topic = find(topics[i].Topic);
+            var mark = Later(least, Later(topic.Mark, channel.Mark));
             states[i] = new(mark, topic.Level ?? channel.Level ?? NotificationLevel.Normal) { MovedMark = topic.MovedMark };
         }
         return states;
 
-        ReaderSubject? WithLevelOfParent(Guid id)
+        ReaderSubject WithLevelOfParent(Guid id)
         {
             var own = find(id);
-            if (own is not { Level: null } heir || tree.ParentOf(id) is not { } parent)
-                return own;
-            return find(parent) is { } above ? heir with { Level = above.Level } : null;
+            return own.Level is null && tree.ParentOf(id) is { } parent ? own with { Level = find(parent).Level } : own;
         }
 
         static Guid Later(Guid one, Guid other) => one > other ? one : other;
@@ -117,24 +160,10 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
     private Dictionary<(Guid Account, Guid Subject), ReaderSubject> Read(DbConnection connection, List<(Guid Account, Guid Subject)> pairs)
     {
         var withMoved = pairs.Concat(pairs.Select(p => (p.Account, MovedMarks.SubjectOf(p.Subject))));
-        var rows = connection
-            .QueryOnce<(byte[] Account, byte[] Subject, string? Level, byte[] Id)>(
-                $"""
-                SELECT account_id, subject_id, NULL, MAX(up_to) FROM read_mark
-                WHERE ({Which("subject_id", withMoved)}) AND up_to <= 0x{dates.Horizon:N} GROUP BY account_id, subject_id
-                UNION ALL
-                SELECT account_id, topic_id, level, {RowOrder.Latest("id")} FROM attention
-                WHERE ({Which("topic_id", pairs)}) AND id <= {ValidId.LastSql} GROUP BY account_id, topic_id, level
-                """
-            )
-            .ToLookup(r => ((Ids.Of(r.Account), Ids.Of(r.Subject)), IsLevel: r.Level is not null), r => (Id: Ids.Of(r.Id), r.Level!));
+        var found = Fold(Query(connection, Which("subject_id", withMoved), Which("topic_id", pairs), ""));
         return pairs.ToDictionary(
             p => p,
-            p => new ReaderSubject(
-                rows[(p, false)].FirstOrDefault().Id,
-                rows[((p.Account, MovedMarks.SubjectOf(p.Subject)), false)].FirstOrDefault().Id,
-                rows.Contains((p, true)) ? NotificationLevel.Of(rows[(p, true)]) : null
-            )
+            p => found.GetValueOrDefault(p) with { MovedMark = found.GetValueOrDefault((p.Account, MovedMarks.SubjectOf(p.Subject))).Mark }
         );
 
         static string Which(string subject, IEnumerable<(Guid Account, Guid Subject)> pairs) =>
@@ -144,5 +173,38 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
                     .GroupBy(p => p.Account, p => $"0x{p.Subject:N}")
                     .Select(g => $"account_id = 0x{g.Key:N} AND {subject} IN ({string.Join(',', g)})")
             );
+    }
+
+    private Dictionary<Guid, ReaderSubject>? ReadWhole(DbConnection connection, Guid account)
+    {
+        var own = $"account_id = 0x{account:N}";
+        var rows = Query(connection, own, own, $"LIMIT {MaxOfReader + 1}");
+        return rows.Count > MaxOfReader ? null : Fold(rows).ToDictionary(pair => pair.Key.Subject, pair => pair.Value);
+    }
+
+    /// <summary>The highest mark of each pair, which has no level, and its latest row for each level.</summary>
+    private List<(byte[], byte[], string?, byte[])> Query(DbConnection connection, string marks, string levels, string limit) =>
+        connection.QueryOnce<(byte[], byte[], string?, byte[])>(
+            $"""
+            (SELECT account_id, subject_id, NULL, MAX(up_to) FROM read_mark
+              WHERE ({marks}) AND up_to <= 0x{dates.Horizon:N} GROUP BY account_id, subject_id {limit})
+            UNION ALL
+            (SELECT account_id, topic_id, level, {RowOrder.Latest("id")} FROM attention
+              WHERE ({levels}) AND id <= {ValidId.LastSql} GROUP BY account_id, topic_id, level {limit})
+            """
+        );
+
+    private static Dictionary<(Guid Account, Guid Subject), ReaderSubject> Fold(
+        List<(byte[] Account, byte[] Subject, string? Level, byte[] Id)> rows
+    )
+    {
+        var found = new Dictionary<(Guid Account, Guid Subject), ReaderSubject>();
+        foreach (var pair in rows.GroupBy(r => (Ids.Of(r.Account), Ids.Of(r.Subject)), r => (Id: Ids.Of(r.Id), r.Level)))
+        {
+            var levels = pair.Where(r => r.Level is not null).Select(r => (r.Id, r.Level!)).ToList();
+            var mark = pair.FirstOrDefault(r => r.Level is null).Id;
+            found[pair.Key] = new(mark, default, levels.Count > 0 ? NotificationLevel.Of(levels) : null);
+        }
+        return found;
     }
 }

@@ -78,16 +78,17 @@ public sealed class Unread(
     /// <summary>Up to <see cref="OfferedTopics"/> unread topics of each reader.</summary>
     private readonly Cache<Viewer, List<(TopicPlace Topic, UnreadPosts Posts)>> _offered = ForReaders<List<(TopicPlace, UnreadPosts)>>(
         versions,
+        directory,
         ignoring
     );
 
-    private readonly Cache<Viewer, UnreadSummary> _summaries = ForReaders<UnreadSummary>(versions, ignoring);
+    private readonly Cache<Viewer, UnreadSummary> _summaries = ForReaders<UnreadSummary>(versions, directory, ignoring);
 
     /// <summary>The latest <see cref="MaxRecent"/> posts by topic. After a new post, all readers need them again.</summary>
-    private readonly Cache<int, Dictionary<Guid, PostEntry[]>> _latest = new(1, versions, (_, _) => VersionOfPosts(versions));
+    private readonly Cache<int, Dictionary<Guid, LatestOfTopic>> _latest = new(1, versions, (_, _) => directory.VersionOfAll);
 
     /// <summary>The unread posts after a reader's mark, if there are more than <see cref="TopicActivity.MaxRecent"/>. About 8 MB.</summary>
-    private readonly Cache<AfterMark, UnreadPosts> _counted = new(25_000, versions, (key, _) =>
+    private readonly Cache<AfterMark, Counted> _counted = new(25_000, versions, (key, _) =>
         Math.Max(directory.VersionOf(key.Topic), ignoring.VersionOf(key.Account))
     );
 
@@ -124,6 +125,10 @@ public sealed class Unread(
     internal Task<Dictionary<Guid, UnreadPosts>> OfEverybodyAsync(Guid account, List<TopicPlace> conversations, CancellationToken cancel) =>
         OfAsync(account, conversations.ConvertAll(Candidate.OfConversation), int.MaxValue, countsAll: false, cancel, ignores: false);
 
+    /// <summary>The posts of others after the marks of these followed topics. Topics without any are left out.</summary>
+    internal Task<Dictionary<Guid, UnreadPosts>> OfNewsAsync(Guid account, IEnumerable<NewestPost> news, CancellationToken cancel) =>
+        AfterAsync(account, [.. news.Select(n => new AfterMark(account, n.Topic, n.Mark, n.MovedMark))], int.MaxValue, true, cancel);
+
     /// <summary>The unread posts among the latest <see cref="MaxRecent"/> posts of the board.</summary>
     public async Task<UnreadSummary> SummaryAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
@@ -139,36 +144,46 @@ public sealed class Unread(
         var conversations = await ConversationsAsync(user, cancel);
         var ignored = await ignoring.OfAsync(account, cancel);
         var posts = await _latest.GetAsync(0, () => Task.FromResult(LatestByTopic()), cancel);
-        var topics = table
-            .Places([.. posts.Where(t => Array.Exists(t.Value, Counts)).Select(t => t.Key)], viewer)
-            .ConvertAll(t => new Candidate(t.Topic, table.ChannelOf(t.Topic), t.Latest));
-        topics.RemoveAll(t => t.Channel == Conversations.Channel);
+        var ignores = !ignored.IsEmpty;
+        var topics = new List<Candidate>(posts.Count);
+        foreach (var (id, latest) in table.Places(posts.Keys, viewer))
+            if (posts[id] is var topic && CountAfter(topic, Guid.Empty, 1) > 0)
+                topics.Add(new(id, topic.Channel, latest));
         var notRead = await NotReadAsync(account, topics, cancel);
         var merged = await CountedAsync(notRead.Where(t => t.HasMoved), cancel);
-        var unread = notRead
-            .Select(t =>
-                (
-                    Channel: table.ChannelOf(t.Topic),
-                    Posts: t.HasMoved ? merged[t].Count : posts[t.Topic].Count(p => dates.Of(p.Id) > t.Mark && Counts(p))
-                )
-            )
-            .Where(t => t.Posts > 0)
-            .ToList();
-        return new UnreadSummary(
-            unread.Count,
-            unread
-                .SelectMany(t => table.Tree.WithParent(t.Channel), (t, channel) => (Channel: channel, t.Posts))
-                .GroupBy(t => t.Channel)
-                .ToDictionary(g => g.Key, g => g.Sum(t => t.Posts)),
-            conversations.Count,
-            unread.Count > 0 || conversations.Count > 0 || await AnyInChannelsAsync(user, null, cancel)
-        );
+        var (unread, channels) = (0, new Dictionary<Guid, int>());
+        foreach (var each in notRead)
+        {
+            var topic = posts[each.Topic];
+            var count = each.HasMoved ? merged[each].Posts.Count : CountAfter(topic, each.Mark, MaxRecent);
+            if (count == 0)
+                continue;
+            unread++;
+            foreach (var channel in topic.WithParent)
+                channels[channel] = channels.GetValueOrDefault(channel) + count;
+        }
+        var hasNext = unread > 0 || conversations.Count > 0 || await AnyInChannelsAsync(user, null, cancel);
+        return new(unread, channels, conversations.Count, hasNext);
 
-        bool Counts(PostEntry post) => post.Author != account && !ignored.Contains(post.Author);
+        int CountAfter(LatestOfTopic latest, Guid mark, int most)
+        {
+            var found = 0;
+            foreach (var (date, author) in latest.Posts)
+                if (date > mark && author != account && !(ignores && ignored.Contains(author)) && ++found == most)
+                    break;
+            return found;
+        }
     }
 
-    private Dictionary<Guid, PostEntry[]> LatestByTopic() =>
-        directory.Posts.Public(MaxRecent).GroupBy(p => p.Topic).ToDictionary(t => t.Key, t => t.ToArray());
+    /// <summary>Without conversations.</summary>
+    private Dictionary<Guid, LatestOfTopic> LatestByTopic()
+    {
+        var (table, found) = (directory.Known, new Dictionary<Guid, LatestOfTopic>());
+        foreach (var topic in directory.Posts.Public(MaxRecent).GroupBy(p => p.Topic, p => (dates.Of(p.Id), p.Author)))
+            if (table.ChannelOf(topic.Key) is var channel && channel != Conversations.Channel)
+                found[topic.Key] = new(channel, [.. table.Tree.WithParent(channel)], [.. topic]);
+        return found;
+    }
 
     /// <summary>What the account has done about a topic.</summary>
     public async Task<ReaderTopic> StateAsync(Guid account, TopicView topic, CancellationToken cancel) =>
@@ -196,6 +211,7 @@ public sealed class Unread(
     {
         if (Viewer.Of(user) is not { Account: not null } viewer)
             return false;
+        await directory.CurrentAsync(cancel);
         var found = await _offered.GetAsync(
             viewer,
             () => TopicsAsync(user, null, OfferedTopics, MaxOffered, countsAll: false, default),
@@ -260,12 +276,21 @@ public sealed class Unread(
         bool countsAll,
         CancellationToken cancel,
         bool ignores = true
+    ) => await AfterAsync(account, await NotReadAsync(account, topics, cancel), limit, countsAll, cancel, ignores);
+
+    private async Task<Dictionary<Guid, UnreadPosts>> AfterAsync(
+        Guid account,
+        List<AfterMark> topics,
+        int limit,
+        bool countsAll,
+        CancellationToken cancel,
+        bool ignores = true
     )
     {
         var found = new Dictionary<Guid, UnreadPosts>();
         var ignored = ignores ? await ignoring.OfAsync(account, cancel) : IgnoreList.Empty;
         // Some candidates have only new posts of the reader. So this can need more than one query.
-        foreach (var some in (await NotReadAsync(account, topics, cancel)).Chunk(Math.Min(limit, TopicsAtOnce)))
+        foreach (var some in topics.Chunk(Math.Min(limit, TopicsAtOnce)))
         {
             if (found.Count >= limit)
                 break;
@@ -273,7 +298,7 @@ public sealed class Unread(
             var longer = new List<AfterMark>();
             foreach (var topic in some)
             {
-                var (later, unread) = After(topic, recent[topic.Topic], ignored);
+                var (later, unread) = After(topic, recent[topic.Topic].Posts, ignored);
                 if (topic.HasMoved || (later == TopicActivity.MaxRecent && (countsAll || unread.Count == 0)))
                     longer.Add(topic with { Ignores = ignores });
                 else if (unread.Count > 0)
@@ -281,8 +306,8 @@ public sealed class Unread(
             }
             if (longer.Count == 0)
                 continue;
-            foreach (var (key, unread) in (await CountedAsync(longer, cancel)).Where(c => c.Value.Count > 0))
-                found[key.Topic] = unread;
+            foreach (var (key, counted) in (await CountedAsync(longer, cancel)).Where(c => c.Value.Posts.Count > 0))
+                found[key.Topic] = counted.Posts;
         }
         return found;
     }
@@ -321,18 +346,48 @@ public sealed class Unread(
     }
 
     /// <param name="topics">Of one call.</param>
-    private Task<Dictionary<AfterMark, UnreadPosts>> CountedAsync(IEnumerable<AfterMark> topics, CancellationToken cancel) =>
-        _counted.GetAllAsync(
-            topics,
-            async missing =>
-            {
-                var ignored = missing[0].Ignores ? await ignoring.OfAsync(missing[0].Account, default) : IgnoreList.Empty;
-                return await database.ReadAsync(c => Count(c, missing, ignored));
-            },
-            cancel
-        );
+    private Task<Dictionary<AfterMark, Counted>> CountedAsync(IEnumerable<AfterMark> topics, CancellationToken cancel) =>
+        _counted.GetAllAsync(topics, CountAsync, cancel);
 
-    private Dictionary<AfterMark, UnreadPosts> Count(DbConnection connection, List<AfterMark> topics, IgnoreList ignored)
+    private async Task<Dictionary<AfterMark, Counted>> CountAsync(List<AfterMark> topics)
+    {
+        var (since, found) = (versions.Now, new Dictionary<AfterMark, Counted>());
+        var ignored = topics[0].Ignores ? await ignoring.OfAsync(topics[0].Account, default) : IgnoreList.Empty;
+        foreach (var topic in topics)
+            if (WithNewPosts(topic, ignored) is { } counted)
+                found[topic] = counted with { Since = since };
+        if (topics.FindAll(t => !found.ContainsKey(t)) is [_, ..] missing)
+            foreach (var (topic, counted) in await database.ReadAsync(c => Count(c, missing, ignored)))
+                found[topic] = counted with { Since = since };
+        return found;
+    }
+
+    /// <summary>The last count, with the posts that have arrived since. Null if it needs a query.</summary>
+    private Counted? WithNewPosts(AfterMark topic, IgnoreList ignored)
+    {
+        if (
+            _counted.Last(topic) is not { } earlier
+            || ignoring.VersionOf(topic.Account) > earlier.Since
+            || directory.AddedSince(topic.Topic, earlier.Since) is not { } added
+        )
+            return null;
+        var ((first, count), last, _) = earlier;
+        added.RemoveAll(p => p.Id <= topic.Mark || dates.Of(p.Id) <= topic.Mark || p.Author == topic.Account || ignored.Contains(p.Author));
+        foreach (var post in added.Select(p => p.Id).Order())
+        {
+            if (post == last || (count == MaxCounted && post >= first))
+                continue;
+            // It is not known whether the query has counted it.
+            if (post < last)
+                return null;
+            if (++count == 1)
+                first = post;
+            last = post;
+        }
+        return earlier with { Posts = new(first, count), Last = last };
+    }
+
+    private Dictionary<AfterMark, Counted> Count(DbConnection connection, List<AfterMark> topics, IgnoreList ignored)
     {
         var parameters = new DynamicParameters(new { account = Ids.Bytes(topics[0].Account), ignored = ignored.Parameter });
         parameters.Add("horizon", Ids.Bytes(dates.Horizon));
@@ -343,8 +398,8 @@ public sealed class Unread(
                 parameters.Add($"m{i}", Ids.Bytes(topic.Mark));
                 parameters.Add($"v{i}", Ids.Bytes(topic.MovedMark));
                 return $"""
-                    (SELECT {i}, MIN(u.id), COUNT(*) FROM (
-                      SELECT p.topic_id, p.id FROM {PostSql.Public.From} WHERE p.topic_id = @t{i} AND p.id > @m{i}
+                    (SELECT {i}, MIN(u.post), MAX(u.post), COUNT(*) FROM (
+                      SELECT p.topic_id, p.id AS post FROM {PostSql.Public.From} WHERE p.topic_id = @t{i} AND p.id > @m{i}
                         AND p.author_id <> @account AND p.author_id NOT IN @ignored AND (p.node <> {ImportedRow.Origin} OR p.id > @v{i})
                         AND {dates.Sql("p.id")} > @m{i} AND {PostSql.Public.Condition}
                       ORDER BY p.id LIMIT {MaxCounted}) u GROUP BY u.topic_id)
@@ -352,21 +407,25 @@ public sealed class Unread(
             }
         );
         var found = connection
-            .Query<(int Index, byte[] First, long Count)>(string.Join(" UNION ALL ", each), parameters)
-            .ToDictionary(r => topics[r.Index], r => new UnreadPosts(Ids.Of(r.First), (int)r.Count));
-        return topics.ToDictionary(t => t, t => found.GetValueOrDefault(t));
+            .Query<(int Index, byte[] First, byte[] Last, long Count)>(string.Join(" UNION ALL ", each), parameters)
+            .ToDictionary(r => topics[r.Index], r => new Counted(new(Ids.Of(r.First), (int)r.Count), Ids.Of(r.Last), 0));
+        return topics.ToDictionary(t => t, t => found.GetValueOrDefault(t) ?? new(default, Guid.Empty, 0));
     }
 
     /// <summary>For 10,000 readers. A value depends on all posts, and on the marks, levels and ignored people of its reader.</summary>
-    private static Cache<Viewer, T> ForReaders<T>(Versions versions, IgnoredPeople ignoring) =>
+    private static Cache<Viewer, T> ForReaders<T>(Versions versions, TopicDirectory directory, IgnoredPeople ignoring) =>
         new(10_000, versions, (viewer, _) =>
-            Math.Max(VersionOfPosts(versions), VersionOfReader(versions, ignoring, viewer.Account!.Value))
+            Math.Max(directory.VersionOfAll, VersionOfReader(versions, ignoring, viewer.Account!.Value))
         );
 
     private static long VersionOfReader(Versions versions, IgnoredPeople ignoring, Guid account) =>
         Math.Max(versions.Of(account, CoreTables.ReadMark, CoreTables.Attention), ignoring.VersionOf(account));
 
-    private static long VersionOfPosts(Versions versions) => versions.Of(CoreTables.Post, CoreTables.Topic, CoreTables.Decision);
+    /// <param name="Last">The highest counted post.</param>
+    /// <param name="Since">The time of the versions before they were counted.</param>
+    private sealed record Counted(UnreadPosts Posts, Guid Last, long Since);
+
+    private sealed record LatestOfTopic(Guid Channel, Guid[] WithParent, (Guid Date, Guid Author)[] Posts);
 
     private sealed record Listed(List<Candidate> Topics, ChannelTree Tree, Dictionary<Guid, UnreadPosts> Posts);
 

@@ -1,0 +1,73 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Forum.Topics;
+using Dapper;
+
+namespace Connect.BoardWeb.Reading.Notifications;
+
+/// <summary>The newest post of a followed topic, which stands for all its unread ones.</summary>
+/// <param name="Mark">Posts after it are new: the later of the read mark and of the time since which the reader follows.</param>
+/// <param name="MovedMark">See <see cref="MovedMarks"/>.</param>
+/// <param name="IsSeen">The reader has opened their notifications since.</param>
+internal sealed record NewestPost(Guid Id, Guid Topic, Guid Author, Guid Mark, Guid MovedMark, bool IsSeen);
+
+/// <summary>Finds the followed topics whose newest post is unread and by another user. Not if it is a reply or mention, which has a
+/// notification of its own. Topics, marks and levels come from memory.</summary>
+public sealed class TopicNews(BoardDatabase database, TopicDirectory directory, ReaderTopics reader, RowDates dates)
+{
+    /// <summary>The reader has seen their notifications up to this id.</summary>
+    internal async ValueTask<Guid> SeenUpToAsync(Guid account, CancellationToken cancel) =>
+        (await reader.OfReaderAsync(account, [account], cancel))(account).Mark;
+
+    /// <param name="watched">The rows of <see cref="NotificationQueries.Watched"/>.</param>
+    internal async Task<List<NewestPost>> FindAsync(
+        NotificationScope scope,
+        NotificationQueries sql,
+        List<(byte[] Topic, byte[]? Since)> watched,
+        CancellationToken cancel
+    )
+    {
+        if (watched.Count == 0)
+            return [];
+        var (me, table) = (scope.Viewer.Account!.Value, await directory.CurrentAsync(cancel));
+        var active = new Dictionary<Guid, (TopicEntry Topic, Guid Since)>();
+        foreach (var row in watched.Where(w => w.Since is not null))
+        {
+            var since = dates.Of(Ids.Of(row.Since!));
+            if (table.ShownEntryOf(scope.Viewer, Ids.Of(row.Topic)) is { HeldFor: null, IsEmpty: false } topic && topic.Latest > since)
+                active.TryAdd(topic.Id, (topic, since));
+        }
+        if (active.Count == 0)
+            return [];
+        var stateOf = await reader.OfReaderAsync(me, active.Keys.Append(me), cancel);
+        var (found, searched) = (new List<NewestPost>(), new List<Guid>());
+        foreach (var (topic, _) in active.Values)
+        {
+            var (state, latest) = (stateOf(topic.Id), topic.Latest!.Value);
+            if (state.Level is NotificationLevel.Mute or NotificationLevel.Normal || state.Mark >= latest)
+                continue;
+            // Then an earlier post can be the newest one for this reader.
+            if (scope.Ignored.Contains(topic.LatestAuthor) || state.MovedMark >= latest)
+                searched.Add(topic.Id);
+            else
+                AddIfNew(topic.Id, dates.RowOf(latest), topic.LatestAuthor);
+        }
+        if (searched.Count > 0)
+            foreach (var (topic, post, author) in await QueryAsync<(byte[], byte[], byte[])>(sql.Newest(searched)))
+                AddIfNew(Ids.Of(topic), Ids.Of(post), Ids.Of(author));
+        if (found.Count == 0)
+            return found;
+        var addressing = (await QueryAsync<byte[]>(sql.Addressing(found.Select(post => post.Id)))).Select(Ids.Of).ToHashSet();
+        return found.FindAll(post => !addressing.Contains(post.Id));
+
+        void AddIfNew(Guid topic, Guid post, Guid author)
+        {
+            var (state, since, date) = (stateOf(topic), active[topic].Since, dates.Of(post));
+            var mark = state.Mark > since ? state.Mark : since;
+            if (date > mark && author != me)
+                found.Add(new(post, topic, author, mark, state.MovedMark, date <= stateOf(me).Mark));
+        }
+
+        Task<List<T>> QueryAsync<T>(string query) => database.ReadAsync(c => c.Query<T>(query, sql.Parameters()).AsList(), cancel);
+    }
+}
