@@ -38,6 +38,15 @@ public sealed class CacheTests
         Assert.InRange(Enumerable.Range(0, 100_000).Count(_ => _versions.Of(Guid.NewGuid(), CoreTables.Post) > 0), 0, 5);
     }
 
+    /// <summary>About 250 are expected, with a standard deviation of 16.</summary>
+    [Fact]
+    public void Most_members_keep_their_values_while_others_write_thousands_of_rows()
+    {
+        for (var i = 0; i < 30_000; i++)
+            _versions.Add(CoreTables.ReadMark, Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid());
+        Assert.InRange(Enumerable.Range(0, 10_000).Count(_ => _versions.Of(Guid.NewGuid(), CoreTables.ReadMark) > 0), 0, 500);
+    }
+
     [Fact]
     public async Task Callers_share_one_load_even_if_the_first_one_leaves()
     {

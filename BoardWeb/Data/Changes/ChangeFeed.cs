@@ -55,7 +55,7 @@ public sealed class ChangeFeed : IDisposable
     public Versions Versions { get; }
 
     /// <summary>Only the commits of this node, for <see cref="IncludeAsync"/>.</summary>
-    public Versions Own { get; } = new();
+    public Versions Own { get; } = new(Versions.ForSeconds);
 
     /// <summary>The time of <see cref="Versions"/> after the last <see cref="StepAsync"/>, so it changes once a second.</summary>
     public long SteppedAt { get; private set; }

@@ -8,17 +8,22 @@ namespace Connect.BoardWeb.Data.Changes;
 /// A logical clock that tells when rows last changed. A subject of a row is its id or a value in a followed column. What was read after
 /// <see cref="Now"/> is valid as long as the versions of its rows are not higher. Thread-safe.
 /// </summary>
-public class Versions
+/// <param name="slots">Subjects share this many versions, a power of two. Each has two, and the lower one counts. With one, a subject that
+/// shares it with a busy table would need a query after each row, as long as the process runs.</param>
+public class Versions(int slots = Versions.ForMinutes)
 {
-    /// <summary>Subjects share this many versions, 1 MiB. Each has two, and the lower one counts. With one, a subject that
-    /// shares it with a busy table would need a query after each row, as long as the process runs.</summary>
-    private const int Slots = 1 << 17;
+    /// <summary>8 MiB. A subject that has not changed seems changed after 30,000 other rows in 3 of 100 cases. Members come back after
+    /// minutes, and must still find their values.</summary>
+    private const int ForMinutes = 1 << 20;
+
+    /// <summary>1 MiB, for versions that are compared with those of a few seconds ago.</summary>
+    internal const int ForSeconds = 1 << 17;
 
     /// <summary>A third version is shared only between tables. So the new ids of a busy table do not outdate the subjects of quiet
     /// ones.</summary>
     private const int TableSlots = 1 << 12;
 
-    private readonly long[] _slots = new long[Slots],
+    private readonly long[] _slots = new long[slots],
         _tables = new long[TableSlots];
     private readonly Lock _adding = new();
     private long _now,
@@ -102,12 +107,12 @@ public class Versions
     private static int SlotOf(Table table) => RuntimeHelpers.GetHashCode(table) & (TableSlots - 1);
 
     /// <summary>A list asks for a thousand versions, so this uses only the finalizer of SplitMix64.</summary>
-    private static (int First, int Second) SlotsOf(Table table, int subject)
+    private (int First, int Second) SlotsOf(Table table, int subject)
     {
         var hash = ((ulong)RuntimeHelpers.GetHashCode(table) << 32) | (uint)subject;
         hash = (hash ^ (hash >> 30)) * 0xBF58476D1CE4E5B9;
         hash = (hash ^ (hash >> 27)) * 0x94D049BB133111EB;
         hash ^= hash >> 31;
-        return ((int)hash & (Slots - 1), (int)(hash >> 32) & (Slots - 1));
+        return ((int)hash & (_slots.Length - 1), (int)(hash >> 32) & (_slots.Length - 1));
     }
 }

@@ -1,0 +1,67 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Tables;
+using Microsoft.Extensions.Time.Testing;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Forum;
+
+public sealed class PostPagesTests(MariaDbStage ring)
+{
+    /// <summary>The changes come through the other board. The clock of the pages is ahead, so that all posts count as settled.</summary>
+    [Fact, Trait("Run", "all")]
+    public async Task An_earlier_page_is_kept_after_changes_on_later_pages_and_always_equals_the_stored_posts()
+    {
+        await ring.ClocksAgreeAsync();
+        using var admin = ring.Admin(ring.B);
+        var (reader, feed, directory) = (ring.A.Service<PostReader>(), ring.A.Service<ChangeFeed>(), ring.A.Service<TopicDirectory>());
+        var pages = new PostPages(reader, directory, feed, new FakeTimeProvider(DateTimeOffset.UtcNow.AddHours(1)));
+        var (topic, replies) = (await ring.TopicAsync(), new List<Guid>());
+        for (var i = 0; i < PostReader.PageSize + 1; i++)
+            await ReplyAsync();
+
+        var why = new { reason = "a court's order" };
+        await AssertAsync(ReplyAsync, isKept: true);
+        await AssertAsync(() => SendAsync(admin.PutAsync($"/api/v1/posts/{replies[^1]}/reactions/like", null)), isKept: true);
+        await AssertAsync(() => SendAsync(admin.PutAsync($"/api/v1/posts/{replies[3]}/reactions/like", null)), isKept: false);
+        await AssertAsync(() => SendAsync(admin.PutAsJsonAsync($"/api/v1/posts/{replies[4]}", new { body = "edited" })), isKept: false);
+        await AssertAsync(() => SendAsync(admin.PostAsJsonAsync($"/api/v1/posts/{replies[5]}/erase", why)), isKept: false);
+
+        async Task AssertAsync(Func<Task> change, bool isKept)
+        {
+            await ring.StepAsync();
+            var (since, before) = (feed.Versions.Now, await ReadAsync(PageFrom.Start));
+            await ReadAsync(PageFrom.End);
+            await change();
+            await ring.StepAsync();
+            var after = await ReadAsync(PageFrom.Start);
+            await ReadAsync(PageFrom.End);
+            // Background work can outdate all pages, and a stalled machine can make a post late.
+            var isDisturbed = Math.Max(directory.StateVersionOf(topic), feed.Versions.Of(CoreTables.PostRevision)) > since;
+            Assert.Equal(isKept, ReferenceEquals(before, after) || (isKept && isDisturbed));
+        }
+
+        async Task<PostPage> ReadAsync(PageFrom from)
+        {
+            var kept = await pages.ReadAsync(topic, from, null, Viewer.Guest, default);
+            Assert.Equal(ContentOf(await reader.PageAsync(topic, from, null, Viewer.Guest, default)), ContentOf(kept));
+            return kept;
+        }
+
+        async Task ReplyAsync()
+        {
+            var answer = await admin.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = $"Reply {replies.Count}" });
+            replies.Add((await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>()).GetProperty("id").GetGuid());
+        }
+
+        static async Task SendAsync(Task<HttpResponseMessage> request) => (await request).EnsureSuccessStatusCode();
+
+        static List<string> ContentOf(PostPage page) =>
+            [.. page.Posts.Select(p => $"{p.Id} {p.Version} {p.Body} {string.Join(' ', p.Details)}"), $"{page.HasEarlier} {page.HasLater}"];
+    }
+}
