@@ -71,10 +71,10 @@ public static class Identity
         user is Person person ? person.Standing.IsExcluded() : user.HasClaim(Excluded, "1");
 
     /// <summary>The request has a token that an administrator created for a person (<see cref="Delegation"/>).</summary>
-    public static bool IsDelegated(ClaimsPrincipal user) => user.HasClaim(Delegated, "1");
+    public static bool IsDelegated(ClaimsPrincipal user) => user is not Person { IsSession: true } && user.HasClaim(Delegated, "1");
 
     /// <inheritdoc cref="TokenOwner.IsUnconfirmed"/>
-    public static bool IsUnconfirmed(ClaimsPrincipal user) => user.HasClaim(Unconfirmed, "1");
+    public static bool IsUnconfirmed(ClaimsPrincipal user) => user is not Person { IsSession: true } && user.HasClaim(Unconfirmed, "1");
 
     /// <summary>The request has a token of a person that somebody else has or may have created. It opens no conversation.</summary>
     public static bool MayBeDelegated(ClaimsPrincipal user) => IsDelegated(user) || IsUnconfirmed(user);
@@ -137,7 +137,7 @@ public static class Identity
             identity.AddClaim(new(Since, at.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture)));
         if (Standings.WhyNotWrite(account, now) is { } why)
             identity.AddClaim(new(ReadOnlyClaim, why));
-        return new Person(identity, account.Id, standing, role);
+        return new Person(identity, account.Id, standing, role) { IsSession = began is not null };
     }
 
     private static ClaimsPrincipal Of(TokenOwner owner, DateTimeOffset now)
@@ -258,6 +258,9 @@ public static class Identity
         public Standing Standing => standing;
 
         public string Role => role;
+
+        /// <summary>It has none of the claims of a token.</summary>
+        public bool IsSession { get; init; }
     }
 
     /// <summary>Reads <c>Authorization: Bearer TOKEN</c>.</summary>

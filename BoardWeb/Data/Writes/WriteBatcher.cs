@@ -521,7 +521,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         command.CommandText = sql.ToString();
         try
         {
-            return _server!.OwnPart((string)command.ExecuteScalar()!);
+            var position = (string)command.ExecuteScalar()!;
+            _database.Commits.Note(position);
+            return _server!.OwnPart(position);
         }
         catch (DbException)
         {

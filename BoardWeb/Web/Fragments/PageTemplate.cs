@@ -5,6 +5,9 @@ namespace Connect.BoardWeb.Web.Fragments;
 /// <summary>A compressed page with gaps for what differs between the readers of a <see cref="PageShape"/>.</summary>
 public sealed class PageTemplate
 {
+    /// <summary>A shorter text gets hardly smaller, and starting a compressor costs more than sending it.</summary>
+    private const int MinCompressedBytes = 200;
+
     private readonly List<Item> _items = [];
 
     /// <summary>The compressed size in bytes.</summary>
@@ -33,7 +36,7 @@ public sealed class PageTemplate
                 if (html.IndexOf(own[i]) is >= 0 and var at && at < end && own[i].Length > 0)
                     (end, found) = (at, i);
             IsAnonymous &= shape is null || html[..end].IndexOf(Encoding.UTF8.GetBytes(shape.Reader)) < 0;
-            Add(GzipPart.Compress(html[..end]));
+            Add(end is > 0 and < MinCompressedBytes ? GzipPart.Store(html[..end]) : GzipPart.Compress(html[..end]));
             if (found < 0)
                 return;
             _items.Add(new Own(found));
