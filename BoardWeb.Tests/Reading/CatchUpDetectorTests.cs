@@ -100,6 +100,18 @@ public sealed class CatchUpDetectorTests
         }
     }
 
+    [Fact]
+    public void A_flood_ends_as_soon_as_posts_are_calm_although_its_changes_still_count()
+    {
+        var seen = Watermarks.None.With(1, At(0));
+        Assert.False(_detector.Check(seen, 0, isLarge: false, changes: 0));
+        _time.Advance(CatchUpDetector.FloodWindow);
+        Assert.True(_detector.Check(seen, 0, isLarge: false, changes: 100_000));
+        Assert.False(_detector.Check(seen, 0, isLarge: false, changes: 100_000, isCalm: true));
+        Assert.True(_detector.IsFlood);
+        Assert.True(_detector.Check(seen, imports: 1, isLarge: true, changes: 100_000, isCalm: true));
+    }
+
     /// <summary>Moves the clock by one second. The newest row is <paramref name="behind"/> seconds old.</summary>
     private bool Look(int behind)
     {

@@ -291,7 +291,7 @@ public sealed class SearchTests(MariaDbStage mariaDb, MySqlStage mysql)
         var (title, word) = (Word(), Word());
         var channel = Ids.Of(await stage.SqlAsync(c => c.QueryFirst<byte[]>("SELECT id FROM channel WHERE slug = 'general' ORDER BY id")));
         var (topic, earliest, first, twin, repeat, reply) = (ids.Next(), ids.Next(), ids.Next(), ids.Next(), ids.Next(), ids.Next());
-        await ArriveAsync($"{Post(repeat, 4741, key: twin)}; {Post(reply, 4741, reply)}");
+        await ArriveAsync($"{Post(repeat, 4741, key: twin)}; {Post(reply, 4741, reply)}; {Post(ids.Next(), 4741, key: twin)}");
         await ArriveAsync(
             $"INSERT INTO topic (id,node,channel_id,author_id,title) VALUES (0x{topic:N},4742,0x{channel:N},0x{topic:N},'{title}');"
                 + Post(first, 4742, first)

@@ -56,7 +56,7 @@ public sealed class BoardGrowth(SearchIndexer indexer, TopicDirectory directory,
         while (rows.Read())
         {
             cancel.ThrowIfCancellationRequested();
-            var entry = IndexEntry.In(rows);
+            var entry = IndexEntry.In(rows.Handle!);
             if (scope.Admits(entry) && scope.TopicOf(entry.Topic) is { Hidden: false, HeldFor: null })
                 tally.Add(entry.Topic, merged.Resolve(entry.Author), Uuid7.TimeOf(entry.Id), entry.IsFirst);
         }

@@ -114,7 +114,7 @@ public sealed class Contributions(
         while (rows.Read())
         {
             cancel.ThrowIfCancellationRequested();
-            yield return IndexEntry.In(rows);
+            yield return IndexEntry.In(rows.Handle!);
         }
     }
 

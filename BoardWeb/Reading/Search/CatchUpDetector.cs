@@ -22,10 +22,20 @@ public sealed class CatchUpDetector(TimeProvider time)
     /// <summary>The time over which changes are counted. The feed counts them once a second.</summary>
     public static readonly TimeSpan FloodWindow = TimeSpan.FromSeconds(1.5);
 
+    /// <summary>Counted changes show the end of a flood seconds later. It has ended if this time has at most <see
+    /// cref="CalmPosts"/>.</summary>
+    public static readonly TimeSpan CalmWindow = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>500 posts per second.</summary>
+    public const int CalmPosts = 125;
+
     private (long Changes, long At, bool IsFlood)? _counted;
     private Watermarks? _before;
     private long? _since;
     private (long Version, long At) _import;
+
+    /// <summary>The last check has counted the changes of a flood.</summary>
+    public bool IsFlood => _counted is { IsFlood: true };
 
     /// <param name="newest">The current watermarks of the server.</param>
     public bool Check(Watermarks newest) => Check(newest, _import.Version, isLarge: false);
@@ -34,7 +44,8 @@ public sealed class CatchUpDetector(TimeProvider time)
     /// <param name="imports">The version of imports. An import has ended when it stays the same for <see cref="MinProgress"/>.</param>
     /// <param name="isLarge">The last work was mostly for an import.</param>
     /// <param name="changes">The number of all changes so far.</param>
-    public bool Check(Watermarks newest, long imports, bool isLarge, long changes = 0)
+    /// <param name="isCalm">A flood has ended (<see cref="CalmWindow"/>).</param>
+    public bool Check(Watermarks newest, long imports, bool isLarge, long changes = 0, bool isCalm = false)
     {
         _counted ??= (changes, time.GetTimestamp(), false);
         if (time.GetElapsedTime(_counted.Value.At) is var passed && passed >= FloodWindow)
@@ -44,7 +55,7 @@ public sealed class CatchUpDetector(TimeProvider time)
         if (imports != _import.Version)
             _import = (imports, time.GetTimestamp());
         var isImporting = isLarge && time.GetElapsedTime(_import.At) < MinProgress;
-        if (before is null || !(isImporting || _counted.Value.IsFlood || newest.Origins.Any(IsCatchingUp)))
+        if (before is null || !(isImporting || (IsFlood && !isCalm) || newest.Origins.Any(IsCatchingUp)))
         {
             _since = null;
             return false;

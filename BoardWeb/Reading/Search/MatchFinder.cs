@@ -8,12 +8,13 @@ namespace Connect.BoardWeb.Reading.Search;
 internal readonly record struct IndexEntry(Guid Id, Guid Topic, Guid Author, bool IsFirst)
 {
     /// <summary>The current row of a query for all columns of the table <c>entry</c>.</summary>
-    public static IndexEntry In(SqliteDataReader rows)
-    {
-        return new(IdIn(1), IdIn(2), IdIn(3), raw.sqlite3_column_int(rows.Handle, 4) != 0);
-
-        Guid IdIn(int column) => new(raw.sqlite3_column_blob(rows.Handle, column), bigEndian: true);
-    }
+    public static IndexEntry In(sqlite3_stmt row) =>
+        new(
+            SqliteStatements.IdIn(row, 1),
+            SqliteStatements.IdIn(row, 2),
+            SqliteStatements.IdIn(row, 3),
+            raw.sqlite3_column_int(row, 4) != 0
+        );
 }
 
 /// <summary>Reads the matches of one search that its scope admits, newest first.</summary>
@@ -77,7 +78,7 @@ internal sealed class MatchFinder(SqliteConnection connection, SearchQuery query
         using var rows = command.ExecuteReader();
         for (var skipped = 0; rows.Read(); )
         {
-            var post = IndexEntry.In(rows);
+            var post = IndexEntry.In(rows.Handle!);
             if (scope.Admits(post))
                 yield return (rows.GetInt64(0), post);
             else if (++skipped % SkippedAtOnce == 0)

@@ -94,12 +94,9 @@ public sealed class SearchIndex : IDisposable
     private readonly SemaphoreSlim _readers = new(MaxReaders, MaxReaders);
     private readonly string _file;
     private readonly SqliteConnection _writer;
+    private readonly SqliteStatements _statements;
     private readonly SearchVocabulary _vocabulary;
 
-    /// <summary>Prepared statements. They halve the time for indexing a post.</summary>
-    private readonly Dictionary<string, SqliteCommand> _prepared = [];
-
-    private SqliteTransaction? _transaction;
     private bool _isPurging;
 
     /// <summary>Opens or creates the file.</summary>
@@ -111,7 +108,8 @@ public sealed class SearchIndex : IDisposable
         try
         {
             _writer = Open();
-            _vocabulary = new(_writer);
+            _statements = new(_writer);
+            _vocabulary = new(_writer, _statements);
             if (
                 Scalar(_writer, "SELECT COUNT(*) FROM sqlite_master WHERE name = 'about'") is 1L
                 && Scalar(_writer, "SELECT ring || ' ' || layout FROM about") is string about
@@ -133,7 +131,8 @@ public sealed class SearchIndex : IDisposable
         }
         Delete(file);
         _writer = Open();
-        _vocabulary = new(_writer);
+        _statements = new(_writer);
+        _vocabulary = new(_writer, _statements);
         Execute(
             _writer,
             $"""
@@ -182,8 +181,11 @@ public sealed class SearchIndex : IDisposable
     }
 
     /// <summary>The indexed posts that came before their topic, or that get or lose its title because of an earlier post.</summary>
-    internal IEnumerable<Guid> OutdatedBy(IEnumerable<IndexedPost> posts) =>
-        posts
+    internal IEnumerable<Guid> OutdatedBy(IEnumerable<IndexedPost> posts)
+    {
+        var withoutTopic = $"channel : \"{Guid.Empty:N}\"";
+        var hasEarlyPosts = Oldest(withoutTopic, -Apart, 1).Count > 0;
+        return posts
             .Where(post => post.Channel != Guid.Empty)
             .GroupBy(post => post.Topic)
             .SelectMany(topic =>
@@ -191,11 +193,10 @@ public sealed class SearchIndex : IDisposable
                 var (own, earliest) = (topic.Select(post => post.Id), topic.Min(post => post.Id));
                 var others = StartOf(topic.Key).ExceptBy(own, post => post.Id).ToList();
                 var hasTitle = topic.Any(post => post.Title.Length > 0) || others.Exists(post => post.IsFirst);
-                return others
-                    .Where(post => post.Id > earliest && (post.IsFirst || !hasTitle))
-                    .Concat(Oldest($"channel : \"{Guid.Empty:N}\" AND topic : \"{topic.Key:N}\"", -Apart, int.MaxValue))
-                    .Select(post => post.Id);
+                var early = hasEarlyPosts ? Oldest($"{withoutTopic} AND topic : \"{topic.Key:N}\"", -Apart, int.MaxValue) : [];
+                return others.Where(post => post.Id > earliest && (post.IsFirst || !hasTitle)).Concat(early).Select(post => post.Id);
             });
+    }
 
     /// <summary>The first indexed posts of a topic.</summary>
     internal IEnumerable<IndexEntry> StartOf(Guid topic) => Oldest($"topic : \"{topic:N}\"", 0, MaxTies);
@@ -206,19 +207,11 @@ public sealed class SearchIndex : IDisposable
     /// <summary>The posts that are not indexed in this state.</summary>
     internal List<IndexedPost> Differing(List<IndexedPost> posts)
     {
-        const string Sql = "SELECT value FROM digest WHERE number = @number";
+        const string Sql = "SELECT 1 FROM digest WHERE number = ?1 AND value = ?2";
         using var transaction = _writer.BeginTransaction(deferred: true); // otherwise each statement locks the file
-        _transaction = transaction;
-        try
-        {
-            return posts.FindAll(post =>
-                PlaceOf(post.Id) is not (var number, true) || Prepared(Sql, ("@number", number)).ExecuteScalar() as long? != post.Digest()
-            );
-        }
-        finally
-        {
-            _transaction = null;
-        }
+        return posts.FindAll(post =>
+            PlaceOf(post.Id) is not (var number, true) || _statements.Query(Sql, static _ => true, number, post.Digest()).Count == 0
+        );
     }
 
     /// <summary>The indexed posts below a number, highest first.</summary>
@@ -250,7 +243,6 @@ public sealed class SearchIndex : IDisposable
     internal void Write(IReadOnlyCollection<IndexedPost> posts)
     {
         using var transaction = _writer.BeginTransaction();
-        _transaction = transaction;
         try
         {
             // FTS5 begins a new segment whenever a number is lower than the one before it.
@@ -261,10 +253,6 @@ public sealed class SearchIndex : IDisposable
         {
             _vocabulary.Forget();
             throw;
-        }
-        finally
-        {
-            _transaction = null;
         }
         transaction.Commit();
     }
@@ -311,9 +299,7 @@ public sealed class SearchIndex : IDisposable
 
     public void Dispose()
     {
-        foreach (var command in _prepared.Values)
-            command.Dispose();
-        _vocabulary.Dispose();
+        _statements.Dispose();
         _writer.Dispose();
         _readers.Dispose();
     }
@@ -362,51 +348,43 @@ public sealed class SearchIndex : IDisposable
             Pooling = false,
         }.ToString();
 
-    private IEnumerable<IndexEntry> Oldest(string match, long first, int limit)
+    private List<IndexEntry> Oldest(string match, long first, long limit)
     {
         const string Sql = """
             SELECT number, id, entry.topic, entry.author, is_first FROM word CROSS JOIN entry ON number = word.rowid
-            WHERE word MATCH @match AND word.rowid >= @first ORDER BY word.rowid LIMIT @limit
+            WHERE word MATCH ?1 AND word.rowid >= ?2 ORDER BY word.rowid LIMIT ?3
             """;
-        using var rows = Prepared(Sql, ("@match", match), ("@first", first), ("@limit", limit)).ExecuteReader();
-        while (rows.Read())
-            yield return IndexEntry.In(rows);
+        return _statements.Query(Sql, IndexEntry.In, match, first, limit);
     }
 
     private void Add(IndexedPost post)
     {
         var (number, isKnown) = PlaceOf(post.Id);
         foreach (var row in isKnown ? [number - Apart, number] : Array.Empty<long>())
-            Prepared("DELETE FROM word WHERE rowid = @row; DELETE FROM entry WHERE number = @row", ("@row", row)).ExecuteNonQuery();
-        Prepared(
-                "REPLACE INTO post VALUES (@number, @id, @origin)",
-                ("@number", number),
-                ("@id", Ids.Bytes(post.Id)),
-                ("@origin", post.Origin)
-            )
-            .ExecuteNonQuery();
-        Prepared("REPLACE INTO digest VALUES (@number, @value)", ("@number", number), ("@value", post.Digest())).ExecuteNonQuery();
+        {
+            _statements.Run("DELETE FROM word WHERE rowid = ?1", row);
+            _statements.Run("DELETE FROM entry WHERE number = ?1", row);
+        }
+        _statements.Run("REPLACE INTO post VALUES (?1, ?2, ?3)", number, post.Id, post.Origin);
+        _statements.Run("REPLACE INTO digest VALUES (?1, ?2)", number, post.Digest());
         if (post.Body is null)
             return;
         var (title, body) = (SearchWords.Of(post.Title), SearchWords.Of(post.Body));
-        _vocabulary.Add(title.Concat(body), _transaction!);
+        var words = title.Count == 0 ? body : title.Concat(body);
+        _vocabulary.Add(words);
         number -= post.IsForModerators ? Apart : 0;
-        Prepared(
-                """
-                INSERT INTO word (rowid, title, body, topic, author, channel, language)
-                  VALUES (@number, @title, @body, @topic, @author, @channel, @language);
-                REPLACE INTO entry VALUES (@number, @id, unhex(@topic), unhex(@author), @title <> '')
-                """,
-                ("@number", number),
-                ("@id", Ids.Bytes(post.Id)),
-                ("@title", SearchWords.Joined(title)),
-                ("@body", SearchWords.Joined(body)),
-                ("@topic", post.Topic.ToString("N")),
-                ("@author", post.Author.ToString("N")),
-                ("@channel", post.Channel.ToString("N")),
-                ("@language", string.Join(' ', SearchLanguage.Of(title.Concat(body))))
-            )
-            .ExecuteNonQuery();
+        _statements.Run(
+            "INSERT INTO word (rowid, title, body, topic, author, channel, language) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
+            number,
+            SearchWords.Joined(title),
+            SearchWords.Joined(body),
+            post.Topic.ToString("N"),
+            post.Author.ToString("N"),
+            post.Channel.ToString("N"),
+            string.Join(' ', SearchLanguage.Of(words))
+        );
+        var isFirst = title.Count > 0 ? 1L : 0L;
+        _statements.Run("REPLACE INTO entry VALUES (?1, ?2, ?3, ?4, ?5)", number, post.Id, post.Topic, post.Author, isFirst);
     }
 
     /// <summary>The number of a post: 48 bits of milliseconds, 12 bits of the counter and 3 random bits of its id.</summary>
@@ -425,24 +403,12 @@ public sealed class SearchIndex : IDisposable
     private (long Number, bool IsKnown) PlaceOf(Guid id)
     {
         var number = Number(id);
-        for (; IdAt(number) is { } found; number++)
+        for (; _statements.Query(IdOfNumber, static row => SqliteStatements.IdIn(row, 0), number) is [var found]; number++)
         {
-            if (Ids.Of(found) == id)
+            if (found == id)
                 return (number, true);
         }
         return (number, false);
-    }
-
-    private byte[]? IdAt(long number) => Prepared(IdOfNumber, ("@number", number)).ExecuteScalar() as byte[];
-
-    private SqliteCommand Prepared(string sql, params ReadOnlySpan<(string Name, object Value)> parameters)
-    {
-        if (!_prepared.TryGetValue(sql, out var command))
-            _prepared.Add(sql, command = Command(_writer, sql, parameters));
-        command.Transaction = _transaction;
-        for (var i = 0; i < parameters.Length; i++)
-            command.Parameters[i].Value = parameters[i].Value;
-        return command;
     }
 
     private SqliteConnection Open()

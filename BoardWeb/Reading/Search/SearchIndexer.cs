@@ -18,6 +18,7 @@ namespace Connect.BoardWeb.Reading.Search;
 public sealed class SearchIndexer(
     BoardDatabase database,
     ChangeFeed feed,
+    NodeNames nodes,
     NodeSettings settings,
     TimeProvider time,
     ILogger<SearchIndexer> log
@@ -31,7 +32,8 @@ public sealed class SearchIndexer(
     private volatile SearchIndex? _index;
     private volatile string? _fault = "This server has not opened its search index yet. Try again in a few seconds.";
     private volatile bool _complete;
-    private bool _hadWholeTopics;
+    private bool _hadWholeTopics,
+        _isCalm;
     private SearchRepair? _repair;
     private ChangeCursor? _cursor;
 
@@ -73,6 +75,11 @@ public sealed class SearchIndexer(
                 {
                     if (await WorkAsync(mayPause: true, stoppingToken))
                         continue;
+                    if (!_complete && _catchingUp.IsFlood && !_isCalm)
+                    {
+                        await Task.Delay(CatchUpDetector.CalmWindow / 2, time, stoppingToken);
+                        continue;
+                    }
                 }
                 catch (Exception e) when (e is DatabaseUnavailableException or DbException and not SqliteException)
                 {
@@ -107,6 +114,7 @@ public sealed class SearchIndexer(
             var (rows, version) = (feed.Rows!, feed.Versions.Of(SearchUpdate.Tables));
             var index = _index ?? await OpenAsync(rows, cancel);
             var (update, hasNews) = (new SearchUpdate(database, index, time, log), _read != (rows, version));
+            await NoteCalmAsync(update, cancel);
             if (IsBusy() && hasNews && mayPause)
             {
                 _complete = false;
@@ -138,9 +146,17 @@ public sealed class SearchIndexer(
         }
     }
 
-    private bool IsBusy() => _catchingUp.Check(feed.Seen, feed.Versions.Of(CoreTables.ImportNote), _hadWholeTopics, feed.Versions.Now);
+    private bool IsBusy() =>
+        _catchingUp.Check(feed.Seen, feed.Versions.Of(CoreTables.ImportNote), _hadWholeTopics, feed.Versions.Now, _isCalm);
 
-    private static async Task<bool> FollowAsync(
+    /// <summary>A server that is behind can get a flood of posts that are not among the latest.</summary>
+    private async Task NoteCalmAsync(SearchUpdate update, CancellationToken cancel) =>
+        _isCalm =
+            _catchingUp.IsFlood
+            && !feed.MayArrive(Guid.CreateVersion7(time.GetUtcNow() - CatchUpDetector.MinProgress), nodes.OtherWriters)
+            && await update.IsCalmAsync(cancel);
+
+    private async Task<bool> FollowAsync(
         SearchIndex index,
         ChangeCursor cursor,
         SearchUpdate update,
@@ -152,10 +168,11 @@ public sealed class SearchIndexer(
         index.Mark(cursor.Settled);
         return isDone;
 
-        Task ApplyAsync(IReadOnlyList<RowChange> changes)
+        async Task ApplyAsync(IReadOnlyList<RowChange> changes)
         {
             index.Mark(cursor.Settled);
-            return update.ApplyAsync(changes, cancel);
+            await update.ApplyAsync(changes, cancel);
+            await NoteCalmAsync(update, cancel);
         }
     }
 

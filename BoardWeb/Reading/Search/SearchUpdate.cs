@@ -65,6 +65,20 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
             AddValid(index.Write, index.Differing(await ReadAsync(some, cancel)));
     }
 
+    /// <summary>True if the latest posts are too few for a flood, by the times in their ids.</summary>
+    public Task<bool> IsCalmAsync(CancellationToken cancel)
+    {
+        const string Sql = "SELECT 1 FROM post WHERE id >= @first AND id < @end ORDER BY id LIMIT 1 OFFSET @CalmPosts";
+        var now = time.GetUtcNow();
+        var latest = new
+        {
+            first = Ids.Bytes(Uuid7.LowestAt(now - CatchUpDetector.CalmWindow)),
+            end = Ids.Bytes(Uuid7.LowestAt(now)),
+            CatchUpDetector.CalmPosts,
+        };
+        return database.ReadAsync(c => c.ExecuteScalar<int?>(Sql, latest) is null, cancel);
+    }
+
     /// <summary>Runs a query that takes <c>@ids</c> and returns ids.</summary>
     public async Task<Guid[]> IdsAsync(string sql, IReadOnlyCollection<Guid> ids, CancellationToken cancel) =>
         ids.Count == 0 ? [] : await QueryAsync(sql, new { ids = ids.Select(Ids.Bytes) }, cancel);
@@ -132,25 +146,26 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
         // leave them out, so a removal changes only titles. Few posts have revisions or duplicates, so only those need more.
         var approved = new PostSql(Viewer.Guest, PostFacts.Review | PostFacts.TopicReview);
         var published = approved with { Viewer = Viewer.Staff with { OnlyPublished = true } };
-        var rows = connection.QueryOnce<Row>(
+        var found = connection.QueryOnce<Row>(
             $"""
             SELECT p.id, p.node, p.topic_id AS topic, p.author_id AS author, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body,
-              t.title, t.channel_id AS channel,
-              {Folding.Decision("t.id", DecisionProperty.Channel)} AS moved, {Folding.Decision("t.id", DecisionProperty.Title)} AS renamed,
               {approved.Condition} AS approved, {published.Condition} AS published,
-              EXISTS (SELECT 1 FROM post_revision r WHERE r.post_id = p.id) AS revised,
-              (SELECT MIN(twin.id) FROM post twin FORCE INDEX (by_request)
-                WHERE twin.request_key = p.request_key AND twin.id <> p.id AND {ValidId.Is("twin.id")}) AS twin
-            FROM post p LEFT JOIN topic t ON t.id = p.topic_id {approved.Joins}
-            WHERE p.id IN ({string.Join(',', posts.Select(id => $"0x{id:N}"))}) AND {ValidId.Is("p.id")}
+              EXISTS (SELECT 1 FROM post_revision r WHERE r.post_id = p.id) AS revised, twin.id AS twin
+            FROM post p {approved.Joins} LEFT JOIN post twin FORCE INDEX (by_request)
+              ON twin.request_key = p.request_key AND twin.id <> p.id AND {ValidId.Is("twin.id")}
+            WHERE p.id IN ({Listed(posts)}) AND {ValidId.Is("p.id")}
             """
         );
+        if (found.Count == 0)
+            return [];
+        var rows = found.OrderBy(row => Ids.OrNull(row.Twin)).DistinctBy(row => Ids.Of(row.Id)).ToList();
         var states = PostRevisions.Of(connection, [.. rows.Where(row => row.Revised).Select(row => Ids.Of(row.Id))]);
-        var opening = FirstPost.Of(connection, rows.Select(row => Ids.Of(row.Topic)).ToHashSet(), WithoutTitle);
+        var topics = TopicsOf(connection, rows.Select(row => Ids.Of(row.Topic)).Distinct());
         return rows.ConvertAll(row =>
         {
             var id = Ids.Of(row.Id);
             var state = states.GetValueOrDefault(id, PostState.AsWritten);
+            var topic = topics.GetValueOrDefault(Ids.Of(row.Topic));
             var shown =
                 state is { Deleted: null, Review: null or { Value: Approval.Approved } }
                 && row.Published
@@ -160,9 +175,9 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
                 row.Node,
                 Ids.Of(row.Topic),
                 Ids.Of(row.Author),
-                opening.Contains(id) ? row.Renamed ?? row.Title ?? "" : "",
+                topic.First == id ? topic.Title : "",
                 shown ? state.Edit?.Body ?? row.Body : null,
-                row.Channel is { } channel ? DecisionProperty.ChannelOf(row.Moved, Ids.Of(channel)) : Guid.Empty,
+                topic.Channel,
                 state.Erasure is not null
             )
             {
@@ -172,6 +187,23 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
         });
     }
 
+    /// <summary>Topics that have not arrived are left out.</summary>
+    private static Dictionary<Guid, (Guid? First, string Title, Guid Channel)> TopicsOf(DbConnection connection, IEnumerable<Guid> ids) =>
+        connection
+            .QueryOnce<(byte[] Id, byte[]? First, string Title, string? Renamed, byte[] Channel, string? Moved)>(
+                $"""
+                SELECT t.id, {FirstPost.In("t.id", WithoutTitle)}, t.title, {Folding.Decision("t.id", DecisionProperty.Title)},
+                  t.channel_id, {Folding.Decision("t.id", DecisionProperty.Channel)}
+                FROM topic t WHERE t.id IN ({Listed(ids)})
+                """
+            )
+            .ToDictionary(
+                t => Ids.Of(t.Id),
+                t => (Ids.OrNull(t.First), t.Renamed ?? t.Title, DecisionProperty.ChannelOf(t.Moved, Ids.Of(t.Channel)))
+            );
+
+    private static string Listed(IEnumerable<Guid> ids) => string.Join(',', ids.Select(id => $"0x{id:N}"));
+
     private sealed class Row
     {
         public byte[] Id { get; init; } = [];
@@ -179,15 +211,11 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
         public byte[] Topic { get; init; } = [];
         public byte[] Author { get; init; } = [];
         public string Body { get; init; } = "";
-        public string? Title { get; init; }
-        public byte[]? Channel { get; init; }
-        public string? Moved { get; init; }
-        public string? Renamed { get; init; }
         public bool Approved { get; init; }
         public bool Published { get; init; }
         public bool Revised { get; init; }
 
-        /// <summary>The earliest other post with the same request key.</summary>
+        /// <summary>Another post with the same request key.</summary>
         public byte[]? Twin { get; init; }
     }
 }

@@ -6,7 +6,7 @@ namespace Connect.BoardWeb.Reading.Search;
 /// The distinct words of the index, among which a search finds other forms of its words. FTS5 can list them too, but it reads all places
 /// of a frequent word before it finds the next word.
 /// </summary>
-internal sealed class SearchVocabulary : IDisposable
+internal sealed class SearchVocabulary(SqliteConnection writer, SqliteStatements statements)
 {
     public const string Table = "CREATE TABLE vocabulary (word TEXT PRIMARY KEY) WITHOUT ROWID;";
 
@@ -17,28 +17,12 @@ internal sealed class SearchVocabulary : IDisposable
     private const int MaxRemembered = 50_000;
 
     private readonly HashSet<string> _remembered = [];
-    private readonly SqliteConnection _writer;
-    private readonly SqliteCommand _insert;
-    private readonly SqliteParameter _word;
 
-    public SearchVocabulary(SqliteConnection writer)
+    public void Add(IEnumerable<SearchWord> words)
     {
-        _writer = writer;
-        _insert = writer.CreateCommand();
-        _insert.CommandText = "INSERT OR IGNORE INTO vocabulary VALUES (@word)";
-        _word = _insert.Parameters.AddWithValue("@word", "");
-    }
-
-    public void Add(IEnumerable<SearchWord> words, SqliteTransaction transaction)
-    {
-        _insert.Transaction = transaction;
-        foreach (var word in words)
-        {
-            if (word.Text.Length is < 2 or > MaxLength || word.Text.Any(char.IsAsciiDigit) || !_remembered.Add(word.Text))
-                continue;
-            _word.Value = word.Text;
-            _insert.ExecuteNonQuery();
-        }
+        foreach (var (text, _, _) in words)
+            if (text.Length is >= 2 and <= MaxLength && !text.AsSpan().ContainsAnyInRange('0', '9') && _remembered.Add(text))
+                statements.Run("INSERT OR IGNORE INTO vocabulary VALUES (?1)", text);
         if (_remembered.Count > MaxRemembered)
             Forget();
     }
@@ -50,8 +34,8 @@ internal sealed class SearchVocabulary : IDisposable
     public void Rebuild()
     {
         Forget();
-        using var transaction = _writer.BeginTransaction(); // searches go on meanwhile
-        using var command = _writer.CreateCommand();
+        using var transaction = writer.BeginTransaction(); // searches go on meanwhile
+        using var command = writer.CreateCommand();
         command.CommandText = $"""
             CREATE VIRTUAL TABLE temp.term USING fts5vocab (main, word, col);
             DELETE FROM vocabulary;
@@ -72,6 +56,4 @@ internal sealed class SearchVocabulary : IDisposable
         while (rows.Read())
             yield return rows.GetString(0);
     }
-
-    public void Dispose() => _insert.Dispose();
 }
