@@ -19,11 +19,17 @@ internal static class TokenLimits
 
     /// <summary>An unconfirmed token must not learn which ids are conversations. So it is told the reason for every topic and post that it
     /// does not find.</summary>
-    public static async ValueTask<object?> ExplainAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
+    public static ValueTask<object?> ExplainAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {
-        var (user, result) = (context.HttpContext.User, await next(context));
-        var detail = result is ProblemHttpResult problem && Identity.IsUnconfirmed(user) ? problem.ProblemDetails.Detail : null;
-        return detail is not null && (detail == T["TopicNotFound"] || detail == T["PostNotFound"]) ? Refused(user) : result;
+        var user = context.HttpContext.User;
+        return Identity.IsUnconfirmed(user) ? WithReasonAsync() : next(context);
+
+        async ValueTask<object?> WithReasonAsync()
+        {
+            var result = await next(context);
+            var detail = (result as ProblemHttpResult)?.ProblemDetails.Detail;
+            return detail is not null && (detail == T["TopicNotFound"] || detail == T["PostNotFound"]) ? Refused(user) : result;
+        }
     }
 
     public static string Reason(ClaimsPrincipal user) => Identity.IsUnconfirmed(user) ? T["TokenNeedsConfirming"] : T["NeedsOwnToken"];

@@ -25,10 +25,10 @@ public static class ApiEndpoints
             .ProducesProblem(503)
             .AddEndpointFilter(TokenLimits.ExplainAsync)
             .AddEndpointFilter(
-                async (context, next) =>
+                (context, next) =>
                     !HttpMethods.IsGet(context.HttpContext.Request.Method) && Identity.ReadOnlyReason(context.HttpContext.User) is { } why
-                        ? Problem(403, why)
-                        : await next(context)
+                        ? ValueTask.FromResult<object?>(Problem(403, why))
+                        : next(context)
             );
         api.MapModeration();
         api.MapStandings();

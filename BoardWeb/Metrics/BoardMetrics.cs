@@ -8,14 +8,13 @@ public sealed class BoardMetrics
     private static readonly double[] Latencies = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 
     private readonly MetricFactory _create;
-    private readonly Counter _requests;
+    private readonly Counter.Child[] _requests;
 
     public BoardMetrics()
     {
         _create = Prometheus.Metrics.WithCustomRegistry(Registry);
-        _requests = _create.CreateCounter("connect_board_requests_total", "Requests answered, by class of status.", "status");
-        for (var status = 100; status <= 500; status += 100)
-            _requests.WithLabels(ClassOf(status));
+        var requests = _create.CreateCounter("connect_board_requests_total", "Requests answered, by class of status.", "status");
+        _requests = [.. Enumerable.Range(1, 5).Select(hundreds => requests.WithLabels($"{hundreds}xx"))];
         Writes = Count("connect_board_writes_total", "Writes committed.");
         Posts = Count("connect_board_posts_total", "Posts committed.");
         WritesRefused = Count(
@@ -92,7 +91,7 @@ public sealed class BoardMetrics
 
     public Gauge Subscribers { get; }
 
-    public void Answered(int status) => _requests.WithLabels(ClassOf(status)).Inc();
+    public void Answered(int status) => _requests[Math.Clamp(status / 100, 1, 5) - 1].Inc();
 
     /// <summary>Adds a gauge whose value is read whenever the metrics are requested.</summary>
     public void AddGauge(string name, string help, Func<double> read)
@@ -100,8 +99,6 @@ public sealed class BoardMetrics
         var gauge = _create.CreateGauge(name, help);
         Registry.AddBeforeCollectCallback(() => gauge.Set(read()));
     }
-
-    private static string ClassOf(int status) => $"{Math.Clamp(status / 100, 1, 5)}xx";
 
     private Counter Count(string name, string help) => _create.CreateCounter(name, help);
 

@@ -8,6 +8,12 @@ namespace Connect.Node.Database;
 /// up to <see cref="MaxDrift"/>. So ids increase, unless the wall clock is set back further. Then they follow it.</summary>
 public sealed class Uuid7(TimeProvider time)
 {
+    /// <summary>Random bytes for 64 ids. A call of the generator costs much more than its bytes.</summary>
+    private const int RandomBytes = 512;
+
+    [ThreadStatic]
+    private static Memory<byte> _unusedRandom;
+
     private readonly Lock _gate = new();
     private long _lastMilliseconds;
     private int _counter;
@@ -105,7 +111,10 @@ public sealed class Uuid7(TimeProvider time)
     private static Guid Make(long milliseconds, int counter)
     {
         Span<byte> bytes = stackalloc byte[16];
-        RandomNumberGenerator.Fill(bytes[8..]);
+        if (_unusedRandom.IsEmpty)
+            _unusedRandom = RandomNumberGenerator.GetBytes(RandomBytes);
+        _unusedRandom.Span[..8].CopyTo(bytes[8..]);
+        _unusedRandom = _unusedRandom[8..];
         BinaryPrimitives.WriteInt64BigEndian(bytes, (milliseconds << 16) | 0x7000L | (long)counter);
         bytes[8] = (byte)((bytes[8] & 0x3F) | 0x80);
         return new(bytes, bigEndian: true);

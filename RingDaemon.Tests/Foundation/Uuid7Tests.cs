@@ -23,6 +23,13 @@ public sealed class Uuid7Tests
     }
 
     [Fact]
+    public void Each_id_has_random_bits_of_its_own()
+    {
+        var ids = new Uuid7(_clock);
+        Assert.Distinct(Enumerable.Range(0, 1000).Select(_ => BitConverter.ToUInt64(Uuid7.ToBytes(ids.Next()), 8)));
+    }
+
+    [Fact]
     public void Ids_follow_a_clock_that_is_corrected()
     {
         var (ids, right) = (new Uuid7(_clock), _clock.GetUtcNow());

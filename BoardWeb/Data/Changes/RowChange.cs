@@ -14,5 +14,13 @@ public sealed record RowChange(Table Table, long Origin, Guid Id, byte[][] Value
 
     public string TextIn(string column) => Encoding.UTF8.GetString(ValueIn(column));
 
-    private byte[] ValueIn(string column) => Values[Table.Followed!.Index().First(followed => followed.Item == column).Index];
+    /// <remarks>Without LINQ, because each node calls it for each row.</remarks>
+    private byte[] ValueIn(string column)
+    {
+        var followed = Table.Followed!;
+        for (var i = 0; i < followed.Count; i++)
+            if (followed[i] == column)
+                return Values[i];
+        throw new InvalidOperationException($"The column {column} of {Table} is not followed.");
+    }
 }

@@ -53,11 +53,15 @@ public sealed class CollectionTokens(DocumentStore store, AccountCache accounts,
 
     private static string IdOf(string token) => Convert.ToHexStringLower(ApiTokens.HashOf(token));
 
-    private async Task AuthenticateAsync(HttpContext context, RequestDelegate next)
+    private Task AuthenticateAsync(HttpContext context, RequestDelegate next) =>
+        Identity.TokenOf(context.Request) is { } token && token.StartsWith(Identity.CollectionTokenPrefix, StringComparison.Ordinal)
+            ? WithTokenAsync(token, context, next)
+            : next(context);
+
+    private async Task WithTokenAsync(string token, HttpContext context, RequestDelegate next)
     {
-        if (Identity.TokenOf(context.Request) is { } token && token.StartsWith(Identity.CollectionTokenPrefix, StringComparison.Ordinal))
-            foreach (var collection in await CollectionsOfAsync(context))
-                context.User = await UserAsync(collection, token, context.RequestAborted) ?? context.User;
+        foreach (var collection in await CollectionsOfAsync(context))
+            context.User = await UserAsync(collection, token, context.RequestAborted) ?? context.User;
         await next(context);
     }
 

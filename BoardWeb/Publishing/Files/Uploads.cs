@@ -39,19 +39,17 @@ public sealed class Uploads(ClientShares shares, FileQuotas quotas)
             rate.MinDataRate = MinRate;
     }
 
-    private async Task InvokeAsync(HttpContext context, RequestDelegate next)
+    private Task InvokeAsync(HttpContext context, RequestDelegate next) =>
+        !HttpMethods.IsPost(context.Request.Method)
+        || context.Request.ContentLength <= RequestLimits.Bytes
+        || context.GetEndpoint()?.Metadata.GetMetadata<TakesFilesAttribute>() is null
+        || Identity.AccountOf(context.User) is null
+        || Identity.ReadOnlyReason(context.User) is not null
+            ? next(context)
+            : ReceiveAsync(context, next);
+
+    private async Task ReceiveAsync(HttpContext context, RequestDelegate next)
     {
-        if (
-            !HttpMethods.IsPost(context.Request.Method)
-            || context.Request.ContentLength <= RequestLimits.Bytes
-            || context.GetEndpoint()?.Metadata.GetMetadata<TakesFilesAttribute>() is null
-            || Identity.AccountOf(context.User) is null
-            || Identity.ReadOnlyReason(context.User) is not null
-        )
-        {
-            await next(context);
-            return;
-        }
         var length = Math.Max(context.Request.ContentLength ?? 0, FileRules.MaxRequestBytes);
         var isLarge = length > FileRules.MaxRequestBytes;
         if (isLarge && length > quotas.Limits.Largest + RequestLimits.Bytes)
