@@ -14,6 +14,7 @@ var root = new RootCommand(
     SpeedVerb.Create(),
     ReleaseVerb.Create(),
     ReleasePagesVerb.Create(),
+    ReleasePagesVerb.CreateDay(),
     FalseBridgesVerb.Create(),
     FarApartVerb.Create(),
     LiveVerb.Create(),

@@ -274,6 +274,41 @@ public sealed class ScenarioRunTests : IClassFixture<ScriptedBoard>, IDisposable
         );
     }
 
+    [Fact]
+    public async Task A_stream_stays_open_until_its_person_opens_another_one_or_leaves()
+    {
+        var ended = new Dictionary<string, TaskCompletionSource> { ["/a"] = new(), ["/b"] = new() };
+        var lastWasOpen = false;
+        _board.Answer = async http =>
+        {
+            if (ended.TryGetValue(http.Request.Path.Value!, out var end))
+            {
+                http.Response.ContentType = "text/event-stream";
+                await http.Response.WriteAsync("data: hello\n\n", http.RequestAborted);
+                using var leaving = http.RequestAborted.Register(end.SetResult);
+                await end.Task;
+                return Results.Empty;
+            }
+            await ended["/a"].Task;
+            lastWasOpen = !ended["/b"].Task.IsCompleted;
+            return Results.Ok();
+        };
+        var result = await RunAsync("steps: [{listen: /a}, {listen: /b}, {get: /page}]");
+        Assert.Empty(result.Load.Failures);
+        Assert.True(lastWasOpen);
+        await ended["/b"].Task.WaitAsync(TimeSpan.FromMinutes(2), TestContext.Current.CancellationToken);
+    }
+
+    [Theory]
+    [InlineData(200, "the answer is no live stream")]
+    [InlineData(429, "429")]
+    public async Task Listening_to_anything_but_a_stream_is_an_error(int status, string detail)
+    {
+        Answer(_ => Results.StatusCode(status));
+        var result = await RunAsync("steps: [{name: open, listen: /a}]");
+        Assert.Equal($"open: {detail}", Assert.Single(result.Load.Failures).Key);
+    }
+
     private void Answer(Func<HttpContext, IResult> answer) => _board.Answer = http => Task.FromResult(answer(http));
 
     private Task<BoardLoadResult> RunAsync(string yaml, int iterations = 1, string? token = Token)

@@ -28,8 +28,11 @@ public sealed class BoardPair(RingUnderTest ring, BoardSize size, string program
 
     public string ReleaseUrl => $"http://{new Uri(Url).Host}:{new Uri(Url).Port + PortsAbove}";
 
-    /// <inheritdoc cref="RingUnderTest.BoardToken"/>
-    public string Token => ring.BoardToken;
+    public RingUnderTest Ring => ring;
+
+    public string Programs => programs;
+
+    public int ReleasePid => _release!.Pid;
 
     private string ReleaseIndexFile => Path.Combine(Board.Node.Folder, "release-search.db");
 
@@ -61,28 +64,47 @@ public sealed class BoardPair(RingUnderTest ring, BoardSize size, string program
         await progress.WriteLineAsync($"They are indexed after {Clock.Milliseconds(began, Clock.Now) / 1000:0} s");
     }
 
+    /// <summary>Makes so many of the last channels for moderators, and the one before them for members. An index does not depend on
+    /// this, so kept rows serve measurements with different shares. No board may run.</summary>
+    public Task HideAsync(int staffChannels, CancellationToken cancel) =>
+        Board.SqlAsync(
+            c =>
+                c.Execute(
+                    $"""
+                    SET sql_log_bin = 0;
+                    UPDATE channel c STRAIGHT_JOIN decision d ON d.subject_id = c.id AND d.property = 'audience'
+                    SET d.value = ELT(2 + SIGN(CAST(SUBSTRING(c.slug, 9) AS SIGNED) - {BoardRows.Channels - staffChannels - 1}),
+                      'everybody', 'members', 'moderators')
+                    WHERE c.node = {BoardRows.Origin} AND d.node = {BoardRows.Origin};
+                    SET sql_log_bin = 1
+                    """
+                ),
+            cancel
+        );
+
+    /// <summary>Starts a program with the settings in the environment of one of the ring's. It gets its own session like that one,
+    /// because the kernel divides time among sessions.</summary>
+    /// <param name="log">A name in the node's folder.</param>
+    /// <param name="command">Further variables, the program and its arguments.</param>
+    public ChildProcess StartLike(RingProcess original, string log, params string[] command)
+    {
+        string[] prefixes = ["DOTNET_", "MALLOC_", "ASPNETCORE_", "CONNECT_MAX_", RingCommands.FolderVariable];
+        var variables = File.ReadAllText($"/proc/{original.Pid}/environ")
+            .Split('\0')
+            .Where(v => prefixes.Any(prefix => v.StartsWith(prefix, StringComparison.Ordinal)));
+        return ChildProcess.Start(
+            "/bin/sh",
+            ["-c", """exec setsid env "$@" >"$0" 2>&1""", Path.Combine(Board.Node.Folder, log), .. variables, .. command]
+        );
+    }
+
     /// <summary>Starts both boards, and signs the readers in.</summary>
     public async Task StartAsync(CancellationToken cancel)
     {
-        string[] prefixes = ["DOTNET_", "MALLOC_", "ASPNETCORE_", RingCommands.FolderVariable];
         await Board.StartAsync(withSearch: true, cancel);
-        // The same settings of the runtime, and an own session like the other board, because the kernel divides time among sessions.
-        var variables = await File.ReadAllTextAsync($"/proc/{Board.Node.Process("web")?.Pid}/environ", cancel);
-        _release = ChildProcess.Start(
-            "/bin/sh",
-            [
-                "-c",
-                """exec setsid env "$@" >"$0" 2>&1""",
-                Path.Combine(Board.Node.Folder, "release.log"),
-                .. variables.Split('\0').Where(v => prefixes.Any(prefix => v.StartsWith(prefix, StringComparison.Ordinal))),
-                $"CONNECT__Web__Url={ReleaseUrl}",
-                $"CONNECT__Web__SearchFile={ReleaseIndexFile}",
-                "dotnet",
-                Path.Combine(programs, "BoardWeb.dll"),
-                "--settings",
-                Board.Node.Settings.SettingsFile,
-            ]
-        );
+        string[] variables = [$"CONNECT__Web__Url={ReleaseUrl}", $"CONNECT__Web__SearchFile={ReleaseIndexFile}"];
+        string[] command = ["dotnet", Path.Combine(programs, "BoardWeb.dll"), "--settings", Board.Node.Settings.SettingsFile];
+        _release = StartLike(Board.Node.Process("web")!, "release.log", [.. variables, .. command]);
         await progress.WriteLineAsync("Waiting for the search index, and for the board of the release");
         await Board.WaitForIndexAsync(cancel);
         await Poll.UntilAsync("the board of the release is ready", () => Board.AnswersAsync($"{ReleaseUrl}/health/ready", cancel), cancel);
@@ -101,7 +123,7 @@ public sealed class BoardPair(RingUnderTest ring, BoardSize size, string program
             return Ticks() - before < ProcessUsage.TicksPerSecond * Look.TotalSeconds * RestingShare;
         }
 
-        long Ticks() => Board.Node.Processes.Select(p => p.Pid).Append(_release!.Pid).Sum(pid => ProcessUsage.TryRead(pid)?.CpuTicks ?? 0);
+        long Ticks() => Board.Node.Processes.Select(p => p.Pid).Append(ReleasePid).Sum(pid => ProcessUsage.TryRead(pid)?.CpuTicks ?? 0);
     }
 
     /// <summary>The share of the generated posts that are in channels for moderators.</summary>

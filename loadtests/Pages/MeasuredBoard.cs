@@ -126,6 +126,18 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
             );
     }
 
+    /// <summary>Gives the first people a password. It is random, and hashed only once, so that signing in takes no time.</summary>
+    public async Task<string> AddPasswordsAsync(int people, CancellationToken cancel)
+    {
+        var hash = new PasswordHasher<string>(Options.Create(new PasswordHasherOptions { IterationCount = 1 })).HashPassword("", _secret);
+        var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var rows = Samples
+            .People.Take(people)
+            .Select(p => $"(0x{BulkRows.Id(now, 0, Random.Shared):N}, {BoardRows.Origin}, 0x{p:N}, '{hash}')");
+        await BulkRows.InsertAsync(_server, "login_key (id, node, account_id, password_hash)", rows, cancel);
+        return _secret;
+    }
+
     public async Task SignInAsync(CancellationToken cancel)
     {
         foreach (var (reader, browser) in _readers.Where(r => r.Key < Reader.Guest))
@@ -219,14 +231,12 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
 
     private string TokenOf(int number) => $"connect_scoped_{_secret}{number}";
 
-    /// <summary>The password is random, and hashed only once, so that signing in takes no time. The first token is the member's, and the
-    /// others are spread over all people.</summary>
+    /// <summary>The first token is the member's, and the others are spread over all people.</summary>
     private async Task AddCredentialsAsync(CancellationToken cancel)
     {
-        var hash = new PasswordHasher<string>(Options.Create(new PasswordHasherOptions { IterationCount = 1 })).HashPassword("", _secret);
+        await AddPasswordsAsync((int)Reader.Guest, cancel);
         var now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         var ids = Enumerable.Range(0, Tokens).Select(i => BulkRows.Id(now, i, Random.Shared)).ToList();
-        await InsertAsync("login_key (id, node, account_id, password_hash)", (int)Reader.Guest, i => $"0x{Samples.People[i]:N}, '{hash}'");
         await InsertAsync("api_token (id, node, account_id, token_hash, label, unlimited)", Tokens, Token);
         await InsertAsync("api_token_grant (id, node, token_id, scopes)", Tokens, i => $"0x{ids[i]:N}, 'read'");
 

@@ -49,7 +49,7 @@ public sealed class ReleasePagesRun(BoardPair pair, double seconds, IReadOnlyLis
                 await AddAsync(result with { IsRanked = kind.IsRanked });
         if (!IsWanted(Posting))
             return results;
-        using var http = PostingClient.Connect(pair.Url, pair.Token);
+        using var http = PostingClient.Connect(pair.Url, pair.Ring.BoardToken);
         var path = $"/api/v1/topics/{(await BoardTopic.CreateAsync(http, "Posts", cancel)).Id}/posts";
         Requests posts = () => isRelease => PostAsync(http, UrlOf(isRelease) + path, cancel);
         if (

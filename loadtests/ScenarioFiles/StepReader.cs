@@ -83,9 +83,9 @@ internal sealed class StepReader(Names names, FileNode? headers, ThresholdReader
         var checks = new Checks(step["check"], names);
         Extraction[] takes = [.. (step["take"]?.Map() ?? []).Select(pair => new Extraction(pair))];
         names.Taken.UnionWith(takes.Select(take => take.Name));
-        _hasAnswer = true;
+        _hasAnswer |= kind != "listen";
         Requests.Add(name);
-        return new(name, node.Line, request, all, checks, takes, step["timeout"]?.Length() ?? UsualTimeout);
+        return new(name, node.Line, request, all, checks, takes, step["timeout"]?.Length() ?? UsualTimeout) { Listens = kind == "listen" };
     }
 
     /// <summary>The step's own headers replace the common ones, and an empty one removes it.</summary>

@@ -19,8 +19,8 @@ internal sealed class Crowd(ScenarioFile file, LoadTarget target, IPAddress? fro
     /// <summary>So that the addresses after one that ends in .1 are in its network.</summary>
     private const int MaxAddresses = 250;
 
-    /// <summary>A board hashes two passwords of one address at the same time.</summary>
-    private const int PreparedAtOnce = 2;
+    /// <summary>Less than the 15 s after which the load balancer closes a connection, perhaps while a request is on its way.</summary>
+    private static readonly TimeSpan MaxIdle = TimeSpan.FromSeconds(10);
 
     /// <summary>Answers are kept in memory. A board's files are smaller.</summary>
     private const int MaxAnswerBytes = 256 << 20;
@@ -30,8 +30,9 @@ internal sealed class Crowd(ScenarioFile file, LoadTarget target, IPAddress? fro
     private readonly ConcurrentDictionary<long, string> _firstErrors = new();
     private Person[] _people = [];
 
-    /// <summary>For each step that failed, its line and the board's reason. That can have values, so it is not for the report.</summary>
-    public IEnumerable<string> FirstErrors => _firstErrors.OrderBy(error => error.Key).Select(error => error.Value);
+    public int Count => _people.Length;
+
+    public int OpenPages => _people.Count(person => person.HasOpenPage);
 
     public AcknowledgedPosts Posts { get; } = new(readsPrivate: target.Ring is not null);
 
@@ -40,32 +41,57 @@ internal sealed class Crowd(ScenarioFile file, LoadTarget target, IPAddress? fro
     public async Task PrepareAsync(Scenario load, CancellationToken cancel)
     {
         if (file.Setup is { } setup)
-            await new Visit(new(Client(0), _setup, Posts), _setup).PrepareAsync(setup, "The set-up", cancel);
+        {
+            var first = new Person(Client(0), _setup, Posts);
+            await new Visit(first, _setup).PrepareAsync(setup, "The set-up", cancel);
+            first.ClosePage();
+        }
         var copies = load.Simulations.Max(part => part.MostCopies);
         var count = file.People ?? Math.Max(copies, load.IsOpen && file.EachPerson is not null ? UsualPeople : 0);
         _people = [.. Enumerable.Range(0, count).Select(number => NewPerson(number))];
-        if (file.EachPerson is not { } steps)
-            return;
-        await Parallel.ForEachAsync(
-            _people,
-            new ParallelOptions { MaxDegreeOfParallelism = PreparedAtOnce, CancellationToken = cancel },
-            async (person, token) => await new Visit(person, person.Values).PrepareAsync(steps, $"Person {person.Values.Person}", token)
-        );
+        if (file.EachPerson is { } steps)
+            await EachAsync((one, token) => new Visit(one, one.Values).PrepareAsync(steps, $"Person {one.Values.Person}", token), cancel);
     }
 
+    /// <summary>For each step that has failed since the last call, its line and the board's reason. That can have values, so it is not
+    /// for the report.</summary>
+    public List<string> TakeFirstErrors()
+    {
+        List<string> errors = [.. _firstErrors.OrderBy(error => error.Key).Select(error => error.Value)];
+        _firstErrors.Clear();
+        return errors;
+    }
+
+    public void ClosePages() => Array.ForEach(_people, person => person.ClosePage());
+
+    public Task ReopenPagesAsync(CancellationToken cancel) => EachAsync((person, _) => person.ReopenPageAsync(), cancel);
+
     /// <summary>A copy is always the same person. In an open load, the people take turns, or each iteration is a new visitor.</summary>
-    public Task<Response> RunAsync(ScenarioContext context)
+    public async Task<Response> RunAsync(ScenarioContext context)
     {
         var isNew = context.Copy is null && file.People is null && file.EachPerson is null;
         var person = isNew ? NewPerson(_people.Length + context.Number) : _people[(context.Copy ?? context.Number) % _people.Length];
-        return new Visit(person, new(person.Values) { Iteration = context.Number + 1 }).MeasureAsync(file.Steps, context, _firstErrors);
+        var visit = new Visit(person, new(person.Values) { Iteration = context.Number + 1 });
+        var response = await visit.MeasureAsync(file.Steps, context, _firstErrors);
+        if (isNew)
+            person.ClosePage();
+        return response;
     }
 
     public void Dispose()
     {
+        ClosePages();
         foreach (var client in _clients.Values)
             client.Value.Dispose();
     }
+
+    /// <summary>A board hashes two passwords of one address at the same time. Those of other addresses wait for up to 3 s.</summary>
+    private Task EachAsync(Func<Person, CancellationToken, Task> work, CancellationToken cancel) =>
+        Parallel.ForEachAsync(
+            _people,
+            new ParallelOptions { MaxDegreeOfParallelism = from is null ? 2 : 8, CancellationToken = cancel },
+            async (person, token) => await work(person, token)
+        );
 
     /// <param name="number">From 0.</param>
     private Person NewPerson(long number) => new(Client(number), new(_setup) { Person = number + 1 }, Posts);
@@ -80,6 +106,7 @@ internal sealed class Crowd(ScenarioFile file, LoadTarget target, IPAddress? fro
                 UseProxy = false,
                 UseCookies = false,
                 AllowAutoRedirect = false,
+                PooledConnectionIdleTimeout = MaxIdle,
                 AutomaticDecompression = DecompressionMethods.All,
                 RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8,
             }

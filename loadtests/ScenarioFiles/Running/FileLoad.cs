@@ -10,7 +10,7 @@ namespace Connect.LoadTests.ScenarioFiles.Running;
 public static class FileLoad
 {
     /// <summary>Iterations with pauses stay open for long: this is enough for 500 per second that take 40 s each.</summary>
-    private const int MaxInFlight = 20_000;
+    internal const int MaxInFlight = 20_000;
 
     private const string NoToken = "this needs an administrator's token (--token-file FILE)";
 
@@ -37,7 +37,10 @@ public static class FileLoad
         var scenario = Scenario.Create(file.Name, crowd.RunAsync).WithStepsAsRequests();
         await crowd.PrepareAsync(load(scenario), stop);
         var (measured, stopped) = await BoardLoad.MeasureAsync(scenario, s => load(s).WithMaxInFlight(MaxInFlight), output, terminal, stop);
-        foreach (var error in crowd.FirstErrors)
+        if (crowd.OpenPages > 0)
+            await output.WriteLineAsync($"{crowd.OpenPages} of {crowd.Count} people had an open page at the end.");
+        crowd.ClosePages();
+        foreach (var error in crowd.TakeFirstErrors())
             await output.WriteLineAsync($"First error of {error}");
         var order = file.Requests.Index().ToDictionary(request => request.Item, request => request.Index);
         measured = measured with { ByStep = [.. measured.ByStep.OrderBy(step => order.GetValueOrDefault(step.Name, order.Count))] };
@@ -50,7 +53,7 @@ public static class FileLoad
         return await BoardLoad.CompareAsync(result, posts.Ledger.Acknowledged.Count, cancel => CompareAsync(target, posts, cancel), output);
     }
 
-    private static Task<LedgerVerdict> CompareAsync(LoadTarget target, AcknowledgedPosts posts, CancellationToken cancel) =>
+    internal static Task<LedgerVerdict> CompareAsync(LoadTarget target, AcknowledgedPosts posts, CancellationToken cancel) =>
         LedgerCheck.RunAsync(
             async () =>
             {

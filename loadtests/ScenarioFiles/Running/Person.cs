@@ -19,10 +19,19 @@ internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts p
 
     private readonly CookieContainer _cookies = new(CookieContainer.DefaultCookieLimit, CookieContainer.DefaultCookieLimit, 1 << 16);
 
+    private OpenPage? _page;
+
     public Uri Target => http.BaseAddress!;
 
     /// <summary>What the person's preparation has taken.</summary>
     public Values Values => values;
+
+    public bool HasOpenPage => _page is { Reading.IsCompleted: false };
+
+    public void ClosePage() => _page?.Closing.Cancel();
+
+    /// <summary>Connects to the last stream again.</summary>
+    public Task ReopenPageAsync() => _page?.ReopenAsync() ?? Task.CompletedTask;
 
     /// <summary>Follows the redirects that the step does not expect. Of the checks, only the status is applied.</summary>
     /// <exception cref="StepException">The address is on another site.</exception>
@@ -39,7 +48,10 @@ internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts p
             for (var redirects = 0; ; redirects++)
             {
                 using var message = MessageOf(request, headers);
-                using var answer = await http.SendAsync(message, limit.Token);
+                var until = step.Listens ? HttpCompletionOption.ResponseHeadersRead : HttpCompletionOption.ResponseContentRead;
+                var answer = await http.SendAsync(message, until, limit.Token);
+                var isStream = step.Listens && answer.Content.Headers.ContentType?.MediaType == "text/event-stream";
+                using var finished = isStream ? null : answer;
                 var status = (int)answer.StatusCode;
                 node ??= NodeHeader.Of(answer);
                 received.InsertRange(0, HeadersOf(answer));
@@ -53,21 +65,18 @@ internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts p
                 }
                 if (next is null || status is not (301 or 302 or 303 or 307 or 308) || step.Checks.Accepts(status))
                 {
-                    var content = await answer.Content.ReadAsByteArrayAsync(CancellationToken.None);
+                    var content = step.Listens ? [] : await answer.Content.ReadAsByteArrayAsync(CancellationToken.None);
                     var response = (step.Checks.Accepts(status), isPending) switch
                     {
                         (false, _) => Response.Unexpected(status),
+                        _ when step.Listens && !isStream && status < 300 => Response.Wrong("the answer is no live stream"),
                         (_, true) => Response.Pending(),
                         _ => Response.Ok(),
                     };
-                    return new(
-                        response with
-                        {
-                            Node = node,
-                        },
-                        new(status, request.Address, content, answer.Content.Headers.ContentType?.CharSet, received),
-                        IsRefused: redirects == 0 && status is 429 or 503
-                    );
+                    var last = new Answer(status, request.Address, content, answer.Content.Headers.ContentType?.CharSet, received);
+                    if (isStream)
+                        Listen(answer, () => SendAsync(step, request, headers));
+                    return new(response with { Node = node }, last, IsRefused: redirects == 0 && status is 429 or 503);
                 }
                 if (!IsOnTarget(next) || redirects == MaxRedirects)
                     return Without(Response.Wrong(IsOnTarget(next) ? "too many redirects" : "a redirect leaves the target"));
@@ -87,6 +96,19 @@ internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts p
 
     private static IEnumerable<(string Name, string Value)> HeadersOf(HttpResponseMessage answer) =>
         answer.Headers.NonValidated.Concat(answer.Content.Headers.NonValidated).SelectMany(h => h.Value, (h, value) => (h.Key, value));
+
+    /// <summary>A person has one open page, so this ends their last stream. Events are read and dropped.</summary>
+    private void Listen(HttpResponseMessage answer, Func<Task> reopen)
+    {
+        var closing = new CancellationTokenSource();
+        Interlocked.Exchange(ref _page, new(closing, ReadAsync(), reopen))?.Closing.Cancel();
+
+        async Task ReadAsync()
+        {
+            using (answer)
+                await answer.Content.CopyToAsync(Stream.Null, closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 
     private bool IsOnTarget(Uri address) =>
         Uri.Compare(address, Target, UriComponents.SchemeAndServer, UriFormat.UriEscaped, StringComparison.OrdinalIgnoreCase) == 0;
@@ -120,4 +142,6 @@ internal sealed class Person(HttpClient http, Values values, AcknowledgedPosts p
             }
         }
     }
+
+    private sealed record OpenPage(CancellationTokenSource Closing, Task Reading, Func<Task> ReopenAsync);
 }

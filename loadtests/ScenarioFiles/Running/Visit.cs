@@ -128,7 +128,8 @@ internal sealed class Visit(Person person, Values values)
                 return $"line {take.Line}: the answer has no value for '{take.Name}'";
             values[take.Name] = value;
         }
-        _page = answer;
+        if (!step.Listens)
+            _page = answer;
         return null;
     }
 }

@@ -9,7 +9,7 @@ namespace Connect.LoadTests.ScenarioFiles.Steps;
 internal sealed partial class RequestReader(Names names)
 {
     /// <summary>The keys that make a step a request.</summary>
-    public static readonly string[] Kinds = ["get", "post", "put", "patch", "delete", "head", "submit"];
+    public static readonly string[] Kinds = ["get", "post", "put", "patch", "delete", "head", "submit", "listen"];
 
     private static readonly JsonSerializerOptions AnyCase = new(JsonSerializerDefaults.Web);
 
@@ -19,7 +19,7 @@ internal sealed partial class RequestReader(Names names)
     {
         var node = step.Required(kind);
         var content = step.OneOf("json", "form", "body");
-        if (content is not null && (kind is "get" or "head" || (kind == "submit" && content != "form")))
+        if (content is not null && (kind is "get" or "head" or "listen" || (kind == "submit" && content != "form")))
             throw step.Required(content).Mistake($"'{content}' cannot be used with '{kind}'.");
         var fields = Fields(step["form"]);
         if (kind == "submit")
@@ -29,7 +29,7 @@ internal sealed partial class RequestReader(Names names)
         }
         if (node.Text() is not (['/', ..] or ['$', '{', ..]) or ['/', '/', ..])
             throw node.Mistake($"'{kind}' needs a path that begins with one /. Name the board on the command line, with --target.");
-        var (method, address) = (HttpMethod.Parse(kind.ToUpperInvariant()), TemplateOfRequest(node));
+        var (method, address) = (HttpMethod.Parse(kind == "listen" ? "GET" : kind.ToUpperInvariant()), TemplateOfRequest(node));
         Func<Request, Values, Request> complete = content switch
         {
             "json" => JsonBody(step.Required("json")),

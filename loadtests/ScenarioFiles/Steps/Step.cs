@@ -33,7 +33,11 @@ internal sealed record RequestStep(
     Checks Checks,
     IReadOnlyList<Extraction> Takes,
     TimeSpan Timeout
-) : Step;
+) : Step
+{
+    /// <summary>The answer is a live stream, which stays open.</summary>
+    public bool Listens { get; init; }
+}
 
 /// <param name="Content">Makes the content, again for a redirect; null if there is none.</param>
 /// <param name="PostText">The field <c>body</c> of the content, which is the text of a post; null if there is none.</param>

@@ -1,0 +1,44 @@
+using Connect.LoadTests.Day;
+using Connect.LoadTests.Load;
+using Xunit;
+
+namespace Connect.RingDaemon.Tests.Measuring;
+
+public sealed class DayTests
+{
+    [Theory]
+    [InlineData(20)]
+    [InlineData(70)]
+    [InlineData(150)]
+    [InlineData(400)]
+    public void Eight_turns_come_within_a_tenth_of_the_limit(double limit)
+    {
+        var rates = new List<double>();
+        while (rates.Count < 8)
+            rates.Add(DayNumbers.NextRate(30, rates.ConvertAll(rate => rate <= limit)));
+        Assert.InRange(rates.Where(rate => rate <= limit).Max(), limit * 0.9, limit);
+    }
+
+    [Theory]
+    [InlineData(199, Outcome.Ok, 1.0, true)]
+    [InlineData(201, Outcome.Ok, 1.0, false)]
+    [InlineData(1, Outcome.Rejected, 1.0, false)]
+    [InlineData(1, Outcome.Ok, 0.9, false)]
+    public void A_rate_counts_only_if_it_is_fast_without_errors_and_with_open_pages(int took, Outcome outcome, double open, bool passes)
+    {
+        var numbers = new DayNumbers(1, 1, [Turn(50), Turn(100, took, outcome, open)], [Turn(50), Turn(100, 500)], 0);
+        Assert.Equal(passes, numbers.Verdicts().All(verdict => verdict.Passed));
+        Assert.Empty(numbers.Void());
+    }
+
+    [Fact]
+    public void A_release_that_has_held_every_rate_gives_no_valid_ratio() =>
+        Assert.NotEmpty(new DayNumbers(1, 1, [Turn(100)], [Turn(50)], 0).Void());
+
+    private static DayTurn Turn(double rate, int took = 1, Outcome outcome = Outcome.Ok, double open = 1)
+    {
+        var end = Clock.After(0, TimeSpan.FromMilliseconds(took));
+        var scenario = Scenario.Create("day", _ => Task.FromResult(Response.Ok()));
+        return new("board", rate, open, "", LoadSummary.Of(scenario, [new(null, 0, 0, end, outcome, "")], 0, end, 0));
+    }
+}

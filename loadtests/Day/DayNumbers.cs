@@ -1,0 +1,77 @@
+using Connect.LoadTests.Load;
+using Connect.LoadTests.Results;
+
+namespace Connect.LoadTests.Day;
+
+/// <param name="Rate">Visits per second.</param>
+/// <param name="OpenPages">The share of the members whose stream was open at the end.</param>
+/// <param name="Processors">For each program, in percent of the machine's processor time.</param>
+public sealed record DayTurn(string Board, double Rate, double OpenPages, string Processors, LoadResult Load)
+{
+    public const string Head = "board | visits/s | holds | requests/s | p50, ms | p99, ms | errors | open pages, % | processor time, %";
+
+    public const int MaxMilliseconds = 200;
+
+    /// <summary>A board may end a stream that has missed many posts. Without most streams, it would have less work.</summary>
+    private const double MinOpenPages = 0.95;
+
+    public int Errors => Load.Outcomes.Where(o => o.Key is not (Outcome.Ok or Outcome.Pending)).Sum(o => o.Value);
+
+    public bool Holds => Load.Void.Count == 0 && Errors == 0 && Load.Latency.P99 < MaxMilliseconds && OpenPages >= MinOpenPages;
+
+    public string Row() =>
+        $"{Board} | {Rate:0} | {(Holds ? "yes" : "no")} | {Load.Latency.Count / Math.Max(1, Load.Seconds):0} | {Load.Latency.P50:0.0} "
+        + $"| {Load.Latency.P99:0} | {Errors} | {OpenPages * 100:0} | {Processors}";
+}
+
+/// <param name="Release">Empty if one rate was held on this checkout.</param>
+/// <param name="Lost">Acknowledged posts that the server lacks.</param>
+public sealed record DayNumbers(int Posts, int People, List<DayTurn> Checkout, List<DayTurn> Release, int Lost)
+{
+    public double? Ratio => Best(Release) is { } old ? (Best(Checkout)?.Rate ?? 0) / old.Rate : null;
+
+    /// <summary>Up after a turn that holds, and down after one that does not. The step gets smaller at each change of direction. Unlike
+    /// a bisection, this can pass a rate that has failed by chance.</summary>
+    public static double NextRate(double first, IReadOnlyList<bool> held)
+    {
+        var (rate, step) = (first, 2.0);
+        foreach (var (i, holds) in held.Index())
+        {
+            if (i > 0 && holds != held[i - 1])
+                step = Math.Sqrt(step);
+            rate *= holds ? step : 1 / step;
+        }
+        return rate;
+    }
+
+    public IEnumerable<Verdict> Verdicts() =>
+        [
+            Release.Count == 0
+                ? new("turns that do not hold", 0, Checkout.Count(turn => !turn.Holds))
+                : new($"highest rate ÷ that of {Release[0].Board}", 2, Ratio) { AtLeast = true },
+            new("acknowledged posts that are missing", 0, Lost),
+        ];
+
+    public IEnumerable<string> Void() =>
+        Release.Count > 0 && Release.TrueForAll(turn => turn.Holds == Release[0].Holds)
+            ? [$"the release has held {(Release[0].Holds ? "every" : "no")} rate, so its limit is not known: change --rate or --rounds"]
+            : [];
+
+    public string Body() =>
+        $"{People:n0} members with open pages visit a board of {Posts:n0} posts (`loadtests/examples/day.yaml`). A rate holds if the p99 "
+        + $"of all requests is under {DayTurn.MaxMilliseconds} ms, none fails, the generator is on time, and the pages stay open. "
+        + "These are the highest rates that have held:\n\n"
+        + Table(new[] { Best(Checkout), Best(Release) }.OfType<DayTurn>())
+        + $"\n## Turns\n\n{Table(Checkout.Concat(Release))}"
+        + string.Concat(new[] { Checkout, Release }.SelectMany(AtTheLimit).Select(Steps));
+
+    private static DayTurn? Best(List<DayTurn> turns) => turns.Where(turn => turn.Holds).MaxBy(turn => turn.Rate);
+
+    private static IEnumerable<DayTurn> AtTheLimit(List<DayTurn> turns) =>
+        new[] { Best(turns), turns.Where(turn => !turn.Holds).MinBy(turn => turn.Rate) }.OfType<DayTurn>();
+
+    private static string Table(IEnumerable<DayTurn> turns) => MarkdownTable.Of(turns, DayTurn.Head, turn => turn.Row());
+
+    private static string Steps(DayTurn turn) =>
+        $"\n## {turn.Board}, {turn.Rate:0} visits per second\n\n```\n{LoadText.Of(turn.Load)}```\n";
+}
