@@ -7,9 +7,7 @@ worst=0 # the worst exit code so far: 3 (void) is worse than 1 (a target was mis
 
 build() {
   [[ -z ${CONNECT_BUILT-} ]] || return 0 # scripts/benchmarks has done it
-  "$root/connect" --help >/dev/null # builds the ring's programs if they are older than their sources
-  dotnet build "$root/loadtests/LoadTests.csproj" --configuration Release --nologo -verbosity:quiet \
-    -nodeReuse:false -p:UseSharedCompilation=false
+  "$root/connect" --help >/dev/null # builds the programs and the load tests if they are older than their sources
 }
 
 measure() {
