@@ -29,6 +29,9 @@ public sealed record IndexedPost(
     /// <summary>Another post has the same request key.</summary>
     internal bool HasTwin { get; init; }
 
+    /// <summary>The first post of its topic is an earlier one. So this post does not affect which one has the title.</summary>
+    internal bool FollowsFirst { get; init; }
+
     /// <inheritdoc cref="Forum.Approval.IsForModerators"/>
     public bool IsForModerators { get; init; }
 
@@ -191,7 +194,7 @@ public sealed class SearchIndex : IDisposable
             .SelectMany(topic =>
             {
                 var (own, earliest) = (topic.Select(post => post.Id), topic.Min(post => post.Id));
-                var others = StartOf(topic.Key).ExceptBy(own, post => post.Id).ToList();
+                var others = topic.All(post => post.FollowsFirst) ? [] : StartOf(topic.Key).ExceptBy(own, post => post.Id).ToList();
                 var hasTitle = topic.Any(post => post.Title.Length > 0) || others.Exists(post => post.IsFirst);
                 var early = hasEarlyPosts ? Oldest($"{withoutTopic} AND topic : \"{topic.Key:N}\"", -Apart, int.MaxValue) : [];
                 return others.Where(post => post.Id > earliest && (post.IsFirst || !hasTitle)).Concat(early).Select(post => post.Id);

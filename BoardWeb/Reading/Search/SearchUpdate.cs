@@ -182,6 +182,7 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
             )
             {
                 HasTwin = row.Twin is not null,
+                FollowsFirst = topic.First < id,
                 IsForModerators = shown && !row.Approved,
             };
         });
