@@ -41,16 +41,19 @@ public sealed class WorkBudgetTests
         Assert.InRange(attacker.Ran, Run / WorkBudget.OneSecondIn, (int)(Run * share));
     }
 
-    [Fact]
-    public void A_second_address_of_an_attacker_does_not_raise_its_budget()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    [InlineData(40)]
+    public void Further_addresses_of_an_attacker_do_not_raise_its_budget_while_one_person_gets_fast_pages(int addresses)
     {
         var attacker = new Client(0, 0, _ => 200);
-        Play([.. People(1, 10, 10), new(0, 5000, _ => 400), attacker]);
+        Play([.. People(1, 10, 10), .. Enumerable.Range(0, addresses).Select(_ => new Client(0, 5000, _ => 400)), attacker]);
         Assert.InRange(attacker.Ran, 0, Run / 5);
     }
 
     [Fact]
-    public void Many_addresses_of_an_attacker_raise_its_budget_only_to_half_of_the_time()
+    public void An_attacker_that_is_alone_with_many_addresses_raises_its_budget_only_to_half_of_the_time()
     {
         var attacker = new Client(0, 0, _ => 200);
         Play([.. Enumerable.Range(0, 20).Select(_ => new Client(0, 5000, _ => 1000)), attacker]);

@@ -10,18 +10,28 @@ internal sealed class RecentReaders(TimeProvider time)
     /// <summary>The weight of the latest request in the average of an address.</summary>
     private const double Weight = 0.25;
 
+    /// <summary>The usual duration is at most this many times the average of the fastest person. Otherwise, slow requests from a few
+    /// addresses would raise the budgets of an attacker.</summary>
+    private const int MaxSpread = 4;
+
+    /// <summary>An address whose requests arrive faster is not a person, and cannot lower the usual duration alone. 250 ms.</summary>
+    private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(250);
+
     /// <summary>The latest one is last.</summary>
     private readonly List<Reader> _readers = [];
     private readonly Lock _lock = new();
 
-    public void Arrive(string address)
+    /// <param name="within">How long the fastest person keeps their place, however many addresses arrive.</param>
+    public void Arrive(string address, TimeSpan within)
     {
         lock (_lock)
         {
-            var reader = Find(address) ?? new(address);
-            if (!_readers.Remove(reader) && _readers.Count == MaxReaders)
-                _readers.RemoveAt(0);
-            reader.Arrived = time.GetTimestamp();
+            var (reader, now) = (Find(address) ?? new(address), time.GetTimestamp());
+            if (_readers.Remove(reader))
+                reader.Interval = Averaged(reader.Interval, time.GetElapsedTime(reader.Arrived, now));
+            else if (_readers.Count == MaxReaders)
+                _readers.RemoveAt(_readers[0] == FastestPerson(address, within, now) ? 1 : 0);
+            reader.Arrived = now;
             _readers.Add(reader);
         }
     }
@@ -37,7 +47,7 @@ internal sealed class RecentReaders(TimeProvider time)
     {
         lock (_lock)
             if (Find(address) is { } reader)
-                reader.Average = reader.Average is { } average ? average + ((duration - average) * Weight) : duration;
+                reader.Average = Averaged(reader.Average, duration);
     }
 
     /// <summary>True if a request of another address has arrived within this time.</summary>
@@ -52,20 +62,41 @@ internal sealed class RecentReaders(TimeProvider time)
         }
     }
 
-    /// <summary>The lower median of the averages of these other addresses; zero if there is none.</summary>
+    /// <summary>The lower median of the averages of other addresses, within <see cref="MaxSpread"/>; zero without any.</summary>
     public TimeSpan UsualDuration(string address, TimeSpan within)
     {
         Span<long> ticks = stackalloc long[MaxReaders];
         var (count, now) = (0, time.GetTimestamp());
+        TimeSpan? fastest;
         lock (_lock)
+        {
+            fastest = FastestPerson(address, within, now)?.Average;
             foreach (var reader in _readers)
             {
                 // After a start, the first requests of all addresses wait together for code to be compiled.
                 if (reader.Address != address && time.GetElapsedTime(reader.Arrived, now) < within && reader.FirstBegan is { } began)
                     ticks[count++] = Math.Max(0, (reader.Average ?? time.GetElapsedTime(began, now)).Ticks);
             }
+        }
         ticks[..count].Sort();
-        return count == 0 ? TimeSpan.Zero : TimeSpan.FromTicks(ticks[(count - 1) / 2]);
+        var median = count == 0 ? 0 : ticks[(count - 1) / 2];
+        return TimeSpan.FromTicks(Math.Min(median, (fastest?.Ticks * MaxSpread) ?? median));
+    }
+
+    private static TimeSpan Averaged(TimeSpan? before, TimeSpan latest) =>
+        before is { } average ? average + ((latest - average) * Weight) : latest;
+
+    private Reader? FastestPerson(string except, TimeSpan within, long now)
+    {
+        Reader? fastest = null;
+        foreach (var reader in _readers)
+        {
+            var isPerson = (reader.Interval ?? MinInterval) >= MinInterval;
+            var isFaster = reader.Average < (fastest?.Average ?? TimeSpan.MaxValue);
+            if (isPerson && isFaster && reader.Address != except && time.GetElapsedTime(reader.Arrived, now) < within)
+                fastest = reader;
+        }
+        return fastest;
     }
 
     private Reader? Find(string address)
@@ -85,6 +116,9 @@ internal sealed class RecentReaders(TimeProvider time)
 
         /// <summary>When its first request began to run, as a timestamp.</summary>
         public long? FirstBegan { get; set; }
+
+        /// <summary>The average time between its requests; null until the second one.</summary>
+        public TimeSpan? Interval { get; set; }
 
         /// <summary>Null until a request has ended.</summary>
         public TimeSpan? Average { get; set; }

@@ -17,7 +17,7 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
     /// opens.</summary>
     private const int PagesPerSecond = 3;
 
-    /// <summary>It grows by at most this factor, to half of the time, because attackers with many addresses decide what is usual.</summary>
+    /// <summary>It grows by at most this factor, to half of the time, because attackers can make the pages of everybody slow.</summary>
     private const int MaxSlowness = 4;
 
     /// <summary>An ordinary request, like a search, takes up to this many times as long as a usual one.</summary>
@@ -42,7 +42,7 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
     public bool MustRunAlone(string address)
     {
         if (!IsExceeded(address))
-            _readers.Arrive(address);
+            _readers.Arrive(address, OthersCountFor);
         return _readers.HasOthers(address, OthersCountFor);
     }
 
