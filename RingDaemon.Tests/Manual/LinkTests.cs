@@ -1,5 +1,7 @@
 using System.Text.RegularExpressions;
 using Connect.Cli.Local;
+using Connect.RingDaemon.Replication;
+using Connect.RingDaemon.Tests.Local;
 
 namespace Connect.RingDaemon.Tests.Manual;
 
@@ -17,10 +19,28 @@ public sealed partial class LinkTests
         AssertExist([.. pages.SelectMany(page => Links(page).Select(target => (page, target)))]);
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task The_manual_of_the_package_has_its_pictures_and_no_dead_link()
+    {
+        using var folder = new TemporaryFolder();
+        // The package for another processor has programs with the names of the projects.
+        foreach (var program in (string[])["BoardWeb", "Cli", "PictureDecoder", "RingDaemon"])
+            await File.WriteAllTextAsync(folder.At(program), "", TestContext.Current.CancellationToken);
+
+        var result = await Tool.RunAsync([Path.Combine(Root, "scripts/copy-manual"), folder.Path], TimeSpan.FromMinutes(5), default);
+
+        Assert.True(result.ExitCode == 0, result.Output);
+        Assert.All(Files("*", "docs"), file => Assert.True(File.Exists(folder.At(Path.GetRelativePath(Root, file))), file));
+        var pages = Directory.GetFiles(folder.Path, "*.md", SearchOption.AllDirectories);
+        AssertExist([.. pages.SelectMany(page => Links(page).Select(target => (page, target)))]);
+    }
+
     [Fact]
     public void Each_page_that_the_code_names_exists()
     {
-        var files = Files("*", "BoardWeb", "Cli", "Node", "RingDaemon", "Simulator", "config", "loadtests", "scripts");
+        var files = Files("*", "BoardWeb", "Cli", "Importers", "Node", "PictureDecoder", "RingDaemon", "Simulator")
+            .Concat(Files("*", "config", "loadtests", "scripts"))
+            .Append(Path.Combine(Root, "connect"));
         AssertExist([
             .. from file in files
             from Match page in CitedPage().Matches(File.ReadAllText(file))
@@ -74,7 +94,7 @@ public sealed partial class LinkTests
     [GeneratedRegex(@"\]\((?!/|\w+:)([^)\s]+)\)")]
     private static partial Regex RelativeLink();
 
-    [GeneratedRegex(@"(?<![\w/])(docs|loadtests)/[\w/-]+\.md(#[\w-]+)?")]
+    [GeneratedRegex(@"(?<=^|[^\w/]|/opt/connect/)(docs|loadtests)/[\w/-]+\.md(#[\w-]+)?")]
     private static partial Regex CitedPage();
 
     [GeneratedRegex(@"`([A-Z][a-z]*(_[A-Za-z0-9]+){3,})`")]
