@@ -243,13 +243,16 @@ public sealed class MemberListTests(MariaDbStage ring, MySqlStage mysql)
         Assert.Contains("For all", Text(page, "#busiest"));
         Assert.Contains("For all", Text(page, "#needs"));
         Assert.NotNull(page.QuerySelector("#ring .dot.good"));
+        node.Daemon.Ring = node.Daemon.Ring with { Warnings = [new("n1", ProblemKind.BackupFailed, "3 h ago: no space", "")] };
+        page = await admin.GoAsync("/admin");
+        Assert.NotNull(page.QuerySelector("#ring .dot.good"));
+        Assert.NotNull(page.QuerySelector(".backup-row .dot.warning"));
+        Assert.Equal("The last backup of n1 failed.3 h ago: no space", Text(page, ".backup-row").Trim());
         node.Daemon.Ring = node.Daemon.Ring with { Healthy = false, Problems = [new("n1", RingProblem.CannotWrite, "read_only", "")] };
         page = await admin.GoAsync("/admin");
         Assert.NotNull(page.QuerySelector("#ring .dot.bad"));
         Assert.DoesNotContain("healthy", Text(page, "main"));
         Assert.Contains("The servers have problems", Text(page, "#needs"));
-        node.Daemon.Ring = node.Daemon.Ring with { Warnings = [new("n1", ProblemKind.BackupFailed, "3 h ago: no space", "")] };
-        Assert.Equal("The last backup of n1 failed.3 h ago: no space", Text(await admin.GoAsync("/admin"), ".backup-row").Trim());
 
         async Task<string> FiguresAsync()
         {
