@@ -33,7 +33,6 @@ public sealed class BoardDatabase : IDisposable
         WriteTimeout = writeTimeout ?? TimeSpan.FromSeconds(2);
         var account = new AccountsFile(settings.Resolve(settings.Database.AccountsFile)).Accounts.Board;
         Engine = settings.Database.Engine;
-        Commits = new(Engine);
         Server = new(settings.LocalHost, settings.Database.Port);
         var (tls, readers) = (settings.Database.ServerTls(), Math.Max(1, settings.Database.MaxConnections - Reserved));
         _reads = new(Server, account, settings.Database.Schema, tls, readers, driverSeconds: 3)
@@ -54,8 +53,6 @@ public sealed class BoardDatabase : IDisposable
     public Engine Engine { get; }
 
     public ServerAddress Server { get; }
-
-    public OwnCommits Commits { get; }
 
     /// <summary>How long one attempt to write can take.</summary>
     public TimeSpan WriteTimeout { get; }

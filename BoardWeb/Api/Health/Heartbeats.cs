@@ -136,7 +136,6 @@ public sealed class Heartbeats(
         if (!visit.RingHasTable)
             return;
         var own = _table.Write(connection, server, settings.Name, rows, time.GetUtcNow());
-        database.Commits.NoteIfWanted(connection);
         visit.Rows = [.. rows.Where(row => row.Node != server && row.Name != own.Name), own];
     }
 

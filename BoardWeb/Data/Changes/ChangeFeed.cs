@@ -29,7 +29,7 @@ public sealed class ChangeFeed : IDisposable
     /// <summary>Within a page, the number of the step that the page needs.</summary>
     private readonly AsyncLocal<long?> _ofPage = new();
 
-    private volatile Step _last = new(0, 0, 0, FeedPosition.Unknown);
+    private volatile Step _last = new(0, 0, 0, null);
     private volatile TaskCompletionSource _changed = NewSignal();
     private long _begun;
 
@@ -185,28 +185,19 @@ public sealed class ChangeFeed : IDisposable
         quick &= rows == Rows;
         if (!quick)
             await _queries.ReadSchemaAsync(_tables, cancel);
-        var known = rows == Rows ? step.Position : FeedPosition.Unknown;
-        var (position, hasNews) = quick && step.Own == _last.Own ? await AskAsync(cancel) : (known.After(_database.Commits.Last), true);
-        step = step with { Position = position };
+        else if (step.Own == _last.Own) // otherwise there are new rows anyway
+            step = step with { Position = await _queries.PositionAsync(Followed, Uuid7.Horizon(_time.GetUtcNow()), cancel) };
         if (rows != Rows)
         {
             await _cursor.SeekAsync(onlyBack: Rows is not null, cancel);
             await CallAsync(p => p.ResetAsync(cancel), Versions.AddAll);
             Rows = rows;
         }
-        if (hasNews)
+        if (!quick || step.Position != _last.Position || step.Own != _last.Own)
             await _cursor.ReadAsync(changes => CallAsync(p => p.ApplyAsync(changes, cancel), () => Count(changes)), quick, cancel);
         (_last, SteppedAt) = (step, quick ? SteppedAt : Versions.Now);
         if (!quick || Versions.Now != before)
             Interlocked.Exchange(ref _changed, NewSignal()).SetResult();
-    }
-
-    private async Task<(FeedPosition Position, bool HasNews)> AskAsync(CancellationToken cancel)
-    {
-        _database.Commits.Want();
-        var (known, committed) = (_last.Position, _database.Commits.Last);
-        var tables = known.NeedsEnds ? Followed : [];
-        return known.After(committed, await _queries.PositionAsync(tables, Uuid7.Horizon(_time.GetUtcNow()), cancel));
     }
 
     /// <param name="count">Runs before the projections, which can use caches, and after them, because caches can use projections.</param>
@@ -237,5 +228,5 @@ public sealed class ChangeFeed : IDisposable
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>A step, with what was known before it read rows.</summary>
-    private sealed record Step(long Number, long Began, long Own, FeedPosition Position);
+    private sealed record Step(long Number, long Began, long Own, string? Position);
 }

@@ -47,24 +47,15 @@ public sealed class ChangeQueries(BoardDatabase database)
         _tables = found.UnionBy(_tables, t => t.Key).ToDictionary();
     }
 
-    /// <summary>A value that changes when rows arrive. With the ends of all tables, it costs about half of <see cref="BeyondAsync"/>, and
-    /// without them almost nothing.</summary>
-    public Task<ServerPosition> PositionAsync(IEnumerable<Table> tables, Guid horizon, CancellationToken cancel)
+    /// <summary>A text that changes when rows arrive. It costs about a sixth of <see cref="BeyondAsync"/>.</summary>
+    /// <remarks>The position alone is not enough: for a transaction of its own, MariaDB changes it before the rows are visible, and a
+    /// repair does not change it.</remarks>
+    public Task<string?> PositionAsync(IEnumerable<Table> tables, Guid horizon, CancellationToken cancel)
     {
-        var (logs, executed) =
-            database.Engine == Engine.MariaDB ? ("@@gtid_slave_pos, @@gtid_binlog_pos", "''") : ("'', NULL", "@@global.gtid_executed");
-        var ends = string.Concat(tables.Where(Has).Select(t => $", (SELECT MAX(id) FROM {t.Name} WHERE id <= 0x{horizon:N})"));
-        var sql = $"SELECT {logs}, HEX(CONCAT_WS(_binary ' ', {executed}{ends}))";
-        return database.ReadAsync(Read, cancel);
-
-        ServerPosition Read(DbConnection connection)
-        {
-            using var command = connection.CreateCommand();
-            command.CommandText = sql;
-            using var row = command.ExecuteReader();
-            row.Read();
-            return new(row.GetString(0), row.IsDBNull(1) ? null : row.GetString(1), row.GetString(2));
-        }
+        var position = database.Engine == Engine.MariaDB ? "@@gtid_slave_pos, @@gtid_binlog_pos" : "@@global.gtid_executed";
+        var ends = string.Concat(tables.Where(Has).Select(t => $", (SELECT MAX(id) FROM {t.Name} WHERE id <= @last)"));
+        var sql = $"SELECT HEX(CONCAT_WS(_binary ' ', {position}{ends}))";
+        return database.ReadAsync(c => c.ExecuteScalar<string>(sql, new { last = Ids.Bytes(horizon) }), cancel);
     }
 
     /// <summary>The highest id of each origin in a table, up to <paramref name="last"/>. It only reads the ends of an index.</summary>

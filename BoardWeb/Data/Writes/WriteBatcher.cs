@@ -521,9 +521,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         command.CommandText = sql.ToString();
         try
         {
-            var position = (string)command.ExecuteScalar()!;
-            _database.Commits.Note(position);
-            return _server!.OwnPart(position);
+            return _server!.OwnPart((string)command.ExecuteScalar()!);
         }
         catch (DbException)
         {
