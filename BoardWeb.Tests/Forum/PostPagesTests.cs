@@ -5,27 +5,28 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Node.Tables;
-using Microsoft.Extensions.Time.Testing;
+using Connect.Node.Database;
+using Dapper;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Forum;
 
 public sealed class PostPagesTests(MariaDbStage ring)
 {
-    /// <summary>The changes come through the other board. The clock of the pages is ahead, so that all posts count as settled.</summary>
+    /// <summary>The changes come through the other board.</summary>
     [Fact, Trait("Run", "all")]
     public async Task An_earlier_page_is_kept_after_changes_on_later_pages_and_always_equals_the_stored_posts()
     {
         await ring.ClocksAgreeAsync();
         using var admin = ring.Admin(ring.B);
         var (reader, feed, directory) = (ring.A.Service<PostReader>(), ring.A.Service<ChangeFeed>(), ring.A.Service<TopicDirectory>());
-        var pages = new PostPages(reader, directory, feed, new FakeTimeProvider(DateTimeOffset.UtcNow.AddHours(1)));
+        var pages = ring.A.Service<PostPages>();
         var (topic, replies) = (await ring.TopicAsync(), new List<Guid>());
         for (var i = 0; i < PostReader.PageSize + 1; i++)
             await ReplyAsync();
 
         var why = new { reason = "a court's order" };
+        await AssertAsync(ReplyFromSlowClockAsync, isKept: false);
         await AssertAsync(ReplyAsync, isKept: true);
         await AssertAsync(() => SendAsync(admin.PutAsync($"/api/v1/posts/{replies[^1]}/reactions/like", null)), isKept: true);
         await AssertAsync(() => SendAsync(admin.PutAsync($"/api/v1/posts/{replies[3]}/reactions/like", null)), isKept: false);
@@ -42,7 +43,7 @@ public sealed class PostPagesTests(MariaDbStage ring)
             var after = await ReadAsync(PageFrom.Start);
             await ReadAsync(PageFrom.End);
             // Background work can outdate all pages, and a stalled machine can make a post late.
-            var isDisturbed = Math.Max(directory.StateVersionOf(topic), feed.Versions.Of(CoreTables.PostRevision)) > since;
+            var isDisturbed = directory.StateVersionOf(topic) > since;
             Assert.Equal(isKept, ReferenceEquals(before, after) || (isKept && isDisturbed));
         }
 
@@ -57,6 +58,13 @@ public sealed class PostPagesTests(MariaDbStage ring)
         {
             var answer = await admin.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = $"Reply {replies.Count}" });
             replies.Add((await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonElement>()).GetProperty("id").GetGuid());
+        }
+
+        Task ReplyFromSlowClockAsync()
+        {
+            var id = Guid.CreateVersion7(Uuid7.TimeOf(replies[40]));
+            var row = $"SELECT 0x{id:N}, 7041, topic_id, author_id, 'slow clock' FROM post WHERE id = 0x{replies[40]:N}";
+            return ring.SqlAsync(c => c.Execute($"INSERT INTO post (id, node, topic_id, author_id, body) {row}"));
         }
 
         static async Task SendAsync(Task<HttpResponseMessage> request) => (await request).EnsureSuccessStatusCode();

@@ -1,7 +1,6 @@
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
-using Connect.Node.Database;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Forum.Posts;
@@ -16,18 +15,20 @@ public sealed class PostPages
     /// <summary>The size of a page without its posts.</summary>
     private const int EntryBytes = 500;
 
+    /// <summary>After so many replies, a page is read again, so that checking it stays cheap.</summary>
+    private const int MaxReplies = 200;
+
     private readonly PostReader _posts;
     private readonly TopicDirectory _directory;
     private readonly Versions _versions;
-    private readonly TimeProvider _time;
     private readonly Cache<(Guid Topic, PageFrom From, Guid? Post, Viewer Viewer), Kept> _known;
 
     /// <summary>The tables whose rows change only the post that they name, such as reactions and votes.</summary>
     private readonly Table[] _attached;
 
-    public PostPages(PostReader posts, TopicDirectory directory, ChangeFeed feed, TimeProvider time)
+    public PostPages(PostReader posts, TopicDirectory directory, ChangeFeed feed)
     {
-        (_posts, _directory, _versions, _time) = (posts, directory, feed.Versions, time);
+        (_posts, _directory, _versions) = (posts, directory, feed.Versions);
         _attached =
         [
             .. feed.Followed.Where(t =>
@@ -40,9 +41,6 @@ public sealed class PostPages
             ChecksOnce = true,
         };
     }
-
-    /// <summary>A post with a lower id that arrives changes the <see cref="TopicDirectory.StateVersionOf"/> its topic.</summary>
-    private Guid Settled => Uuid7.LowestAt(_time.GetUtcNow() - (2 * TopicDirectory.LateAfter));
 
     /// <inheritdoc cref="PostReader.PageAsync"/>
     public async Task<PostPage> ReadAsync(Guid topic, PageFrom from, Guid? post, Viewer viewer, CancellationToken cancel)
@@ -63,26 +61,25 @@ public sealed class PostPages
 
     private async Task<Kept> LoadAsync(Guid topic, PageFrom from, Guid? post, Viewer reader)
     {
-        var (since, settled) = (_versions.Now, Settled);
+        var since = _versions.Now;
         var page = await _posts.UncheckedPageAsync(topic, from, post, reader, CancellationToken.None);
-        var isComplete = page is { HasLater: true, Posts.Count: PostReader.PageSize } && page.Posts[^1].Id < settled && !(post > settled);
-        return new(page, since, isComplete ? settled : null);
+        if (page is not { HasLater: true, Posts.Count: PostReader.PageSize })
+            return new(page, since, null);
+        return new(page, since, post > page.Posts[^1].Id ? post : page.Posts[^1].Id);
     }
 
     private long VersionOf(Guid topic, Kept kept)
     {
         var ofTopic = _directory.VersionOf(topic);
-        // After the clock was set back, replies can come before the end of the page.
-        if (ofTopic <= kept.Since || kept.Settled is not { } settled || settled > Settled)
+        if (ofTopic <= kept.Since || kept.End is not { } end)
             return ofTopic;
-        // A revision can also change the quotes and copies of its post, so each one counts.
-        var ofPage = Math.Max(_directory.StateVersionOf(topic), _versions.Of(CoreTables.PostRevision));
-        foreach (var post in kept.Page.Posts)
-            ofPage = Math.Max(ofPage, _versions.Of(post.Id, _attached));
-        return ofPage;
+        // A reply from a clock that is behind can belong on the page.
+        return _directory.AddedSince(topic, kept.Since) is { Count: <= MaxReplies } added && added.TrueForAll(post => post.Id > end)
+            ? kept.Page.Posts.Max(post => _versions.Of(post.Id, _attached))
+            : ofTopic;
     }
 
     /// <param name="Since">The time of the versions before the page was read.</param>
-    /// <param name="Settled">The page is full, and ends before this id. Null if a reply can change it.</param>
-    private sealed record Kept(PostPage Page, long Since, Guid? Settled);
+    /// <param name="End">Replies with higher ids do not change the page. Null if it is the last one, or not full.</param>
+    private sealed record Kept(PostPage Page, long Since, Guid? End);
 }
