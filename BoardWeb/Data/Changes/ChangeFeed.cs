@@ -173,7 +173,8 @@ public sealed class ChangeFeed : IDisposable
         }
     }
 
-    private Task ReachAsync(long step, CancellationToken cancel) =>
+    /// <summary>As <see cref="LatestAsync"/>, for the moment at which this was <see cref="NextStep"/>.</summary>
+    internal Task ReachAsync(long step, CancellationToken cancel) =>
         _last.Number >= step
             ? Task.CompletedTask
             : InTurnAsync(() => _last.Number >= step ? Task.CompletedTask : RunAsync(quick: true, CancellationToken.None), cancel);

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Data.Changes;
 
@@ -23,6 +24,7 @@ public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, IServicePr
 
     private readonly WakeSignal _wake = new();
     private volatile string? _error;
+    private volatile bool _isBusy;
     private int _streams;
 
     /// <summary>Why new rows cannot be read; null if they can.</summary>
@@ -43,7 +45,8 @@ public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, IServicePr
         services.GetRequiredService<WriteBatcher>().Written += rows =>
         {
             feed.AddOwn(rows);
-            if (_streams > 0)
+            // A busy drawing would cause one step after the other. Its writers ask for the steps that they need.
+            if (_streams > 0 && !(_isBusy && rows.All(row => row.Table == CoreTables.DrawingEdit)))
                 _wake.Wake();
         };
         return base.StartAsync(cancellationToken);
@@ -65,6 +68,7 @@ public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, IServicePr
                 sinceChange.Restart();
             var quick = succeeded && sinceChange.Elapsed < BusyFor ? Busy : Waiting;
             pause = _streams == 0 && succeeded ? Regular : quick;
+            _isBusy = pause == Busy;
             await _wake.WaitAsync(TimeProvider.System.UntilTick(pause), TimeProvider.System, stoppingToken);
         }
     }

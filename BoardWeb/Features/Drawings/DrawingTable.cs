@@ -3,7 +3,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.Node.Database;
 using Connect.Node.Tables;
-using Dapper;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
@@ -24,19 +23,15 @@ internal static class DrawingTable
 
     /// <summary>The next rows of a topic, in the order of their ids.</summary>
     public static List<EditRow> OfTopic(DbConnection connection, Guid topic, Guid after) =>
-        Read(
-            connection,
-            "FORCE INDEX (by_topic) WHERE topic_id = @topic AND id > @after",
-            new { topic = Ids.Bytes(topic), after = Ids.Bytes(after) }
-        );
+        Read(connection, $"FORCE INDEX (by_topic) WHERE topic_id = 0x{topic:N} AND id > 0x{after:N}");
 
     public static List<EditRow> WithIds(DbConnection connection, List<Guid> ids) =>
-        Read(connection, "WHERE id IN @ids", new { ids = ids.Select(Ids.Bytes) });
+        Read(connection, $"WHERE id IN ({string.Join(',', ids.Select(id => $"0x{id:N}"))})");
 
-    private static List<EditRow> Read(DbConnection connection, string which, object parameters)
+    private static List<EditRow> Read(DbConnection connection, string which)
     {
         var sql = $"{Select} {which} AND {Counts} ORDER BY id LIMIT {PageRows}";
-        var rows = connection.Query<(byte[] Id, long Origin, byte[] Topic, byte[] Author, string Body)>(sql, parameters);
+        var rows = connection.QueryOnce<(byte[] Id, long Origin, byte[] Topic, byte[] Author, string Body)>(sql);
         return [.. rows.Select(row => new EditRow(Ids.Of(row.Id), row.Origin, Ids.Of(row.Topic), Ids.Of(row.Author), row.Body))];
     }
 }

@@ -35,6 +35,12 @@ public sealed class OpenDrawings(
 
     private readonly ConcurrentDictionary<Guid, OpenDrawing> _open = new();
 
+    private readonly SharedSteps _steps = new(
+        () => feed.NextStep,
+        step => feed.ReachAsync(step, CancellationToken.None),
+        TimeProvider.System
+    );
+
     /// <summary>Drawings are read one page at a time, so that they use only one of the connections for pages.</summary>
     private readonly SemaphoreSlim _reading = new(1, 1);
 
@@ -49,7 +55,11 @@ public sealed class OpenDrawings(
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time, or this node has no memory for it.</exception>
     public async Task<OpenDrawing> OpenAsync(Guid topic, DrawingFormat format, CancellationToken cancel, bool toWrite = false)
     {
-        await feed.RecentAsync(SharedStep, cancel);
+        // While the feed steps as fast as it can, writers accept the same age as for their permissions.
+        if (!toWrite || !_steps.IsRunning)
+            await feed.RecentAsync(SharedStep, cancel);
+        else if (feed.Age >= FeedPace.Regular)
+            await _steps.NextAsync().WaitAsync(cancel);
         if (!_open.ContainsKey(topic))
             MakeRoom();
         var drawing = _open.GetOrAdd(topic, _ => new(topic, format, time));
@@ -70,7 +80,7 @@ public sealed class OpenDrawings(
     /// <summary>Waits until the open drawings have the edits that were just saved.</summary>
     public async Task IncludeSavedAsync() =>
         // If this step fails, the edits are still saved, and the next one finds them.
-        await feed.LatestAsync(CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _steps.NextAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
     {
