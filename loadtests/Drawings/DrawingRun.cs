@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Http.Json;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Posting;
@@ -229,8 +230,10 @@ public sealed class DrawingRun(RingUnderTest ring, DrawingLoad load) : IDisposab
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, Api + (load.IsCanvas ? "/pixels" : "/edits"))
         {
-            Content = JsonContent.Create(body),
+            // With its length, as a browser sends it.
+            Content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(body, JsonSerializerOptions.Web)),
         };
+        request.Content.Headers.ContentType = new("application/json");
         request.Headers.Authorization = new("Bearer", token);
         try
         {
