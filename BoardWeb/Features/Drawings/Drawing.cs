@@ -28,6 +28,9 @@ public sealed record DrawingChanges(string From, string Position)
 /// Pure, and not thread-safe.</summary>
 public abstract class Drawing(DrawingFormat format)
 {
+    /// <summary>How far ids are ahead of this node's clock in normal operation. 2 s.</summary>
+    private static readonly TimeSpan UsualLead = TimeSpan.FromSeconds(2);
+
     /// <summary>In the order of their arrival. Its index in this list is the number of an edit.</summary>
     private readonly List<Guid> _ids = [];
 
@@ -67,6 +70,9 @@ public abstract class Drawing(DrawingFormat format)
         Apply(Count - 1, author, edit);
         return null;
     }
+
+    /// <summary>The position for clients. An id ahead of the clock would hide the next edits of its origin, so it is left out.</summary>
+    public DrawingPosition PositionAt(DateTimeOffset now) => PositionUpTo(Uuid7.LowestAt(now + UsualLead));
 
     /// <summary>The position of the edits with at most this id.</summary>
     public DrawingPosition PositionUpTo(Guid last)

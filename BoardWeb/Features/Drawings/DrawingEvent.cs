@@ -3,20 +3,15 @@ using System.Text.Json;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
-/// <summary>A server-sent event of a drawing. It is encoded once for all pages, and leads to the next one.</summary>
+/// <summary>A server-sent event of a drawing. It is encoded once for many pages.</summary>
 public sealed class DrawingEvent
 {
     /// <summary>Pages ask for larger changes themselves, because that response is compressed and counts for their share. 256 KiB.</summary>
     private const int MaxBytes = 256 << 10;
 
-    private readonly TaskCompletionSource<DrawingEvent> _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
     private DrawingEvent(string name, string data) => Bytes = Encoding.UTF8.GetBytes($"event: {name}\ndata: {data}\n\n");
 
     public byte[] Bytes { get; }
-
-    /// <summary>Its place among the events of its drawing.</summary>
-    public long Number { get; private set; }
 
     /// <summary>The stream ends after it.</summary>
     public bool IsLast { get; private init; }
@@ -26,8 +21,6 @@ public sealed class DrawingEvent
 
     /// <summary>For changes: the event for a page that must ask for them itself.</summary>
     public DrawingEvent? Behind { get; private set; }
-
-    public Task<DrawingEvent> Next => _next.Task;
 
     public static DrawingEvent Ping() => new("ping", "still here");
 
@@ -50,13 +43,5 @@ public sealed class DrawingEvent
             return behind;
         (whole.Oldest, whole.Behind) = (changes.Oldest, behind);
         return whole;
-    }
-
-    /// <returns><paramref name="next"/></returns>
-    public DrawingEvent Append(DrawingEvent next)
-    {
-        next.Number = Number + 1;
-        _next.SetResult(next);
-        return next;
     }
 }

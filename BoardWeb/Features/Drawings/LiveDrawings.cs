@@ -15,9 +15,6 @@ namespace Connect.BoardWeb.Features.Drawings;
 /// </summary>
 public sealed class LiveDrawings(FeedPace pace, LiveStreams streams, Sessions sessions, TopicDirectory directory, TimeProvider time)
 {
-    /// <summary>A page that is further behind is disconnected, because its events stay in memory. It continues at its position.</summary>
-    private const int MaxEventsBehind = 200;
-
     /// <summary>How long a page can take to accept an event. 10 s.</summary>
     private static readonly TimeSpan WriteDeadline = TimeSpan.FromSeconds(10);
 
@@ -47,7 +44,7 @@ public sealed class LiveDrawings(FeedPace pace, LiveStreams streams, Sessions se
     private async Task SendEventsAsync(HttpContext context, OpenDrawing drawing, DrawingPosition from, PastAccess? past, IDisposable turn)
     {
         var opened = past?.OpenSince((_, _) => true) ?? Guid.Empty;
-        var (next, last) = drawing.Subscribe(from);
+        var (missed, page) = drawing.Subscribe(from);
         using var end = streams.Until(context.RequestAborted);
         try
         {
@@ -55,26 +52,27 @@ public sealed class LiveDrawings(FeedPace pace, LiveStreams streams, Sessions se
             using var hurry = pace.Hurry();
             await using var connection = await EventConnection.OpenAsync(context);
             await connection.WriteAsync("retry: 1000\n\n"u8.ToArray(), end.Token);
-            for (
-                var checkedAt = time.GetTimestamp();
-                drawing.Events - last.Number <= MaxEventsBehind;
-                next = last = await last.Next.WaitAsync(end.Token)
-            )
+            var checkedAt = time.GetTimestamp();
+            for (DrawingEvent[] events = [missed]; ; events = drawing.Take(page))
             {
-                if (time.GetElapsedTime(checkedAt) > CheckEvery)
+                foreach (var next in events)
                 {
-                    if (!await MaySeeAsync(context.User, drawing.Topic, end.Token))
+                    if (time.GetElapsedTime(checkedAt) > CheckEvery)
                     {
-                        await WriteAsync(connection, DrawingEvent.Hidden(), end);
-                        return;
+                        if (!await MaySeeAsync(context.User, drawing.Topic, end.Token))
+                        {
+                            await WriteAsync(connection, DrawingEvent.Hidden(), end);
+                            return;
+                        }
+                        checkedAt = time.GetTimestamp();
                     }
-                    checkedAt = time.GetTimestamp();
+                    // Pages share the events. So a reader who gets less of the history must ask for changes that concern it.
+                    var isHidden = next.Oldest < opened && next.Oldest < drawing.Read(d => d.HistoryStart(past));
+                    await WriteAsync(connection, isHidden ? next.Behind! : next, end);
+                    if (next.IsLast)
+                        return;
                 }
-                // All pages share the events. So a reader who gets less of the history must ask for changes that concern it.
-                var isHidden = next.Oldest < opened && next.Oldest < drawing.Read(d => d.HistoryStart(past));
-                await WriteAsync(connection, isHidden ? next.Behind! : next, end);
-                if (next.IsLast)
-                    return;
+                await page.News.WaitAsync(end.Token);
             }
         }
         catch (Exception e) when (e is OperationCanceledException or Node.Database.DatabaseUnavailableException)
@@ -83,7 +81,7 @@ public sealed class LiveDrawings(FeedPace pace, LiveStreams streams, Sessions se
         }
         finally
         {
-            drawing.Unsubscribe();
+            drawing.Unsubscribe(page);
         }
     }
 

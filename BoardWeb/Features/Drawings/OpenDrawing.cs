@@ -8,22 +8,13 @@ namespace Connect.BoardWeb.Features.Drawings;
 /// <summary>A drawing in the memory of this node, and the events for its open pages. Thread-safe.</summary>
 public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider time)
 {
-    /// <summary>Each open page adds this to the time between two events, so that one drawing causes at most 3,300 writes per
-    /// second.</summary>
-    private static readonly TimeSpan PausePerPage = TimeSpan.FromMilliseconds(0.3);
-
-    /// <summary>Less than the idle timeout of proxies and of stream.js. 10 s.</summary>
-    private static readonly TimeSpan PingEvery = TimeSpan.FromSeconds(10);
-
     /// <summary>Nodes accept edits at the same time, so a full drawing can grow a little. Rows beyond twice its limit are
     /// ignored.</summary>
     private const double MaxFullness = 2;
 
-    /// <summary>How far ids are ahead of this node's clock in normal operation. 2 s.</summary>
-    private static readonly TimeSpan UsualLead = TimeSpan.FromSeconds(2);
-
     private readonly Lock _gate = new();
     private readonly Drawing _drawing = Drawing.Of(format);
+    private readonly PageGroups _pages = new(time);
     private readonly List<SkippedRow> _skipped = [];
 
     /// <summary>The accounts whose pixel is being saved.</summary>
@@ -32,12 +23,8 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
     /// <summary>When accounts last placed a pixel through this node that has a time in the future.</summary>
     private readonly Dictionary<Guid, DateTimeOffset> _placedAhead = [];
 
-    private DrawingEvent _last = DrawingEvent.Ping();
-    private DrawingPosition _sent = DrawingPosition.Start;
-    private long _sentAt,
-        _usedAt = time.GetTimestamp();
-    private int _pages,
-        _sentEdits;
+    private volatile DrawingEvent? _end;
+    private long _usedAt = time.GetTimestamp();
     private Task _loading = Task.CompletedTask;
     private bool _isOutdated = true;
     private long _checksum;
@@ -47,13 +34,10 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
     public DrawingFormat Format => format;
 
     /// <summary>The number of live streams.</summary>
-    public int Pages => Volatile.Read(ref _pages);
+    public int Pages => _pages.Count;
 
     /// <summary>The time since the last request; zero while a page is open.</summary>
     public TimeSpan Unused => Pages > 0 ? TimeSpan.Zero : time.GetElapsedTime(Volatile.Read(ref _usedAt));
-
-    /// <summary>The number of the latest event.</summary>
-    public long Events => Volatile.Read(ref _last).Number;
 
     /// <summary>The first rows that are not valid.</summary>
     public IReadOnlyCollection<SkippedRow> Skipped => Read(_ => _skipped.ToArray());
@@ -61,11 +45,11 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
     /// <summary>The number of its rows, and the sum of their hash codes.</summary>
     public (int Count, long Checksum) Content => Read(drawing => (drawing.Count, _checksum));
 
-    /// <summary>The position for clients. An id ahead of the clock would hide the next edits of its origin, so it is left out.</summary>
-    public DrawingPosition Position => Read(drawing => drawing.PositionUpTo(Uuid7.LowestAt(time.GetUtcNow() + UsualLead)));
+    /// <inheritdoc cref="Drawing.PositionAt"/>
+    public DrawingPosition Position => Read(drawing => drawing.PositionAt(time.GetUtcNow()));
 
     /// <summary>It is closed, and gets no further edits.</summary>
-    public bool IsReplaced => Volatile.Read(ref _last).IsLast;
+    public bool IsReplaced => _end is not null;
 
     /// <summary>Differs each time that a drawing is opened.</summary>
     public long Number { get; } = Random.Shared.NextInt64();
@@ -120,45 +104,45 @@ public sealed class OpenDrawing(Guid topic, DrawingFormat format, TimeProvider t
         }
     }
 
-    /// <summary>Sends the changes or a ping to the open pages, if that is due.</summary>
+    /// <inheritdoc cref="PageGroups.SendChanges"/>
     public void SendChanges()
     {
         lock (_gate)
-        {
-            var (silence, count) = (time.GetElapsedTime(_sentAt), _drawing.Count - _sentEdits);
-            if (_pages == 0 || silence < PausePerPage * _pages || (count == 0 && silence < PingEvery))
-                return;
-            var (added, position) = (Enumerable.Range(_sentEdits, count), count == 0 ? _sent : Position);
-            Send(count == 0 ? DrawingEvent.Ping() : DrawingEvent.Of(_drawing.Describe(added, new($"{_sent}", $"{position}"))));
-            (_sent, _sentEdits, _sentAt) = (position, _drawing.Count, time.GetTimestamp());
-        }
+            if (!IsReplaced)
+                _pages.SendChanges(_drawing);
     }
 
-    public void Send(DrawingEvent next)
+    /// <inheritdoc cref="PageGroups.Send"/>
+    public void Send(DrawingEvent notice)
     {
         lock (_gate)
-            _last = IsReplaced ? _last : _last.Append(next);
+        {
+            if (IsReplaced)
+                return;
+            _end = notice.IsLast ? notice : null;
+            _pages.Send(notice);
+        }
     }
 
     /// <summary>Adds an open page. Call <see cref="Unsubscribe"/> when it is closed.</summary>
-    /// <returns>What the page lacks, and the event after which it continues.</returns>
-    public (DrawingEvent Missed, DrawingEvent Last) Subscribe(DrawingPosition from)
+    /// <returns>What the page lacks, and the page.</returns>
+    public (DrawingEvent Missed, PageGroups.Page Page) Subscribe(DrawingPosition from)
     {
         lock (_gate)
         {
-            if (_pages == 0)
-                (_sent, _sentEdits, _sentAt) = (Position, _drawing.Count, time.GetTimestamp());
-            var missed = IsReplaced ? _last : DrawingEvent.Of(_drawing.Since(from, claimed: _sent));
-            _pages++;
-            return (missed, _last);
+            var page = _pages.Add(_drawing);
+            return (_end ?? DrawingEvent.Of(_drawing.Since(from, claimed: page.Position)), page);
         }
     }
 
-    public void Unsubscribe()
+    /// <summary>The next events of a page, after its <see cref="PageGroups.Page.News"/>.</summary>
+    public DrawingEvent[] Take(PageGroups.Page page) => page.TakeOnly() ?? Read(page.TakeAll);
+
+    public void Unsubscribe(PageGroups.Page page)
     {
         Touch();
         lock (_gate)
-            _pages--;
+            _pages.Remove(page);
     }
 
     /// <summary>How long an account must wait for its next pixel; zero if it can place one now.</summary>
