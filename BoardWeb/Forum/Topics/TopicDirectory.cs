@@ -63,8 +63,9 @@ public sealed class TopicDirectory(
     public long StateVersionOf(Guid topic) =>
         Math.Max(feed.Versions.Of(topic, CoreTables.Topic, CoreTables.Decision), feed.Versions.Of(CoreTables.Account));
 
-    /// <summary>When any topic or post last changed, as of the feed's last step. Reactions, votes and the like do not count.</summary>
-    public long VersionOfAll => Math.Max(Volatile.Read(ref _postsVersion), feed.Versions.Of(CoreTables.Topic, CoreTables.Decision));
+    /// <summary>When any channel, topic or post last changed, as of the feed's last step. Reactions and votes do not count.</summary>
+    public long VersionOfAll =>
+        Math.Max(Volatile.Read(ref _postsVersion), feed.Versions.Of(CoreTables.Channel, CoreTables.Topic, CoreTables.Decision));
 
     /// <summary>As <see cref="PostJournal.AddedSince"/>, as of the feed's last step. Also null if the topic itself has changed.</summary>
     public List<PostEntry>? AddedSince(Guid topic, long since) => StateVersionOf(topic) > since ? null : _journal.AddedSince(topic, since);

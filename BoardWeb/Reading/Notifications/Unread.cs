@@ -377,8 +377,8 @@ public sealed class Unread(
         {
             if (post == last || (count == MaxCounted && post >= first))
                 continue;
-            // It is not known whether the query has counted it.
-            if (post < last)
+            // It is not known whether the query has counted it, or whether it was read in another topic.
+            if (post < last || post <= topic.MovedMark)
                 return null;
             if (++count == 1)
                 first = post;
