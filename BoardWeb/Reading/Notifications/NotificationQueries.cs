@@ -73,13 +73,13 @@ internal sealed class NotificationQueries(
     /// <summary>The topics whose arrival or posts can add rows to <see cref="New"/>. If there are none, it has no rows.</summary>
     public string Sources(Guid seen) => $"SELECT DISTINCT m.topic_id FROM ({Mentions($"AND id > 0x{seen:N}", MaxNew)}) m";
 
-    /// <summary>Each of these topics with its newest post that can notify the user, and the author.</summary>
+    /// <summary>Those of these topics that are shown to the user, each with its newest post that can notify them, and the author.</summary>
     public string Newest(IEnumerable<Guid> followed) =>
         $"""
             SELECT n.topic_id, n.id, n.author_id FROM (
               SELECT (SELECT p.id FROM {Telling} AND p.topic_id = g.id {IsNotOvertaken}
                 ORDER BY p.topic_id DESC, p.id DESC LIMIT 1) AS newest
-              FROM topic g WHERE g.id IN ({ListOf(followed)})
+              FROM topic g WHERE g.id IN ({ListOf(followed)}) AND {topics.Is(Visibility.Shown, "g.id", hasPost: true)}
             ) f JOIN post n ON n.id = f.newest
             """;
 

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Topics;
 using Dapper;
@@ -12,8 +13,15 @@ namespace Connect.BoardWeb.Reading.Notifications;
 internal sealed record NewestPost(Guid Id, Guid Topic, Guid Author, Guid Mark, Guid MovedMark, bool IsSeen);
 
 /// <summary>Finds the followed topics whose newest post is unread and by another user. Not if it is a reply or mention, which has a
-/// notification of its own. Topics, marks and levels come from memory.</summary>
-public sealed class TopicNews(BoardDatabase database, TopicDirectory directory, ReaderTopics reader, RowDates dates)
+/// notification of its own. Topics, marks and levels come from memory, except while the topics are read again after a repair.</summary>
+public sealed class TopicNews(
+    BoardDatabase database,
+    ChangeFeed feed,
+    TopicDirectory directory,
+    TopicRenewal renewal,
+    ReaderTopics reader,
+    RowDates dates
+)
 {
     /// <summary>The reader has seen their notifications up to this id.</summary>
     internal async ValueTask<Guid> SeenUpToAsync(Guid account, CancellationToken cancel) =>
@@ -30,27 +38,30 @@ public sealed class TopicNews(BoardDatabase database, TopicDirectory directory, 
         if (watched.Count == 0)
             return [];
         var (me, table) = (scope.Viewer.Account!.Value, await directory.CurrentAsync(cancel));
-        var active = new Dictionary<Guid, (TopicEntry Topic, Guid Since)>();
+        var isRenewed = renewal.Completed >= feed.Rows!.Number;
+        var active = new Dictionary<Guid, (TopicEntry? Known, Guid Since)>();
         foreach (var row in watched.Where(w => w.Since is not null))
         {
-            var since = dates.Of(Ids.Of(row.Since!));
-            if (table.ShownEntryOf(scope.Viewer, Ids.Of(row.Topic)) is { HeldFor: null, IsEmpty: false } topic && topic.Latest > since)
-                active.TryAdd(topic.Id, (topic, since));
+            var (id, since) = (Ids.Of(row.Topic), dates.Of(Ids.Of(row.Since!)));
+            if (!isRenewed)
+                active.TryAdd(id, (null, since));
+            else if (table.ShownEntryOf(scope.Viewer, id) is { HeldFor: null, IsEmpty: false } entry && entry.Latest > since)
+                active.TryAdd(id, (entry, since));
         }
         if (active.Count == 0)
             return [];
         var stateOf = await reader.OfReaderAsync(me, active.Keys.Append(me), cancel);
         var (found, searched) = (new List<NewestPost>(), new List<Guid>());
-        foreach (var (topic, _) in active.Values)
+        foreach (var (id, (known, _)) in active)
         {
-            var (state, latest) = (stateOf(topic.Id), topic.Latest!.Value);
-            if (state.Level is NotificationLevel.Mute or NotificationLevel.Normal || state.Mark >= latest)
+            var state = stateOf(id);
+            if (state.Level is NotificationLevel.Mute or NotificationLevel.Normal || state.Mark >= known?.Latest)
                 continue;
-            // Then an earlier post can be the newest one for this reader.
-            if (scope.Ignored.Contains(topic.LatestAuthor) || state.MovedMark >= latest)
-                searched.Add(topic.Id);
+            // In the last two cases, an earlier post can be the newest one for this reader.
+            if (known is not { Latest: { } latest } || scope.Ignored.Contains(known.LatestAuthor) || state.MovedMark >= latest)
+                searched.Add(id);
             else
-                AddIfNew(topic.Id, dates.RowOf(latest), topic.LatestAuthor);
+                AddIfNew(id, dates.RowOf(latest), known.LatestAuthor);
         }
         if (searched.Count > 0)
             foreach (var (topic, post, author) in await QueryAsync<(byte[], byte[], byte[])>(sql.Newest(searched)))
