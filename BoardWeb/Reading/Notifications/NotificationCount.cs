@@ -19,12 +19,7 @@ public sealed class NotificationCount(NotificationReader notifications, Notifica
     private const int EntryIds = 25;
 
     private readonly Cache<Viewer, (int Count, List<Guid> Topics)> _known = new(MaxIds, feed.Versions, (viewer, known) =>
-        known
-            .Topics.Select(topic => feed.Versions.Of(topic, CoreTables.Post, CoreTables.Topic))
-            .Append(feed.Versions.Of(CoreTables.Decision, CoreTables.Channel))
-            .Append(scopes.VersionOf(viewer))
-            .Append(known.Count > 0 ? feed.Versions.Of(viewer.Account!.Value, CoreTables.ReadMark) : 0)
-            .Max()
+        Math.Max(scopes.VersionOf(viewer, known.Topics), known.Count > 0 ? feed.Versions.Of(viewer.Account!.Value, CoreTables.ReadMark) : 0)
     )
     {
         SizeOf = known => EntryIds + known.Topics.Count,

@@ -70,8 +70,11 @@ internal sealed class NotificationQueries(
             FROM ({Addressed($"AND id > 0x{seen:N}", MaxNew)}) x
             """;
 
-    /// <summary>The topics whose arrival or posts can add rows to <see cref="New"/>. If there are none, it has no rows.</summary>
-    public string Sources(Guid seen) => $"SELECT DISTINCT m.topic_id FROM ({Mentions($"AND id > 0x{seen:N}", MaxNew)}) m";
+    /// <summary>The topic of each of the latest rows after an id, also if it is not visible. Their arrival or their posts can add rows to
+    /// <see cref="Addressed"/>. If there are none, it has no such rows.</summary>
+    /// <param name="condition">A further condition, or an empty string.</param>
+    public string Sources(Guid after, int limit = MaxNew, string condition = "") =>
+        $"SELECT m.topic_id FROM ({Mentions($"AND id > 0x{after:N} {condition}", limit)}) m";
 
     /// <summary>Those of these topics that are shown to the user, each with its newest post that can notify them, and the author.</summary>
     public string Newest(IEnumerable<Guid> followed) =>

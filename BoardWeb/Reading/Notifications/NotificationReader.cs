@@ -2,12 +2,15 @@ using System.Data.Common;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Languages;
 using Connect.Node.Database;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Reading.Notifications;
@@ -33,7 +36,8 @@ public sealed class NotificationReader(
     AccountReader accounts,
     ReadAccess access,
     TopicDirectory directory,
-    RowDates dates
+    RowDates dates,
+    Versions versions
 )
 {
     public const int PageSize = 50;
@@ -43,6 +47,26 @@ public sealed class NotificationReader(
 
     /// <summary>The maximum number of followed topics that are checked: the latest ones.</summary>
     public const int MaxFollowed = 200;
+
+    /// <summary>A page that depends on so many rows, including invisible ones, is valid only until any row arrives.</summary>
+    private const int MaxSources = 1000;
+
+    /// <summary>16 MiB: about 600 full pages, and the sizes of a notification and of an id.</summary>
+    private const int MaxBytes = 16 << 20,
+        ItemBytes = 500,
+        IdBytes = 16;
+
+    /// <summary>Pages without their <see cref="INoticeDetails"/>. People return to them, and programs poll them.</summary>
+    private readonly Cache<PageKey, KnownPage> _pages = new(MaxBytes, versions, (key, known) =>
+        Math.Max(
+            known.Sources is null ? long.MaxValue : scopes.VersionOf(key.Viewer, known.Sources),
+            Math.Max(versions.Of(key.Viewer.Account!.Value, CoreTables.ReadMark), versions.Of(CoreTables.Account))
+        )
+    )
+    {
+        SizeOf = known => (ItemBytes * (known.Page.Items.Count + 1)) + (IdBytes * (known.Sources?.Count ?? 0)),
+        ChecksOnce = true,
+    };
 
     /// <summary>True if the user has not seen all of their notices of <see cref="AccountNotices.IsForOwner"/>.</summary>
     public Task<bool> HasNewOfAccountAsync(ClaimsPrincipal user, CancellationToken cancel) =>
@@ -95,9 +119,19 @@ public sealed class NotificationReader(
     )
     {
         await directory.CurrentAsync(cancel);
-        var scope = await scopes.OfAsync(Viewer.Of(user), cancel);
+        var key = new PageKey(Viewer.Of(user), after, limit, withGrouped, Language.Edition);
+        var page = (await _pages.GetAsync(key, () => ReadAsync(user, key, CancellationToken.None), cancel)).Page;
+        var items = page.Items.ToList();
+        foreach (var detail in details)
+            items = await detail.AddAsync(items, user, cancel);
+        return page with { Items = [.. items.Select(item => item with { At = Uuid7.TimeOf(dates.Of(item.Id)) })] };
+    }
+
+    private async Task<KnownPage> ReadAsync(ClaimsPrincipal user, PageKey key, CancellationToken cancel)
+    {
+        var scope = await scopes.OfAsync(key.Viewer, cancel);
         var sql = new NotificationQueries(scope, await access.SqlAsync(scope.Viewer, cancel), notices, grouped, dates);
-        var (page, next, latest) = await CandidatesAsync(scope, sql, after, limit, withGrouped, cancel);
+        var (page, next, latest, sources) = await CandidatesAsync(scope, sql, key, cancel);
         var silent = await scopes.SilentAsync(scope, page.Select(p => p.Topic), cancel);
         page.RemoveAll(p => !p.IsClosing && p.Kind != NotificationKind.Decision && silent.Contains(p.Topic));
         var visible = (await topics.FindAsync([.. page.Select(p => p.Topic).Distinct()], user, cancel)).ToDictionary(t => t.Id);
@@ -205,9 +239,7 @@ public sealed class NotificationReader(
                 );
             }
         }
-        foreach (var detail in details)
-            items = await detail.AddAsync(items, user, cancel);
-        return new([.. items.Select(item => item with { At = Uuid7.TimeOf(dates.Of(item.Id)) })], next, latest);
+        return new(new(items, next, latest), sources);
     }
 
     /// <summary>The decisions, and the <see cref="NotificationQueries.Titles"/> of their topics.</summary>
@@ -250,16 +282,16 @@ public sealed class NotificationReader(
         return (watched, sources, ofAccount, latest);
     }
 
-    private async Task<(List<Candidate> Page, Guid? Next, Guid? Latest)> CandidatesAsync(
+    private async Task<(List<Candidate> Page, Guid? Next, Guid? Latest, List<Guid>? Sources)> CandidatesAsync(
         NotificationScope scope,
         NotificationQueries sql,
-        Guid? after,
-        int limit,
-        bool withGrouped,
+        PageKey key,
         CancellationToken cancel
     )
     {
-        var (addressed, watched) = await database.ReadAsync(c => Addressed(c, sql, after, limit, withGrouped), cancel);
+        var (after, limit) = (key.After, key.Limit);
+        var (addressed, watched, addressedIn) = await database.ReadAsync(c => Addressed(c, sql, after, limit, key.WithGrouped), cancel);
+        var sources = addressedIn.Concat(watched.Select(w => w.Topic)).Select(Ids.Of).Concat(addressed.Select(a => a.Topic));
         var followed = (await news.FindAsync(scope, sql, watched, cancel)).ToDictionary(n => n.Topic);
         var found = followed
             .Values.Select(n => new Candidate(n.Id, NotificationKind.Topic, n.Topic, n.Id, Guid.Empty, n.Author, n.Mark, 1, true, n.IsSeen))
@@ -273,7 +305,8 @@ public sealed class NotificationReader(
         return (
             page.ConvertAll(WithCount),
             found.Count > limit ? found[limit - 1].Id : null,
-            found.Count > 0 ? found.Max(f => dates.Of(f.Id)) : null
+            found.Count > 0 ? found.Max(f => dates.Of(f.Id)) : null,
+            addressedIn.Count < MaxSources ? sources.Union(scope.Conversations).Union(scope.Watched).ToList() : null
         );
 
         // A post that only repeats an earlier one is not counted.
@@ -287,7 +320,7 @@ public sealed class NotificationReader(
                 : one;
     }
 
-    private static (List<Candidate> Addressed, List<(byte[] Topic, byte[]? Since)> Watched) Addressed(
+    private static (List<Candidate> Addressed, List<(byte[] Topic, byte[]? Since)> Watched, List<byte[]> Sources) Addressed(
         DbConnection connection,
         NotificationQueries sql,
         Guid? after,
@@ -300,11 +333,8 @@ public sealed class NotificationReader(
             parameters.Add("after", Ids.Bytes(cursor));
         var before = after is null ? "" : "AND id < @after";
         var condition = before + (withGrouped ? "" : " AND kind NOT IN @grouped");
-        using var rows = connection.QueryMultiple(
-            $"{sql.Addressed(condition, limit + 1)} UNION ALL ({sql.OfAccount(before, limit + 1)}); {sql.Watched}",
-            parameters
-        );
-        var found = rows.Read()
+        var found = connection
+            .Query($"{sql.Addressed(condition, limit + 1)} UNION ALL ({sql.OfAccount(before, limit + 1)})", parameters)
             .Select(r => new Candidate(
                 Ids.Of((byte[])r.id),
                 (string)r.kind,
@@ -320,8 +350,15 @@ public sealed class NotificationReader(
                 (string?)r.item is { Length: > 0 } item ? item : null
             ))
             .ToList();
-        return (found, rows.Read<(byte[], byte[]?)>().AsList());
+        var firstOfNext = found.Select(f => f.Id).OrderDescending().ElementAtOrDefault(limit);
+        using var rows = connection.QueryMultiple($"{sql.Watched}; {sql.Sources(firstOfNext, MaxSources, condition)}", parameters);
+        return (found, rows.Read<(byte[], byte[]?)>().AsList(), rows.Read<byte[]>().AsList());
     }
+
+    private readonly record struct PageKey(Viewer Viewer, Guid? After, int Limit, bool WithGrouped, string Edition);
+
+    /// <param name="Sources">The topics and channels whose posts can change it; null if there are too many.</param>
+    private sealed record KnownPage(NotificationPage Page, List<Guid>? Sources);
 
     /// <param name="Text">The text or decision that it is about; the empty id for new posts in a topic.</param>
     /// <param name="By">The author, or who added the user; for new posts in a topic the author of the newest.</param>

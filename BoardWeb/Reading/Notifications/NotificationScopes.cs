@@ -54,6 +54,15 @@ public sealed class NotificationScopes(
             .Concat(GroupsOf(viewer).Select(g => versions.Of(g.Group.Id, CoreTables.Mention)))
             .Max();
 
+    /// <summary>When anything but read marks last changed the notifications that come from these topics and channels. Every decision
+    /// counts, because rights depend on those about groups, channels and other topics.</summary>
+    internal long VersionOf(Viewer viewer, List<Guid> sources) =>
+        sources
+            .Select(source => versions.Of(source, CoreTables.Post, CoreTables.Topic))
+            .Append(versions.Of(CoreTables.Decision, CoreTables.Channel))
+            .Append(VersionOf(viewer))
+            .Max();
+
     internal async Task<NotificationScope> OfAsync(Viewer viewer, CancellationToken cancel)
     {
         var (me, table) = (viewer.Account!.Value, directory.Known);
