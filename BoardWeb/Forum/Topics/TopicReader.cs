@@ -186,7 +186,7 @@ public sealed class TopicReader(
     private async Task<List<TopicView>> ViewsAsync(Func<TopicTable, List<TopicPlace>> list, Viewer viewer, CancellationToken cancel)
     {
         var places = list(await directory.CurrentAsync(cancel));
-        var views = await _listed.GetAllAsync(places, missing => database.ReadAsync(c => Views(c, missing)), cancel);
+        var views = await _listed.GetAllAsync(places, missing => database.ReadAsync(c => ListedViews(c, missing)), cancel);
         var seen = new List<TopicView>(places.Count);
         foreach (var place in places)
             if (views.TryGetValue(place, out var view) && IsSeenBy(view, viewer))
@@ -288,6 +288,24 @@ public sealed class TopicReader(
             cancel
         );
 
+    /// <summary>After a reply, only its author is read.</summary>
+    private Dictionary<TopicPlace, TopicView> ListedViews(DbConnection connection, List<TopicPlace> places)
+    {
+        var (since, found) = (feed.Versions.Now, new Dictionary<TopicPlace, TopicView>());
+        foreach (var place in places)
+            if (_toWrite.TryGet(place.Topic, out var known) && known is not null)
+                found[place] = known;
+        if (found.Count > 0)
+        {
+            var authors = LastAuthors(connection, [.. found.Keys.Select(place => place.Latest)]);
+            found = found.ToDictionary(known => known.Key, known => WithLatest(known.Value, known.Key.Latest, authors));
+        }
+        if (places.FindAll(place => !found.ContainsKey(place)) is [_, ..] missing)
+            foreach (var (place, view) in Views(connection, missing))
+                _toWrite.Put(place.Topic, found[place] = view, since);
+        return found;
+    }
+
     private Dictionary<TopicPlace, TopicView> Views(DbConnection connection, List<TopicPlace> places)
     {
         var latest = places.ToDictionary(p => p.Topic, p => p.Latest);
@@ -300,29 +318,37 @@ public sealed class TopicReader(
         var rows = found.Select(r => (Row: r, Id: Ids.Of((byte[])r.id))).ToList();
         if (rows.Count == 0)
             return [];
-        // A reply must sort after the posts of its topic, even if the clock of another node is a little ahead.
-        ids.Observe(rows.Max(r => latest(r.Id)));
-        var authors = connection
-            .Query(
-                $"""
-                SELECT p.id, p.author_id,
-                  {NameQueries.Shown("a")} AS name
-                FROM post p LEFT JOIN account a ON a.id = p.author_id WHERE p.id IN @ids
-                """,
-                new { ids = rows.Select(r => Ids.Bytes(dates.RowOf(latest(r.Id)))) }
-            )
-            .ToDictionary(r => Ids.Of((byte[])r.id), r => (Ids.Of((byte[])r.author_id), Name((string?)r.name, (byte[])r.author_id)));
+        var authors = LastAuthors(connection, rows.ConvertAll(r => latest(r.Id)));
         var states = decisions.Of(connection, [.. rows.Select(r => r.Id)]);
-        return [.. rows.Select(r => View(r.Row, r.Id, latest(r.Id), authors, states))];
+        return [.. rows.Select(r => WithLatest(View((object)r.Row, r.Id, states), latest(r.Id), authors))];
     }
 
-    private TopicView View(
-        dynamic row,
-        Guid id,
-        Guid latest,
-        Dictionary<Guid, (Guid, string)> authors,
-        IReadOnlyDictionary<Guid, SubjectState> states
-    )
+    /// <summary>The authors by post.</summary>
+    /// <param name="latest">Values of <see cref="TopicView.LastPost"/>; at least one.</param>
+    private Dictionary<Guid, (Guid Id, string Name)> LastAuthors(DbConnection connection, List<Guid> latest)
+    {
+        // A reply must sort after the posts of its topic, even if the clock of another node is a little ahead.
+        ids.Observe(latest.Max());
+        return connection
+            .Query<(byte[] Post, byte[] Author, string? Name)>(
+                $"""
+                SELECT p.id, p.author_id, {NameQueries.Shown("a")}
+                FROM post p LEFT JOIN account a ON a.id = p.author_id WHERE p.id IN @ids
+                """,
+                new { ids = latest.Select(date => Ids.Bytes(dates.RowOf(date))) }
+            )
+            .ToDictionary(r => Ids.Of(r.Post), r => (Ids.Of(r.Author), Name(r.Name, r.Author)));
+    }
+
+    private TopicView WithLatest(TopicView topic, Guid latest, Dictionary<Guid, (Guid Id, string Name)> authors)
+    {
+        var post = dates.RowOf(latest);
+        var name = authors.TryGetValue(post, out var by) ? merged.Into(by.Id, topic.IsConversation)?.Name ?? by.Name : topic.Author;
+        return topic with { LastPost = latest, LastPostId = post, LastAuthor = name };
+    }
+
+    /// <summary>The topic as if it had no posts.</summary>
+    private TopicView View(dynamic row, Guid id, IReadOnlyDictionary<Guid, SubjectState> states)
     {
         var state = states.GetValueOrDefault(id, SubjectState.Empty);
         if (
@@ -343,13 +369,12 @@ public sealed class TopicReader(
             author.Id,
             author.Name,
             (long)row.node,
-            latest,
-            Shown(authors.GetValueOrDefault(dates.RowOf(latest), author)).Name,
+            id,
+            author.Name,
             state
         )
         {
             CreatedAt = Uuid7.TimeOf(dates.Of(id)),
-            LastPostId = dates.RowOf(latest),
             HeldFor = state.Text(DecisionProperty.Review) is null ? null : Ids.Of((byte[])row.author_id),
             Kind = kinds.FirstOrDefault(kind => state[kind.Name] is not null),
             Removal = row.removal_id is byte[] removal ? new(Ids.Of(removal), Approval.Removed, (string)row.removal_reason) : null,
