@@ -63,7 +63,7 @@ public sealed class IndexModel(
     }
 
     ValueTask<PageShape?> IShapedPage.ShapeAsync() =>
-        Me is null || FirstSteps is not null ? default : ListParts.ShapeAsync(this, (MayCreateChannels, Next), Overview, Topics);
+        Me is null || FirstSteps is not null ? default : ListParts.ShapeAsync(this, MayCreateChannels);
 
     private bool IsArchived(TopicView topic) => Overview.Channels.Any(c => c.Id == topic.Channel && c.IsArchived);
 }

@@ -8,8 +8,8 @@ using Microsoft.AspNetCore.Html;
 
 namespace Connect.BoardWeb.Pages;
 
-/// <summary>What the pages with a list of topics show in it and around it. Members share all but the rows and the numbers of unread
-/// posts.</summary>
+/// <summary>What the pages with a list of topics show in it and around it. Members share all but the rows, the cursor and the numbers
+/// of unread posts.</summary>
 public static class ListParts
 {
     /// <summary>The subject of the number of topics with unread posts. All other subjects are channels.</summary>
@@ -19,10 +19,13 @@ public static class ListParts
     public static IHtmlContent Count(HttpContext context, BoardOverview overview, Guid subject) =>
         JoinsFragmentsAttribute.InsertCount(context, subject, CountOf(overview, subject));
 
-    /// <summary>As <see cref="MemberParts.ShapeAsync"/>, and adds everything that <c>_TopicList.cshtml</c>, <c>_Tabs.cshtml</c> and
-    /// <c>_Side.cshtml</c> read.</summary>
-    public static async ValueTask<PageShape?> ShapeAsync(BoardPage page, object key, BoardOverview overview, IReadOnlyList<TopicRow> rows)
+    /// <summary>As <see cref="MemberParts.ShapeAsync"/>, and adds everything that <c>_TopicList.cshtml</c>, <c>_Tabs.cshtml</c>,
+    /// <c>_Pages.cshtml</c> and <c>_Side.cshtml</c> read.</summary>
+    /// <param name="own">As <see cref="PageShape.Own"/>; empty if the page has no such text.</param>
+    public static async ValueTask<PageShape?> ShapeAsync(TopicListPage page, object key, string own = "")
     {
+        var (overview, rows) = (page.Overview, page.Topics);
+        var cursor = page.Next is { } next ? $"before={next}\" class=\"older\">" : "";
         var services = page.HttpContext.RequestServices;
         var avatars = services.GetRequiredService<Avatars>();
         object? tabs = null;
@@ -32,6 +35,7 @@ public static class ListParts
         var list = new ListKey(
             key,
             rows.Count == 0,
+            page.Next is null,
             new([.. overview.Channels]),
             new([.. overview.Popular.Select(topic => (topic.Id, topic.Title))]),
             overview.Here,
@@ -40,7 +44,7 @@ public static class ListParts
             overview.Unread.HasNext,
             tabs
         );
-        return await services.GetRequiredService<MemberParts>().ShapeAsync(page, list) is { } shape
+        return await services.GetRequiredService<MemberParts>().ShapeAsync(page, list, cursor, own) is { } shape
             ? shape with
             {
                 Rows = await services.GetRequiredService<TopicRowHtml>().RenderAllAsync(rows),
@@ -60,6 +64,7 @@ public static class ListParts
     private sealed record ListKey(
         object Page,
         bool IsEmpty,
+        bool IsLast,
         SequenceKey<ChannelView> Channels,
         SequenceKey<(Guid Id, string Title)> Popular,
         object? Here,

@@ -73,10 +73,9 @@ public sealed class ChannelModel(ChannelReader channels, TopicReader topics, Top
             Channel.Openers.Includes(viewer),
             Closed,
             Identity.ReadOnlyReason(User) is null ? levels.LevelOf(Channel.Id) : null,
-            ReadUpTo,
-            Next
+            ReadUpTo is null
         );
-        return await ListParts.ShapeAsync(this, key, Overview, Topics);
+        return await ListParts.ShapeAsync(this, key, ReadUpTo is { } upTo ? $"name=\"UpTo\" value=\"{upTo}\">" : "");
     }
 
     private async Task<IActionResult> ChangeAsync(Func<ChannelView, Task<Outcome>> change, CancellationToken cancel)
