@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
+using Connect.Node.Settings;
 using Dapper;
 using Xunit;
 
