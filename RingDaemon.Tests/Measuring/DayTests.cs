@@ -19,6 +19,10 @@ public sealed class DayTests
         Assert.InRange(rates.Where(rate => rate <= limit).Max(), limit * 0.9, limit);
     }
 
+    [Fact]
+    public void A_turn_that_fails_by_chance_does_not_keep_the_rate_low() =>
+        Assert.InRange(DayNumbers.NextRate(30, [true, false, true, true, true, true, true]), 300, 400);
+
     [Theory]
     [InlineData(199, Outcome.Ok, 1.0, true)]
     [InlineData(201, Outcome.Ok, 1.0, false)]
@@ -26,14 +30,22 @@ public sealed class DayTests
     [InlineData(1, Outcome.Ok, 0.9, false)]
     public void A_rate_counts_only_if_it_is_fast_without_errors_and_with_open_pages(int took, Outcome outcome, double open, bool passes)
     {
-        var numbers = new DayNumbers(1, 1, [Turn(50), Turn(100, took, outcome, open)], [Turn(50), Turn(100, 500)], 0);
+        var numbers = new DayNumbers(1, 1, [Turn(90), Turn(100, took, outcome, open)], [Turn(50), Turn(55, 500)], 0);
         Assert.Equal(passes, numbers.Verdicts().All(verdict => verdict.Passed));
         Assert.Empty(numbers.Void());
     }
 
+    [Theory]
+    [InlineData(55, 1, Outcome.Ok)]
+    [InlineData(55, 1, Outcome.Wrong)]
+    [InlineData(25, 500, Outcome.Ok)]
+    [InlineData(100, 500, Outcome.Ok)]
+    public void A_ratio_is_not_valid_unless_the_release_was_overloaded_just_above_its_rate(double rate, int took, Outcome outcome) =>
+        Assert.Single(new DayNumbers(1, 1, [Turn(200)], [Turn(50), Turn(rate, took, outcome)], 0).Void());
+
     [Fact]
-    public void A_release_that_has_held_every_rate_gives_no_valid_ratio() =>
-        Assert.NotEmpty(new DayNumbers(1, 1, [Turn(100)], [Turn(50)], 0).Void());
+    public void A_missed_target_is_not_valid_without_the_limit_of_this_checkout() =>
+        Assert.Single(new DayNumbers(1, 1, [Turn(90)], [Turn(50), Turn(55, 500)], 0).Void());
 
     private static DayTurn Turn(double rate, int took = 1, Outcome outcome = Outcome.Ok, double open = 1)
     {

@@ -75,9 +75,9 @@ internal static class ReleasePagesVerb
         var release = Options.Of("--release", "The commit of the release.", "f47e6262");
         var posts = Options.Number("--posts", $"Posts; {SmallPosts} is the small board.", LargePosts, SmallPosts, 100_000_000);
         var people = Options.Number("--people", "Members. A board has one for 100 posts, and at least 280.", 2000, 100, 5000);
-        var rate = Options.Real("--rate", "Visits per second in the warm-up and in the first turn.", 30, 1, 10_000);
-        var rounds = Options.Number("--rounds", "Turns of each board.", 8, 2, 30);
-        var seconds = Options.Number("--seconds", "Length of a turn.", 8, 1, 600);
+        var rate = Options.Real("--rate", "Visits per second in the warm-up and in the first turn.", 30, DayNumbers.MinRate, 10_000);
+        var rounds = Options.Number("--rounds", "Turns of each board; more until its limit is found.", 8, 2, 30);
+        var seconds = Options.Number("--seconds", "Least length of a turn.", 8, 1, 600);
         var hold = Options.Of<int?>("--hold", "Only holds --rate on this checkout for so many seconds.").AcceptRange(1, 3600);
         return new(
             "day",

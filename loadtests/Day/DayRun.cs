@@ -5,22 +5,28 @@ using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 using Connect.LoadTests.ScenarioFiles;
 using Connect.LoadTests.ScenarioFiles.Running;
+using Connect.LoadTests.Scenarios;
 using Dapper;
 
 namespace Connect.LoadTests.Day;
 
 /// <summary>Runs <c>examples/day.yaml</c> on the boards of a prepared pair in turns.</summary>
 /// <param name="firstRate">Visits per second in the warm-up and in the first turn.</param>
-/// <param name="seconds">Of a turn.</param>
+/// <param name="seconds">Of a turn, unless it needs more for <see cref="MinVisits"/>.</param>
 internal sealed class DayRun(BoardPair pair, int people, double firstRate, int seconds, TextWriter progress)
 {
+    /// <summary>They send about 500 requests. With far fewer, a p99 would hold by chance.</summary>
+    private const int MinVisits = 200;
+
+    private const int WarmUpSeconds = 30;
+
     /// <summary>Not counted, because the first visits of a turn have not reached their later steps.</summary>
     private static readonly TimeSpan LeadIn = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<BoardSide, Crowd> _crowds = [];
     private long _visits;
 
-    /// <param name="rounds">Null for one turn of this checkout.</param>
+    /// <param name="rounds">Null for one turn of this checkout. A board whose limit is not found gets up to twice as many.</param>
     public async Task<DayNumbers> RunAsync(int? rounds, CancellationToken cancel)
     {
         var file = await ScenarioAsync(cancel);
@@ -36,15 +42,18 @@ internal sealed class DayRun(BoardPair pair, int people, double firstRate, int s
                 await boards.ToAsync(side, cancel);
                 var crowd = _crowds[side] = new(file, new(side.Url, null, pair.Ring), IPAddress.Parse("127.0.1.1"));
                 await crowd.PrepareAsync(Load(crowd, firstRate, seconds, 0), cancel);
-                await TurnAsync(boards, side, firstRate, Math.Min(2 * seconds, 20), seed: -1, cancel);
+                await TurnAsync(side, firstRate, WarmUpSeconds, seed: -1, givesUp: false, cancel);
             }
             await progress.WriteLineAsync($"Measuring: {DayTurn.Head}");
-            foreach (var (round, index, side) in sides.InTurns(rounds ?? 1))
+            foreach (var (round, index, side) in sides.InTurns(2 * rounds ?? 1))
             {
+                var rate = DayNumbers.NextRate(firstRate, turns[index].ConvertAll(turn => turn.Holds));
+                if (rate < DayNumbers.MinRate || (round >= rounds && DayNumbers.HasLimit(turns[index])))
+                    continue;
                 await boards.ToAsync(side, cancel);
                 await _crowds[side].ReopenPagesAsync(cancel);
-                var rate = DayNumbers.NextRate(firstRate, turns[index].ConvertAll(turn => turn.Holds));
-                turns[index].Add(await TurnAsync(boards, side, rate, seconds, round, cancel, givesUp: rounds is not null));
+                var length = Math.Max(seconds, (int)(MinVisits / rate));
+                turns[index].Add(await TurnAsync(side, rate, length, round, givesUp: rounds is not null, cancel));
             }
             var lost = 0;
             foreach (var (side, crowd) in _crowds)
@@ -64,29 +73,21 @@ internal sealed class DayRun(BoardPair pair, int people, double firstRate, int s
             .Create("day", context => crowd.RunAsync(context with { Number = Interlocked.Increment(ref _visits) }))
             .WithStepsAsRequests()
             .WithMaxInFlight(FileLoad.MaxInFlight)
+            .WithMaxLateness(BoardLoad.MaxLateness)
             .WithWarmUp(LeadIn)
             .WithLoad(LoadSimulation.InjectRandom(rate, LeadIn + TimeSpan.FromSeconds(length), seed));
 
     /// <param name="givesUp">Ends the turn when far more than 1 % of its requests were slow, so that no long queue must be awaited.</param>
-    private async Task<DayTurn> TurnAsync(
-        BoardSwitch boards,
-        BoardSide side,
-        double rate,
-        int length,
-        int seed,
-        CancellationToken cancel,
-        bool givesUp = false
-    )
+    private async Task<DayTurn> TurnAsync(BoardSide side, double rate, int length, int seed, bool givesUp, CancellationToken cancel)
     {
-        var (crowd, node, other) = (_crowds[side], pair.Board.Node, side == boards.Release ? boards.Checkout : boards.Release);
-        (string Name, int[] Pids)[] programs =
+        var (crowd, node) = (_crowds[side], pair.Board.Node);
+        (string Name, int Pid)[] programs =
         [
-            ("board", [side.Web.Pid]),
-            ("database", [node.Process("mysql")?.Pid ?? 0]),
-            ("balancer", [side.Balancer.Pid]),
-            ("daemon", [node.Process("daemon")?.Pid ?? 0]),
-            ("generator", [Environment.ProcessId]),
-            ("other board", [other.Web.Pid, other.Balancer.Pid]),
+            ("board", side.Web.Pid),
+            ("database", node.Process("mysql")?.Pid ?? 0),
+            ("balancer", side.Balancer.Pid),
+            ("daemon", node.Process("daemon")?.Pid ?? 0),
+            ("generator", Environment.ProcessId),
         ];
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var (before, began, slow) = (Ticks(), Clock.Now, 0);
@@ -99,7 +100,7 @@ internal sealed class DayRun(BoardPair pair, int people, double firstRate, int s
         await progress.WriteLineAsync(string.Join("\n  ", [turn.Row(), .. load.Void, .. crowd.TakeFirstErrors()]));
         return turn;
 
-        long[] Ticks() => [.. programs.Select(program => program.Pids.Sum(pid => ProcessUsage.TryRead(pid)?.CpuTicks ?? 0))];
+        long[] Ticks() => [.. programs.Select(program => ProcessUsage.TryRead(program.Pid)?.CpuTicks ?? 0)];
 
         void Observe(Sample sample)
         {

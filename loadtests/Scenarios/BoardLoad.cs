@@ -49,7 +49,7 @@ public static class BoardLoad
     /// <summary>The time in which a ring must get healthy, and in which posts must reach all nodes.</summary>
     internal static readonly TimeSpan RingTimeout = TimeSpan.FromSeconds(60);
 
-    private static readonly TimeSpan MaxLateness = TimeSpan.FromMilliseconds(50);
+    internal static readonly TimeSpan MaxLateness = TimeSpan.FromMilliseconds(50);
 
     private const int MaxInFlight = 2000;
 
