@@ -144,7 +144,8 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
         $"""
             Each node has its own zone. A round trip between two zones takes {Options.Distance} ms: {Options.Distance / 2} ms each way,
             without loss. Clients are near to their nodes. Galera has a segment for each zone, and `{Galera.FarOptions}`.
-            Group Replication has a write concurrency of {GroupReplication.FarConcurrency}. Connect has its defaults.
+            Group Replication has a write concurrency of {GroupReplication.FarConcurrency}. Connect has its defaults. The delay takes
+            processor time for each packet, which a real network would not. That slows a system more if it sends more packets.
 
             - Shortest wait for one write: {Best(s => s.Far!.OneWrite.P50)}.
             - Most writes per second: {Best(s => -ThroughputOf(s.Name)?.Rate)}.
@@ -165,6 +166,7 @@ public sealed record ComparisonReport(ComparisonOptions Options, string FileSyst
             table.Row("**wait for one write**, median / p99, ms", s => s.Far is null ? null : $"**{Pair(s.Far.OneWrite)}**");
             table.Row("round trip of a ping, ms", s => s.Far is null ? null : Pair(s.Far.RoundTrip));
             table.Row("the same under full load, ms", s => s.Far is null ? null : Pair(s.Far.LoadedRoundTrip));
+            table.Row("processor time of the delay, % of the machine", s => s.Far?.LinkPercent.ToString("0"));
             table.Row("clients ÷ wait: the highest possible rate", s => (Options.Clients * 1000 / s.Far?.OneWrite.P50)?.ToString("N0"));
         }
         table.Row($"**rows or posts per second**, {Options.Clients} clients", Load(t => $"**{t.Rate:N0}**"));

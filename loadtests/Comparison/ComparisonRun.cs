@@ -47,7 +47,8 @@ public sealed record ComparisonOptions(int Clients, int WarmUp, int ConnectWarmU
 }
 
 /// <summary>Between zones, in ms: the waits of a single client, and pings after the start and during the turns.</summary>
-public sealed record DistanceNumbers(Summary OneWrite, Summary RoundTrip, Summary LoadedRoundTrip);
+/// <param name="LinkPercent">The share of the machine's processor time that the delay itself has used in a turn: the median.</param>
+public sealed record DistanceNumbers(Summary OneWrite, Summary RoundTrip, Summary LoadedRoundTrip, double LinkPercent = 0);
 
 /// <summary>The results of one fault of a cluster, or of a cluster without faults.</summary>
 /// <param name="Version">Of its database servers.</param>

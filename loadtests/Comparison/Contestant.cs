@@ -12,7 +12,8 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
     private const int SingleWrites = 30;
 
     private readonly List<double> _waits = [],
-        _loadedPings = [];
+        _loadedPings = [],
+        _linkPercents = [];
     private readonly List<LoadTurn> _turns = [];
     private readonly List<ClusterNumbers> _faults = [];
     private DelayedLink? _link;
@@ -42,8 +43,8 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
                 Acknowledged = first.Acknowledged + _turns.Sum(t => t.Log.Accepted.Count()),
                 Lost = first.Lost + _turns.Sum(t => t.Lost),
             };
-            var far = _waits.Count == 0 ? null : new DistanceNumbers(Summary.Of(_waits), _quietPings, Summary.Of(_loadedPings));
-            return new(system.Name, system.Title, [first, .. _faults.Skip(1)], far);
+            var far = new DistanceNumbers(Summary.Of(_waits), _quietPings, Summary.Of(_loadedPings), Summary.Of(_linkPercents).P50);
+            return new(system.Name, system.Title, [first, .. _faults.Skip(1)], _waits.Count == 0 ? null : far);
         }
     }
 
@@ -80,8 +81,9 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
     {
         await Cluster!.ResumeAsync(cancel);
         var seconds = Throughput.LeadInSeconds + (int)Math.Ceiling(options.TurnSeconds);
-        var pings = Cluster.Network?.PingAsync(seconds, cancel);
+        var (pings, used) = (Cluster.Network?.PingAsync(seconds, cancel), _link?.ProcessorSeconds ?? 0);
         var turn = await Cluster.LoadAsync(options.Clients, seconds, cancel);
+        _linkPercents.Add(100 * ((_link?.ProcessorSeconds ?? 0) - used) / turn.Log.Seconds / Environment.ProcessorCount);
         _loadedPings.AddRange(pings is null ? [] : await pings);
         for (var write = 0; pings is not null && write < SingleWrites; write++)
         {

@@ -27,6 +27,9 @@ public sealed class DelayedLink : IAsyncDisposable
 
     private DelayedLink(string name, string[][] groups) => (_namespace, _groups) = (name, groups);
 
+    /// <summary>The processor time that the filters have used so far.</summary>
+    public double ProcessorSeconds => (double)_filters.Sum(f => ProcessUsage.TryRead(f.Id)?.CpuTicks ?? 0) / ProcessUsage.TicksPerSecond;
+
     private IEnumerable<int> Sides => Enumerable.Range(0, _groups.Length);
 
     /// <summary>Separates two groups of a ring's nodes by <see cref="DelayMilliseconds"/> and <see cref="LossPercent"/>.</summary>
