@@ -69,6 +69,7 @@ run_engines() {
     values[$name]=
   done
   build
+  trap 'exit 3' INT # the verb cleans up after Ctrl-C, and no further one may begin
   for line in "${lines[@]}"; do
     read -ra words <<<"$line"
     has_option data "$@" || words+=(--data "$(ring_folder)")

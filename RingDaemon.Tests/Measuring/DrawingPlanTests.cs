@@ -11,7 +11,7 @@ public class DrawingPlanTests
     public void Half_of_the_load_keeps_all_people_and_watchers_and_must_arrive_within_a_second()
     {
         var (half, full) = (_plan.Loads()["half"], _plan.Loads()["watched"]);
-        Assert.Equal((1600.0, 5000), (full.Rate, full.Watchers));
+        Assert.Equal((1600.0, 5000, true), (full.Rate, full.Watchers, full.MaxLag == 1000));
         Assert.Equal(full with { Name = half.Name, Rate = 800, MaxLag = 1000 }, half);
     }
 

@@ -59,7 +59,7 @@ public sealed class BackupRun
         finally
         {
             if (Directory.Exists(restored))
-                await ConnectCommand.RunAsync(Timeout, CancellationToken.None, "down", "--wipe", "--data", restored);
+                await ConnectCommand.CleanUpAsync(["down", "--wipe", "--data", restored]);
         }
 
         async Task<double> SecondsAsync(params string[] command) =>

@@ -16,7 +16,7 @@ public sealed record DrawingPlan(int Rate, int Watchers, int CanvasSeconds, int 
             ["third"] = Busy("a third of the load, watched", Rate / 3.0, Watchers, maxLag: 1000),
             ["half"] = Busy("half of the load, watched", Rate / 2.0, Watchers, maxLag: 1000),
             ["busy"] = Busy("busy canvas", Rate, watchers: 0, maxLag: 1000),
-            ["watched"] = Busy("busy canvas, watched", Rate, Watchers, maxLag: null),
+            ["watched"] = Busy("busy canvas, watched", Rate, Watchers, maxLag: 1000),
             ["kill"] = new("whiteboard with a kill", IsCanvas: false, People: 50, Rate: 25, WhiteboardSeconds, 0, null, KillsNode: true),
         };
 

@@ -86,7 +86,7 @@ public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, 
         }
         finally
         {
-            await RemoveAsync();
+            await ConnectCommand.CleanUpAsync(["down", "--wipe", "--data", _folder], Limits);
         }
         return new(runs, shares.Note, fault, stop.IsCancellationRequested) { WithoutSql = withoutSql, WarmUpRefusals = refusals };
     }
@@ -177,18 +177,6 @@ public sealed class EvaluationRun(int port, TimeSpan during, TextWriter output, 
             }
         );
         return new(figure.Name, ring.Nodes.Count, figure.Clients, part, result, failure, checksums);
-    }
-
-    private async Task RemoveAsync()
-    {
-        try
-        {
-            await ConnectAsync(CancellationToken.None, "down", "--wipe");
-        }
-        catch (MeasurementException e)
-        {
-            await output.WriteLineAsync(e.Message);
-        }
     }
 
     private Task<double> ConnectAsync(CancellationToken cancel, params string[] command) =>

@@ -74,7 +74,7 @@ public static partial class PictureImport
             string[] import = ["import", Path.Combine(forum, "forum.sql.gz"), "--files", forum, "--json", "--data", ring.Folder];
             while (runs.Count < times)
             {
-                var (took, output) = await ConnectCommand.ReadAsync(Timeout, environment, cancel, import);
+                var (took, output) = await ConnectCommand.ReadAsync(Timeout, import, environment, cancel: cancel);
                 runs.Add((took / 1000, output));
             }
             using var database = ring.Nodes[0].OpenDatabase(driverSeconds: 60);

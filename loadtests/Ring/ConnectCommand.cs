@@ -11,6 +11,7 @@ public static class ConnectCommand
     private const string Script = """log=$1; shift; exec "${CONNECT_PROGRAM:-./connect}" "$@" >"$log" 2>&1 </dev/null""";
 
     private static readonly Dictionary<string, string> None = [];
+    private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromMinutes(5);
 
     /// <summary>Runs a command and waits until it ends.</summary>
     /// <returns>Its duration in ms.</returns>
@@ -20,80 +21,64 @@ public static class ConnectCommand
 
     /// <inheritdoc cref="RunAsync(TimeSpan, CancellationToken, string[])"/>
     /// <param name="environment">Additional environment variables for the command and the processes it starts.</param>
-    public static Task<double> RunAsync(
+    public static async Task<double> RunAsync(
         TimeSpan timeout,
         IReadOnlyDictionary<string, string> environment,
         CancellationToken cancel,
         params string[] arguments
-    ) => RunAsync(timeout, environment, null, null, arguments, cancel);
+    ) => (await ReadAsync(timeout, arguments, environment, cancel: cancel)).Milliseconds;
 
-    /// <inheritdoc cref="RunAsync(TimeSpan, CancellationToken, string[])"/>
-    /// <param name="watch">Gets the id of the process five times a second.</param>
-    public static Task<double> WatchAsync(TimeSpan timeout, Action<int> watch, CancellationToken cancel, params string[] arguments) =>
-        RunAsync(timeout, None, watch, null, arguments, cancel);
-
-    /// <summary>Runs a command and waits until it ends.</summary>
-    /// <returns>Its duration in ms, and all that it has printed.</returns>
-    /// <exception cref="MeasurementException">The command failed or took too long.</exception>
-    public static async Task<(double Milliseconds, string Output)> ReadAsync(
-        TimeSpan timeout,
-        IReadOnlyDictionary<string, string> environment,
-        CancellationToken cancel,
-        params string[] arguments
-    )
+    /// <summary>Runs a command also after Ctrl-C. Its failure is only printed, so that it does not hide an earlier one.</summary>
+    public static async Task CleanUpAsync(string[] arguments, IReadOnlyDictionary<string, string>? environment = null)
     {
-        var output = "";
-        var took = await RunAsync(timeout, environment, null, text => output = text, arguments, cancel);
-        return (took, output);
+        try
+        {
+            await ReadAsync(CleanUpTimeout, arguments, environment);
+        }
+        catch (MeasurementException e)
+        {
+            await Console.Error.WriteLineAsync(e.Message);
+        }
     }
 
-    private static async Task<double> RunAsync(
+    /// <summary>Like <see cref="RunAsync(TimeSpan, CancellationToken, string[])"/>, and also returns what the command printed.</summary>
+    /// <param name="watch">Gets the id of the process five times a second.</param>
+    public static async Task<(double Milliseconds, string Output)> ReadAsync(
         TimeSpan timeout,
-        IReadOnlyDictionary<string, string> environment,
-        Action<int>? watch,
-        Action<string>? printed,
         string[] arguments,
-        CancellationToken cancel
+        IReadOnlyDictionary<string, string>? environment = null,
+        Action<int>? watch = null,
+        CancellationToken cancel = default
     )
     {
         // Output goes to a file, because processes that keep running would keep a pipe open.
         var log = Path.GetTempFileName();
-        var info = new ProcessStartInfo("/bin/sh") { UseShellExecute = false, WorkingDirectory = Provenance.Repository };
-        foreach (var argument in (string[])["-c", Script, "connect", log, .. arguments])
-            info.ArgumentList.Add(argument);
-        foreach (var (name, value) in environment)
+        var info = new ProcessStartInfo("/bin/sh", ["-c", Script, "connect", log, .. arguments]);
+        info.WorkingDirectory = Provenance.Repository;
+        foreach (var (name, value) in environment ?? None)
             info.Environment[name] = value;
         var began = Clock.Now;
         using var process = Process.Start(info)!;
         var pid = process.Id;
         await using var watching = watch is null ? null : new Timer(_ => watch(pid), null, 0, 200);
-        using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limited.CancelAfter(timeout);
         try
         {
-            await process.WaitForExitAsync(limited.Token);
+            await process.WaitForExitAsync(cancel).WaitAsync(timeout, cancel);
             var took = Clock.Milliseconds(began, Clock.Now);
-            if (process.ExitCode != 0)
-                throw new MeasurementException(
-                    $"./connect {string.Join(' ', arguments)} ended with {process.ExitCode}:\n{await File.ReadAllTextAsync(log, cancel)}"
-                );
-            if (printed is not null)
-                printed(await File.ReadAllTextAsync(log, cancel));
-            return took;
+            return process.ExitCode == 0 ? (took, Output()) : throw Failure($"ended with {process.ExitCode}");
         }
-        catch (OperationCanceledException)
+        catch (TimeoutException)
         {
-            process.Kill(entireProcessTree: false);
-            if (cancel.IsCancellationRequested)
-                throw;
-            throw new MeasurementException(
-                $"./connect {string.Join(' ', arguments)} took more than {timeout.TotalSeconds:0} s:\n"
-                    + $"{await File.ReadAllTextAsync(log, CancellationToken.None)}"
-            );
+            throw Failure($"took more than {timeout.TotalSeconds:0} s");
         }
         finally
         {
+            process.Kill(); // nothing happens if it has ended
             File.Delete(log);
         }
+
+        string Output() => File.ReadAllText(log);
+
+        MeasurementException Failure(string what) => new($"./connect {string.Join(' ', arguments)} {what}:\n{Output()}");
     }
 }

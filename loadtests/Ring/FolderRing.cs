@@ -1,12 +1,14 @@
 namespace Connect.LoadTests.Ring;
 
-/// <summary>The ring in a folder. If it had to be started, disposing stops it. Only a new ring is deleted.</summary>
+/// <summary>The ring in a folder. If it had to be started, disposing stops it. Only a new ring is deleted. In a ring that was
+/// running, disposing starts the nodes again that a measurement has left killed or frozen.</summary>
 /// <param name="keeps">A new ring is not deleted either.</param>
 public sealed class FolderRing(string folder, bool keeps = false) : IAsyncDisposable
 {
     private readonly bool _isNew = !File.Exists(Path.Combine(folder, "ring.json"));
     private readonly string _path = Path.GetFullPath(folder);
     private bool _wasStarted;
+    private RingMember[] _running = [];
 
     /// <param name="options">Further options of <c>connect up</c>.</param>
     /// <exception cref="MeasurementException">The ring did not start.</exception>
@@ -19,20 +21,19 @@ public sealed class FolderRing(string folder, bool keeps = false) : IAsyncDispos
             string[] up = ["up", "--engine", engine, "--nodes", $"{nodes}", "--data", _path, "--port", $"{port}", "--detach", .. options];
             await ConnectCommand.RunAsync(TimeSpan.FromMinutes(6), cancel, up);
         }
-        return RingUnderTest.Open(_path);
+        var ring = RingUnderTest.Open(_path);
+        _running = _wasStarted ? [] : [.. ring.Nodes.Where(Runs)];
+        return ring;
     }
 
     public async ValueTask DisposeAsync()
     {
-        string[] down = _isNew && !keeps ? ["down", "--data", _path, "--wipe"] : ["down", "--data", _path];
-        try
-        {
-            if (_wasStarted)
-                await ConnectCommand.RunAsync(TimeSpan.FromMinutes(2), CancellationToken.None, down);
-        }
-        catch (MeasurementException e)
-        {
-            await Console.Error.WriteLineAsync(e.Message);
-        }
+        if (_wasStarted)
+            await ConnectCommand.CleanUpAsync(_isNew && !keeps ? ["down", "--data", _path, "--wipe"] : ["down", "--data", _path]);
+        foreach (var node in _running.Where(node => !Runs(node)))
+            await ConnectCommand.CleanUpAsync(["start", node.Name, "--no-wait", "--data", _path]);
     }
+
+    private static bool Runs(RingMember node) =>
+        node.Processes.Count(p => ProcessUsage.TryRead(p.Pid) is { State: not 'T' }) == RingMember.Parts.Count;
 }

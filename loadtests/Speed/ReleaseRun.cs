@@ -27,8 +27,12 @@ public static class ReleaseRun
         }
     }
 
+    /// <summary>No kind should be slower. The first target shows whether one is slower by more than the usual noise.</summary>
     public static IReadOnlyList<Verdict> Verdicts(List<Comparison> results) =>
-        [.. results.Select(c => new Verdict($"{c.Kind}: time of this checkout by that of the release", 1, 1 / c.Share))];
+        [
+            new("no kind is more than 10 % slower: the highest of the ratios below", 1.1, results.Max(c => 1 / c.Share)),
+            .. results.Select(c => new Verdict($"{c.Kind}: time of this checkout by that of the release", 1, 1 / c.Share)),
+        ];
 
     public static string Body(List<Comparison> results)
     {

@@ -57,18 +57,27 @@ public static class UpRun
             throw new MeasurementException($"{path} is not empty; this measurement needs an empty folder.");
         await ConnectCommand.RunAsync(Timeout, cancel, "--help"); // builds the program first, which is not part of the measurement
         var done = new List<UpRound>();
-        for (var number = 1; number <= rounds; number++)
+        string[] start = ["up", "--engine", engine, "--nodes", $"{size}", "--data", path, "--port", $"{port}", "--detach"];
+        string[] wipe = ["down", "--wipe", "--data", path];
+        try
         {
-            string[] start = ["up", "--engine", engine, "--nodes", $"{size}", "--data", path, "--port", $"{port}", "--detach"];
-            var up = await ConnectCommand.RunAsync(Timeout, cancel, start);
-            var (status, page) = await GetAsync($"http://127.0.0.1:{port}/", cancel);
-            var down = await ConnectCommand.RunAsync(Timeout, cancel, "down", "--wipe", "--data", path);
-            List<string> left = [.. RingLeftovers.Of(path), .. Directory.Exists(path) ? Directory.EnumerateFileSystemEntries(path) : []];
-            done.Add(new(number, up / 1000, page, status, down / 1000, left));
-            Console.WriteLine(
-                $"{engine} {number}/{rounds}: up {up / 1000:0.0} s, first page {status} after {page:0} ms, "
-                    + $"down {down / 1000:0.0} s, left over: {left.Count}"
-            );
+            for (var number = 1; number <= rounds; number++)
+            {
+                var up = await ConnectCommand.RunAsync(Timeout, cancel, start);
+                var (status, page) = await GetAsync($"http://127.0.0.1:{port}/", cancel);
+                var down = await ConnectCommand.RunAsync(Timeout, cancel, wipe);
+                List<string> left = [.. RingLeftovers.Of(path), .. Directory.Exists(path) ? Directory.GetFileSystemEntries(path) : []];
+                done.Add(new(number, up / 1000, page, status, down / 1000, left));
+                Console.WriteLine(
+                    $"{engine} {number}/{rounds}: up {up / 1000:0.0} s, first page {status} after {page:0} ms, "
+                        + $"down {down / 1000:0.0} s, left over: {left.Count}"
+                );
+            }
+        }
+        finally
+        {
+            if (done.Count < rounds)
+                await ConnectCommand.CleanUpAsync(wipe);
         }
         return new(engine, size, done);
     }
