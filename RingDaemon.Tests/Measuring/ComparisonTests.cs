@@ -132,7 +132,7 @@ public sealed class ComparisonTests
         var report = Report(new("galera", "Galera", []), Measured("connect", 800, 0));
         Assert.Null(report.Ratio);
         Assert.Contains("64 clients | - | **800** |", report.Body("chart.svg"));
-        var lines = XDocument.Parse(report.Chart()!).Descendants().Where(e => e.Attribute("class") is not null);
+        var lines = XDocument.Parse(report.Chart()!).Descendants().Where(e => e.Name.LocalName == "g" && e.Attribute("class") is not null);
         Assert.Equal("connect", Assert.Single(lines).Value);
     }
 

@@ -8,7 +8,7 @@ using Connect.Node.Settings;
 namespace Connect.LoadTests.Backup;
 
 /// <summary>Backs up and restores the same board with Connect and with the tools of MariaDB.</summary>
-public sealed class BackupRun
+public sealed class BackupRun(RingUnderTest ring, string folder, CancellationToken cancel)
 {
     private const int PostsPerTopic = 50;
 
@@ -16,12 +16,6 @@ public sealed class BackupRun
     private const int PortsOfRing = 100;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(30);
-
-    private readonly RingUnderTest _ring;
-    private readonly string _folder;
-    private readonly CancellationToken _cancel;
-
-    private BackupRun(RingUnderTest ring, string folder, CancellationToken cancel) => (_ring, _folder, _cancel) = (ring, folder, cancel);
 
     /// <exception cref="MeasurementException">A tool failed, or the digests of the restored board differ.</exception>
     public static async Task<List<BackupNumbers>> RunAsync(int posts, int port, CancellationToken cancel)
@@ -49,11 +43,11 @@ public sealed class BackupRun
     {
         var passphrase = new Dictionary<string, string> { ["CONNECT_BACKUP_PASSPHRASE"] = RandomNumberGenerator.GetHexString(32) };
         var (target, restored) = (At("connect"), At("restored"));
-        var backup = await SecondsAsync("backup", target, "--force", "--data", _ring.Folder);
+        var backup = await SecondsAsync("backup", target, "--force", "--data", ring.Folder);
         try
         {
-            string[] ring = ["--data", restored, "--nodes", "1", "--engine", "mariadb", "--port", $"{port}"];
-            var restore = await SecondsAsync(["restore", target, .. ring]);
+            string[] options = ["--data", restored, "--nodes", "1", "--engine", "mariadb", "--port", $"{port}"];
+            var restore = await SecondsAsync(["restore", target, .. options]);
             return new("connect backup", backup, BytesIn(target), restore);
         }
         finally
@@ -63,7 +57,7 @@ public sealed class BackupRun
         }
 
         async Task<double> SecondsAsync(params string[] command) =>
-            await ConnectCommand.RunAsync(Timeout, passphrase, _cancel, command) / 1000;
+            await ConnectCommand.RunAsync(Timeout, passphrase, cancel, command) / 1000;
     }
 
     private async Task<BackupNumbers> FileCopyAsync()
@@ -77,7 +71,7 @@ public sealed class BackupRun
     private async Task<BackupNumbers> DumpAsync()
     {
         const string Login = "--no-defaults --socket=server.sock --user=root";
-        var schema = _ring.Nodes[0].Settings.Database.Schema;
+        var schema = ring.Nodes[0].Settings.Database.Schema;
         var backup = await ShellAsync($"""mariadb-dump {Login} --single-transaction --hex-blob {schema} | gzip -3 >"$1/dump.gz" """);
         var restore = await ShellAsync($"""mariadb {Login} -e 'CREATE DATABASE copy'; gunzip <"$1/dump.gz" | mariadb {Login} copy""");
         return new("mariadb-dump", backup, new FileInfo(At("dump.gz")).Length, restore);
@@ -87,14 +81,12 @@ public sealed class BackupRun
     /// <returns>Its duration in seconds.</returns>
     private async Task<double> ShellAsync(string script)
     {
-        var (settings, log, began) = (_ring.Nodes[0].Settings, At("tool.log"), Clock.Now);
-        using var shell = ServerProgram.Start(
-            ["bash", "-eo", "pipefail", "-c", $"""cd "$2"; {script}""", "bash", _folder, settings.Resolve(settings.Database.DataFolder!)],
-            log
-        );
+        var (log, began) = (At("tool.log"), Clock.Now);
+        string[] command = ["bash", "-eo", "pipefail", "-c", $"""cd "$2"; {script}""", "bash", folder, ring.Nodes[0].DataFolder];
+        using var shell = ServerProgram.Start(command, log);
         try
         {
-            await shell.WaitForExitAsync(_cancel).WaitAsync(Timeout, _cancel);
+            await shell.WaitForExitAsync(cancel).WaitAsync(Timeout, cancel);
         }
         finally
         {
@@ -103,8 +95,8 @@ public sealed class BackupRun
         return shell.ExitCode == 0 ? Clock.Milliseconds(began, Clock.Now) / 1000 : throw ServerProgram.Failure($"'{script}' failed", log);
     }
 
-    private string At(string name) => Path.Combine(_folder, name);
+    private string At(string name) => Path.Combine(folder, name);
 
-    private static long BytesIn(string folder) =>
-        new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+    private static long BytesIn(string path) =>
+        new DirectoryInfo(path).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
 }

@@ -138,15 +138,10 @@ public static class ChecksumRun
 
     private static async Task ArrivedAsync(RingUnderTest ring, int posts, CancellationToken cancel)
     {
+        var interval = TimeSpan.FromMilliseconds(200);
         foreach (var node in ring.Nodes)
-        {
-            using var database = node.OpenDatabase(driverSeconds: 30);
-            if (!await Poll.WithinAsync(Timeout, TimeSpan.FromMilliseconds(200), HasAllAsync, cancel))
+            if (!await Poll.WithinAsync(Timeout, interval, async () => await node.CountAsync("post", cancel) >= posts, cancel))
                 throw new MeasurementException($"{node.Name} did not have all posts after {Timeout.TotalMinutes:0} minutes.");
-
-            async Task<bool> HasAllAsync() =>
-                await database.RunAsync(c => c.ExecuteScalar<long>("SELECT COUNT(*) FROM post"), TimeSpan.FromSeconds(30), cancel) >= posts;
-        }
     }
 
     /// <summary>Changes one node outside the binary log. On MariaDB the superuser deletes a row on the second node. MySQL's superuser is
@@ -162,27 +157,16 @@ public static class ChecksumRun
             await database.RunAsync(c => c.Execute(Insert), TimeSpan.FromSeconds(10), cancel);
             return;
         }
-        var folder = ring.Nodes[1].Settings.Database.DataFolder is { } data
-            ? ring.Nodes[1].Settings.Resolve(data)
-            : throw new MeasurementException("The node's data folder is not known.");
         var schema = ring.Nodes[1].Settings.Database.Schema;
         var delete =
             $"SET SESSION sql_log_bin = 0; DELETE FROM {schema}.post "
             + $"WHERE id = (SELECT id FROM (SELECT id FROM {schema}.post ORDER BY id LIMIT 1 OFFSET 500) AS one)";
         string[] arguments = ["--no-defaults", "--socket=server.sock", "--user=root", "--execute", delete];
-        using var client = Process.Start(new ProcessStartInfo("mariadb", arguments) { WorkingDirectory = folder })!;
+        using var client = Process.Start(new ProcessStartInfo("mariadb", arguments) { WorkingDirectory = ring.Nodes[1].DataFolder })!;
         await client.WaitForExitAsync(cancel).WaitAsync(TimeSpan.FromSeconds(20), cancel);
         if (client.ExitCode != 0)
             throw new MeasurementException("The row could not be deleted by hand.");
     }
 
-    private static double Memory(RingMember node) =>
-        node.Process("daemon") is { } process
-            ? (
-                ProcessUsage.KilobytesOf(process.Pid, "smaps_rollup", "Private_Clean")
-                + ProcessUsage.KilobytesOf(process.Pid, "smaps_rollup", "Private_Dirty")
-            )
-                * 1024
-                / 1e6
-            : 0;
+    private static double Memory(RingMember node) => node.Process("daemon") is { } daemon ? ProcessUsage.PrivateMegabytesOf(daemon.Pid) : 0;
 }

@@ -6,8 +6,6 @@ namespace Connect.LoadTests.Evaluation;
 /// <summary>The charts of the figures. There is none if nothing was measured.</summary>
 internal static class FigureCharts
 {
-    private static readonly string[] Styles = ["a", "b", "c"];
-
     /// <summary>The report's own work, with the one value that its text names.</summary>
     public static IEnumerable<TimeChart> HundredQueries(string title, FigureRun run, (int Clients, double Seconds) reported)
     {
@@ -15,10 +13,10 @@ internal static class FigureCharts
             yield return new(
                 $"{title}, SQL: seconds for 100 queries of each client, by number of clients",
                 run.Clients,
-                new ChartLine("here", Styles[0], [.. run.Clients.Select(sql.Seconds)]),
+                new ChartLine("here", ChartImage.Styles[0], [.. run.Clients.Select(sql.Seconds)]),
                 new ChartLine(
                     "report of 2012",
-                    FigurePicture.ReportStyle,
+                    ChartImage.ReportStyle,
                     [.. run.Clients.Select(clients => clients == reported.Clients ? reported.Seconds : double.NaN)]
                 )
             )
@@ -65,7 +63,7 @@ internal static class FigureCharts
             yield return new(
                 title,
                 [.. measured.Select(p => p.X)],
-                [.. lines.Select((name, i) => new ChartLine(name, Styles[i], [.. measured.Select(p => p.Values[i])]))]
+                [.. lines.Select((name, i) => new ChartLine(name, ChartImage.Styles[i], [.. measured.Select(p => p.Values[i])]))]
             )
             {
                 Unit = unit,

@@ -1,5 +1,3 @@
-using System.Net;
-using System.Text;
 using Connect.LoadTests.Scenarios;
 
 namespace Connect.LoadTests.Evaluation;
@@ -9,33 +7,9 @@ namespace Connect.LoadTests.Evaluation;
 /// <param name="Charts">At least one. A value that is NaN is left out.</param>
 public sealed record FigurePicture(int Number, IReadOnlyList<TimeChart> Charts, IReadOnlyList<ComparedValue> Values)
 {
-    /// <summary>The <see cref="ChartLine.Style"/> of values from the report. They are marks with their number.</summary>
-    public const string ReportStyle = "report";
-
     /// <summary>Pixels.</summary>
-    private const int Heading = 62,
-        Margin = 24,
-        Left = 60,
-        LegendWidth = 190,
-        RowHeight = 24,
+    private const int RowHeight = 24,
         ReportedRight = 810;
-
-    /// <summary>A line with more values has no dots.</summary>
-    private const int MostDots = 12;
-
-    /// <summary>The image has its own background, because a dark page can be shown on a system with light colors. The lines also differ in
-    /// their dashes, because they often cover each other.</summary>
-    private const string Css = """
-        .figure { color: #1c2024; --paper: #fff; --grid: #dfe3e8; --a: #2f6fde; --b: #a86500; --c: #1b7f3b; --report: #c62828 }
-        @media (prefers-color-scheme: dark) {
-          .figure { color: #e6e8eb; --paper: #15181c; --grid: #39414a; --a: #7aa7ff; --b: #f2b84b; --c: #7ddc97; --report: #ff8a80 }
-        }
-        .figure rect { fill: var(--paper, #fff) } .figure line { stroke: var(--grid, #dfe3e8) } .figure circle { fill: currentColor }
-        .figure text { font: 15px sans-serif; fill: currentColor } .figure .head { font-weight: bold }
-        .figure polyline { fill: none; stroke: currentColor; stroke-width: 2.5; stroke-linejoin: round }
-        .figure .a { color: var(--a) } .figure .b { color: var(--b); stroke-dasharray: 9 4 }
-        .figure .c { color: var(--c); stroke-dasharray: 3 3 } .figure .report { color: var(--report) }
-        """;
 
     public string FileName => $"figure-{Number}.svg";
 
@@ -43,66 +17,14 @@ public sealed record FigurePicture(int Number, IReadOnlyList<TimeChart> Charts, 
 
     public string Svg()
     {
-        const int each = Heading + TimeChart.Height;
-        var height = Charts.Count * each + (Values.Count == 0 ? 0 : (Values.Count + 1) * RowHeight + Margin);
-        var svg = new StringBuilder(
-            $"<svg xmlns='http://www.w3.org/2000/svg' class='figure' viewBox='0 0 {TimeChart.Width + Margin} {height}' role='img' "
-                + $"aria-label=\"{WebUtility.HtmlEncode(Title)}\">\n<style>\n{Css}\n</style>\n<rect width='100%' height='100%' rx='6'/>\n"
-        );
-        foreach (var (place, chart) in Charts.Index())
-            svg.Append($"<g transform='translate(0 {place * each + Heading})'>\n{Chart(chart)}</g>\n");
-        if (Values.Count > 0)
-            svg.Append($"<g transform='translate(0 {Charts.Count * each + RowHeight})'>\n{Table()}</g>\n");
-        return svg.Append("</svg>\n").ToString();
+        ComparedValue[] rows = [new("", "", "report of 2012", "here"), .. Values];
+        var table = rows.Select((value, row) => Row(value, (row + 1) * RowHeight, row == 0 ? "head" : ""));
+        return ChartImage.Of(Charts, string.Concat(table), (rows.Length + 1) * RowHeight);
     }
-
-    private static string Chart(TimeChart chart)
-    {
-        var svg = new StringBuilder(Text(Left, -36, chart.Title, "start", "head"));
-        foreach (var (y, label) in chart.Rows)
-            svg.Append($"<line x1='{Left}' x2='{TimeChart.Width}' y1='{y:0.#}' y2='{y:0.#}'/>{Text(Left - 8, y + 5, label, "end")}\n");
-        foreach (var (x, label) in chart.Columns)
-            svg.Append($"{Text(x, TimeChart.Height - 8, label + chart.Unit, "middle")}\n");
-        foreach (var (place, line) in chart.Lines.Index())
-        {
-            var left = Left + place * LegendWidth;
-            var sample = line.Style == ReportStyle ? Mark(left + 22, -16) : $"<polyline points='{left},-16 {left + 30},-16'/>";
-            svg.Append($"<g class='{line.Style}'>{sample}{Text(left + 36, -11, line.Name, "start")}{Line(chart, line)}</g>\n");
-        }
-        return svg.ToString();
-    }
-
-    private static string Line(TimeChart chart, ChartLine line)
-    {
-        var points = chart
-            .PointsOf(line)
-            .Split(' ')
-            .Select(point => point.Split(','))
-            .Zip(line.Values, (point, value) => (X: double.Parse(point[0]), Y: double.Parse(point[1]), Value: value))
-            .Where(point => double.IsFinite(point.Value))
-            .ToArray();
-        if (line.Style == ReportStyle)
-            return string.Concat(points.Select(p => Mark(p.X, p.Y) + Text(p.X - 12, p.Y - 6, $"{p.Value:0.##}", "end")));
-        var dots = points.Length > MostDots ? [] : points.Select(p => $"<circle cx='{p.X:0.#}' cy='{p.Y:0.#}' r='3.5'/>");
-        return $"<polyline points='{string.Join(' ', points.Select(p => $"{p.X:0.#},{p.Y:0.#}"))}'/>{string.Concat(dots)}";
-    }
-
-    private static string Mark(double x, double y) => $"<path d='M{x - 8:0.#} {y:0.#}l8 -8l8 8l-8 8z' fill='currentColor'/>";
-
-    private static string Text(double x, double y, string text, string anchor, string style = "") =>
-        $"<text x='{x:0.#}' y='{y:0.#}' text-anchor='{anchor}'{(style.Length > 0 ? $" class='{style}'" : "")}>"
-        + $"{WebUtility.HtmlEncode(text)}</text>";
-
-    private string Table() =>
-        string.Concat(
-            Values
-                .Prepend(new("", "", "report of 2012", "here"))
-                .Select((value, row) => Row(value, row * RowHeight, row == 0 ? "head" : ""))
-        );
 
     private static string Row(ComparedValue value, int y, string style) =>
-        Text(Left, y, value.Name.Length == 0 ? "" : value.Label, "start", style)
-        + Text(ReportedRight, y, value.Reported, "end", style)
-        + Text(TimeChart.Width, y, value.Measured, "end", style)
-        + $"<line x1='{Left}' x2='{TimeChart.Width}' y1='{y + 7}' y2='{y + 7}'/>\n";
+        ChartImage.Text(ChartImage.Left, y, value.Name.Length == 0 ? "" : value.Label, "start", style)
+        + ChartImage.Text(ReportedRight, y, value.Reported, "end", style)
+        + ChartImage.Text(TimeChart.Width, y, value.Measured, "end", style)
+        + $"<line x1='{ChartImage.Left}' x2='{TimeChart.Width}' y1='{y + 7}' y2='{y + 7}'/>\n";
 }

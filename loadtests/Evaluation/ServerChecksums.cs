@@ -46,13 +46,8 @@ public sealed record ServerChecksums(IReadOnlyList<ServerCheck> Checks, double? 
             while (await Task.WhenAny(load, Task.Delay(Interval)) != load)
                 checks.Add(await CheckAsync());
             var ended = Clock.Now;
-            while (!(await CheckAsync()).AreEqual)
-            {
-                if (Clock.Now > Clock.After(ended, Timeout))
-                    return new(checks, null);
-                await Task.Delay(pause);
-            }
-            return new(checks, Clock.Milliseconds(ended, Clock.Now) / 1000);
+            var areEqual = await Poll.WithinAsync(Timeout, pause, async () => (await CheckAsync()).AreEqual, CancellationToken.None);
+            return new(checks, areEqual ? Clock.Milliseconds(ended, Clock.Now) / 1000 : null);
 
             async Task<ServerCheck> CheckAsync()
             {

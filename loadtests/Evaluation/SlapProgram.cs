@@ -33,13 +33,12 @@ public sealed record SlapProgram(string Path)
     /// <returns>The first error; null if all queries succeeded.</returns>
     public async Task<string?> RunAsync(RingMember node, string table, int clients, CancellationToken cancel)
     {
-        var database = node.Settings.Database;
         string[] arguments =
         [
             "--no-defaults",
             "--user=root",
             "--socket=server.sock",
-            $"--create-schema={database.Schema}",
+            $"--create-schema={node.Settings.Database.Schema}",
             "--no-drop",
             "--silent",
             $"--concurrency={clients}",
@@ -47,13 +46,8 @@ public sealed record SlapProgram(string Path)
             "--delimiter=;",
             $"--query=INSERT INTO {table} VALUES (@id := {NewId}, REPEAT('x', 128));" + $"SELECT body FROM {table} WHERE id = @id",
         ];
-        using var process = Process.Start(
-            new ProcessStartInfo(Path, arguments)
-            {
-                WorkingDirectory = node.Settings.Resolve(database.DataFolder!),
-                RedirectStandardError = true,
-            }
-        )!;
+        var start = new ProcessStartInfo(Path, arguments) { WorkingDirectory = node.DataFolder, RedirectStandardError = true };
+        using var process = Process.Start(start)!;
         try
         {
             // The exit code is 0 also after a failed query.

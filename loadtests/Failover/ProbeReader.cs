@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Posting;
@@ -13,8 +14,7 @@ public sealed class ProbeReader : IDisposable
 {
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(2);
 
-    private readonly Lock _gate = new();
-    private readonly List<(Guid Newest, long SeenAt)> _seen = [];
+    private readonly ConcurrentQueue<(Guid Newest, long SeenAt)> _seen = [];
     private readonly Database _database;
     private readonly byte[] _topic;
     private readonly PacedThread _thread;
@@ -35,11 +35,7 @@ public sealed class ProbeReader : IDisposable
     public void Start() => _thread.Start();
 
     /// <summary>Each change of the newest row: its id, and when the answer arrived, which is never too early.</summary>
-    public IReadOnlyList<(Guid Newest, long SeenAt)> Seen()
-    {
-        lock (_gate)
-            return [.. _seen];
-    }
+    public IReadOnlyList<(Guid Newest, long SeenAt)> Seen() => _seen.ToArray();
 
     /// <summary>The time at which each post was first seen. The posts of one node arrive in the order of their ids.</summary>
     /// <param name="posts">In ascending order. All of them must have been seen.</param>
@@ -75,8 +71,7 @@ public sealed class ProbeReader : IDisposable
             if (id is null || Uuid7.FromBytes(id) is var newest && newest == _newest)
                 return;
             _newest = Uuid7.FromBytes(id);
-            lock (_gate)
-                _seen.Add((_newest, now));
+            _seen.Enqueue((_newest, now));
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {

@@ -10,8 +10,7 @@ namespace Connect.LoadTests.Failover;
 
 /// <summary>A probe row.</summary>
 /// <param name="Sent">Just before its INSERT was sent.</param>
-/// <param name="Committed">When the server had answered; 0 until then.</param>
-public sealed record Probe(Guid Id, long Sent, long Committed);
+public sealed record Probe(long Sent);
 
 /// <summary>Inserts a row directly into one server every 5 ms, as that node's board does.</summary>
 public sealed class ProbeWriter : IDisposable
@@ -59,12 +58,10 @@ public sealed class ProbeWriter : IDisposable
     private void Write()
     {
         var id = _ids.Next();
-        var probe = new Probe(id, Clock.Now, 0);
-        _probes[id] = probe; // added before it is sent, so that the reader always finds it
+        _probes[id] = new(Clock.Now); // added before it is sent, so that the reader always finds it
         try
         {
             _database.RunAsync(Insert, TimeSpan.FromSeconds(2)).GetAwaiter().GetResult();
-            _probes[id] = probe with { Committed = Clock.Now };
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {

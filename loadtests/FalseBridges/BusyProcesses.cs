@@ -24,16 +24,8 @@ internal sealed class BusyProcesses : IDisposable
     {
         foreach (var process in _processes)
         {
-            try
-            {
-                if (!process.HasExited)
-                    process.Kill(entireProcessTree: true);
-                process.WaitForExit(5000);
-            }
-            catch (InvalidOperationException)
-            {
-                // The process has already ended.
-            }
+            process.Kill(entireProcessTree: true);
+            process.WaitForExit(5000);
             process.Dispose();
         }
     }

@@ -35,7 +35,7 @@ public sealed record BucketTransfers(Summary DirectUp, Summary DirectDown, Summa
         return new(Summary.Of(speeds[0]), Summary.Of(speeds[1]), Summary.Of(speeds[2]), Summary.Of(speeds[3]), growth);
     }
 
-    private static double MemoryOf(int process) => ProcessUsage.KilobytesOf(process, "status", "VmRSS") * 1024 / 1e6;
+    private static double MemoryOf(int process) => ProcessUsage.MegabytesOf(process, "status", "VmRSS");
 
     private static void Check(long bytes)
     {

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 using Connect.Node.Database;
-using Connect.Node.Settings;
 using Dapper;
 
 namespace Connect.LoadTests.Idle;
@@ -79,8 +78,7 @@ public static partial class HeartbeatCost
     /// <summary>Reads one heartbeat from the server's general log. Only root can turn it on.</summary>
     private static async Task<IReadOnlyList<string>> StatementsAsync(RingMember node, CancellationToken cancel)
     {
-        var socket = Path.Combine(node.Settings.Resolve(node.Settings.Database.DataFolder ?? "data"), DatabaseSettings.Socket);
-        using var root = new Database(new(socket, 0), new("root", ""), node.Settings.Database.Schema, tls: false, maxThreads: 1);
+        using var root = node.OpenAsRoot((int)Deadline.TotalSeconds);
         try
         {
             await root.RunAsync(c => c.Execute("SET GLOBAL log_output = 'TABLE'; SET GLOBAL general_log = ON"), Deadline, cancel);
@@ -124,13 +122,13 @@ public static partial class HeartbeatCost
     /// <exception cref="MeasurementException">The log does not contain a complete heartbeat.</exception>
     public static IReadOnlyList<string> OneHeartbeat(IReadOnlyList<(long Session, string Statement)> log)
     {
-        var session = log.FirstOrDefault(line => IsUpdate(line.Statement)).Session;
+        var session = log.FirstOrDefault(line => Update().IsMatch(line.Statement)).Session;
         List<string>? heartbeat = null;
         foreach (var statement in Packets(log.Where(line => line.Session == session).Select(line => line.Statement)))
         {
-            if (!IsUpdate(statement))
+            if (!Update().IsMatch(statement))
                 heartbeat?.Add(statement);
-            else if (heartbeat is null || heartbeat.Any(IsRenewal))
+            else if (heartbeat is null || heartbeat.Exists(packet => Renewal().IsMatch(packet)))
                 heartbeat = [];
             else
                 return [.. heartbeat, Row().Replace(Counter().Replace(statement, "counter = counter + 1"), "node = @@server_id")];
@@ -151,10 +149,6 @@ public static partial class HeartbeatCost
         }
         return packets;
     }
-
-    private static bool IsUpdate(string statement) => Update().IsMatch(statement);
-
-    private static bool IsRenewal(string statement) => Renewal().IsMatch(statement);
 
     [GeneratedRegex(@"^UPDATE \S*heartbeat")]
     private static partial Regex Update();

@@ -100,10 +100,10 @@ public static class IdleRun
                     pid.Value,
                     ticks,
                     100.0 * ticks / ProcessUsage.TicksPerSecond / seconds,
-                    Megabytes(pid.Value, "status", "VmRSS"),
-                    Megabytes(pid.Value, "status", "VmHWM"),
-                    Megabytes(pid.Value, "smaps_rollup", "Pss"),
-                    Megabytes(pid.Value, "smaps_rollup", "Private_Clean") + Megabytes(pid.Value, "smaps_rollup", "Private_Dirty")
+                    ProcessUsage.MegabytesOf(pid.Value, "status", "VmRSS"),
+                    ProcessUsage.MegabytesOf(pid.Value, "status", "VmHWM"),
+                    ProcessUsage.MegabytesOf(pid.Value, "smaps_rollup", "Pss"),
+                    ProcessUsage.PrivateMegabytesOf(pid.Value)
                 )
             );
         }
@@ -137,6 +137,4 @@ public static class IdleRun
         }
         return sizes;
     }
-
-    private static double Megabytes(int pid, string file, string line) => ProcessUsage.KilobytesOf(pid, file, line) * 1024 / 1e6;
 }

@@ -3,7 +3,6 @@ using Connect.LoadTests.Pages;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
 using Connect.Node.Settings;
-using Dapper;
 
 namespace Connect.LoadTests.Import;
 
@@ -48,7 +47,7 @@ public sealed class ImportRun(RingUnderTest ring, CancellationToken cancel)
             apiRate = Math.Max(apiRate, posting.Rate);
         }
 
-        var peak = 0L;
+        var peak = 0.0;
         var (seconds, pages) = await WhileReadingAsync(read, async () =>
         {
             var began = Clock.Now;
@@ -57,28 +56,25 @@ public sealed class ImportRun(RingUnderTest ring, CancellationToken cancel)
             return Clock.Milliseconds(began, Clock.Now) / 1000;
         });
         var searchSeconds = await SecondsUntilIndexedAsync();
-        var web = ring.Nodes.Max(n => n.Process("web") is { } p ? ProcessUsage.KilobytesOf(p.Pid, "status", "VmHWM") : 0);
+        var web = ring.Nodes.Max(n => n.Process("web") is { } p ? ProcessUsage.MegabytesOf(p.Pid, "status", "VmHWM") : 0);
         var failed = pages.Samples.Count - pages.Outcomes[Outcome.Ok];
-        return new(posts, seconds, searchSeconds, apiRate, peak * 1024 / 1e6, web * 1024 / 1e6, pages.Latency, failed);
+        return new(posts, seconds, searchSeconds, apiRate, peak, web, pages.Latency, failed);
 
-        void Watch(int pid) => peak = Math.Max(peak, ProcessUsage.KilobytesOf(pid, "status", "VmHWM"));
+        void Watch(int pid) => peak = Math.Max(peak, ProcessUsage.MegabytesOf(pid, "status", "VmHWM"));
     }
 
     private async Task<bool> AllHaveAsync(int posts)
     {
         foreach (var node in ring.Nodes)
-        {
-            using var database = node.OpenDatabase(driverSeconds: 60);
-            if (await database.RunAsync(c => c.ExecuteScalar<int>("SELECT COUNT(*) FROM post WHERE node = 0"), Timeout, cancel) != posts)
+            if (await node.CountAsync("post WHERE node = 0", cancel) != posts)
                 return false;
-        }
         return true;
     }
 
     /// <summary>Indexing pauses during an import, and the page of the search says so.</summary>
     private async Task<double> SecondsUntilIndexedAsync()
     {
-        using var http = PlainClient.Create(PageTimeout);
+        using var http = PlainHttp.Connect(PageTimeout);
         var began = Clock.Now;
         foreach (var search in ring.Nodes.Select(node => $"{node.Settings.Web.Url}/search?q=nothing"))
             if (!await Poll.WithinAsync(Timeout, SearchInterval, () => IsCompleteAsync(search), cancel))
@@ -92,7 +88,7 @@ public sealed class ImportRun(RingUnderTest ring, CancellationToken cancel)
     /// <summary>Guests ask for the front page and a topic in turn.</summary>
     private async Task<(T Result, LoadResult Pages)> WhileReadingAsync<T>(BoardTopic topic, Func<Task<T>> work)
     {
-        using var http = PlainClient.Create(PageTimeout);
+        using var http = PlainHttp.Connect(PageTimeout);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var guests = Scenario.Create("guests", async request =>
         {

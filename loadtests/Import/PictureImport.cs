@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 using Connect.Node.Settings;
-using Dapper;
 
 namespace Connect.LoadTests.Import;
 
@@ -77,8 +76,7 @@ public static partial class PictureImport
                 var (took, output) = await ConnectCommand.ReadAsync(Timeout, import, environment, cancel: cancel);
                 runs.Add((took / 1000, output));
             }
-            using var database = ring.Nodes[0].OpenDatabase(driverSeconds: 60);
-            var files = await database.RunAsync(c => c.ExecuteScalar<int>("SELECT COUNT(*) FROM file WHERE node = 0"), Timeout, cancel);
+            var files = await ring.Nodes[0].CountAsync("file WHERE node = 0", cancel);
             return files == pictures ? runs : throw new MeasurementException($"The board has {files:N0} files:\n{runs[0].Output}");
         }
     }

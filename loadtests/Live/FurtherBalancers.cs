@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text.RegularExpressions;
-using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Live;
@@ -12,8 +11,7 @@ namespace Connect.LoadTests.Live;
 /// </summary>
 public sealed partial class FurtherBalancers(RingUnderTest ring) : IDisposable
 {
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10),
-        Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("connect-balancers.");
     private readonly List<Process> _processes = [];
@@ -39,7 +37,8 @@ public sealed partial class FurtherBalancers(RingUnderTest ring) : IDisposable
                 start.Environment[name] = value;
         _processes.Add(Process.Start(start)!);
         var url = $"http://{host}:{board.Port}";
-        await AnswersAsync(url, cancel);
+        using var http = PlainHttp.Connect(StartTimeout, url);
+        await http.WaitForAsync("/health/ready", StartTimeout, cancel);
         return url;
     }
 
@@ -56,24 +55,4 @@ public sealed partial class FurtherBalancers(RingUnderTest ring) : IDisposable
     /// <summary>Each HAProxy needs its own socket for the requests that it sends to itself.</summary>
     [GeneratedRegex(@"'unix@.*/once\.sock'")]
     private static partial Regex OnceSocket();
-
-    private static async Task AnswersAsync(string url, CancellationToken cancel)
-    {
-        using var browser = new Browser(url, StartTimeout);
-        var deadline = Clock.After(Clock.Now, StartTimeout);
-        while (true)
-        {
-            try
-            {
-                (await browser.Http.GetAsync("/health/ready", cancel)).EnsureSuccessStatusCode();
-                return;
-            }
-            catch (HttpRequestException e)
-            {
-                if (Clock.Now > deadline)
-                    throw new MeasurementException($"A further HAProxy at {url} does not answer: {e.Message}", e);
-            }
-            await Task.Delay(Pause, cancel);
-        }
-    }
 }

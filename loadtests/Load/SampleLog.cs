@@ -37,9 +37,6 @@ public sealed class SampleLog(Action<Sample>? observer)
     private readonly Lock _gate = new();
     private readonly List<Sample> _samples = [];
 
-    public SampleLog()
-        : this(null) { }
-
     public void Add(Sample sample)
     {
         lock (_gate)

@@ -18,12 +18,11 @@ public static class CopyCheck
     /// <summary>Every table of every node.</summary>
     /// <param name="deadline">For all tables of one server; half a minute by default.</param>
     /// <exception cref="DatabaseUnavailableException">A server does not answer.</exception>
-    public static async Task<IReadOnlyList<TableCopy>> ReadAsync(RingUnderTest ring, CancellationToken cancel, TimeSpan? deadline = null) =>
-        [
-            .. (await Task.WhenAll(ring.Nodes.Select(node => ReadAsync(node, deadline ?? QueryDeadline, cancel)))).SelectMany(copies =>
-                copies
-            ),
-        ];
+    public static async Task<IReadOnlyList<TableCopy>> ReadAsync(RingUnderTest ring, CancellationToken cancel, TimeSpan? deadline = null)
+    {
+        var nodes = await Task.WhenAll(ring.Nodes.Select(node => ReadAsync(node, deadline ?? QueryDeadline, cancel)));
+        return [.. nodes.SelectMany(copies => copies)];
+    }
 
     /// <summary>Differences as text; empty if all copies are equal.</summary>
     public static IReadOnlyList<string> Differences(IReadOnlyList<TableCopy> copies, IReadOnlyCollection<string> nodes) =>

@@ -68,7 +68,7 @@ public sealed class FaultContext(string folder, TextWriter progress)
     public static Dictionary<string, string> EnvironmentWith(SteppedClocks? clocks) =>
         Environment.Concat(clocks?.Environment ?? NoMore).ToDictionary();
 
-    public string DataOf(string node) => Ring[node].Settings.Resolve(Ring[node].Settings.Database.DataFolder ?? "data");
+    public string DataOf(string node) => Ring[node].DataFolder;
 
     public bool MariaDb => Ring.Nodes[0].Settings.Database.Engine == Connect.Node.Settings.Engine.MariaDB;
 
@@ -139,7 +139,7 @@ public sealed class FaultContext(string folder, TextWriter progress)
     /// <exception cref="MeasurementException">There is no such command, or it failed.</exception>
     public Task RunFixAsync(CancellationToken cancel) =>
         Diagnosis is { Fix: { Length: > 0 } command }
-            ? Disks.RunAsync("sh", cancel, "-c", $"cd '{Provenance.Repository}' && {command}")
+            ? SystemProgram.RunAsync("sh", cancel, "-c", $"cd '{Provenance.Repository}' && {command}")
             : throw new MeasurementException($"status suggests no command. It says: {Diagnosis?.Text}");
 
     public async Task<IReadOnlyList<string>> ColumnAsync(string node, string query, CancellationToken cancel)

@@ -169,7 +169,7 @@ public sealed class FaultRound(
                 }.Where(part => part.Length > 0),
             ];
             Array.ForEach(wrongRows, context.Violate);
-            past.Add(topic.Id, await PastTopics.CountAsync(ring.Nodes[0], topic.Id, cancel));
+            past.Add(topic.Id, await ring.Nodes[0].CountAsync($"post WHERE topic_id = x'{topic.Id:N}'", cancel));
             result.Checked = now();
             if (wrongRows.Length == 0)
                 await CheckBoardsAsync(topic, [.. ledger.Acknowledged.Select(a => a.Token).Except(forgiven.Select(f => f.Token))], cancel);

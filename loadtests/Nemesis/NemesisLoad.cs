@@ -24,18 +24,8 @@ public sealed class NemesisLoad : IDisposable
     /// <exception cref="MeasurementException">A board does not show it in time.</exception>
     public async Task KnownEverywhereAsync(Guid topic, CancellationToken cancel)
     {
-        var deadline = Clock.After(Clock.Now, PostingClient.Timeout);
         foreach (var http in _targets.Distinct())
-        {
-            while (!await ShowsAsync(http, topic, cancel))
-            {
-                if (Clock.Now > deadline)
-                    throw new MeasurementException(
-                        $"{http.BaseAddress} does not show a new topic after {PostingClient.Timeout.TotalSeconds:0} s."
-                    );
-                await Task.Delay(20, cancel);
-            }
-        }
+            await http.WaitForAsync($"/api/v1/topics/{topic}/posts?limit=1", PostingClient.Timeout, cancel);
     }
 
     /// <summary>Posts at a steady rate until it is stopped, then waits for open requests.</summary>
@@ -55,18 +45,5 @@ public sealed class NemesisLoad : IDisposable
     {
         foreach (var http in _targets.Distinct())
             http.Dispose();
-    }
-
-    private static async Task<bool> ShowsAsync(HttpClient http, Guid topic, CancellationToken cancel)
-    {
-        try
-        {
-            using var answer = await http.GetAsync($"/api/v1/topics/{topic}/posts?limit=1", cancel);
-            return answer.IsSuccessStatusCode;
-        }
-        catch (Exception e) when (e is HttpRequestException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
-        {
-            return false;
-        }
     }
 }

@@ -32,57 +32,45 @@ public static class NemesisReport
     /// <summary>The complete page.</summary>
     public static string Page(string title, Provenance provenance, NemesisNumbers n)
     {
-        var page = new StringBuilder(
-            "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">"
-                + $"<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\"><title>{Text(title)}</title>"
-                + $"<style>{Style}</style></head><body>\n"
-        );
-        page.Append($"<h1>{Text(title)}</h1>\n");
-        foreach (var violation in n.Violations)
-            page.Append($"<p class=\"bad\">Violation: {Text(violation)}</p>\n");
-        if (n.Violation.Length == 0)
-            page.Append("<p class=\"good\">No violation.</p>\n");
-        page.Append(
-            $"<p>{n.Faults.Count} faults in {TimeSpan.FromSeconds(n.Seconds):h\\:mm\\:ss} on {n.RingNodes.Count} nodes, "
-                + $"{Text(n.Engine)}; {n.Acknowledged:#,0} posts acknowledged with 201, "
-                + $"{n.Faults.Sum(f => f.Pending):#,0} with 202, {n.Faults.Sum(f => f.Unknown):#,0} never answered, "
-                + $"{n.Faults.Sum(f => f.FailedRequests):#,0} requests failed; {n.Revoked:#,0} rights revoked. "
-                + $"Seed {n.Options.Seed}, faults {n.Options.First} to {n.Options.First + n.Faults.Count - 1}.</p>\n"
-        );
-        page.Append("<table><tr><th>target</th><th class=\"n\">limit</th><th class=\"n\">measured</th></tr>\n");
-        foreach (var v in n.Verdicts)
-            page.Append(
-                $"<tr><td>{Text(v.Target)}</td><td class=\"n\">{v.Limit:0.##}</td>"
-                    + $"<td class=\"n {(v.Passed ? "good" : "bad")}\">{v.Measured:0.##}</td></tr>\n"
-            );
-        page.Append("</table>\n");
-        if (n.Traffic.Length > 0)
-            page.Append($"<p>{n.Traffic}</p>\n");
-        page.Append("<h2>Timeline</h2>\n<div class=\"scroll\">")
-            .Append(TimelineSvg.Of(n))
-            .Append("</div>\n<h2>Kinds of faults</h2>\n")
-            .Append(Kinds(n));
-        page.Append("<h2>Every fault</h2>\n<details><summary>")
-            .Append($"{n.Faults.Count} faults</summary>\n")
-            .Append(Faults(n))
-            .Append("</details>\n");
-        page.Append(
-            $"<h2>Source</h2>\n<ul><li><code>{Text(provenance.Command)}</code></li><li>commit {Text(provenance.Commit)}, "
-                + $"{provenance.At:yyyy-MM-dd HH:mm} UTC, load average before {provenance.LoadBefore:0.00}</li>"
-                + $"<li>{Text(provenance.Machine.Processor)}, {provenance.Machine.Cores} cores, {provenance.Machine.MemoryMegabytes} MB, "
-                + $"kernel {Text(provenance.Machine.Kernel)}; {Text(provenance.Machine.System)}; {Text(provenance.Machine.Runtime)}; "
-                + $"{Text(provenance.Machine.Haproxy)}</li>"
-                + "<li>The load generator, the load balancer and all nodes ran on this machine; "
-                + "each node has its own network namespace. How to read this page: docs/nemesis.md</li></ul>\n</body></html>\n"
-        );
-        return page.ToString();
+        var violations = n.Violations.Select(violation => $"<p class='bad'>Violation: {Text(violation)}</p>");
+        var machine = provenance.Machine;
+        string[] counts = ["times", "healed", "lost", "diverged", "not healthy", "by operator", "heal min, s", "median", "max"];
+        var faults = $"{Heads("#", "at, s")}<th>kind</th><th>story</th>{Heads("heal, s", "201", "202", "failed")}<th>notes</th>";
+        return $"""
+            <!doctype html>
+            <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+            <title>{Text(title)}</title><style>{Style}</style></head><body>
+            <h1>{Text(title)}</h1>
+            {string.Concat(violations.DefaultIfEmpty("<p class='good'>No violation.</p>"))}
+            <p>{n.Faults.Count} faults in {LengthOf(n)} on {n.RingNodes.Count} nodes, {Text(n.Engine)};
+            {n.Acknowledged:#,0} posts acknowledged with 201, {n.Faults.Sum(f => f.Pending):#,0} with 202,
+            {n.Faults.Sum(f => f.Unknown):#,0} never answered, {n.Faults.Sum(f => f.FailedRequests):#,0} requests failed;
+            {n.Revoked:#,0} rights revoked. Seed {n.Options.Seed}, faults {n.Options.First} to {n.Options.First + n.Faults.Count - 1}.</p>
+            {Table($"<th>target</th>{Heads("limit", "measured")}", n.Verdicts.Select(RowOf))}
+            <p>{n.Traffic}</p>
+            <h2>Timeline</h2>
+            <div class="scroll">{TimelineSvg.Of(n)}</div>
+            <h2>Kinds of faults</h2>
+            {Table($"<th>kind</th><th>what breaks</th>{Heads(counts)}", n.Kinds.Select(RowOf))}
+            <h2>Every fault</h2>
+            <details><summary>{n.Faults.Count} faults</summary>{Table(faults, n.Faults.Select(RowOf))}</details>
+            <h2>Source</h2>
+            <ul><li><code>{Text(provenance.Command)}</code></li>
+            <li>commit {Text(provenance.Commit)}, {provenance.At:yyyy-MM-dd HH:mm} UTC,
+            load average before {provenance.LoadBefore:0.00}</li>
+            <li>{Text(machine.Processor)}, {machine.Cores} cores, {machine.MemoryMegabytes} MB, kernel {Text(machine.Kernel)};
+            {Text(machine.System)}; {Text(machine.Runtime)}; {Text(machine.Haproxy)}</li>
+            <li>The load generator, the load balancer and all nodes ran on this machine; each node has its own network namespace.
+            How to read this page: docs/nemesis.md</li></ul>
+            </body></html>
+            """;
     }
 
     /// <summary>A short version in Markdown, for the page beside the JSON file.</summary>
     public static string Body(NemesisNumbers n)
     {
         var body = new StringBuilder(
-            $"{n.Faults.Count} faults in {TimeSpan.FromSeconds(n.Seconds):h\\:mm\\:ss}, {n.RingNodes.Count} nodes, {n.Engine}, "
+            $"{n.Faults.Count} faults in {LengthOf(n)}, {n.RingNodes.Count} nodes, {n.Engine}, "
                 + $"seed {n.Options.Seed}. Acknowledged with 201: {n.Acknowledged}; with 202: {n.Faults.Sum(f => f.Pending)}; "
                 + $"never answered: {n.Faults.Sum(f => f.Unknown)}. Rights revoked: {n.Revoked}.\n\n"
         );
@@ -100,51 +88,32 @@ public static class NemesisReport
             );
     }
 
-    private static string Kinds(NemesisNumbers n)
+    private static string LengthOf(NemesisNumbers n) => $"{TimeSpan.FromSeconds(n.Seconds):h\\:mm\\:ss}";
+
+    private static string Table(string heads, IEnumerable<string> rows) =>
+        $"<table>{string.Concat(rows.Prepend(heads).Select(cells => $"<tr>{cells}</tr>\n"))}</table>";
+
+    private static string Heads(params string[] ofNumbers) => string.Concat(ofNumbers.Select(head => $"<th class='n'>{head}</th>"));
+
+    private static string RowOf(Verdict v) => $"<td>{Text(v.Target)}</td>{Cell(v.Limit)}{Cell(v.Measured, v.Passed ? "good" : "bad")}";
+
+    private static string RowOf(KindCount k) =>
+        $"<td>{k.Kind}</td><td>{Text(k.What)}</td>{Cell(k.Times)}{Cell(k.Healed)}{Zero(k.Lost)}{Zero(k.Diverged)}{Zero(k.NotWhole)}"
+        + $"{Cell(k.ByOperator)}{Cell(k.MinHeal)}{Cell(k.MedianHeal)}{Cell(k.MaxHeal)}";
+
+    private static string RowOf(FaultResult f)
     {
-        var table = new StringBuilder("<table><tr><th>kind</th><th>what breaks</th>");
-        foreach (
-            var head in (string[])["times", "healed", "lost", "diverged", "not healthy", "by operator", "heal min, s", "median", "max"]
-        )
-            table.Append($"<th class=\"n\">{head}</th>");
-        table.Append("</tr>\n");
-        foreach (var k in n.Kinds)
-        {
-            table.Append(
-                $"<tr><td>{k.Kind}</td><td>{Text(k.What)}</td><td class=\"n\">{k.Times}</td><td class=\"n\">{k.Healed}</td>"
-                    + $"{Zero(k.Lost)}{Zero(k.Diverged)}{Zero(k.NotWhole)}"
-                    + $"<td class=\"n\">{k.ByOperator}</td><td class=\"n\">{k.MinHeal:0.0}</td><td class=\"n\">{k.MedianHeal:0.0}</td>"
-                    + $"<td class=\"n\">{k.MaxHeal:0.0}</td></tr>\n"
-            );
-        }
-        return table.Append("</table>\n").ToString();
+        List<string> notes = [.. f.Died.Select(part => $"{part} ended unexpectedly"), .. f.Notes];
+        if (f.Violation.Length > 0)
+            notes.Add($"VIOLATION: {f.Violation}");
+        return $"{Cell(f.Number)}{Cell(f.Began)}<td>{f.Kind}</td><td>{Text(f.Story)}</td>"
+            + $"{Cell(f.HealSeconds)}{Cell(f.Acknowledged)}{Cell(f.Pending)}{Cell(f.FailedRequests)}"
+            + $"<td class='{(f.Violation.Length > 0 ? "bad" : "")}'>{Text(string.Join("; ", notes))}</td>";
     }
 
-    private static string Faults(NemesisNumbers n)
-    {
-        var table = new StringBuilder(
-            "<table><tr><th class=\"n\">#</th><th class=\"n\">at, s</th><th>kind</th><th>story</th><th class=\"n\">heal, s</th>"
-                + "<th class=\"n\">201</th><th class=\"n\">202</th><th class=\"n\">failed</th><th>notes</th></tr>\n"
-        );
-        foreach (var f in n.Faults)
-        {
-            var notes = string.Join(
-                "; ",
-                f.Died.Select(d => $"{d} ended unexpectedly")
-                    .Concat(f.Notes)
-                    .Concat(f.Violation.Length > 0 ? [$"VIOLATION: {f.Violation}"] : [])
-            );
-            table.Append(
-                $"<tr><td class=\"n\">{f.Number}</td><td class=\"n\">{f.Began:0.0}</td><td>{f.Kind}</td><td>{Text(f.Story)}</td>"
-                    + $"<td class=\"n\">{f.HealSeconds:0.0}</td><td class=\"n\">{f.Acknowledged}</td>"
-                    + $"<td class=\"n\">{f.Pending}</td><td class=\"n\">{f.FailedRequests}</td>"
-                    + $"<td{(f.Violation.Length > 0 ? " class=\"bad\"" : "")}>{Text(notes)}</td></tr>\n"
-            );
-        }
-        return table.Append("</table>\n").ToString();
-    }
+    private static string Cell(double? number, string style = "") => $"<td class='n {style}'>{number:0.##}</td>";
 
-    private static string Zero(int count) => $"<td class=\"n {(count == 0 ? "" : "bad")}\">{count}</td>";
+    private static string Zero(int count) => Cell(count, count == 0 ? "" : "bad");
 
     private static string Text(string text) => WebUtility.HtmlEncode(text);
 }

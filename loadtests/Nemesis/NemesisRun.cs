@@ -66,13 +66,8 @@ public sealed class NemesisRun(NemesisOptions options, string engine, int nodes,
             var (kind, fault) = FaultKinds.Of(options.Seed, number, options.Kinds, names);
             await progress.WriteLineAsync($"{TimeSpan.FromSeconds(Now()):h\\:mm\\:ss}  fault {number}  {kind.Name}: {fault.Story}");
             var context = new FaultContext(folder, progress) { Clocks = _clocks };
-            var result = await new FaultRound(options, context, load, past, boards, revoked, Now).RunAsync(
-                number,
-                kind,
-                fault,
-                Keep,
-                cancel
-            );
+            var round = new FaultRound(options, context, load, past, boards, revoked, Now);
+            var result = await round.RunAsync(number, kind, fault, Keep, cancel);
             faults.Add(result);
             if (result.Violation.Length > 0)
             {

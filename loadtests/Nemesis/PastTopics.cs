@@ -13,9 +13,6 @@ public sealed class PastTopics
 
     public void Add(Guid topic, long posts) => _posts[topic] = posts;
 
-    public static async Task<long> CountAsync(RingMember node, Guid topic, CancellationToken cancel) =>
-        (await CountsAsync(node, cancel)).GetValueOrDefault(topic);
-
     /// <summary>Describes missing posts of earlier topics; empty if there are none.</summary>
     public async Task<string> MissingAsync(RingUnderTest ring, CancellationToken cancel)
     {

@@ -73,7 +73,7 @@ public sealed class Wires
     public async Task<IPAddress> AddNearClientAsync(CancellationToken cancel)
     {
         var address = $"{_machine[.._machine.LastIndexOf('.')]}.253";
-        await Disks.RunAsync("ip", cancel, "address", "replace", $"{address}/24", "dev", _name);
+        await SystemProgram.RunAsync("ip", cancel, "address", "replace", $"{address}/24", "dev", _name);
         return IPAddress.Parse(address);
     }
 
@@ -120,5 +120,5 @@ public sealed class Wires
     }
 
     private Task NftAsync(string node, string commands, CancellationToken cancel) =>
-        Disks.RunAsync("nsenter", cancel, $"--net=/run/netns/{_name}-{node}", "--", "nft", commands);
+        SystemProgram.RunAsync("nsenter", cancel, $"--net=/run/netns/{_name}-{node}", "--", "nft", commands);
 }

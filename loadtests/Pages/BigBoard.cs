@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 
 namespace Connect.LoadTests.Pages;
 
-/// <summary>Fills a node's server with years of discussion: one topic of <see cref="BigTopicPosts"/> posts, <see cref="LongTopicCount"/>
+/// <summary>Fills a node's server with years of discussion: one topic of <c>bigTopicPosts</c> posts, <see cref="LongTopicCount"/>
 /// topics that together have a tenth of all posts, and the other posts in all other topics, most of them in recent ones. One post in a
 /// hundred was held for review, one topic in fifty is locked, one reply in five answers a certain post, and some notify somebody. One seed
 /// determines everything. The rows have an origin of their own with increasing ids, so the board notices them like rows of another
@@ -37,8 +37,6 @@ public sealed class BigBoard(int topics, int posts, int bigTopicPosts)
         _topics = new Guid[topics],
         _latest = new Guid[topics];
     private long _made;
-
-    public int BigTopicPosts => bigTopicPosts;
 
     /// <summary>The topic with the most posts.</summary>
     public Guid BigTopic => _topics[0];

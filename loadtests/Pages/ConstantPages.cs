@@ -1,4 +1,3 @@
-using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Pages;
@@ -29,7 +28,8 @@ public sealed class ConstantPages : IDisposable
                 own[0],
                 [.. own[1..], "constant", "--url", constant._url, "--folder", constant._folder.FullName]
             );
-            await AnswersAsync(constant.UrlOf(0), cancel);
+            using var http = PlainHttp.Connect(Timeout, constant._url);
+            await http.WaitForAsync("/0", Timeout, cancel);
             return constant;
         }
         catch
@@ -46,23 +46,5 @@ public sealed class ConstantPages : IDisposable
     {
         _server?.Dispose();
         _folder.Delete(recursive: true);
-    }
-
-    private static async Task AnswersAsync(string url, CancellationToken cancel)
-    {
-        using var http = PlainClient.Create(Timeout);
-        var deadline = Clock.After(Clock.Now, Timeout);
-        while (true)
-        {
-            try
-            {
-                using var answer = await http.GetAsync(url, cancel);
-                return;
-            }
-            catch (HttpRequestException) when (Clock.Now < deadline)
-            {
-                await Task.Delay(100, cancel);
-            }
-        }
     }
 }

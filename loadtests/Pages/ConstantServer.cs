@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Connect.LoadTests.Pages;
@@ -26,13 +27,6 @@ public static class ConstantServer
             return context.Response.Body.WriteAsync(page, context.RequestAborted).AsTask();
         });
         await app.StartAsync(cancel);
-        try
-        {
-            await Task.Delay(Timeout.Infinite, cancel);
-        }
-        catch (OperationCanceledException)
-        {
-            // The process was asked to end.
-        }
+        await app.WaitForShutdownAsync(cancel);
     }
 }

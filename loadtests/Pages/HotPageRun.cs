@@ -14,7 +14,7 @@ public static class HotPageRun
     public static async Task<HotPage> RunAsync(RingMember node, string address, string encoding, int port, CancellationToken cancel)
     {
         var page = node.Settings.Web.Url + address;
-        var bytes = await PlainClient.CopyAsync(page, encoding, cookie: null, cancel);
+        var bytes = await PlainHttp.CopyAsync(page, encoding, cookie: null, cancel);
         using var constant = await ConstantPages.StartAsync(port, [bytes], cancel);
         var board = node.Process("web") ?? throw new MeasurementException($"The board of {node.Name} is not running.");
         (int Pid, string Url)[] sides = [(board.Pid, page), (constant.Pid, constant.UrlOf(0))];

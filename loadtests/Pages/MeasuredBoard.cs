@@ -6,7 +6,6 @@ using System.Text.RegularExpressions;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 using Connect.Node.Database;
-using Connect.Node.Settings;
 using Dapper;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.Extensions.Options;
@@ -30,14 +29,7 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
         .ToDictionary(reader => reader, _ => new Browser(ring.Nodes[0].Settings.Web.Url, Timeout));
 
     /// <summary>Only the superuser may create temporary tables, and write without the binary log.</summary>
-    private readonly Database _server = new(
-        new(Path.Combine(ring.Nodes[0].Folder, "data", DatabaseSettings.Socket), 0),
-        new("root", ""),
-        ring.Nodes[0].Settings.Database.Schema,
-        tls: false,
-        maxThreads: 1,
-        driverSeconds: (int)Timeout.TotalSeconds
-    );
+    private readonly Database _server = ring.Nodes[0].OpenAsRoot((int)Timeout.TotalSeconds);
 
     private double? _fillSeconds,
         _indexSeconds;
@@ -91,32 +83,17 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
             Directory.CreateDirectory(IndexFile);
         }
         await ConnectCommand.RunAsync(Timeout, cancel, "start", Node.Name, "--no-wait", "--data", ring.Folder);
-        await UntilAsync(
-            "start",
-            Timeout,
-            20,
-            async () => await AnswersAsync("/health/ready", cancel) && await AnswersAsync("/", cancel),
-            cancel
-        );
+        await _readers[Reader.Guest].Http.WaitForAsync("/health/ready", Timeout, cancel);
+        await _readers[Reader.Guest].Http.WaitForAsync("/", Timeout, cancel);
         _startSeconds = Clock.Milliseconds(Web().StartedAt, Clock.Now) / 1000;
     }
 
-    public async Task<bool> AnswersAsync(string address, CancellationToken cancel)
-    {
-        try
-        {
-            using var answer = await _readers[Reader.Guest].Http.GetAsync(address, cancel);
-            return answer.IsSuccessStatusCode;
-        }
-        catch (HttpRequestException)
-        {
-            return false;
-        }
-    }
+    public Task<bool> AnswersAsync(string address, CancellationToken cancel) => _readers[Reader.Guest].Http.SucceedsAsync(address, cancel);
 
     public async Task WaitForIndexAsync(CancellationToken cancel)
     {
-        await UntilAsync("index its posts", IndexTimeout, 500, FindsAsync, cancel);
+        if (!await Poll.WithinAsync(IndexTimeout, TimeSpan.FromMilliseconds(500), FindsAsync, cancel))
+            throw new MeasurementException($"The board in {ring.Folder} did not index its posts in {IndexTimeout.TotalMinutes:0} minutes.");
         _indexSeconds = Clock.Milliseconds(Web().StartedAt, Clock.Now) / 1000;
 
         async Task<bool> FindsAsync() =>
@@ -221,13 +198,6 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
 
     [GeneratedRegex("data-after=\"([^\"]+)\"")]
     private static partial Regex After();
-
-    private async Task UntilAsync(string what, TimeSpan timeout, int pauseMilliseconds, Func<Task<bool>> isDone, CancellationToken cancel)
-    {
-        for (var deadline = Clock.After(Clock.Now, timeout); !await isDone(); await Task.Delay(pauseMilliseconds, cancel))
-            if (Clock.Now > deadline)
-                throw new MeasurementException($"The board in {ring.Folder} did not {what} within {timeout.TotalMinutes:0} minutes.");
-    }
 
     private string TokenOf(int number) => $"connect_scoped_{_secret}{number}";
 

@@ -156,9 +156,9 @@ public sealed class PoolRun(RingUnderTest ring, CancellationToken cancel) : IDis
         return new(
             title,
             [.. moments.Select(m => m.Second)],
-            new("misses, %", "c", [.. moments.Select(m => m.MissRate)]),
+            new("misses, %", "a", [.. moments.Select(m => m.MissRate)]),
             new("cache nodes x 10", "d", [.. moments.Select(m => 10.0 * m.Size)]),
-            new("high threshold, %", "a", [.. moments.Select(_ => Policy.High)]),
+            new("high threshold, %", "c", [.. moments.Select(_ => Policy.High)]),
             new("low threshold, %", "b", [.. moments.Select(_ => Policy.Low)])
         );
     }
@@ -205,8 +205,8 @@ public sealed class PoolRun(RingUnderTest ring, CancellationToken cancel) : IDis
         int[] seconds = [.. all.Select(s => s.Second)];
         double[] misses = [.. seconds.Select(second => trace.Moments.LastOrDefault(m => m.Second <= second)?.MissRate ?? 0)];
         ChartLine Line(string label, string style, Func<SecondOfRun, double> value) => new(label, style, [.. all.Select(value)]);
-        Charts.Add(new($"{title}: latency in ms", seconds, Line("median", "c", s => s.P50), Line("99th percentile", "a", s => s.P99)));
-        var (answered, requested) = (Line("answered correctly", "c", s => s.Ok), Line("requested", "a", s => s.Due));
+        Charts.Add(new($"{title}: latency in ms", seconds, Line("median", "a", s => s.P50), Line("99th percentile", "c", s => s.P99)));
+        var (answered, requested) = (Line("answered correctly", "a", s => s.Ok), Line("requested", "c", s => s.Due));
         Charts.Add(new($"{title}: throughput in pictures a second", seconds, answered, requested, new("misses, %", "b", misses)));
     }
 }

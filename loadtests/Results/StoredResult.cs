@@ -33,9 +33,6 @@ public sealed record StoredResult(
         : Verdicts.All(v => v.Passed) ? 0
         : 1;
 
-    /// <summary>Reads NAME.json. <see cref="Numbers"/> is a <see cref="JsonElement"/> then.</summary>
-    public static StoredResult Load(string file) => JsonSerializer.Deserialize<StoredResult>(File.ReadAllText(file), Json)!;
-
     /// <summary>Writes NAME.json and NAME.md.</summary>
     /// <param name="folder">Created if it is missing.</param>
     /// <param name="body">The part of the page below the verdicts. The benchmarks show it up to its first heading.</param>

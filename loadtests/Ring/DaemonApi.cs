@@ -24,40 +24,12 @@ public sealed class DaemonApi : IDisposable
     }
 
     /// <summary>The answer of a daemon; null if it does not answer in time.</summary>
-    public async Task<T?> GetAsync<T>(RingMember node, string path, TimeSpan timeout, CancellationToken cancel)
-        where T : class
-    {
-        using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limited.CancelAfter(timeout);
-        try
-        {
-            return await _http.GetFromJsonAsync<T>(node.Settings.Daemon.Url + path, DaemonJson.Options, limited.Token);
-        }
-        catch (Exception e)
-            when (e is HttpRequestException or JsonException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
-        {
-            return null;
-        }
-    }
+    public Task<T?> GetAsync<T>(RingMember node, string path, TimeSpan timeout, CancellationToken cancel)
+        where T : class => ReadAsync<T>(limit => _http.GetAsync(node.Settings.Daemon.Url + path, limit), timeout, cancel);
 
     /// <summary>Sends a command to a daemon; null if it refuses or does not answer in time.</summary>
-    public async Task<T?> PostAsync<T>(RingMember node, string path, object body, TimeSpan timeout, CancellationToken cancel)
-        where T : class
-    {
-        using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limited.CancelAfter(timeout);
-        try
-        {
-            using var response = await _http.PostAsJsonAsync(node.Settings.Daemon.Url + path, body, limited.Token);
-            response.EnsureSuccessStatusCode();
-            return await response.Content.ReadFromJsonAsync<T>(DaemonJson.Options, limited.Token);
-        }
-        catch (Exception e)
-            when (e is HttpRequestException or JsonException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
-        {
-            return null;
-        }
-    }
+    public Task<T?> PostAsync<T>(RingMember node, string path, object body, TimeSpan timeout, CancellationToken cancel)
+        where T : class => ReadAsync<T>(limit => _http.PostAsJsonAsync(node.Settings.Daemon.Url + path, body, limit), timeout, cancel);
 
     /// <summary>
     /// Waits until the ring is complete: all nodes are alive and in the load balancer, each replicates from its predecessor, and the ring
@@ -82,6 +54,27 @@ public sealed class DaemonApi : IDisposable
     }
 
     public void Dispose() => _http.Dispose();
+
+    private static async Task<T?> ReadAsync<T>(
+        Func<CancellationToken, Task<HttpResponseMessage>> send,
+        TimeSpan timeout,
+        CancellationToken cancel
+    )
+        where T : class
+    {
+        using var limited = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limited.CancelAfter(timeout);
+        try
+        {
+            using var response = await send(limited.Token);
+            return await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<T>(DaemonJson.Options, limited.Token);
+        }
+        catch (Exception e)
+            when (e is HttpRequestException or JsonException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
+        {
+            return null;
+        }
+    }
 
     private async Task<(string Missing, RingReport? State)> LookAsync(string[] names, CancellationToken cancel)
     {

@@ -50,6 +50,13 @@ public sealed record ProcessUsage(char State, long CpuTicks, ulong StartTicks)
         }
     }
 
+    /// <summary>The same in 10^6 bytes.</summary>
+    public static double MegabytesOf(int pid, string file, string line) => KilobytesOf(pid, file, line) * 1024 / 1e6;
+
+    /// <summary>The memory that only this process uses.</summary>
+    public static double PrivateMegabytesOf(int pid) =>
+        MegabytesOf(pid, "smaps_rollup", "Private_Clean") + MegabytesOf(pid, "smaps_rollup", "Private_Dirty");
+
     [DllImport("libc", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern long sysconf(int name);

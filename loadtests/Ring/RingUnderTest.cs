@@ -1,6 +1,7 @@
 using Connect.Node.Database;
 using Connect.Node.Security;
 using Connect.Node.Settings;
+using Dapper;
 
 namespace Connect.LoadTests.Ring;
 
@@ -79,6 +80,9 @@ public sealed class RingMember(NodeSettings settings, string folder)
     /// <summary>An absolute path.</summary>
     public string Folder => folder;
 
+    /// <summary>That of its database server.</summary>
+    public string DataFolder => settings.Resolve(settings.Database.DataFolder ?? "data");
+
     /// <summary>One of the node's processes; null if it does not run.</summary>
     /// <param name="part"><c>mysql</c>, <c>web</c> or <c>daemon</c>.</param>
     public RingProcess? Process(string part) => RingProcess.Find(Path.Combine(folder, part + ".pid"));
@@ -103,6 +107,21 @@ public sealed class RingMember(NodeSettings settings, string folder)
             maxThreads: 1,
             driverSeconds
         );
+
+    /// <summary>Opens one connection to the node's own server as its superuser. This needs root.</summary>
+    public Database OpenAsRoot(int driverSeconds)
+    {
+        var socket = Path.Combine(DataFolder, DatabaseSettings.Socket);
+        return new(new(socket, 0), new("root", ""), settings.Database.Schema, tls: false, maxThreads: 1, driverSeconds);
+    }
+
+    /// <summary>The number of rows on the node's own server.</summary>
+    /// <param name="rows">The part of the query after FROM.</param>
+    public async Task<long> CountAsync(string rows, CancellationToken cancel)
+    {
+        using var database = OpenDatabase(driverSeconds: 60);
+        return await database.RunAsync(c => c.ExecuteScalar<long>($"SELECT COUNT(*) FROM {rows}"), TimeSpan.FromMinutes(1), cancel);
+    }
 }
 
 /// <summary>A measurement was not possible. The message says why.</summary>

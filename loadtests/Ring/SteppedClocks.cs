@@ -1,6 +1,3 @@
-using System.ComponentModel;
-using System.Diagnostics;
-
 namespace Connect.LoadTests.Ring;
 
 /// <summary>Steps the wall clocks of single nodes of a local ring while they run: of the database server, the daemon and the board. The
@@ -53,18 +50,6 @@ public sealed class SteppedClocks : IDisposable
         var source = Path.Combine(_folder, Source);
         using (var text = new StreamReader(typeof(SteppedClocks).Assembly.GetManifestResourceStream(Source)!))
             await File.WriteAllTextAsync(source, await text.ReadToEndAsync(cancel), cancel);
-        try
-        {
-            var start = new ProcessStartInfo("cc", ["-shared", "-fPIC", "-O2", "-o", Library, source]) { RedirectStandardError = true };
-            using var compiler = Process.Start(start)!;
-            var errors = await compiler.StandardError.ReadToEndAsync(cancel);
-            await compiler.WaitForExitAsync(cancel);
-            if (compiler.ExitCode != 0)
-                throw new MeasurementException($"{Source} cannot be compiled: {errors}");
-        }
-        catch (Win32Exception e)
-        {
-            throw new MeasurementException($"Stepping clocks needs a C compiler ({e.Message}). Run scripts/setup --all.");
-        }
+        await SystemProgram.RunAsync("cc", cancel, "-shared", "-fPIC", "-O2", "-o", Library, source);
     }
 }

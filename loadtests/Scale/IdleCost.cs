@@ -45,6 +45,5 @@ public sealed record IdleCost(double GossipPackets, double Kilobytes, double Pro
 
     private static long LoopbackBytes() => long.Parse(File.ReadAllText("/sys/class/net/lo/statistics/rx_bytes"));
 
-    private static double MegabytesOf(RingProcess process, string line) =>
-        ProcessUsage.KilobytesOf(process.Pid, "smaps_rollup", line) * 1024 / 1e6;
+    private static double MegabytesOf(RingProcess process, string line) => ProcessUsage.MegabytesOf(process.Pid, "smaps_rollup", line);
 }

@@ -2,7 +2,6 @@ using Connect.LoadTests.Failover;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 using Connect.Node.Settings;
-using Dapper;
 
 namespace Connect.LoadTests.Scale;
 
@@ -30,8 +29,6 @@ public sealed class ScaleRun(ScaleOptions options, int port, TextWriter progress
 {
     private const int PerTransaction = 5000;
 
-    private static readonly TimeSpan CountTimeout = TimeSpan.FromSeconds(60);
-
     /// <exception cref="MeasurementException">A step failed.</exception>
     public async Task<SizeNumbers> RunAsync(int nodes, CancellationToken cancel)
     {
@@ -56,14 +53,14 @@ public sealed class ScaleRun(ScaleOptions options, int port, TextWriter progress
         var larger = await temporary.JoinAsync(cancel);
         var join = Clock.Milliseconds(began, Clock.Now) / 1000;
         await progress.WriteLineAsync($"  a new node joined in {join:0.0} s");
-        return new(nodes, lag, idle, failover.Rounds, join, posts - await CountAsync(larger.Nodes[^1], cancel));
+        return new(nodes, lag, idle, failover.Rounds, join, posts - await larger.Nodes[^1].CountAsync("post", cancel));
     }
 
     /// <summary>Inserts posts on the first node, and waits until the last one has them.</summary>
     /// <returns>The number of all posts.</returns>
     private async Task<long> FillAsync(RingUnderTest ring, CancellationToken cancel)
     {
-        using var database = ring.Nodes[0].OpenDatabase((int)CountTimeout.TotalSeconds);
+        using var database = ring.Nodes[0].OpenDatabase(driverSeconds: 60);
         var (random, from) = (new Random(1), DateTimeOffset.UtcNow.AddDays(-1).ToUnixTimeMilliseconds());
         foreach (var numbers in Enumerable.Range(0, options.Posts).Chunk(PerTransaction))
         {
@@ -72,14 +69,8 @@ public sealed class ScaleRun(ScaleOptions options, int port, TextWriter progress
             );
             await BulkRows.InsertAsync(database, "post (id, node, topic_id, author_id, body)", rows, cancel);
         }
-        var posts = await CountAsync(ring.Nodes[0], cancel);
-        await Poll.UntilAsync("the last node has all posts", async () => await CountAsync(ring.Nodes[^1], cancel) >= posts, cancel);
+        var posts = await ring.Nodes[0].CountAsync("post", cancel);
+        await Poll.UntilAsync("the last node has all posts", async () => await ring.Nodes[^1].CountAsync("post", cancel) >= posts, cancel);
         return posts;
-    }
-
-    private static async Task<long> CountAsync(RingMember node, CancellationToken cancel)
-    {
-        using var database = node.OpenDatabase((int)CountTimeout.TotalSeconds);
-        return await database.RunAsync(c => c.ExecuteScalar<long>("SELECT COUNT(*) FROM post"), CountTimeout, cancel);
     }
 }

@@ -1,5 +1,5 @@
 using Connect.LoadTests.Load;
-using Connect.Node;
+using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.SelfTest;
 
@@ -29,10 +29,7 @@ public static class SelfTestRun
     public static async Task<SelfTestResult> RunAsync(CancellationToken cancel = default)
     {
         await using var server = await FreezingServer.StartAsync();
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, MaxConnectionsPerServer = 1000 }.WrapSocketErrors())
-        {
-            BaseAddress = new(server.Url),
-        };
+        using var http = PlainHttp.Connect(LoadRunner.Drain, server.Url);
         Scenario Get(string name) =>
             Scenario.Create(name, async _ => await http.GetStringAsync("/", cancel) == "here" ? Response.Ok() : Response.Wrong("body"));
         await LoadRunner.RunAsync(Get("warm-up").WithLoad(LoadSimulation.Inject(100, TimeSpan.FromSeconds(0.5))), cancel);

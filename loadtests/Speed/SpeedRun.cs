@@ -2,7 +2,6 @@ using Connect.LoadTests.Load;
 using Connect.LoadTests.Pages;
 using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
-using Dapper;
 
 namespace Connect.LoadTests.Speed;
 
@@ -200,9 +199,7 @@ public sealed class SpeedRun(RingUnderTest ring, TextWriter progress, Cancellati
             acknowledged += requests;
         }
         await ReportAsync(posts);
-        using var database = _node.OpenDatabase();
-        var count = $"SELECT COUNT(*) - 1 FROM post WHERE topic_id = x'{topic.Id:N}'";
-        var saved = await database.RunAsync(c => c.ExecuteScalar<long>(count), Timeout, cancel);
+        var saved = await _node.CountAsync($"post WHERE topic_id = x'{topic.Id:N}'", cancel) - 1;
         return saved >= acknowledged
             ? posts
             : throw new MeasurementException($"{acknowledged} posts were acknowledged, but {saved} exist.");
@@ -230,15 +227,14 @@ public sealed class SpeedRun(RingUnderTest ring, TextWriter progress, Cancellati
             ProcessUsage.TryRead(pid)?.CpuTicks ?? throw new MeasurementException($"Process {pid} has ended.")
         );
 
-    private int PidOf(string part) =>
-        _node.Process(part)?.Pid ?? throw new MeasurementException($"The part '{part}' of {_node.Name} is not running.");
+    private int PidOf(string part) => _node.Running([part])[0].Pid;
 
     private Task<byte[]> CopyAsync(Kind kind, string encodings) =>
-        PlainClient.CopyAsync(kind.Url, encodings, kind.Cookies.FirstOrDefault(), cancel);
+        PlainHttp.CopyAsync(kind.Url, encodings, kind.Cookies.FirstOrDefault(), cancel);
 
     private async Task CheckSignedInAsync(string cookie)
     {
-        if ((await PlainClient.CopyAsync($"{Url}/channels", "identity", cookie, cancel)).AsSpan().IndexOf("/signout"u8) < 0)
+        if ((await PlainHttp.CopyAsync($"{Url}/channels", "identity", cookie, cancel)).AsSpan().IndexOf("/signout"u8) < 0)
             throw new MeasurementException("A member is not signed in any more.");
     }
 

@@ -84,7 +84,7 @@ public static class UpRun
 
     private static async Task<(int Status, double Milliseconds)> GetAsync(string url, CancellationToken cancel)
     {
-        using var http = PlainClient.Create(TimeSpan.FromSeconds(10));
+        using var http = PlainHttp.Connect(TimeSpan.FromSeconds(10));
         var began = Clock.Now;
         try
         {

@@ -17,7 +17,7 @@ public sealed class FullDisk(string node, long leave) : Fault
     {
         var room = new DriveInfo(context.Ring[node].Folder).AvailableFreeSpace - leave - (1 << 20);
         if (room > 0)
-            await Disks.RunAsync("fallocate", cancel, "--length", $"{room}", Ballast(context));
+            await SystemProgram.RunAsync("fallocate", cancel, "--length", $"{room}", Ballast(context));
         if (leave > 0)
             return;
         try
@@ -170,7 +170,7 @@ public sealed class OldBackup(string node, TimeSpan since, params string[] parts
         await context.SignalAsync(node, KillSignal.Term, cancel, "mysql");
         if (Directory.Exists(backup))
             Directory.Delete(backup, recursive: true);
-        await Disks.RunAsync("cp", cancel, "--archive", data, backup);
+        await SystemProgram.RunAsync("cp", cancel, "--archive", data, backup);
         await context.StartAndWaitAsync(node, cancel);
         await Task.Delay(since, cancel);
         await context.KillAsync(node, cancel, parts);

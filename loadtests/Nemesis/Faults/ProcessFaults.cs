@@ -92,11 +92,7 @@ public sealed class PowerLoss : Fault
 
     public override async Task BeginAsync(FaultContext context, CancellationToken cancel)
     {
-        var all = context
-            .Ring.Nodes.SelectMany(n => FaultContext.Parts.Select(n.Process))
-            .Append(context.Balancer)
-            .OfType<RingProcess>()
-            .ToArray();
+        var all = context.Ring.Nodes.SelectMany(n => n.Processes).Append(context.Balancer).OfType<RingProcess>().ToArray();
         foreach (var process in all)
             process.Send(KillSignal.Kill);
         await FaultContext.UntilAsync(() => !all.Any(p => p.IsAlive), TimeSpan.FromSeconds(30), "every process to end", cancel);

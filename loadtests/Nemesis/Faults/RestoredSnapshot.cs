@@ -44,7 +44,7 @@ public sealed class RestoredSnapshot(string node, string other) : Fault
         try
         {
             foreach (var folder in folders)
-                await Disks.RunAsync("cp", cancel, "--archive", "--no-target-directory", folder, SnapshotOf(folder));
+                await SystemProgram.RunAsync("cp", cancel, "--archive", "--no-target-directory", folder, SnapshotOf(folder));
         }
         finally
         {

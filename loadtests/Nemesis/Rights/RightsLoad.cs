@@ -1,6 +1,5 @@
 using System.Data.Common;
 using System.Net;
-using Connect.LoadTests.Load;
 using Connect.LoadTests.Ring;
 using Connect.Node.Database;
 
@@ -31,7 +30,7 @@ public sealed class RightsLoad(RingUnderTest ring, Boards boards, RevokedRights 
 
         async Task<Granted?> TryAsync(Granted one)
         {
-            if (await boards.AllowsAsync(one.Revoker, one.Right, cancel) != true)
+            if (!await IsInForceAsync(one, cancel))
                 return one;
             await RevokeAsync(one, cancel);
             return null;
@@ -49,17 +48,12 @@ public sealed class RightsLoad(RingUnderTest ring, Boards boards, RevokedRights 
             ledger.ForgetPending();
         }
         _granted.AddRange(await GrantAsync(cancel));
-        var deadline = Clock.After(Clock.Now, timeout);
         return [.. (await Task.WhenAll(_granted.Select(FinishAsync))).OfType<string>()];
 
         async Task<string?> FinishAsync(Granted one)
         {
-            while (await boards.AllowsAsync(one.Revoker, one.Right, cancel) != true)
-            {
-                if (Clock.Now > deadline)
-                    return $"{one.Right.Name} was granted, but is not in force on {one.Revoker}";
-                await Task.Delay(Interval, cancel);
-            }
+            if (!await Poll.WithinAsync(timeout, Interval, () => IsInForceAsync(one, cancel), cancel))
+                return $"{one.Right.Name} was granted, but is not in force on {one.Revoker}";
             return await RevokeAsync(one, cancel) is { StatusCode: < HttpStatusCode.InternalServerError } refusal
                 ? $"{one.Right.Name} cannot be revoked: {refusal.Message}"
                 : null;
@@ -86,6 +80,9 @@ public sealed class RightsLoad(RingUnderTest ring, Boards boards, RevokedRights 
         Interlocked.Add(ref _revoked, rights.Length);
         return ledger.SettleAsync(rights, timeout, cancel);
     }
+
+    private async Task<bool> IsInForceAsync(Granted one, CancellationToken cancel) =>
+        await boards.AllowsAsync(one.Revoker, one.Right, cancel) == true;
 
     /// <summary>One right through each node.</summary>
     private async Task<List<Granted>> GrantAsync(CancellationToken cancel)
