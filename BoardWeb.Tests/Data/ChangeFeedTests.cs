@@ -144,6 +144,30 @@ public sealed class ChangeFeedTests
         }
     }
 
+    [Theory]
+    [InlineData("MariaDB")]
+    [InlineData("MySQL", Traits = ["Run", "all"])]
+    public async Task A_quick_read_hands_on_no_post_without_the_earlier_rows_of_its_origin_in_quiet_tables(string engine)
+    {
+        await using var stage = await SendingStage.StartAsync(engine);
+        foreach (var (origin, heartbeat, seconds) in new[] { (71, -900, -800), (72, 0, -700), (73, 0, 0) })
+        {
+            var cursor = stage.A.Service<ChangeFeed>().CursorAt(Watermarks.None, CoreTables.Report, CoreTables.Post);
+            await BeatAsync(stage, Other, 0);
+            await BeatAsync(stage, origin, heartbeat);
+            await cursor.ReadAsync(_ => Task.CompletedTask, quick: false, default);
+            var (report, post, read) = (IdAt(seconds - 1), IdAt(seconds), new List<Guid>());
+            await stage.SqlAsync(c =>
+                c.Execute(
+                    $"INSERT INTO report VALUES (0x{report:N}, {origin}, '', '', '');"
+                        + $"INSERT INTO post VALUES (0x{post:N}, {origin}, 0x{post:N}, 0x{post:N}, NULL, 'later', NULL)"
+                )
+            );
+            await cursor.ReadAsync(rows => Task.Run(() => read.AddRange(rows.Select(r => r.Id))), quick: true, default);
+            Assert.Equal(new[] { report, post }, read);
+        }
+    }
+
     [Fact]
     public async Task A_node_says_that_a_topic_does_not_exist_only_if_it_cannot_be_on_its_way()
     {

@@ -44,6 +44,9 @@ public sealed class ChangeCursor(
 
     private Dictionary<Table, Watermarks> _seen = [];
 
+    /// <summary>Null unless the last read has handed on all its rows.</summary>
+    private QuietTables? _quiet;
+
     /// <summary>All rows up to here were handed on, and no further ones will come, unless a clock is set back. It is about two seconds
     /// behind, and stays so for a node that has failed.</summary>
     public Watermarks Settled { get; private set; } = start;
@@ -65,6 +68,7 @@ public sealed class ChangeCursor(
     public async Task SeekAsync(bool onlyBack, CancellationToken cancel)
     {
         var now = time.GetUtcNow();
+        _quiet = null;
         foreach (var table in _settled.Keys.Where(queries.Has).ToList())
         {
             var (newest, passed) = await database.ReadAsync(c => Ends(c, table, now), cancel);
@@ -91,7 +95,7 @@ public sealed class ChangeCursor(
         {
             var now = time.GetUtcNow();
             var gaps = OriginsWithGaps().ToDictionary(origin => origin, origin => _clocks.PresentOf(origin, now));
-            var news = await queries.BeyondAsync(after, (table, origin) => GapOf(table, origin, now), RowsAtOnce, cancel);
+            var news = await BeyondAsync(after, quick, now, cancel);
             _clocks.Note(news.Heartbeats, news.Restarts);
             // New rows can lie in a gap that was left out, if the present of its origin has jumped.
             if (await GoBackAsync(now, cancel) || gaps.Any(gap => _clocks.PresentOf(gap.Key, now) > gap.Value + Uuid7.MaxDrift))
@@ -124,10 +128,24 @@ public sealed class ChangeCursor(
                 }
             }
             Publish(now);
+            _quiet = hasMore ? null : new(news.Heartbeats, news.Restarts.Count);
             if (hasMore && stops())
                 return false;
         }
         return true;
+    }
+
+    private async Task<NewRows> BeyondAsync(Dictionary<Table, Watermarks> after, bool quick, DateTimeOffset now, CancellationToken cancel)
+    {
+        (var rule, _quiet) = (quick ? _quiet : null, null);
+        // Rows that are ahead of the clock are above the watermarks.
+        var withRecent = _recent.Where(recent => recent.Value.Count > 0).Select(recent => recent.Key.Table);
+        var quiet = rule?.Among(after, now).Except(withRecent).ToList() ?? [];
+        var news = await WithoutAsync(quiet);
+        return quiet.Count == 0 || rule!.Allow(news, now) ? news : await WithoutAsync([]);
+
+        Task<NewRows> WithoutAsync(List<Table> left) =>
+            queries.BeyondAsync(after, left, (table, origin) => GapOf(table, origin, now), RowsAtOnce, cancel);
     }
 
     /// <summary>The settled rows of a table, and those beyond the horizon that need not be handed on.</summary>

@@ -10,11 +10,13 @@ namespace Connect.BoardWeb.Data.Changes;
 /// <param name="Rows">By origin and id.</param>
 /// <param name="Heartbeats">The time of the last one of each origin.</param>
 /// <param name="Restarts">All notes of <see cref="IdNotes.Restart"/>.</param>
+/// <param name="QuietEnd">The highest id in the tables that were left out.</param>
 public sealed record NewRows(
     List<RowChange> Rows,
     bool HasMore,
     Dictionary<long, DateTimeOffset> Heartbeats,
-    List<(long Origin, Guid At)> Restarts
+    List<(long Origin, Guid At)> Restarts,
+    Guid QuietEnd
 );
 
 /// <summary>The statements that find new rows. Each is one statement for all tables, so it sees whole transactions.</summary>
@@ -47,15 +49,15 @@ public sealed class ChangeQueries(BoardDatabase database)
         _tables = found.UnionBy(_tables, t => t.Key).ToDictionary();
     }
 
-    /// <summary>A text that changes when rows arrive. It costs about a sixth of <see cref="BeyondAsync"/>.</summary>
+    /// <summary>A text that changes when rows arrive. It costs about a sixth of <see cref="BeyondAsync"/> for all tables.</summary>
     /// <remarks>The position alone is not enough: for a transaction of its own, MariaDB changes it before the rows are visible, and a
     /// repair does not change it.</remarks>
     public Task<string?> PositionAsync(IEnumerable<Table> tables, Guid horizon, CancellationToken cancel)
     {
         var position = database.Engine == Engine.MariaDB ? "@@gtid_slave_pos, @@gtid_binlog_pos" : "@@global.gtid_executed";
-        var ends = string.Concat(tables.Where(Has).Select(t => $", (SELECT MAX(id) FROM {t.Name} WHERE id <= @last)"));
+        var ends = string.Concat(tables.Where(Has).Select(t => $", {End(t, horizon)}"));
         var sql = $"SELECT HEX(CONCAT_WS(_binary ' ', {position}{ends}))";
-        return database.ReadAsync(c => c.ExecuteScalar<string>(sql, new { last = Ids.Bytes(horizon) }), cancel);
+        return database.ReadAsync(c => c.QueryOnce<string>(sql).FirstOrDefault(), cancel);
     }
 
     /// <summary>The highest id of each origin in a table, up to <paramref name="last"/>. It only reads the ends of an index.</summary>
@@ -69,20 +71,24 @@ public sealed class ChangeQueries(BoardDatabase database)
     }
 
     /// <summary>The first rows after the watermarks of each table.</summary>
+    /// <param name="quiet">The tables that are left out.</param>
     /// <param name="gapOf">The ids of a table and origin that are left out: above the first, up to the second.</param>
     /// <param name="limit">The maximum number of rows of each table.</param>
     public async Task<NewRows> BeyondAsync(
         IReadOnlyDictionary<Table, Watermarks> after,
+        IReadOnlyCollection<Table> quiet,
         Func<Table, long, (Guid From, Guid To)?> gapOf,
         int limit,
         CancellationToken cancel
     )
     {
-        var tables = after.Keys.Where(Has).ToList();
+        var tables = after.Keys.Except(quiet).Where(Has).ToList();
         var parts = tables.Select((table, i) => $"(SELECT {i}, {Beyond(table, after[table], gapOf)} LIMIT {limit})").ToList();
         if (Has(CoreTables.Heartbeat))
             parts.Add($"(SELECT -1, node, {IdAt("written_at", "''")}, {Columns([])} FROM heartbeat)");
         parts.Add($"(SELECT -2, node, up_to, {Columns([])} FROM read_mark WHERE account_id = {Notes} AND subject_id = {Notes})");
+        if (string.Concat(quiet.Where(Has).Select(t => $", COALESCE({End(t, ValidId.Last)}, x'')")) is [_, ..] quietEnds)
+            parts.Add($"(SELECT -3, 0, GREATEST(x'{ValidId.First:N}'{quietEnds}), {Columns([])})");
         var sql = string.Join(" UNION ALL ", parts);
         List<(int Table, long Node, byte[] Id, byte[]? A, byte[]? B, byte[]? C)> rows;
         try
@@ -93,7 +99,7 @@ public sealed class ChangeQueries(BoardDatabase database)
         {
             // An index that was dropped by hand only makes steps slower.
             _tables = _tables.ToDictionary(t => t.Key, _ => false);
-            return await BeyondAsync(after, gapOf, limit, cancel);
+            return await BeyondAsync(after, quiet, gapOf, limit, cancel);
         }
         var changes = rows.Where(r => r.Table >= 0)
             .Select(r => new RowChange(tables[r.Table], r.Node, Ids.Of(r.Id), [r.A ?? [], r.B ?? [], r.C ?? []]))
@@ -103,8 +109,12 @@ public sealed class ChangeQueries(BoardDatabase database)
         var ends = changes.GroupBy(c => c.Table).Where(table => table.Count() == limit).Select(table => table.Last()).ToList();
         ends.ForEach(end => changes.RemoveAll(c => Compare(c, end) > 0));
         var heartbeats = rows.Where(r => r.Table == -1).ToDictionary(r => r.Node, r => Uuid7.TimeOf(Ids.Of(r.Id)));
-        return new(changes, ends.Count > 0, heartbeats, [.. rows.Where(r => r.Table == -2).Select(r => (r.Node, Ids.Of(r.Id)))]);
+        var restarts = rows.Where(r => r.Table == -2).Select(r => (r.Node, Ids.Of(r.Id))).ToList();
+        var quietEnd = rows.Where(r => r.Table == -3).Select(r => Ids.Of(r.Id)).FirstOrDefault();
+        return new(changes, ends.Count > 0, heartbeats, restarts, quietEnd);
     }
+
+    private static string End(Table table, Guid last) => $"(SELECT MAX(id) FROM {table.Name} WHERE id <= 0x{last:N})";
 
     private static int Compare(RowChange a, RowChange b) => a.Origin == b.Origin ? a.Id.CompareTo(b.Id) : a.Origin.CompareTo(b.Origin);
 
