@@ -165,7 +165,25 @@ public sealed class ChangeFeedTests
             );
             await cursor.ReadAsync(rows => Task.Run(() => read.AddRange(rows.Select(r => r.Id))), quick: true, default);
             Assert.Equal(new[] { report, post }, read);
+            await BeatAsync(stage, origin, 0); // settles its rows, or the table would not be quiet in the next round
         }
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_quick_read_hands_on_a_lone_row_of_an_origin_with_a_slow_clock()
+    {
+        await using var stage = await SendingStage.StartAsync("MariaDB");
+        var (cursor, read) = (stage.A.Service<ChangeFeed>().CursorAt(Watermarks.None, CoreTables.Report), new List<Guid>());
+        foreach (var heartbeat in (int[])[-61, -60])
+        {
+            await BeatAsync(stage, Other, 0);
+            await BeatAsync(stage, 71, heartbeat);
+            await cursor.ReadAsync(_ => Task.CompletedTask, quick: false, default);
+        }
+        var report = IdAt(-60);
+        await stage.SqlAsync(c => c.Execute($"INSERT INTO report VALUES (0x{report:N}, 71, '', '', '')"));
+        await cursor.ReadAsync(rows => Task.Run(() => read.AddRange(rows.Select(r => r.Id))), quick: true, default);
+        Assert.Equal(report, Assert.Single(read));
     }
 
     [Fact]

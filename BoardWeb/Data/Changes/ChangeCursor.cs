@@ -47,6 +47,11 @@ public sealed class ChangeCursor(
     /// <summary>Null unless the last read has handed on all its rows.</summary>
     private QuietTables? _quiet;
 
+    private DateTimeOffset _lateHeartbeatAt;
+
+    /// <summary>True for a table that is known to have new rows. It is never left out.</summary>
+    public Func<Table, bool> HasNewRows { get; init; } = _ => false;
+
     /// <summary>All rows up to here were handed on, and no further ones will come, unless a clock is set back. It is about two seconds
     /// behind, and stays so for a node that has failed.</summary>
     public Watermarks Settled { get; private set; } = start;
@@ -96,6 +101,8 @@ public sealed class ChangeCursor(
             var now = time.GetUtcNow();
             var gaps = OriginsWithGaps().ToDictionary(origin => origin, origin => _clocks.PresentOf(origin, now));
             var news = await BeyondAsync(after, quick, now, cancel);
+            if (news.Heartbeats.Any(h => QuietTables.IsLate(h.Value, _clocks.HeartbeatOf(h.Key), now)))
+                _lateHeartbeatAt = now;
             _clocks.Note(news.Heartbeats, news.Restarts);
             // New rows can lie in a gap that was left out, if the present of its origin has jumped.
             if (await GoBackAsync(now, cancel) || gaps.Any(gap => _clocks.PresentOf(gap.Key, now) > gap.Value + Uuid7.MaxDrift))
@@ -137,10 +144,11 @@ public sealed class ChangeCursor(
 
     private async Task<NewRows> BeyondAsync(Dictionary<Table, Watermarks> after, bool quick, DateTimeOffset now, CancellationToken cancel)
     {
-        (var rule, _quiet) = (quick ? _quiet : null, null);
+        var rule = quick && (now - _lateHeartbeatAt).Duration() > QuietTables.AfterLateHeartbeat ? _quiet : null;
+        _quiet = null;
         // Rows that are ahead of the clock are above the watermarks.
         var withRecent = _recent.Where(recent => recent.Value.Count > 0).Select(recent => recent.Key.Table);
-        var quiet = rule?.Among(after, now).Except(withRecent).ToList() ?? [];
+        var quiet = rule?.Among(after, now).Except(withRecent).Where(table => !HasNewRows(table)).ToList() ?? [];
         var news = await WithoutAsync(quiet);
         return quiet.Count == 0 || rule!.Allow(news, now) ? news : await WithoutAsync([]);
 

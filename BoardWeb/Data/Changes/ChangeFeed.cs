@@ -45,7 +45,7 @@ public sealed class ChangeFeed : IDisposable
         (_database, Versions, _tables, _log, _queries) = (database, versions, [.. tables], log, new(database));
         _time = time;
         Followed = [.. _tables.Where(t => t.Followed is not null)];
-        _cursor = CursorAt(Watermarks.None, Followed);
+        _cursor = new(database, _queries, Followed, Watermarks.None, time) { HasNewRows = table => Own.Of(table) > _last.Own };
         _projections = new(services.GetServices<IProjection>); // they need the feed
     }
 

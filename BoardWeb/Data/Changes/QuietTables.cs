@@ -19,6 +19,14 @@ internal sealed class QuietTables(Dictionary<long, DateTimeOffset> heartbeats, i
     /// <summary>Decisions about readers must never wait, and a post can be asked for by its id.</summary>
     private static readonly Table[] AlwaysRead = [CoreTables.Decision, CoreTables.Participant, CoreTables.Post];
 
+    /// <summary>How long all tables are read after a late heartbeat. It is much longer than the time until the next one.</summary>
+    public static readonly TimeSpan AfterLateHeartbeat = TimeSpan.FromSeconds(15);
+
+    /// <summary>True if a heartbeat has arrived that is not recent. Its origin catches up, or has a slow clock, so its next rows can be
+    /// old.</summary>
+    public static bool IsLate(DateTimeOffset heartbeat, DateTimeOffset? before, DateTimeOffset now) =>
+        before is not null && heartbeat != before && heartbeat <= now - OldHeartbeat;
+
     /// <summary>The tables that can be left out.</summary>
     /// <param name="marks">The latest rows of each table.</param>
     public List<Table> Among(IEnumerable<KeyValuePair<Table, Watermarks>> marks, DateTimeOffset now) =>
