@@ -181,15 +181,16 @@ public sealed class ConditionalWriteTests(MariaDbStage ring, MySqlStage mysql)
     private Guid NextId() => Guid.CreateVersion7(_past.AddMilliseconds(++_ids));
 
     /// <summary>Adds conditional revisions as if replication had brought them.</summary>
-    private Task<int> InsertAsync(StageOn stage, string key, params (Guid Id, Guid? Parent)[] revisions)
+    private async Task InsertAsync(StageOn stage, string key, params (Guid Id, Guid? Parent)[] revisions)
     {
         var documents = revisions.Select(r => $"(0x{r.Id:N}, 4711, '{_name}', '{key}', 0x{Guid.Empty:N}, '{{\"id\":\"{r.Id}\"}}')");
         var parents = revisions.Select(r => $"(0x{r.Id:N}, 4711, {(r.Parent is { } parent ? $"0x{parent:N}" : "NULL")})");
-        return stage.SqlAsync(c =>
+        await stage.SqlAsync(c =>
             c.Execute(
                 $"INSERT INTO document_parent VALUES {string.Join(',', parents)}; INSERT INTO document VALUES {string.Join(',', documents)}"
             )
         );
+        await stage.StepAsync();
     }
 
     /// <summary>The revisions on all pages of the list.</summary>

@@ -171,13 +171,14 @@ public sealed class DocumentIndexTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     /// <summary>Adds rows as if replication had brought them.</summary>
-    private static Task<int> InsertAsync(StageOn stage, TestDocuments into, IEnumerable<(string Key, string Body)> documents)
+    private static async Task InsertAsync(StageOn stage, TestDocuments into, IEnumerable<(string Key, string Body)> documents)
     {
         var time = DateTimeOffset.UtcNow.AddMinutes(-1);
         var rows = documents.Select(d =>
             $"(0x{Guid.CreateVersion7(time):N}, 4712, '{into.Name}', '{d.Key}', 0x{Guid.Empty:N}, '{d.Body}')"
         );
-        return stage.SqlAsync(c => c.Execute($"INSERT INTO document VALUES {string.Join(',', rows)}"));
+        await stage.SqlAsync(c => c.Execute($"INSERT INTO document VALUES {string.Join(',', rows)}"));
+        await stage.StepAsync();
     }
 
     private static bool Contains(BoardNode board, string text) =>

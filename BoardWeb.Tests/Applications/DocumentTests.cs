@@ -144,6 +144,7 @@ public sealed class DocumentTests(MariaDbStage ring, MySqlStage mysql)
         using var http = ring.A.Client(await CreateAsync(ring));
         await JsonAsync(PutAsync(http, "key", """{"side":"here"}"""), 201);
         await InsertAsync(TimeSpan.FromMinutes(-1), ["key"], """{"side":"earlier"}""");
+        await ring.StepAsync();
         Assert.Equal("key", await KeysAsync(http, "field=side&value=here"));
         await InsertAsync(TimeSpan.FromSeconds(2), ["key"], """{"side":"later"}""");
         Assert.Equal("key", await KeysAsync(http, "field=side&value=later"));

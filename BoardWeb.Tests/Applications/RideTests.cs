@@ -113,6 +113,7 @@ public sealed partial class RideTests(MariaDbStage ring, MySqlStage mysql)
                 }
             )
         );
+        await ring.StepAsync();
         var notification = await NotificationAsync(late);
         Assert.Equal(("seat-lost", id, true), ((string?)notification["kind"], (string?)notification["ride"], (bool)notification["new"]!));
         var merged = await JsonAsync(late.GetAsync(ride));

@@ -80,6 +80,7 @@ public sealed class ErasedCopyTests(MariaDbStage mariaDb, MySqlStage mysql)
             body = $"{other.Body}",
         };
         await stage.SqlAsync(c => c.Execute("INSERT INTO document VALUES (@id, 4904, @collection, @gone, @id, @body)", earlier));
+        await stage.StepAsync();
         Assert.Empty(await stored.EraseAndFindAsync(gone));
         var keys = (await JsonAsync(gallery.CallAsync(gallery.Admin, "list_keys")))["keys"]!.AsArray();
         Assert.Equal(["other", shared], keys.Select(key => (string?)key));
