@@ -186,6 +186,26 @@ public sealed class ChangeFeedTests
         Assert.Equal(report, Assert.Single(read));
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task Callers_for_one_step_take_the_turn_once_also_if_the_first_one_leaves()
+    {
+        await using var stage = await SendingStage.StartAsync("MariaDB");
+        var (feed, callers) = (stage.A.Service<ChangeFeed>(), new List<Task>());
+        using var leaving = new CancellationTokenSource();
+        await feed.InTurnAsync(
+            async () =>
+            {
+                var first = feed.LatestAsync(leaving.Token);
+                callers.AddRange(Enumerable.Range(0, 1000).Select(_ => feed.LatestAsync(CancellationToken.None)));
+                await leaving.CancelAsync();
+                await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+                Assert.DoesNotContain(callers, caller => caller.IsCompleted);
+            },
+            CancellationToken.None
+        );
+        await Assert.Single(callers.Distinct());
+    }
+
     [Fact]
     public async Task A_node_says_that_a_topic_does_not_exist_only_if_it_cannot_be_on_its_way()
     {

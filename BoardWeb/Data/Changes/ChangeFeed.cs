@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Diagnostics;
 using Connect.BoardWeb.Data.Writes;
@@ -28,6 +29,9 @@ public sealed class ChangeFeed : IDisposable
 
     /// <summary>Within a page, the number of the step that the page needs.</summary>
     private readonly AsyncLocal<long?> _ofPage = new();
+
+    /// <summary>The steps for which callers wait, by number.</summary>
+    private readonly ConcurrentDictionary<long, Task> _awaited = new();
 
     private volatile Step _last = new(0, 0, 0, null);
     private volatile TaskCompletionSource _changed = NewSignal();
@@ -174,10 +178,29 @@ public sealed class ChangeFeed : IDisposable
     }
 
     /// <summary>As <see cref="LatestAsync"/>, for the moment at which this was <see cref="NextStep"/>.</summary>
-    internal Task ReachAsync(long step, CancellationToken cancel) =>
-        _last.Number >= step
-            ? Task.CompletedTask
-            : InTurnAsync(() => _last.Number >= step ? Task.CompletedTask : RunAsync(quick: true, CancellationToken.None), cancel);
+    /// <remarks>All callers for one step take the turn once. If thousands passed it one by one, the next step would come after
+    /// <see cref="MaxAge"/>. Then every request would join that queue, and read its token or account again.</remarks>
+    internal Task ReachAsync(long step, CancellationToken cancel)
+    {
+        if (_last.Number >= step)
+            return Task.CompletedTask;
+        var own = NewSignal();
+        var shared = _awaited.GetOrAdd(step, own.Task);
+        if (shared == own.Task)
+            _ = ReachForAllAsync(step, own);
+        return shared.WaitAsync(cancel);
+    }
+
+    private async Task ReachForAllAsync(long step, TaskCompletionSource reached)
+    {
+        var turn = InTurnAsync(
+            () => _last.Number >= step ? Task.CompletedTask : RunAsync(quick: true, CancellationToken.None),
+            CancellationToken.None
+        );
+        await turn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _awaited.TryRemove(step, out _);
+        reached.SetFromTask(turn);
+    }
 
     private async Task RunAsync(bool quick, CancellationToken cancel)
     {
