@@ -26,7 +26,6 @@ public sealed class SharedStepTests
         Assert.True(steps.NextAsync().IsCompletedSuccessfully);
         Assert.True(steps.NextAsync().IsCompletedSuccessfully);
         Assert.Equal([1L, 2L], reached);
-        Assert.False(steps.IsRunning);
     }
 
     [Fact]
@@ -44,7 +43,6 @@ public sealed class SharedStepTests
         );
         var early = steps.NextAsync();
         var late = Task.WhenAll(Enumerable.Range(0, 100).Select(_ => steps.NextAsync()));
-        Assert.True(steps.IsRunning);
         first.SetException(new TimeoutException());
         await Assert.ThrowsAsync<TimeoutException>(() => early);
         Assert.False(late.IsCompleted);

@@ -55,11 +55,7 @@ public sealed class OpenDrawings(
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time, or this node has no memory for it.</exception>
     public async Task<OpenDrawing> OpenAsync(Guid topic, DrawingFormat format, CancellationToken cancel, bool toWrite = false)
     {
-        // While the feed steps as fast as it can, writers accept the same age as for their permissions.
-        if (!toWrite || !_steps.IsRunning)
-            await feed.RecentAsync(SharedStep, cancel);
-        else if (feed.Age >= FeedPace.Regular)
-            await _steps.NextAsync().WaitAsync(cancel);
+        await feed.RecentAsync(SharedStep, cancel);
         if (!_open.ContainsKey(topic))
             MakeRoom();
         var drawing = _open.GetOrAdd(topic, _ => new(topic, format, time));

@@ -3,8 +3,8 @@ using Connect.BoardWeb.Data.Changes;
 namespace Connect.BoardWeb.Features.Drawings;
 
 /// <summary>
-/// Lets the people who draw wait together for steps of the feed. A step costs as much as dozens of edits, and callers of the feed pass its
-/// turn one by one. So one person gets a step at once, and a crowd shares those that the live streams cause anyway. Thread-safe.
+/// Lets the people who draw wait together for steps of the feed. A step costs as much as dozens of edits. So one person gets a step at
+/// once, and a crowd shares those that the live streams cause anyway. Thread-safe.
 /// </summary>
 /// <param name="nextStep"><see cref="ChangeFeed.NextStep"/></param>
 /// <param name="reach"><see cref="ChangeFeed.ReachAsync"/></param>
@@ -12,10 +12,7 @@ public sealed class SharedSteps(Func<long> nextStep, Func<long, Task> reach, Tim
 {
     private readonly Lock _gate = new();
     private TaskCompletionSource? _waiting;
-    private volatile bool _isRunning;
-
-    /// <summary>True while somebody waits, so that the feed takes one step after the other.</summary>
-    public bool IsRunning => _isRunning;
+    private bool _isRunning;
 
     /// <summary>Completes after a step that began after this call, and fails with it.</summary>
     public Task NextAsync()
