@@ -10,7 +10,7 @@ namespace Connect.BoardWeb.Data.Changes;
 /// </summary>
 /// <param name="heartbeats">Those of the last read that has handed on all its rows.</param>
 /// <param name="restarts">The number of notes in that read.</param>
-internal sealed class QuietTables(Dictionary<long, DateTimeOffset> heartbeats, int restarts)
+public sealed class QuietTables(Dictionary<long, DateTimeOffset> heartbeats, int restarts)
 {
     /// <summary>The difference covers slow commits.</summary>
     private static readonly TimeSpan OldRow = TimeSpan.FromSeconds(15),
