@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.Node.Database;
 using Connect.Node.Tables;
