@@ -68,8 +68,36 @@ public sealed class PostPagesTests(MariaDbStage ring)
         }
 
         static async Task SendAsync(Task<HttpResponseMessage> request) => (await request).EnsureSuccessStatusCode();
-
-        static List<string> ContentOf(PostPage page) =>
-            [.. page.Posts.Select(p => $"{p.Id} {p.Version} {p.Body} {string.Join(' ', p.Details)}"), $"{page.HasEarlier} {page.HasLater}"];
     }
+
+    [Theory, Trait("Run", "all")]
+    [InlineData(3)]
+    [InlineData(PostReader.PageSize)]
+    [InlineData(PostReader.PageSize + 1)]
+    [InlineData(PostReader.PageSize + 4)]
+    public async Task A_link_to_any_post_gets_the_page_that_is_read_without_the_cache(int count)
+    {
+        using var admin = ring.Admin(ring.A);
+        var (reader, pages, topic) = (ring.A.Service<PostReader>(), ring.A.Service<PostPages>(), await ring.TopicAsync());
+        await ring.StepAsync();
+        for (var i = 1; i < count; i++)
+            (await admin.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = $"Reply {i}" })).EnsureSuccessStatusCode();
+        await ring.StepAsync();
+        var all = (await reader.AfterAsync(topic, null, count + 1, Viewer.Guest, default)).ConvertAll(post => post.Id);
+        Assert.Equal(count, all.Count);
+
+        foreach (var id in all.Append(ring.A.Service<Uuid7>().Next()))
+            await AssertAsync(PageFrom.At, id);
+        await AssertAsync(PageFrom.Start, null);
+        await AssertAsync(PageFrom.End, null);
+
+        async Task AssertAsync(PageFrom from, Guid? id) =>
+            Assert.Equal(
+                ContentOf(await reader.PageAsync(topic, from, id, Viewer.Guest, default)),
+                ContentOf(await pages.ReadAsync(topic, from, id, Viewer.Guest, default))
+            );
+    }
+
+    private static List<string> ContentOf(PostPage page) =>
+        [.. page.Posts.Select(p => $"{p.Id} {p.Version} {p.Body} {string.Join(' ', p.Details)}"), $"{page.HasEarlier} {page.HasLater}"];
 }

@@ -28,6 +28,9 @@ public static class NameQueries
     /// <summary>The maximum number of names that one query finds.</summary>
     private const int MaxFound = 100;
 
+    /// <summary>The decisions that change a displayed name.</summary>
+    private const string Naming = $"'{AccountProperty.Homonym}', '{DecisionProperty.Name}', '{DecisionProperty.Erased}'";
+
     /// <summary>The value of a decision on <see cref="DecisionProperty.Name"/>. The key comes first, so that an index finds it.</summary>
     public static string ValueOf(string name) => $"{AccountName.KeyOf(name)}/{name}";
 
@@ -52,14 +55,41 @@ public static class NameQueries
                       AND rival.value LIKE CONCAT({Key}, '/%') ORDER BY {IsImported("rival")}, rival.id LIMIT 1)) <> named.subject_id,
                   {suffix}, '')) END
               FROM decision named FORCE INDEX (by_subject)
-              WHERE named.subject_id = {account}.id
-                AND named.property IN ('{AccountProperty.Homonym}', '{DecisionProperty.Name}', '{DecisionProperty.Erased}')
+              WHERE named.subject_id = {account}.id AND named.property IN ({Naming})
                 AND {ValidId.Is("named.id")} ORDER BY named.property DESC, {RowOrder.LatestFirst("named.id")} LIMIT 1
             ), CONCAT({account}.name, IF(EXISTS (
               SELECT 1 FROM account rival WHERE rival.name_key = {account}.name_key AND rival.id <> {account}.id
                 AND ({IsImported("rival")}, rival.id) < ({IsImported(account)}, {account}.id)
                 AND {ValidId.Is("rival.id")} AND NOT {IsHomonym("rival")}), {suffix}, '')))
             """;
+    }
+
+    /// <summary>As <see cref="Shown"/>, but empty if the account was renamed or closed, or shares its name. Pass the rows to <see
+    /// cref="Complete"/>.</summary>
+    /// <remarks>Servers plan each subquery, also if no row needs it. This form halves the time of a small statement.</remarks>
+    public static string Usual(string account) =>
+        $"""
+            IF(COALESCE(
+              (SELECT 1 FROM decision named FORCE INDEX (by_subject)
+                WHERE named.subject_id = {account}.id AND named.property IN ({Naming}) LIMIT 1),
+              (SELECT 1 FROM account rival WHERE rival.name_key = {account}.name_key AND rival.id <> {account}.id LIMIT 1)
+            ) IS NULL, {account}.name, '')
+            """;
+
+    /// <summary>The rows with the names that <see cref="Usual"/> has left empty. Most calls need no query.</summary>
+    /// <param name="columns">Each column with such a name, and the one with the id of its account.</param>
+    public static List<dynamic> Complete(DbConnection connection, IEnumerable<dynamic> found, params (string Name, string Id)[] columns)
+    {
+        var rows = found.ToList();
+        var gaps = new List<(IDictionary<string, object?> Row, string Column, Guid Account)>();
+        foreach (var row in rows.Cast<IDictionary<string, object?>>())
+        foreach (var (name, id) in columns)
+            if (row[name] is "" && row[id] is byte[] account)
+                gaps.Add((row, name, Ids.Of(account)));
+        var names = Of(connection, [.. gaps.Select(gap => gap.Account).Distinct()]);
+        foreach (var gap in gaps)
+            gap.Row[gap.Column] = names.GetValueOrDefault(gap.Account);
+        return rows;
     }
 
     /// <summary>SQL for the role that is shown beside the name; NULL except for moderators and administrators.</summary>

@@ -61,6 +61,11 @@ public static class Removal
               AND {RowOrder.Decisions.IsLatest(decision)} AND {Covers(decision, row)}
             """;
 
+    /// <summary>An SQL condition: the author of the row ever had a removal. Else <see cref="Join"/> finds none.</summary>
+    public static string MayCover(string row) =>
+        "(SELECT 1 FROM decision rm FORCE INDEX (by_subject) "
+        + $"WHERE rm.subject_id = {row}.author_id AND rm.property = '{Property}' LIMIT 1) IS NOT NULL";
+
     /// <summary>A query for the accounts with a removal, each with the lowest id that <see cref="Covers"/> spares.</summary>
     public static string Ends =>
         $"""

@@ -17,7 +17,7 @@ public sealed class DecisionReader(BoardDatabase database, LatestRows rows, Uuid
     private static readonly string IsLatest = RowOrder.Decisions.IsLatest("d");
 
     private static readonly string Columns =
-        $"d.id, d.node, d.subject_id, d.property, d.value, d.author_id, d.reason, {NameQueries.Shown("a")} AS name";
+        $"d.id, d.node, d.subject_id, d.property, d.value, d.author_id, d.reason, {NameQueries.Usual("a")} AS name";
 
     /// <summary>An SQL condition: the decision <c>d</c> made a new person a reader, who now waits only for a moderator.</summary>
     public static readonly string IsReaderByChoice =
@@ -111,7 +111,7 @@ public sealed class DecisionReader(BoardDatabase database, LatestRows rows, Uuid
     /// <summary>The decisions of new people to only read until a moderator approves them, oldest first.</summary>
     /// <param name="among">An SQL condition on <c>d.subject_id</c> that is true for all of them.</param>
     public List<Decision> ReadersByChoice(DbConnection connection, string among, int limit) =>
-        Views(connection.QueryOnce<dynamic>(Sql($"{among} AND {IsReaderByChoice} ORDER BY d.id LIMIT {limit}")));
+        Views(connection, connection.QueryOnce<dynamic>(Sql($"{among} AND {IsReaderByChoice} ORDER BY d.id LIMIT {limit}")));
 
     /// <param name="isShown">Whether pages show its reason.</param>
     private static List<Decision> WithoutErased(DbConnection connection, List<Decision> found, Func<Decision, bool> isShown) =>
@@ -121,11 +121,14 @@ public sealed class DecisionReader(BoardDatabase database, LatestRows rows, Uuid
         $"SELECT {Columns} FROM decision d {hint} LEFT JOIN account a ON a.id = d.author_id WHERE {which}";
 
     private List<Decision> Read(DbConnection connection, string which, object values, string hint = "") =>
-        Views(connection.Query(Sql(which, hint), values));
+        Views(connection, connection.Query(Sql(which, hint), values));
 
     /// <summary>Oldest first.</summary>
-    private List<Decision> Views(IEnumerable<dynamic> found) =>
-        [.. RowOrder.LatestFirst(found.Select(row => (Decision)View(row)), d => d.Id).Reverse()];
+    private List<Decision> Views(DbConnection connection, IEnumerable<dynamic> found)
+    {
+        var rows = NameQueries.Complete(connection, found, ("name", "author_id"));
+        return [.. RowOrder.LatestFirst(rows.Select(row => (Decision)View(row)), d => d.Id).Reverse()];
+    }
 
     private Decision View(dynamic row)
     {

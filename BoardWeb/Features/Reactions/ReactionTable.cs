@@ -53,6 +53,8 @@ public sealed class ReactionTable(MergedAccounts merged) : IPostPart
 
     public Type Component => typeof(ReactionLinks);
 
+    public string Condition => "(SELECT 1 FROM reaction r WHERE r.post_id = p.id LIMIT 1) IS NOT NULL";
+
     /// <summary>The counts in the order of <see cref="ReactionKind.All"/>. Unknown kinds of later versions are left out.</summary>
     public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
     {

@@ -46,17 +46,37 @@ public sealed class PostPages
     public async Task<PostPage> ReadAsync(Guid topic, PageFrom from, Guid? post, Viewer viewer, CancellationToken cancel)
     {
         await _directory.CurrentAsync(cancel);
-        var page = (await ForAsync(Viewer.Staff)).Page;
+        var page = await ForAsync(topic, from, post, Viewer.Staff, cancel);
         if (page.DependsOnReader && !viewer.IsModerator)
         {
             // A note must not cost each reader a page. Only a whole topic shows that they have no held post in it.
             var isLikeGuest = page is { HasEarlier: false, HasLater: false } && !page.Posts.Any(p => p.IsHeld && p.IsSeenBy(viewer));
-            page = (await ForAsync(isLikeGuest ? Viewer.Guest : viewer)).Page;
+            page = await ForAsync(topic, from, post, isLikeGuest ? Viewer.Guest : viewer, cancel);
         }
         return await _posts.CheckedAsync(page, viewer, cancel);
+    }
 
-        ValueTask<Kept> ForAsync(Viewer reader) =>
-            _known.GetAsync((topic, from, post, reader), () => LoadAsync(topic, from, post, reader), cancel);
+    /// <summary>Each member has another first unread post, but most of these links lead to the last page. So they share it.</summary>
+    private async ValueTask<PostPage> ForAsync(Guid topic, PageFrom from, Guid? post, Viewer reader, CancellationToken cancel)
+    {
+        if (Known(from, post) is { } known)
+            return known;
+        var last = Known(PageFrom.End, null) ?? (Known(PageFrom.Start, null) is { HasLater: false } whole ? whole : null);
+        if (from is PageFrom.Start or PageFrom.End && last is { HasEarlier: false })
+            return last;
+        if (from == PageFrom.At && post is { } id)
+        {
+            if (last is null && await _posts.EndsSoonAsync(topic, id, cancel))
+                last = (await GetAsync(PageFrom.End, null)).Page;
+            if (last is not null && (!last.HasEarlier || id > last.Posts[0].Id))
+                return last;
+        }
+        return (await GetAsync(from, post)).Page;
+
+        PostPage? Known(PageFrom start, Guid? key) => _known.TryGet((topic, start, key, reader), out var kept) ? kept.Page : null;
+
+        ValueTask<Kept> GetAsync(PageFrom start, Guid? key) =>
+            _known.GetAsync((topic, start, key, reader), () => LoadAsync(topic, start, key, reader), cancel);
     }
 
     private async Task<Kept> LoadAsync(Guid topic, PageFrom from, Guid? post, Viewer reader)

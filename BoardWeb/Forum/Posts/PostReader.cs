@@ -74,24 +74,19 @@ public sealed class PostReader(
     /// <summary>The post that it replies to. Readers share pages, so it must be public.</summary>
     private static readonly PostSql Replied = new(Viewer.Guest, PostFacts.Review | PostFacts.Removal, "q");
 
-    private static readonly string Columns = $"""
-        p.id, p.node, p.topic_id, p.author_id, p.in_reply_to, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body,
-          {NameQueries.Shown("a")} AS author, {NameQueries.StaffRole("p.author_id")} AS staff_role,
-          IF({Replied.Condition}, q.author_id, NULL) AS replied_id, {NameQueries.Shown("b")} AS replied,
-          {Decision(Stored.Review, "own")}, {Decision(Stored.TopicReview, "topics")}, {Decision(Stored.Removal, "removal")}
-        """;
+    private static readonly Statement WithRemovals = StatementOf(Stored, Replied, Decision(Stored.Removal, "removal"));
 
-    /// <remarks>Without the index hints, MySQL joins a few accounts by hash, and then sorts all posts of the topic.</remarks>
-    private static readonly string Joins = $"""
-        LEFT JOIN account a FORCE INDEX (PRIMARY) ON a.id = p.author_id {Stored.Joins}
-          LEFT JOIN post q FORCE INDEX (PRIMARY) ON q.id = p.in_reply_to AND q.topic_id = p.topic_id {Replied.Joins}
-          LEFT JOIN account b FORCE INDEX (PRIMARY) ON b.id = q.author_id
-        """;
+    /// <summary>Planning the removals takes long, and few authors ever had one. This statement only finds out if they matter.</summary>
+    private static readonly Statement Usual = StatementOf(
+        Stored.Without(PostFacts.Removal),
+        Replied.Without(PostFacts.Removal),
+        $"NULL AS removal_id, ({Removal.MayCover("p")} OR {Removal.MayCover("q")}) AS has_removal"
+    );
 
     /// <summary>The post has a place in its topic. Removed posts have one only in removed topics, so all readers of other topics share
     /// their pages.</summary>
-    private static readonly string IsInTopic =
-        $"p.topic_id = @topic AND ({Stored.Removal}.id IS NULL OR (SELECT {Removal.Spares("t")} FROM topic t WHERE t.id = @topic) = 0)";
+    private static readonly string HasPlace =
+        $"({Stored.Removal}.id IS NULL OR (SELECT {Removal.Spares("t")} FROM topic t WHERE t.id = @topic) = 0)";
 
     /// <summary>Reads one page of a topic.</summary>
     public async Task<PostPage> PageAsync(Guid topic, PageFrom from, Guid? id, Viewer viewer, CancellationToken cancel) =>
@@ -112,6 +107,14 @@ public sealed class PostReader(
     internal Task<PostPage> UncheckedPageAsync(Guid topic, PageFrom from, Guid? id, Viewer viewer, CancellationToken cancel) =>
         database.ReadAsync(c => Page(c, topic, from, id ?? Guid.Empty, viewer), cancel);
 
+    /// <summary>True if a topic has fewer rows from this id on than fit on a page. Only the index is read.</summary>
+    internal async Task<bool> EndsSoonAsync(Guid topic, Guid id, CancellationToken cancel)
+    {
+        var sql = $"SELECT COUNT(*) FROM (SELECT 1 FROM post {ByTopic} WHERE topic_id = @topic AND id >= @id LIMIT {PageSize}) p";
+        var range = new { topic = Ids.Bytes(topic), id = Ids.Bytes(id) };
+        return await database.ReadAsync(c => c.ExecuteScalar<long>(sql, range), cancel) < PageSize;
+    }
+
     private PostPage Page(DbConnection connection, Guid topic, PageFrom from, Guid id, Viewer viewer)
     {
         var backwards = from is PageFrom.Before or PageFrom.End;
@@ -124,7 +127,7 @@ public sealed class PostReader(
             _ => "",
         };
         var parameters = new { topic = Ids.Bytes(topic), id = Ids.Bytes(id) };
-        var read = Query(connection, ByTopic, $"{IsInTopic} {bound}", backwards, PageSize + 1, parameters, viewer);
+        var read = Query(connection, isTopic: true, $"p.topic_id = @topic {bound}", backwards, PageSize + 1, parameters, viewer);
         var count = CountFitting(backwards ? Enumerable.Reverse(read) : read, PageSize);
         var (posts, more) = (backwards ? read[^count..] : read[..count], count < read.Count);
         // Fewer posts than a page: show the full first or last page instead.
@@ -145,8 +148,8 @@ public sealed class PostReader(
             c =>
                 Query(
                     c,
-                    ByTopic,
-                    $"{IsInTopic} {(after is null ? "" : "AND p.id > @after")}",
+                    isTopic: true,
+                    $"p.topic_id = @topic {(after is null ? "" : "AND p.id > @after")}",
                     false,
                     limit,
                     new { topic = Ids.Bytes(topic), after = Ids.Bytes(after ?? Guid.Empty) },
@@ -230,7 +233,7 @@ public sealed class PostReader(
         wanted.Count == 0
             ? []
             : await database.ReadAsync(
-                c => Query(c, "", "p.id IN @ids", false, wanted.Count, new { ids = wanted.Select(Ids.Bytes) }, viewer),
+                c => Query(c, isTopic: false, "p.id IN @ids", false, wanted.Count, new { ids = wanted.Select(Ids.Bytes) }, viewer),
                 cancel
             );
 
@@ -241,14 +244,34 @@ public sealed class PostReader(
         var found = connection.QueryFirstOrDefault<(byte[]? Id, bool IsHeld)>(
             $"""
             SELECT p.id, COALESCE({Stored.Review}.value, '') <> '' FROM post p {ByTopic} {Stored.Joins}
-            WHERE {IsInTopic} AND p.id {beside} @id AND {IsPresentFor(viewer)} ORDER BY p.id {order} LIMIT 1
+            WHERE p.topic_id = @topic AND {HasPlace} AND p.id {beside} @id AND {IsPresentFor(Stored, viewer)} ORDER BY p.id {order} LIMIT 1
             """,
             WithReader(viewer, new { topic = Ids.Bytes(topic), id = Ids.Bytes(id) })
         );
         return found.Id is null ? null : (Ids.Of(found.Id), found.IsHeld);
     }
 
-    private static string IsPresentFor(Viewer viewer) => (Stored with { Viewer = viewer }).Condition;
+    private static string IsPresentFor(PostSql posts, Viewer viewer) => (posts with { Viewer = viewer }).Condition;
+
+    /// <remarks>Without the index hints, MySQL joins a few accounts by hash, and then sorts all posts of the topic.</remarks>
+    private static Statement StatementOf(PostSql posts, PostSql replied, string removal) =>
+        new(
+            posts,
+            $"""
+            p.id, p.node, p.topic_id, p.author_id, p.in_reply_to, LEFT(p.body, {PostRules.MaxBodyBytes}) AS body,
+              {NameQueries.Usual("a")} AS author, {NameQueries.StaffRole("p.author_id")} AS staff_role,
+              IF({replied.Condition}, q.author_id, NULL) AS replied_id, {NameQueries.Usual("b")} AS replied,
+              {Decision(posts.Review, "own")}, {Decision(posts.TopicReview, "topics")}, {removal},
+              ({PostRevisions.Exist("p.id")}) AS is_changed
+            """,
+            $"""
+            LEFT JOIN account a FORCE INDEX (PRIMARY) ON a.id = p.author_id {posts.Joins}
+              LEFT JOIN post q FORCE INDEX (PRIMARY) ON q.id = p.in_reply_to AND q.topic_id = p.topic_id {replied.Joins}
+              LEFT JOIN account b FORCE INDEX (PRIMARY) ON b.id = q.author_id
+            """
+        );
+
+    private static bool IsTrue(object row, string column) => ((IDictionary<string, object?>)row)[column] is 1 or 1L or true;
 
     private static DynamicParameters WithReader(Viewer viewer, object parameters)
     {
@@ -257,9 +280,10 @@ public sealed class PostReader(
         return all;
     }
 
+    /// <param name="isTopic">The posts are a range of <c>@topic</c>.</param>
     private List<PostView> Query(
         DbConnection connection,
-        string hint,
+        bool isTopic,
         string where,
         bool backwards,
         int limit,
@@ -268,17 +292,14 @@ public sealed class PostReader(
     )
     {
         var conditions = string.Concat(parts.Select((part, i) => $"({part.Condition ?? "TRUE"}) AS part{i}, "));
-        var rows = connection
-            .Query(
-                $"SELECT {conditions}{Columns} FROM post p {hint} {Joins} WHERE {where} AND {IsPresentFor(viewer)} "
-                    + $"ORDER BY p.id {(backwards ? "DESC" : "ASC")} LIMIT {limit}",
-                WithReader(viewer, parameters)
-            )
-            .ToList();
+        var read = Read(Usual, where);
+        if (read.Exists(row => IsTrue((object)row, "has_removal")))
+            read = Read(WithRemovals, isTopic ? $"{where} AND {HasPlace}" : where);
+        var rows = NameQueries.Complete(connection, read, ("author", "author_id"), ("replied", "replied_id"));
         if (rows.Count == 0)
             return [];
         var found = rows.ConvertAll(r => Ids.Of((byte[])r.id));
-        var states = PostRevisions.Of(connection, found);
+        var states = PostRevisions.Of(connection, PostsWith("is_changed"));
         // The query knows only the own review of a post, not a later one of its copies.
         var withheld = found.Where(
             (id, i) =>
@@ -287,7 +308,7 @@ public sealed class PostReader(
                     == Visibility.Absent
         );
         if (string.Concat(withheld.Select(id => $" AND p.id <> 0x{id:N}")) is { Length: > 0 } without)
-            return Query(connection, hint, where + without, backwards, limit, parameters, viewer);
+            return Query(connection, isTopic, where + without, backwards, limit, parameters, viewer);
         var details = parts
             .SelectMany((part, i) => PostsWith($"part{i}") is [_, ..] some ? part.Read(connection, some) : [])
             .ToLookup(d => d.Post, d => d.Detail);
@@ -309,8 +330,16 @@ public sealed class PostReader(
 
         Guid ChannelOf(int row) => directory.Known.ChannelOfHeld(Ids.Of((byte[])rows[row].topic_id), found[row]);
 
-        List<Guid> PostsWith(string condition) =>
-            [.. found.Where((_, i) => ((IDictionary<string, object?>)rows[i])[condition] is 1 or 1L or true)];
+        List<Guid> PostsWith(string condition) => [.. found.Where((_, i) => IsTrue((object)rows[i], condition))];
+
+        List<dynamic> Read(Statement statement, string which) =>
+            connection
+                .Query(
+                    $"SELECT {conditions}{statement.Columns} FROM post p {(isTopic ? ByTopic : "")} {statement.Joins} WHERE {which} "
+                        + $"AND {IsPresentFor(statement.Posts, viewer)} ORDER BY p.id {(backwards ? "DESC" : "ASC")} LIMIT {limit}",
+                    WithReader(viewer, parameters)
+                )
+                .AsList();
     }
 
     /// <summary>The displayed text, and its id: that of the post or of its latest edit.</summary>
@@ -386,4 +415,6 @@ public sealed class PostReader(
         $"{alias}.id AS {name}_id, {alias}.value AS {name}, {alias}.reason AS {name}_reason";
 
     private static string Name(string? name, byte[] id) => AccountName.DisplayName(name, Ids.Of(id));
+
+    private sealed record Statement(PostSql Posts, string Columns, string Joins);
 }

@@ -77,7 +77,7 @@ public static class PostRevisions
 {
     private static readonly string Columns = $"""
         SELECT r.id, r.post_id, r.kind, r.author_id, LEFT(r.body, {PostRules.MaxBodyBytes}) AS body, r.reason,
-          {NameQueries.Shown("a")} AS name
+          {NameQueries.Usual("a")} AS name
         FROM post_revision r LEFT JOIN account a ON a.id = r.author_id
         """;
 
@@ -139,6 +139,9 @@ public static class PostRevisions
             """
         );
 
+    /// <summary>An SQL condition: the post with this id has a revision. <see cref="Of"/> leaves the others out.</summary>
+    internal static string Exist(string post) => $"(SELECT 1 FROM post_revision r WHERE r.post_id = {post} LIMIT 1) IS NOT NULL";
+
     /// <summary>An SQL condition: a move created the post with this id, from the latest version of another one.</summary>
     public static string IsCopy(string post) =>
         $"EXISTS (SELECT 1 FROM post_revision m WHERE m.post_id = {post} AND m.kind = '{RevisionKind.Move}')";
@@ -163,7 +166,8 @@ public static class PostRevisions
     private static List<Revision> Read(DbConnection connection, IEnumerable<Guid> posts, string which, string end = "")
     {
         var sql = $"{Columns} WHERE r.post_id IN @posts AND {ValidId.Is("r.id")} AND ({which}) {end}";
-        List<Revision> found = [.. connection.Query(sql, new { posts = posts.Select(Ids.Bytes) }).Select(View)];
+        var rows = NameQueries.Complete(connection, connection.Query(sql, new { posts = posts.Select(Ids.Bytes) }), ("name", "author_id"));
+        List<Revision> found = [.. rows.Select(View)];
         return ErasedReasons.Hide(connection, CoreTables.PostRevision, found, r => (r.Id, r.Reason), r => r with { Reason = "" });
     }
 

@@ -120,7 +120,7 @@ public sealed class TopicReader(
 
     private static readonly string Columns = $"""
         t.id, t.channel_id, t.title, t.node, t.author_id, removed.id AS removal_id, removed.reason AS removal_reason,
-          {NameQueries.Shown("a")} AS author
+          {NameQueries.Usual("a")} AS author
         """;
 
     private static readonly string Tables = $"FROM topic t LEFT JOIN account a ON a.id = t.author_id {Removal.Join("removed", "t")}";
@@ -315,7 +315,8 @@ public sealed class TopicReader(
 
     private List<TopicView> Views(DbConnection connection, IEnumerable<dynamic> found, Func<Guid, Guid> latest)
     {
-        var rows = found.Select(r => (Row: r, Id: Ids.Of((byte[])r.id))).ToList();
+        var named = NameQueries.Complete(connection, found, ("author", "author_id"));
+        var rows = named.Select(r => (Row: r, Id: Ids.Of((byte[])r.id))).ToList();
         if (rows.Count == 0)
             return [];
         var authors = LastAuthors(connection, rows.ConvertAll(r => latest(r.Id)));
@@ -329,15 +330,16 @@ public sealed class TopicReader(
     {
         // A reply must sort after the posts of its topic, even if the clock of another node is a little ahead.
         ids.Observe(latest.Max());
-        return connection
-            .Query<(byte[] Post, byte[] Author, string? Name)>(
-                $"""
-                SELECT p.id, p.author_id, {NameQueries.Shown("a")}
-                FROM post p LEFT JOIN account a ON a.id = p.author_id WHERE p.id IN @ids
-                """,
-                new { ids = latest.Select(date => Ids.Bytes(dates.RowOf(date))) }
-            )
-            .ToDictionary(r => Ids.Of(r.Post), r => (Ids.Of(r.Author), Name(r.Name, r.Author)));
+        var rows = connection.Query(
+            $"""
+            SELECT p.id, p.author_id, {NameQueries.Usual("a")} AS name
+            FROM post p LEFT JOIN account a ON a.id = p.author_id WHERE p.id IN @ids
+            """,
+            new { ids = latest.Select(date => Ids.Bytes(dates.RowOf(date))) }
+        );
+        return NameQueries
+            .Complete(connection, rows, ("name", "author_id"))
+            .ToDictionary(r => Ids.Of((byte[])r.id), r => (Ids.Of((byte[])r.author_id), Name((string?)r.name, (byte[])r.author_id)));
     }
 
     private TopicView WithLatest(TopicView topic, Guid latest, Dictionary<Guid, (Guid Id, string Name)> authors)
