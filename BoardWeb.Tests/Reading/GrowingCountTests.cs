@@ -91,6 +91,64 @@ public sealed class GrowingCountTests(MariaDbStage ring)
     }
 
     [Fact, Trait("Run", "all")]
+    public async Task Numbers_of_a_growing_topic_are_right_for_marks_at_its_beginning_middle_and_end()
+    {
+        await ring.ClocksAgreeAsync();
+        using var ann = await Reader.NewAsync(ring);
+        using var ben = await Reader.NewAsync(ring);
+        var (ids, topic) = (new Uuid7(TimeProvider.System), await ben.OpenAsync("general"));
+        List<(Guid Id, Guid Author)> posts = [((await ann.FirstUnreadAsync(topic))!.Value, ben.Account.Id)];
+        var mark = Guid.Empty;
+        (int Added, int Read)[] steps = [(120, 0), (60, 0), (220, 20), (0, 150), (5, 0), (0, 260), (0, 340), (10, 0), (170, 0)];
+        foreach (var (added, read) in steps)
+        {
+            var some = Enumerable.Range(0, added).Select(i => (Id: ids.Next(), Author: (i % 10 == 3 ? ann : ben).Account.Id)).ToList();
+            posts.AddRange(some);
+            var rows = string.Join(',', some.Select(p => $"(0x{p.Id:N}, 4791, 0x{topic:N}, 0x{p.Author:N}, 'x')"));
+            if (added > 0)
+                await ring.SqlAsync(c => c.Execute($"INSERT INTO post (id, node, topic_id, author_id, body) VALUES {rows}"));
+            if (read > 0)
+            {
+                mark = posts[read].Id;
+                await ring.A.Service<ReadMarks>().MarkAsync(ann.Account.Id, topic, mark, default);
+            }
+            await ring.A.StepAsync();
+            var views = await ring.A.Service<TopicReader>().FindAsync([topic], Viewer.Guest, default);
+            var unread = (await ring.A.Service<Unread>().OfAsync(ann.Account.Id, views, default))[topic];
+            var others = posts.Where(p => p.Author != ann.Account.Id && p.Id > mark).Select(p => p.Id).ToList();
+            Assert.Equal((added, read, new UnreadPosts(others.Min(), Math.Min(others.Count, Unread.MaxCounted))), (added, read, unread));
+        }
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task The_bell_follows_marks_and_deletions_and_earlier_replies_take_the_places_of_deleted_ones()
+    {
+        using var ann = await Reader.NewAsync(ring);
+        using var ben = await Reader.NewAsync(ring);
+        var (replies, marks) = (new List<(Guid Topic, Guid Post)>(), ring.A.Service<ReadMarks>());
+        for (var i = 0; i < 4; i++)
+        {
+            var topic = await ben.OpenAsync("general");
+            replies.Add((topic, await ben.PostAsync(topic, inReplyTo: await ann.PostAsync(topic))));
+        }
+        await AssertAsync(3, 2, 1, 0);
+        var other = await ben.OpenAsync("general");
+        await marks.MarkAsync(ann.Account.Id, other, await ben.PostAsync(other), default);
+        await AssertAsync(3, 2, 1, 0);
+        await marks.MarkAsync(ann.Account.Id, replies[0].Topic, replies[0].Post, default);
+        await AssertAsync(3, 2, 1);
+        using var admin = ring.Admin(ring.A);
+        (await admin.DeleteAsync($"/api/v1/posts/{replies[3].Post}")).EnsureSuccessStatusCode();
+        await AssertAsync(2, 1);
+        Assert.Equal([replies[2].Topic, replies[1].Topic], (await ann.ItemsAsync("notifications?limit=2")).Select(n => (Guid)n["topic"]!));
+        await ann.SeeNotificationsAsync();
+        await AssertAsync();
+
+        async Task AssertAsync(params int[] expected) =>
+            Assert.Equal(expected.Select(i => (NotificationKind.Reply, replies[i].Topic)), await ann.NewsAsync());
+    }
+
+    [Fact, Trait("Run", "all")]
     public async Task A_reader_with_too_many_marks_for_one_query_has_all_of_them()
     {
         var ids = new Uuid7(TimeProvider.System);

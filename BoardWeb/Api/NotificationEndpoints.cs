@@ -70,6 +70,7 @@ internal static class NotificationEndpoints
             .AddSingleton<NotificationLevels>()
             .AddSingleton<RecipientFinder>()
             .AddSingleton<ReaderTopics>()
+            .AddSingleton<PostRanges>()
             .AddSingleton<Unread>()
             .AddSingleton<TopicNews>()
             .AddSingleton<NotificationReader>()

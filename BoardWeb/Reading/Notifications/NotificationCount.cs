@@ -32,8 +32,16 @@ public sealed class NotificationCount(NotificationReader notifications, Notifica
     /// <summary>Null for guests, and if the number is not available.</summary>
     public async Task<int?> OfAsync(ClaimsPrincipal user, CancellationToken cancel) =>
         feed.IsRecent && Viewer.Of(user) is { Account: not null } viewer
-            ? (await OrNullAsync(_known.GetAsync(viewer, () => notifications.CountWithTopicsAsync(user, default), cancel)))?.Count
+            ? (await OrNullAsync(_known.GetAsync(viewer, () => CountAsync(user), cancel)))?.Count
             : null;
+
+    private async Task<(int Count, List<Guid> Topics)> CountAsync(ClaimsPrincipal user)
+    {
+        // Its parts share one step of the feed.
+        if (!feed.IsInPage)
+            feed.BeginPage();
+        return await notifications.CountWithTopicsAsync(user, default);
+    }
 
     /// <summary>The number if it needs no query; else null.</summary>
     internal int? Known(Viewer viewer) => _known.TryGet(viewer, out var known) ? known.Count : null;

@@ -23,6 +23,8 @@ internal sealed class NotificationQueries(
     /// <summary>The maximum number of mentions and replies that are counted for the page header.</summary>
     public const int MaxNew = 100;
 
+    private const string Columns = "id, node, text_id, post_id, topic_id, account_id, author_id, kind, named";
+
     /// <summary>The row has a <see cref="NoticeKind"/>.</summary>
     private const string IsNotice = "m.kind IN @notices";
 
@@ -61,35 +63,26 @@ internal sealed class NotificationQueries(
     /// <summary>The posts that notify the user.</summary>
     private readonly PostSql _posts = new(scope.Viewer with { OnlyPublished = true }, PostFacts.All & ~PostFacts.Duplicate);
 
-    /// <summary>The topic of each of the latest rows, whether it is a new notification, whether the user need not belong to its audience,
-    /// and whether it counts also in a muted place.</summary>
-    /// <param name="seen">The user has seen all rows up to this id.</param>
-    public string New(Guid seen) =>
-        $"""
-            SELECT x.topic_id, x.shown AND NOT x.seen, x.closing, x.closing OR x.kind = '{NotificationKind.Decision}'
-            FROM ({Addressed($"AND id > 0x{seen:N}", MaxNew)}) x
-            """;
-
-    /// <summary>The topic of each of the latest rows after an id, also if it is not visible. Their arrival or their posts can add rows to
+    /// <summary>The id, topic and kind of the latest rows, also if they are not visible. Their posts can add rows to
     /// <see cref="Addressed"/>. If there are none, it has no such rows.</summary>
     /// <param name="condition">A further condition, or an empty string.</param>
-    public string Sources(Guid after, int limit = MaxNew, string condition = "") =>
-        $"SELECT m.topic_id FROM ({Mentions($"AND id > 0x{after:N} {condition}", limit)}) m";
+    public string Sources(string condition, int limit) => $"SELECT m.id, m.topic_id, m.kind FROM ({Mentions(condition, limit)}) m";
 
-    /// <summary>Those of these topics that are shown to the user, each with its newest post that can notify them, and the author.</summary>
-    public string Newest(IEnumerable<Guid> followed) =>
+    /// <summary>Those of the topics <c>@ids</c> that are shown to the user, each with its newest post that can notify them, and the
+    /// author.</summary>
+    public string Newest =>
         $"""
             SELECT n.topic_id, n.id, n.author_id FROM (
               SELECT (SELECT p.id FROM {Telling} AND p.topic_id = g.id {IsNotOvertaken}
                 ORDER BY p.topic_id DESC, p.id DESC LIMIT 1) AS newest
-              FROM topic g WHERE g.id IN ({ListOf(followed)}) AND {topics.Is(Visibility.Shown, "g.id", hasPost: true)}
+              FROM topic g WHERE g.id IN @ids AND {topics.Is(Visibility.Shown, "g.id", hasPost: true)}
             ) f JOIN post n ON n.id = f.newest
             """;
 
-    /// <summary>Those of these posts that reply to the user or mention them.</summary>
-    public string Addressing(IEnumerable<Guid> posts) =>
+    /// <summary>Those of the posts <c>@ids</c> that reply to the user or mention them.</summary>
+    public string Addressing =>
         $"""
-            SELECT e.post_id FROM mention e FORCE INDEX (by_post) WHERE e.post_id IN ({ListOf(posts)})
+            SELECT e.post_id FROM mention e FORCE INDEX (by_post) WHERE e.post_id IN @ids
               AND (e.account_id = @me OR {IsForGroup("e")})
               AND e.kind IN ('{NotificationKind.Reply}', '{NotificationKind.Mention}') AND {ValidId.Is("e.id")}
             """;
@@ -131,25 +124,40 @@ internal sealed class NotificationQueries(
     }
 
     /// <summary>A post has one notification for its earliest reply or mention, and one of each <see cref="GroupedNotice"/>.</summary>
-    private string IsOnlyOne =>
+    private static string IsOnlyOne(IEnumerable<GroupedNotice> kinds) =>
         $"""
             IF(m.kind IN @grouped,
-              {string.Join(" OR ", grouped.Select(g => g.Applies).DefaultIfEmpty("FALSE"))},
+              {string.Join(" OR ", kinds.Select(g => g.Applies).DefaultIfEmpty("FALSE"))},
               NOT EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post) WHERE e.post_id = m.post_id AND e.account_id = m.account_id
                 AND e.kind <> '{NotificationKind.Decision}' AND e.kind NOT IN @grouped AND e.id < m.id))
             """;
 
     /// <summary>Replies, mentions and notices. Rows that are not shown have <c>shown = 0</c>.</summary>
     /// <param name="condition">A further condition, or an empty string.</param>
-    public string Addressed(string condition, int limit) =>
+    public string Addressed(string condition, int limit) => Described(Mentions($"{condition} AND {IsVisible}", limit), grouped);
+
+    /// <summary>The same for the rows <c>@ids</c> of <see cref="Sources"/>. The rules are slow to plan, so it has only those that these
+    /// rows need.</summary>
+    /// <param name="isShown">True only if the topic is shown to the user.</param>
+    public string Among(List<(Guid Id, Guid Topic, string Kind)> rows, Func<Guid, bool> isShown)
+    {
+        var isPlain = rows.TrueForAll(r => notices.Any(n => n.Name == r.Kind) || (r.Kind != NotificationKind.Decision && isShown(r.Topic)));
+        var isVisible = isPlain ? $"(a.kind IN @notices OR {_posts.Admits("a.post_id")})" : IsVisible;
+        return Described(
+            $"SELECT {Columns} FROM mention a WHERE id IN @ids AND {isVisible}",
+            grouped.Where(g => rows.Exists(r => r.Kind == g.Name))
+        );
+    }
+
+    private string Described(string rows, IEnumerable<GroupedNotice> kinds) =>
         $"""
             SELECT m.id, m.text_id, m.post_id, m.topic_id, m.author_id, m.kind,
               IF({IsNotice} OR m.kind = '{NotificationKind.Mention}' AND m.account_id <> @me, m.named, NULL) AS item,
               (m.kind = '{NotificationKind.Decision}' AND m.named = '{NewMention.Closing}' OR {IsNotice}) AS closing,
               (m.kind = '{NotificationKind.Decision}' OR ({IsNotice} OR m.author_id <> @me AND {Unmuted("m.topic_id")})
-                AND {IsOnlyOne}) AS shown,
+                AND {IsOnlyOne(kinds)}) AS shown,
               {IsSeen(dates)} AS seen
-            FROM ({Mentions($"{condition} AND {IsVisible}", limit)}) m
+            FROM ({rows}) m
             """;
 
     /// <summary>The user may know of the row <c>a</c>. They are told of decisions also if these hide their post or topic.</summary>
@@ -167,8 +175,8 @@ internal sealed class NotificationQueries(
     /// <summary><see cref="AccountNotices"/>, with the columns and parameters of <see cref="Addressed"/>.</summary>
     public string OfAccount(string before, int limit) =>
         $"""
-            SELECT d.id, d.id, d.subject_id, d.subject_id, d.author_id, '{NotificationKind.Account}', NULL, 1, 1,
-              {dates.Sql("d.id")} <= {SeenUpTo}
+            SELECT d.id, d.id AS text_id, d.subject_id AS post_id, d.subject_id AS topic_id, d.author_id,
+              '{NotificationKind.Account}' AS kind, NULL AS item, 1 AS closing, 1 AS shown, {dates.Sql("d.id")} <= {SeenUpTo} AS seen
             FROM decision d WHERE {AccountNotices.IsMine} {before} ORDER BY d.id DESC LIMIT {limit}
             """;
 
@@ -179,6 +187,14 @@ internal sealed class NotificationQueries(
               AND (p.node <> {ImportedRow.Origin} OR NOT EXISTS (SELECT 1 FROM read_mark k WHERE k.account_id = @me
                 AND k.subject_id = {MovedMarks.SubjectOf("p.topic_id")} AND k.up_to >= p.id))
             """;
+
+    /// <summary>With <c>@ids</c>. Ids must not be in the text of a query, because Dapper compiles and keeps code for each text.</summary>
+    public DynamicParameters Parameters(IEnumerable<Guid> ids)
+    {
+        var parameters = Parameters();
+        parameters.Add("ids", ids.Select(Ids.Bytes).ToList());
+        return parameters;
+    }
 
     public DynamicParameters Parameters()
     {
@@ -229,7 +245,7 @@ internal sealed class NotificationQueries(
 
         string Of(string which) =>
             $"""
-                SELECT id, node, text_id, post_id, topic_id, account_id, author_id, kind, named FROM mention a
+                SELECT {Columns} FROM mention a
                 WHERE {which} {condition} AND {Counts} ORDER BY id DESC LIMIT {limit}
                 """;
     }
@@ -238,8 +254,6 @@ internal sealed class NotificationQueries(
     /// <param name="row">The alias of its table.</param>
     private string IsForGroup(string row) =>
         $"({string.Join(" OR ", scope.Groups.Select((_, i) => $"{row}.account_id = @g{i} AND {row}.id > @j{i}").DefaultIfEmpty("FALSE"))})";
-
-    private static string ListOf(IEnumerable<Guid> ids) => string.Join(',', ids.Select(id => $"0x{id:N}"));
 
     /// <summary>As in <see cref="NotificationLevel.Of"/>.</summary>
     private static string Unmuted(string topic) =>

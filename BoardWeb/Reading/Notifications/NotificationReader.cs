@@ -51,9 +51,10 @@ public sealed class NotificationReader(
     /// <summary>A page that depends on so many rows, including invisible ones, is valid only until any row arrives.</summary>
     private const int MaxSources = 1000;
 
-    /// <summary>16 MiB: about 600 full pages, and the sizes of a notification and of an id.</summary>
+    /// <summary>16 MiB: about 600 full pages, and the sizes of a notification, of a row and of an id.</summary>
     private const int MaxBytes = 16 << 20,
         ItemBytes = 500,
+        RowBytes = 100,
         IdBytes = 16;
 
     /// <summary>Pages without their <see cref="INoticeDetails"/>. People return to them, and programs poll them.</summary>
@@ -68,6 +69,26 @@ public sealed class NotificationReader(
         ChecksOnce = true,
     };
 
+    /// <summary>The slow part of the number in the header. That number changes with each read mark and each post in a followed topic,
+    /// but this part only with those in its own topics.</summary>
+    private readonly Cache<Viewer, Unseen> _unseen = new(MaxBytes, versions, (viewer, known) =>
+        Math.Max(
+            scopes.VersionOf(viewer, known.Sources),
+            Math.Min(
+                versions.Of(viewer.Account!.Value, CoreTables.ReadMark),
+                known
+                    .New.Where(row => row.Topic != viewer.Account)
+                    .SelectMany(row => new[] { row.Topic, MovedMarks.SubjectOf(row.Topic) })
+                    .Select(subject => versions.Of(subject, CoreTables.ReadMark))
+                    .DefaultIfEmpty()
+                    .Max()
+            )
+        )
+    )
+    {
+        SizeOf = known => ItemBytes + (RowBytes * (known.New.Count + (known.Watched?.Count ?? 0))) + (IdBytes * known.Sources.Count),
+    };
+
     /// <summary>True if the user has not seen all of their notices of <see cref="AccountNotices.IsForOwner"/>.</summary>
     public Task<bool> HasNewOfAccountAsync(ClaimsPrincipal user, CancellationToken cancel) =>
         database.ReadAsync(
@@ -80,27 +101,27 @@ public sealed class NotificationReader(
         );
 
     /// <summary>The number of new notifications, at most <see cref="NotificationQueries.MaxNew"/>.</summary>
-    public async Task<int> CountAsync(ClaimsPrincipal user, CancellationToken cancel) => (await CountWithTopicsAsync(user, cancel)).Count;
+    public async Task<int> CountAsync(ClaimsPrincipal user, CancellationToken cancel)
+    {
+        await directory.CurrentAsync(cancel);
+        return (await CountWithTopicsAsync(user, cancel)).Count;
+    }
 
-    /// <summary>As <see cref="CountAsync"/>, and the topics and channels whose posts can change the number.</summary>
+    /// <summary>As <see cref="CountAsync"/> at the feed's last step, and the topics and channels whose posts can change it.</summary>
     internal async Task<(int Count, List<Guid> Topics)> CountWithTopicsAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
+        var since = versions.Now;
         var scope = await scopes.OfAsync(Viewer.Of(user), cancel);
         var sql = new NotificationQueries(scope, await access.SqlAsync(scope.Viewer, cancel), notices, grouped, dates);
-        var seen = await news.SeenUpToAsync(scope.Viewer.Account!.Value, cancel);
-        var (watched, addressedIn, ofAccount, latest) = await database.ReadAsync(c => Unseen(c, sql, seen), cancel);
-        var all = addressedIn.Concat(watched.Select(w => w.Topic)).Concat(latest.Select(r => r.Topic)).Select(Ids.Of);
-        var sources = all.Union(scope.Conversations).Union(scope.Watched).ToList();
-        var found = latest.Where(r => r.IsNew != 0).Select(r => (Topic: Ids.Of(r.Topic), r.Closing, r.Always)).ToList();
-        found.AddRange((await news.FindAsync(scope, sql, watched, cancel)).Where(n => !n.IsSeen).Select(n => (n.Topic, 0L, 0L)));
-        found.AddRange(ofAccount.Select(id => (Ids.Of(id), 1L, 1L)));
+        var (unseen, watched) = await UnseenAsync(scope, sql, since, cancel);
+        var sources = unseen.Sources.Union(watched.Select(w => Ids.Of(w.Topic))).Union(scope.Conversations).Union(scope.Watched).ToList();
+        var found = unseen.New.ToList();
+        found.AddRange((await news.FindAsync(scope, sql, watched, cancel)).Where(n => !n.IsSeen).Select(n => (n.Topic, false, false)));
         if (found.Count == 0)
             return (0, sources);
         var table = await directory.CurrentAsync(cancel);
         var silent = await scopes.SilentAsync(scope, found.Select(f => f.Topic), cancel);
-        var count = found.Count(f =>
-            (f.Closing != 0 || table.IsOpenTo(scope.Viewer, f.Topic)) && (f.Always != 0 || !silent.Contains(f.Topic))
-        );
+        var count = found.Count(f => (f.IsClosing || table.IsOpenTo(scope.Viewer, f.Topic)) && (f.Always || !silent.Contains(f.Topic)));
         return (Math.Min(count, NotificationQueries.MaxNew), sources);
     }
 
@@ -260,26 +281,34 @@ public sealed class NotificationReader(
                     .ToDictionary(t => Ids.Of(t.Id), t => t.Title)
             );
 
-    /// <summary>The rule for replies and mentions is slow to plan, so it is only applied if there are unseen ones.</summary>
-    private (
-        List<(byte[] Topic, byte[]? Since)> Watched,
-        List<byte[]> Sources,
-        List<byte[]> OfAccount,
-        List<(byte[] Topic, long IsNew, long Closing, long Always)> Latest
-    ) Unseen(DbConnection connection, NotificationQueries sql, Guid seen)
+    /// <param name="since">The time of the versions before the scope was read.</param>
+    private async Task<(Unseen Unseen, List<(byte[] Topic, byte[]? Since)> Watched)> UnseenAsync(
+        NotificationScope scope,
+        NotificationQueries sql,
+        long since,
+        CancellationToken cancel
+    )
     {
-        List<(byte[], byte[]?)> watched;
-        List<byte[]> sources,
-            ofAccount;
-        var ownNotices = $"SELECT d.id {NotificationQueries.NewOfAccount(dates)} LIMIT {NotificationQueries.MaxNew}";
-        using (var rows = connection.QueryMultiple($"{sql.Watched}; {sql.Sources(seen)}; {ownNotices}", sql.Parameters()))
-        {
-            watched = rows.Read<(byte[], byte[]?)>().AsList();
-            sources = rows.Read<byte[]>().AsList();
-            ofAccount = rows.Read<byte[]>().AsList();
-        }
-        var latest = sources.Count == 0 ? [] : connection.Query<(byte[], long, long, long)>(sql.New(seen), sql.Parameters()).AsList();
-        return (watched, sources, ofAccount, latest);
+        var seen = await news.SeenUpToAsync(scope.Viewer.Account!.Value, cancel);
+        // The topics of followed channels change with each of their posts.
+        var isSteady = scope.InChannels.Count == 0;
+        if (_unseen.TryGet(scope.Viewer, out var known) && known.Seen == seen)
+            return isSteady && known.Watched is { } same && known.Conversations.SequenceEqual(scope.Conversations)
+                ? (known, same)
+                : (known, await database.ReadAsync(c => c.Query<(byte[], byte[]?)>(sql.Watched, sql.Parameters()).AsList(), cancel));
+        var filter = new MentionFilter("AND id > @bound", seen, NotificationQueries.MaxNew);
+        var ofAccount = sql.OfAccount($"AND {dates.Sql("d.id")} > @bound", filter.Limit);
+        var rows = await database.ReadAsync(c => Read(c, sql, scope.Viewer, filter, ofAccount), cancel);
+        var found = rows.Addressed.Where(r => r.Shown && !r.Seen);
+        var unseen = new Unseen(
+            seen,
+            [.. found.Select(r => (r.Topic, r.IsClosing, r.IsClosing || r.Kind == NotificationKind.Decision))],
+            [.. rows.Sources.Union(rows.Addressed.Select(r => r.Topic))],
+            scope.Conversations,
+            isSteady ? rows.Watched : null
+        );
+        _unseen.Put(scope.Viewer, unseen, since);
+        return (unseen, rows.Watched);
     }
 
     private async Task<(List<Candidate> Page, Guid? Next, Guid? Latest, List<Guid>? Sources)> CandidatesAsync(
@@ -290,8 +319,13 @@ public sealed class NotificationReader(
     )
     {
         var (after, limit) = (key.After, key.Limit);
-        var (addressed, watched, addressedIn) = await database.ReadAsync(c => Addressed(c, sql, after, limit, key.WithGrouped), cancel);
-        var sources = addressedIn.Concat(watched.Select(w => w.Topic)).Select(Ids.Of).Concat(addressed.Select(a => a.Topic));
+        var before = after is null ? "" : "AND id < @bound";
+        var filter = new MentionFilter(before + (key.WithGrouped ? "" : " AND kind NOT IN @grouped"), after ?? Guid.Empty, limit + 1);
+        var (addressed, watched, addressedIn) = await database.ReadAsync(
+            c => Read(c, sql, scope.Viewer, filter, sql.OfAccount(before, filter.Limit)),
+            cancel
+        );
+        var sources = addressedIn.Concat(watched.Select(w => Ids.Of(w.Topic))).Concat(addressed.Select(a => a.Topic));
         var followed = (await news.FindAsync(scope, sql, watched, cancel)).ToDictionary(n => n.Topic);
         var found = followed
             .Values.Select(n => new Candidate(n.Id, NotificationKind.Topic, n.Topic, n.Id, Guid.Empty, n.Author, n.Mark, 1, true, n.IsSeen))
@@ -320,22 +354,54 @@ public sealed class NotificationReader(
                 : one;
     }
 
-    private static (List<Candidate> Addressed, List<(byte[] Topic, byte[]? Since)> Watched, List<byte[]> Sources) Addressed(
+    /// <summary>Finds the latest rows without the rules of access, and applies only the rules that they need. Mostly all are visible. The
+    /// whole rule is only used if earlier rows must take the places of invisible ones.</summary>
+    /// <returns>Also the topics of the rows whose posts can change the result, at most <see cref="MaxSources"/>.</returns>
+    private (List<Candidate> Addressed, List<(byte[] Topic, byte[]? Since)> Watched, List<Guid> Sources) Read(
         DbConnection connection,
         NotificationQueries sql,
-        Guid? after,
-        int limit,
-        bool withGrouped
+        Viewer viewer,
+        MentionFilter filter,
+        string ofAccount
     )
     {
-        var parameters = sql.Parameters();
-        if (after is { } cursor)
-            parameters.Add("after", Ids.Bytes(cursor));
-        var before = after is null ? "" : "AND id < @after";
-        var condition = before + (withGrouped ? "" : " AND kind NOT IN @grouped");
-        var found = connection
-            .Query($"{sql.Addressed(condition, limit + 1)} UNION ALL ({sql.OfAccount(before, limit + 1)})", parameters)
-            .Select(r => new Candidate(
+        var (condition, bound, limit) = filter;
+        List<(Guid Id, Guid Topic, string Kind)> rows;
+        List<(byte[], byte[]?)> watched;
+        List<Candidate> own;
+        using (var results = connection.QueryMultiple($"{sql.Sources(condition, limit)}; {sql.Watched}; {ofAccount}", Parameters()))
+        {
+            rows = SourcesOf(results.Read<(byte[], byte[], string)>());
+            watched = results.Read<(byte[], byte[]?)>().AsList();
+            own = CandidatesOf(results.Read());
+        }
+        if (rows.Count == 0)
+            return (own, watched, []);
+        var among = sql.Among(rows, topic => news.IsShown(viewer, topic));
+        var found = CandidatesOf(connection.Query(among, sql.Parameters(rows.Select(r => r.Id))));
+        if (rows.Count >= limit && found.Count < rows.Count)
+        {
+            found = CandidatesOf(connection.Query(sql.Addressed(condition, limit), Parameters()));
+            var parameters = Parameters();
+            parameters.Add("last", Ids.Bytes(found.Select(f => f.Id).OrderDescending().ElementAtOrDefault(limit - 1)));
+            var later = sql.Sources($"{condition} AND id > @last", MaxSources);
+            rows = SourcesOf(connection.Query<(byte[], byte[], string)>(later, parameters));
+        }
+        return ([.. found, .. own], watched, rows.ConvertAll(r => r.Topic));
+
+        DynamicParameters Parameters()
+        {
+            var all = sql.Parameters();
+            all.Add("bound", Ids.Bytes(bound));
+            return all;
+        }
+    }
+
+    private static List<(Guid Id, Guid Topic, string Kind)> SourcesOf(IEnumerable<(byte[] Id, byte[] Topic, string Kind)> rows) =>
+        [.. rows.Select(r => (Ids.Of(r.Id), Ids.Of(r.Topic), r.Kind))];
+
+    private static List<Candidate> CandidatesOf(IEnumerable<dynamic> rows) =>
+        rows.Select(r => new Candidate(
                 Ids.Of((byte[])r.id),
                 (string)r.kind,
                 Ids.Of((byte[])r.topic_id),
@@ -350,10 +416,22 @@ public sealed class NotificationReader(
                 (string?)r.item is { Length: > 0 } item ? item : null
             ))
             .ToList();
-        var firstOfNext = found.Select(f => f.Id).OrderDescending().ElementAtOrDefault(limit);
-        using var rows = connection.QueryMultiple($"{sql.Watched}; {sql.Sources(firstOfNext, MaxSources, condition)}", parameters);
-        return (found, rows.Read<(byte[], byte[]?)>().AsList(), rows.Read<byte[]>().AsList());
-    }
+
+    /// <param name="Condition">A further condition, or an empty string. It can use <c>@bound</c>.</param>
+    private readonly record struct MentionFilter(string Condition, Guid Bound, int Limit);
+
+    /// <param name="Seen">The user had seen all rows up to this id.</param>
+    /// <param name="New">For each new notification: whether the user need not belong to the audience of its topic, and whether it counts
+    /// also in a muted place.</param>
+    /// <param name="Sources">The topics whose posts can change it.</param>
+    /// <param name="Watched">For these conversations; null if it had topics of followed channels.</param>
+    private sealed record Unseen(
+        Guid Seen,
+        List<(Guid Topic, bool IsClosing, bool Always)> New,
+        List<Guid> Sources,
+        List<Guid> Conversations,
+        List<(byte[] Topic, byte[]? Since)>? Watched
+    );
 
     private readonly record struct PageKey(Viewer Viewer, Guid? After, int Limit, bool WithGrouped, string Edition);
 

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Dapper;
 
@@ -23,6 +24,12 @@ public sealed class TopicNews(
     RowDates dates
 )
 {
+    /// <summary>False while the topics are read again after a repair.</summary>
+    private bool IsRenewed => renewal.Completed >= feed.Rows!.Number;
+
+    /// <summary>True if it is known without a query that the topic is shown to the reader, as of the feed's last step.</summary>
+    internal bool IsShown(Viewer viewer, Guid topic) => IsRenewed && directory.Known.IsSeenBy(viewer, topic);
+
     /// <summary>The reader has seen their notifications up to this id.</summary>
     internal async ValueTask<Guid> SeenUpToAsync(Guid account, CancellationToken cancel) =>
         (await reader.OfReaderAsync(account, [account], cancel))(account).Mark;
@@ -38,7 +45,7 @@ public sealed class TopicNews(
         if (watched.Count == 0)
             return [];
         var (me, table) = (scope.Viewer.Account!.Value, await directory.CurrentAsync(cancel));
-        var isRenewed = renewal.Completed >= feed.Rows!.Number;
+        var isRenewed = IsRenewed;
         var active = new Dictionary<Guid, (TopicEntry? Known, Guid Since)>();
         foreach (var row in watched.Where(w => w.Since is not null))
         {
@@ -64,11 +71,11 @@ public sealed class TopicNews(
                 AddIfNew(id, dates.RowOf(latest), known.LatestAuthor);
         }
         if (searched.Count > 0)
-            foreach (var (topic, post, author) in await QueryAsync<(byte[], byte[], byte[])>(sql.Newest(searched)))
+            foreach (var (topic, post, author) in await QueryAsync<(byte[], byte[], byte[])>(sql.Newest, searched))
                 AddIfNew(Ids.Of(topic), Ids.Of(post), Ids.Of(author));
         if (found.Count == 0)
             return found;
-        var addressing = (await QueryAsync<byte[]>(sql.Addressing(found.Select(post => post.Id)))).Select(Ids.Of).ToHashSet();
+        var addressing = (await QueryAsync<byte[]>(sql.Addressing, found.Select(post => post.Id))).Select(Ids.Of).ToHashSet();
         return found.FindAll(post => !addressing.Contains(post.Id));
 
         void AddIfNew(Guid topic, Guid post, Guid author)
@@ -79,6 +86,7 @@ public sealed class TopicNews(
                 found.Add(new(post, topic, author, mark, state.MovedMark, date <= stateOf(me).Mark));
         }
 
-        Task<List<T>> QueryAsync<T>(string query) => database.ReadAsync(c => c.Query<T>(query, sql.Parameters()).AsList(), cancel);
+        Task<List<T>> QueryAsync<T>(string query, IEnumerable<Guid> ids) =>
+            database.ReadAsync(c => c.Query<T>(query, sql.Parameters(ids)).AsList(), cancel);
     }
 }

@@ -41,6 +41,7 @@ public sealed class Unread(
     TopicDirectory directory,
     ReaderTopics reader,
     TopicActivityReader activity,
+    PostRanges ranges,
     IgnoredPeople ignoring,
     Inbox inbox,
     RowDates dates,
@@ -87,7 +88,7 @@ public sealed class Unread(
     /// <summary>The latest <see cref="MaxRecent"/> posts by topic. After a new post, all readers need them again.</summary>
     private readonly Cache<int, Dictionary<Guid, LatestOfTopic>> _latest = new(1, versions, (_, _) => directory.VersionOfAll);
 
-    /// <summary>The unread posts after a reader's mark, if there are more than <see cref="TopicActivity.MaxRecent"/>. About 8 MB.</summary>
+    /// <summary>The unread posts after a reader's mark, if no <see cref="PostRanges"/> has them. About 8 MB.</summary>
     private readonly Cache<AfterMark, Counted> _counted = new(25_000, versions, (key, _) =>
         Math.Max(directory.VersionOf(key.Topic), ignoring.VersionOf(key.Account))
     );
@@ -304,12 +305,54 @@ public sealed class Unread(
                 else if (unread.Count > 0)
                     found[topic.Topic] = unread;
             }
+            longer = await AddFromRangesAsync(found, longer, isBeginning: false, ignored, cancel);
+            longer = await AddFromRangesAsync(found, longer, isBeginning: true, ignored, cancel);
             if (longer.Count == 0)
                 continue;
             foreach (var (key, counted) in (await CountedAsync(longer, cancel)).Where(c => c.Value.Posts.Count > 0))
                 found[key.Topic] = counted.Posts;
         }
         return found;
+    }
+
+    /// <returns>The topics whose unread posts are not all in that range.</returns>
+    private async ValueTask<List<AfterMark>> AddFromRangesAsync(
+        Dictionary<Guid, UnreadPosts> found,
+        List<AfterMark> topics,
+        bool isBeginning,
+        IgnoreList ignored,
+        CancellationToken cancel
+    )
+    {
+        // A reader whose mark is older than the topic needs its beginning.
+        if (topics.FindAll(t => !t.HasMoved && (isBeginning || t.Mark >= t.Topic)) is not [_, ..] tried)
+            return topics;
+        var known = await ranges.OfAsync(tried.Select(t => new TopicEnd(t.Topic, isBeginning)), cancel);
+        var rest = new List<AfterMark>();
+        foreach (var topic in topics)
+            if (!known.TryGetValue(new(topic.Topic, isBeginning), out var range) || Within(range, topic, ignored) is not { } unread)
+                rest.Add(topic);
+            else if (unread.Count > 0)
+                found[topic.Topic] = unread;
+        return rest;
+    }
+
+    /// <summary>Null if posts outside of the range can count.</summary>
+    private UnreadPosts? Within(PostRange range, AfterMark topic, IgnoreList ignored)
+    {
+        if (range.From > topic.Mark)
+            return null;
+        var (first, count, ignores) = (Guid.Empty, 0, !ignored.IsEmpty);
+        foreach (var (post, author) in range.Posts)
+        {
+            if (post <= topic.Mark || dates.Of(post) <= topic.Mark || author == topic.Account || (ignores && ignored.Contains(author)))
+                continue;
+            if (++count == 1)
+                first = post;
+            if (count == MaxCounted)
+                break;
+        }
+        return count == MaxCounted || range.IsOpenEnded ? new UnreadPosts(first, count) : null;
     }
 
     /// <summary>The number of these posts after the mark, and the unread ones among them.</summary>
