@@ -95,6 +95,28 @@ public sealed class ChangeFeedTests
     [Theory, Trait("Run", "all")]
     [InlineData("MariaDB")]
     [InlineData("MySQL")]
+    public async Task The_position_names_each_new_row_also_if_the_server_allows_no_prepared_statement(string engine)
+    {
+        await using var stage = await SendingStage.StartAsync(engine);
+        var (queries, now) = (new ChangeQueries(stage.A.Service<BoardDatabase>()), DateTimeOffset.UtcNow);
+        Table[] tables = [CoreTables.Report];
+        await queries.ReadSchemaAsync(tables, default);
+        for (var i = 0; i < 40; i++)
+        {
+            if (i == 30)
+            {
+                await stage.SqlAsync(c => c.Execute("SET GLOBAL max_prepared_stmt_count = 0"));
+                now = now.AddMinutes(1);
+            }
+            var id = IdAt(i - 100);
+            await stage.SqlAsync(c => c.Execute($"INSERT INTO report VALUES (0x{id:N}, {Other}, '', '', '')"));
+            Assert.EndsWith($"{id:N}", await queries.PositionAsync(tables, now, default), StringComparison.OrdinalIgnoreCase);
+        }
+    }
+
+    [Theory, Trait("Run", "all")]
+    [InlineData("MariaDB")]
+    [InlineData("MySQL")]
     public async Task A_cursor_misses_no_row_among_many_from_the_future_or_from_a_clock_that_was_behind_between_two_reads(string engine)
     {
         await using var stage = await SendingStage.StartAsync(engine);

@@ -85,6 +85,9 @@ public sealed class ChangeFeed : IDisposable
     /// <summary>The time since the last complete step began.</summary>
     internal TimeSpan Age => Stopwatch.GetElapsedTime(_last.Began);
 
+    /// <summary>True if the last complete step has read all commits of this node.</summary>
+    internal bool HasOwnRows => _last.Own >= Own.Now;
+
     /// <summary>True after <see cref="BeginPage"/>.</summary>
     public bool IsInPage => _ofPage.Value is not null;
 
@@ -210,7 +213,7 @@ public sealed class ChangeFeed : IDisposable
         if (!quick)
             await _queries.ReadSchemaAsync(_tables, cancel);
         else if (step.Own == _last.Own) // otherwise there are new rows anyway
-            step = step with { Position = await _queries.PositionAsync(Followed, Uuid7.Horizon(_time.GetUtcNow()), cancel) };
+            step = step with { Position = await _queries.PositionAsync(Followed, _time.GetUtcNow(), cancel) };
         if (rows != Rows)
         {
             await _cursor.SeekAsync(onlyBack: Rows is not null, cancel);

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Runtime.CompilerServices;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Connect.Node.Settings;
@@ -28,7 +29,18 @@ public sealed class ChangeQueries(BoardDatabase database)
     /// <summary>ER_KEY_DOES_NOT_EXITS.</summary>
     private const int NoSuchIndex = 1176;
 
+    /// <summary>ER_MAX_PREPARED_STMT_COUNT_REACHED and ER_NEED_REPREPARE.</summary>
+    private const int TooManyPrepared = 1461,
+        NotPrepared = 1615;
+
+    /// <summary>Seconds. The horizon in the statement for the position is rounded down to these, so that its text stays the same. It still
+    /// lies beyond <see cref="Uuid7.MaxDrift"/>.</summary>
+    private const int PreparedFor = 30;
+
     private static readonly string Notes = $"0x{IdNotes.Account:N}";
+
+    /// <summary>The statement for the position that each connection has prepared.</summary>
+    private readonly ConditionalWeakTable<DbConnection, Prepared> _prepared = [];
 
     /// <summary>The tables of the server, and whether each has its index by origin.</summary>
     private volatile Dictionary<string, bool> _tables = [];
@@ -52,12 +64,11 @@ public sealed class ChangeQueries(BoardDatabase database)
     /// <summary>A text that changes when rows arrive. It costs about a sixth of <see cref="BeyondAsync"/> for all tables.</summary>
     /// <remarks>The position alone is not enough: for a transaction of its own, MariaDB changes it before the rows are visible, and a
     /// repair does not change it.</remarks>
-    public Task<string?> PositionAsync(IEnumerable<Table> tables, Guid horizon, CancellationToken cancel)
+    public Task<string?> PositionAsync(IReadOnlyList<Table> tables, DateTimeOffset now, CancellationToken cancel)
     {
-        var position = database.Engine == Engine.MariaDB ? "@@gtid_slave_pos, @@gtid_binlog_pos" : "@@global.gtid_executed";
-        var ends = string.Concat(tables.Where(Has).Select(t => $", {End(t, horizon)}"));
-        var sql = $"SELECT HEX(CONCAT_WS(_binary ' ', {position}{ends}))";
-        return database.ReadAsync(c => c.QueryOnce<string>(sql).FirstOrDefault(), cancel);
+        var rounded = DateTimeOffset.FromUnixTimeSeconds(now.ToUnixTimeSeconds() / PreparedFor * PreparedFor);
+        var wanted = new Prepared(tables, _tables, Uuid7.Horizon(rounded));
+        return database.ReadAsync(c => Position(c, wanted), cancel);
     }
 
     /// <summary>The highest id of each origin in a table, up to <paramref name="last"/>. It only reads the ends of an index.</summary>
@@ -114,6 +125,35 @@ public sealed class ChangeQueries(BoardDatabase database)
         return new(changes, ends.Count > 0, heartbeats, restarts, quietEnd);
     }
 
+    /// <summary>Parsing takes about half of the time. The driver would keep each text that it prepares, so the statement has a name, and
+    /// replaces the last one.</summary>
+    private string? Position(DbConnection connection, Prepared wanted)
+    {
+        try
+        {
+            if (!_prepared.TryGetValue(connection, out var known) || known != wanted)
+            {
+                _prepared.Remove(connection);
+                using var command = connection.CreateCommand();
+                command.CommandText = $"PREPARE feed_position FROM '{Sql().Replace("'", "''", StringComparison.Ordinal)}'";
+                command.ExecuteNonQuery();
+                _prepared.Add(connection, wanted);
+            }
+            return connection.QueryOnce<string>("EXECUTE feed_position").FirstOrDefault();
+        }
+        catch (DbException e) when (Database.ErrorNumber(e) is TooManyPrepared or NotPrepared)
+        {
+            return connection.QueryOnce<string>(Sql()).FirstOrDefault();
+        }
+
+        string Sql()
+        {
+            var position = database.Engine == Engine.MariaDB ? "@@gtid_slave_pos, @@gtid_binlog_pos" : "@@global.gtid_executed";
+            var ends = string.Concat(wanted.Tables.Where(Has).Select(t => $", {End(t, wanted.Horizon)}"));
+            return $"SELECT HEX(CONCAT_WS(_binary ' ', {position}{ends}))";
+        }
+    }
+
     private static string End(Table table, Guid last) => $"(SELECT MAX(id) FROM {table.Name} WHERE id <= 0x{last:N})";
 
     private static int Compare(RowChange a, RowChange b) => a.Origin == b.Origin ? a.Id.CompareTo(b.Id) : a.Origin.CompareTo(b.Origin);
@@ -146,4 +186,7 @@ public sealed class ChangeQueries(BoardDatabase database)
 
     private static string IdAt(string milliseconds, string rest) =>
         $"RPAD(CONCAT(UNHEX(LPAD(HEX({milliseconds}), 12, '0')), {rest}), 16, 0x00)";
+
+    /// <summary>What the statement for the position depends on. The collections are compared by reference.</summary>
+    private sealed record Prepared(IReadOnlyList<Table> Tables, Dictionary<string, bool> Schema, Guid Horizon);
 }

@@ -61,6 +61,12 @@ public sealed class FeedPace(ChangeFeed feed, BoardDatabase database, IServicePr
         for (var pause = Regular; !stoppingToken.IsCancellationRequested; )
         {
             var full = pause != Busy || sinceFull.Elapsed >= Regular;
+            // The step that a page has just taken serves the streams too.
+            if (!full && feed.Age is var age && age < Busy / 2 && feed.HasOwnRows)
+            {
+                await _wake.WaitAsync(Busy - age, TimeProvider.System, stoppingToken);
+                continue;
+            }
             if (full)
                 sinceFull.Restart();
             var succeeded = await StepAsync(full, stoppingToken);
