@@ -19,6 +19,10 @@ public static class ChangedPosts
             _ => null,
         };
 
+    /// <summary>False for the tables whose rows show only in their post, like reactions and votes, and not in lists of topics.</summary>
+    public static bool ShowsInLists(Table table) =>
+        table == CoreTables.PostRevision || table == CoreTables.Decision || table.Followed!.Contains("topic_id");
+
     /// <summary>Null if the row changes no post.</summary>
     public static Guid? PostOf(RowChange change) =>
         ColumnOf(change.Table) switch

@@ -161,7 +161,12 @@ public sealed class PostReader(
     public async Task<List<ArrivedPost>> BeyondAsync(Guid topic, Watermarks marks, Viewer viewer, CancellationToken cancel)
     {
         var missed = new MissedRows(feed.Followed.Where(feed.Has), topic, marks, viewer) { Last = dates.Horizon };
-        var rows = await database.ReadAsync(c => missed.Read(c, MaxMissed + 1), cancel);
+        return await ArrivedAsync(await database.ReadAsync(c => missed.Read(c, MaxMissed + 1), cancel), viewer, cancel);
+    }
+
+    /// <summary>Those of these rows whose posts the user can see.</summary>
+    public async Task<List<ArrivedPost>> ArrivedAsync(List<(long Origin, Guid Id, Guid Post)> rows, Viewer viewer, CancellationToken cancel)
+    {
         var posts = await FindAsync([.. rows.Select(r => r.Post).Distinct()], viewer, cancel);
         return [.. rows.Join(posts.Values, r => r.Post, p => p.Id, (r, post) => new ArrivedPost(r.Origin, r.Id, post))];
     }

@@ -49,6 +49,9 @@ public sealed class TopicDirectory(
 
     public RemovedAccounts Removals { get; } = new(database);
 
+    /// <summary>The posts that the latest rows were about. Only projections after this one may use it.</summary>
+    internal IReadOnlyList<PostEntry> LastRead { get; private set; } = [];
+
     /// <summary>Completes with the first reset after the start. Then <see cref="TopicRenewal"/> reads the topics again.</summary>
     internal Task FirstReset { get; private set; } = Task.CompletedTask;
 
@@ -121,6 +124,7 @@ public sealed class TopicDirectory(
         var relatives = await PostFamilies.RelativesAsync(database, changes, cancel);
         relatives.ForEach(post => feed.Versions.Add(CoreTables.PostRevision, post));
         var posts = await Posts.ReadAsync([.. PostsOf(changes).Union(relatives).Union(dates.Changed)], cancel);
+        LastRead = posts;
         changed.UnionWith(posts.Where(post => dates.Changed.Contains(post.Id)).Select(post => post.Topic));
         // The review of a topic also decides about the replies in it.
         var reviews = rows[CoreTables.Decision].Where(c => c.TextIn("property") == DecisionProperty.Review);

@@ -49,6 +49,7 @@ public sealed class ArrivalWatch(
     private const int RefreshesPerSecond = 100;
 
     private readonly Channel<(RowChange Row, Watermarks Seen)> _queue = Channel.CreateBounded<(RowChange, Watermarks)>(MaxQueued);
+    private readonly RecentChanges _recent = new();
     private readonly Lock _gate = new();
     private readonly Dictionary<Guid, HashSet<Subscription>> _topics = [];
     private int _subscribers,
@@ -84,6 +85,26 @@ public sealed class ArrivalWatch(
         }
     }
 
+    /// <summary>As <see cref="PostReader.BeyondAsync"/>, after <see cref="SubscribeAsync"/>. Rows that the feed has not found yet can be
+    /// left to the subscription. So the stream of a page that has missed nothing needs no query.</summary>
+    /// <param name="reconnects">Many rows can be waiting for the feed, so they are not left to the subscription.</param>
+    public async Task<List<ArrivedPost>> MissedAsync(Guid topic, Watermarks marks, bool reconnects, Viewer viewer, CancellationToken cancel)
+    {
+        // The watermarks of the stream pass the rows that are found, so no lower row may still wait for the feed.
+        var rows = Recent();
+        if (rows is not null && (rows.Count > 0 || reconnects))
+        {
+            await feed.LatestAsync(cancel);
+            rows = Recent();
+        }
+        // Only rows that the reader can see may count for the limit.
+        if (rows is null || rows.Count > PostReader.MaxMissed)
+            return await posts.BeyondAsync(topic, marks, viewer, cancel);
+        return (await posts.ArrivedAsync(rows, viewer, cancel)).FindAll(row => row.Post.Topic == topic);
+
+        List<(long Origin, Guid Id, Guid Post)>? Recent() => _recent.Beyond(topic, marks, Uuid7.Horizon(time.GetUtcNow()));
+    }
+
     /// <summary>The <see cref="IDependentPosts"/> of each of these posts. The caller must check who can see them.</summary>
     public async Task<ILookup<Guid, PostView>> DependentsAsync(IEnumerable<PostView> changed, CancellationToken cancel)
     {
@@ -101,14 +122,29 @@ public sealed class ArrivalWatch(
         if (feed.Rewinds.Count > _rewinds)
             OutdateAll();
         _rewinds = feed.Rewinds.Count;
-        var (now, seen, shown) = (time.GetUtcNow(), feed.Seen, changes.Where(c => ChangedPosts.PostOf(c) is not null));
-        if (_subscribers > 0 && !shown.All(c => _queue.Writer.TryWrite((c, seen = seen.WithPast(c.Origin, c.Id, now)))))
+        var (now, seen, isFull) = (time.GetUtcNow(), feed.Seen, false);
+        var topics = directory.LastRead.DistinctBy(post => post.Id).ToDictionary(post => post.Id, post => post.Topic);
+        foreach (var change in changes)
+        {
+            if (ChangedPosts.PostOf(change) is not { } post)
+                continue;
+            var topic = topics.GetValueOrDefault(post);
+            // First, so that a stream which subscribes now gets the row in at least one of the two ways.
+            _recent.Add(change.Origin, change.Id, post, topic);
+            if (!isFull && IsAwaited(change, topic))
+                isFull = !_queue.Writer.TryWrite((change, seen = seen.WithPast(change.Origin, change.Id, now)));
+        }
+        if (isFull)
             OutdateAll();
         return Task.CompletedTask;
     }
 
     /// <summary>Pages load themselves again only when the topics have been read (<see cref="TopicRenewal.Renewed"/>).</summary>
-    public Task ResetAsync(CancellationToken cancel) => Task.CompletedTask;
+    public Task ResetAsync(CancellationToken cancel)
+    {
+        _recent.Reset(feed.Settled);
+        return Task.CompletedTask;
+    }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -154,17 +190,27 @@ public sealed class ArrivalWatch(
             foreach (var changed in others[post.Id].Prepend(post))
             {
                 var arrival = new Arrival(new(row.Origin, row.Id, changed), seen);
-                foreach (var subscription in SubscribersOf(post.Topic).Where(s => Gets(s, changed)))
+                foreach (var subscription in SubscribersOf(post.Topic).Where(s => Gets(s, row, changed)))
                     subscription.Push(arrival, metrics);
             }
         }
     }
 
+    /// <summary>False if no stream would get the row, so that its post need not be read.</summary>
+    /// <param name="topic">The empty id if it is not known.</param>
+    private bool IsAwaited(RowChange row, Guid topic)
+    {
+        lock (_gate)
+            return _subscribers > 0 && (topic == Guid.Empty || _topics.ContainsKey(topic) || ChangedPosts.ShowsInLists(row.Table));
+    }
+
     /// <summary>Other posts must not fill or delay a stream. That of a topic checks the topic itself, because it must end if it is closed.
     /// Lists show only public posts.</summary>
-    private bool Gets(Subscription subscription, PostView post) =>
+    private bool Gets(Subscription subscription, RowChange row, PostView post) =>
         subscription.TopicId == AllTopics
-            ? post.IsSeenBy(Viewer.Guest) && directory.Known.IsSeenBy(subscription.Viewer, post.Topic)
+            ? ChangedPosts.ShowsInLists(row.Table)
+                && post.IsSeenBy(Viewer.Guest)
+                && directory.Known.IsSeenBy(subscription.Viewer, post.Topic)
             : post.IsSeenBy(subscription.Viewer);
 
     private void OutdateAll()

@@ -13,7 +13,7 @@ namespace Connect.BoardWeb.Reading.Live;
 /// Keeps the numbers in the header of open pages current. It looks at cached numbers, so it sends a query only after rows have changed. A
 /// post can change the numbers of thousands of readers. So they are counted one after the other, within a share of the time.
 /// </summary>
-public sealed class HeaderWatch(NotificationCount counts, ModerationCount waiting, Versions versions, ILogger<HeaderWatch> log)
+public sealed class HeaderWatch(NotificationCount counts, ModerationCount waiting, ChangeFeed feed, ILogger<HeaderWatch> log)
     : BackgroundService
 {
     /// <summary>The pause between two rounds, and the time in which a round can begin queries.</summary>
@@ -57,7 +57,8 @@ public sealed class HeaderWatch(NotificationCount counts, ModerationCount waitin
 
     private async Task UpdateAsync(CancellationToken cancel)
     {
-        var now = versions.Now;
+        var now = feed.Versions.Now;
+        feed.BeginPage(); // all counts of a round share one step
         var outdated = new List<(IGrouping<Viewer, Subscription> Pages, long Since)>();
         foreach (var pages in _subscriptions.Keys.Where(s => s.Version != now).GroupBy(s => s.Viewer))
             if (counts.Known(pages.Key) is { } known)

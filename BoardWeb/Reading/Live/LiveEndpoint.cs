@@ -35,7 +35,6 @@ public static class LiveEndpoint
         TopicReader topics,
         TopicDirectory directory,
         Sessions sessions,
-        PostReader posts,
         PostHtml html,
         HeaderWatch headers,
         LiveStreams streams,
@@ -46,9 +45,11 @@ public static class LiveEndpoint
         var cancel = context.RequestAborted;
         // The queries at the start count like a page.
         using var turn = await shares.EnterAsync(SharedResource.Pages, context);
-        if (await topics.FindAsync(topic, context.User, cancel) is not { } found)
+        // Mostly from memory, like the check before each event.
+        if (await topics.FindToWriteAsync(topic, context.User, cancel) is not { } found)
             return TypedResults.NotFound();
-        var marks = positions.Parse(context.Request.Headers["Last-Event-ID"]) ?? positions.Parse(after);
+        var lastEvent = positions.Parse(context.Request.Headers["Last-Event-ID"]);
+        var marks = lastEvent ?? positions.Parse(after);
         // Subscribe before the response starts. A failure returns 503, and the browser retries on another node.
         var subscription = await watch.SubscribeAsync(found.Id, context.User, cancel);
         context.Response.RegisterForDispose(subscription);
@@ -56,7 +57,7 @@ public static class LiveEndpoint
         context.Response.RegisterForDispose(presence);
         var header = headers.Subscribe(context.User);
         context.Response.RegisterForDispose(header);
-        var missed = marks is null ? [] : await posts.BeyondAsync(found.Id, marks, context.User, cancel);
+        var missed = marks is null ? [] : await watch.MissedAsync(found.Id, marks, reconnects: lastEvent is not null, context.User, cancel);
         if (missed.Count > 0)
         {
             await directory.CurrentAsync(cancel);
@@ -149,7 +150,7 @@ public static class LiveEndpoint
                 yield return new(PresenceText.Of(line), "here");
             if (!subscription.Arrivals.TryRead(out var arrival))
                 continue;
-            // Skip events that the reader already has: from the database query after the subscription, or from another node.
+            // Skip events that the reader already has: from the missed ones, or from another node.
             if (arrival.Arrived.Id <= marks[arrival.Arrived.Origin] || missed.Exists(m => m.Id == arrival.Arrived.Id))
                 continue;
             if (arrival.Arrived.Post.IsSeenBy(subscription.Viewer))

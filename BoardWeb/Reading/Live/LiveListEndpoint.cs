@@ -137,7 +137,7 @@ public sealed class LiveListHtml(
     ComponentHtml components,
     ChannelLevels levels,
     IgnoredPeople ignoring,
-    Versions versions
+    ChangeFeed feed
 )
 {
     /// <summary>The maximum number of cached rows, about 3 KB each.</summary>
@@ -146,7 +146,7 @@ public sealed class LiveListHtml(
     /// <summary>The list of readers is kept in so many languages.</summary>
     private const int MaxLanguages = 20;
 
-    private readonly Cache<(Guid Topic, string Language), LiveRow?> _rows = new(MaxRows, versions, (key, _) =>
+    private readonly Cache<(Guid Topic, string Language), LiveRow?> _rows = new(MaxRows, feed.Versions, (key, _) =>
         directory.VersionOf(key.Topic)
     );
     private readonly Cache<(TopicPresence Here, string Language, long Avatars), string> _here = new(MaxLanguages);
@@ -158,10 +158,13 @@ public sealed class LiveListHtml(
     {
         try
         {
-            var table = await directory.CurrentAsync(cancel);
+            // The step that found the post has ended. A further one for each list and topic would keep the feed busy.
+            var table = await directory.DecidedAsync(cancel);
             if (!table.IsSeenBy(viewer, topic) || table.ChannelOf(topic) == Conversations.Channel)
                 return null;
-            if (await _rows.GetAsync((topic, Language.Edition), () => RenderNewAsync(topic), cancel) is not { } row)
+            var row = await _rows.GetAsync((topic, Language.Edition), () => RenderNewAsync(topic), cancel);
+            // A new row comes from a later step, which can have closed the topic.
+            if (row is null || !table.IsSeenBy(viewer, topic))
                 return null;
             var isMuted = !IsIn(row, listed) && (await levels.OfAsync(viewer.Account, cancel)).Mutes(topic, row.Channel);
             return isMuted || Array.Exists(row.Authors, (await ignoring.OfAsync(viewer.Account, cancel)).Contains) ? null : row;
@@ -177,13 +180,14 @@ public sealed class LiveListHtml(
 
     public ValueTask<string> RenderAsync(TopicPresence here) =>
         _here.GetAsync(
-            (here, Language.Edition, versions.Of(CoreTables.Decision)),
+            (here, Language.Edition, feed.Versions.Of(CoreTables.Decision)),
             () => components.RenderAsync<HereList>((nameof(HereList.Here), here)),
             CancellationToken.None
         );
 
     private async Task<LiveRow?> RenderNewAsync(Guid topic)
     {
+        feed.BeginPage();
         // The caller has checked who can see the topic. The row is the same for all of them.
         var found = await topics.FindAsync([topic], Identity.Staff, CancellationToken.None);
         if (found is not [{ IsHidden: false, IsHeld: false, IsEmpty: false }])
