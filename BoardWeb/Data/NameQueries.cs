@@ -78,11 +78,15 @@ public static class NameQueries
 
     /// <summary>The rows with the names that <see cref="Usual"/> has left empty. Most calls need no query.</summary>
     /// <param name="columns">Each column with such a name, and the one with the id of its account.</param>
-    public static List<dynamic> Complete(DbConnection connection, IEnumerable<dynamic> found, params (string Name, string Id)[] columns)
+    public static List<IDictionary<string, object?>> Complete(
+        DbConnection connection,
+        IEnumerable<object> found,
+        params (string Name, string Id)[] columns
+    )
     {
-        var rows = found.ToList();
+        var rows = found.Cast<IDictionary<string, object?>>().ToList();
         var gaps = new List<(IDictionary<string, object?> Row, string Column, Guid Account)>();
-        foreach (var row in rows.Cast<IDictionary<string, object?>>())
+        foreach (var row in rows)
         foreach (var (name, id) in columns)
             if (row[name] is "" && row[id] is byte[] account)
                 gaps.Add((row, name, Ids.Of(account)));

@@ -111,7 +111,7 @@ public sealed class DecisionReader(BoardDatabase database, LatestRows rows, Uuid
     /// <summary>The decisions of new people to only read until a moderator approves them, oldest first.</summary>
     /// <param name="among">An SQL condition on <c>d.subject_id</c> that is true for all of them.</param>
     public List<Decision> ReadersByChoice(DbConnection connection, string among, int limit) =>
-        Views(connection, connection.QueryOnce<dynamic>(Sql($"{among} AND {IsReaderByChoice} ORDER BY d.id LIMIT {limit}")));
+        Views(connection, connection.QueryOnce<object>(Sql($"{among} AND {IsReaderByChoice} ORDER BY d.id LIMIT {limit}")));
 
     /// <param name="isShown">Whether pages show its reason.</param>
     private static List<Decision> WithoutErased(DbConnection connection, List<Decision> found, Func<Decision, bool> isShown) =>
@@ -124,10 +124,10 @@ public sealed class DecisionReader(BoardDatabase database, LatestRows rows, Uuid
         Views(connection, connection.Query(Sql(which, hint), values));
 
     /// <summary>Oldest first.</summary>
-    private List<Decision> Views(DbConnection connection, IEnumerable<dynamic> found)
+    private List<Decision> Views(DbConnection connection, IEnumerable<object> found)
     {
         var rows = NameQueries.Complete(connection, found, ("name", "author_id"));
-        return [.. RowOrder.LatestFirst(rows.Select(row => (Decision)View(row)), d => d.Id).Reverse()];
+        return [.. RowOrder.LatestFirst(rows.Select(View), d => d.Id).Reverse()];
     }
 
     private Decision View(dynamic row)

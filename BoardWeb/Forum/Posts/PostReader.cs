@@ -276,7 +276,9 @@ public sealed class PostReader(
             """
         );
 
-    private static bool IsTrue(object row, string column) => ((IDictionary<string, object?>)row)[column] is 1 or 1L or true;
+    /// <summary>A value of an unexpected type counts as true, so that it cannot hide a removal or an erasure.</summary>
+    private static bool IsTrue(object row, string column) =>
+        ((IDictionary<string, object?>)row)[column] is not (null or 0 or 0L or false);
 
     private static DynamicParameters WithReader(Viewer viewer, object parameters)
     {
@@ -298,18 +300,18 @@ public sealed class PostReader(
     {
         var conditions = string.Concat(parts.Select((part, i) => $"({part.Condition ?? "TRUE"}) AS part{i}, "));
         var read = Read(Usual, where);
-        if (read.Exists(row => IsTrue((object)row, "has_removal")))
+        if (read.Exists(row => IsTrue(row, "has_removal")))
             read = Read(WithRemovals, isTopic ? $"{where} AND {HasPlace}" : where);
         var rows = NameQueries.Complete(connection, read, ("author", "author_id"), ("replied", "replied_id"));
         if (rows.Count == 0)
             return [];
-        var found = rows.ConvertAll(r => Ids.Of((byte[])r.id));
+        var found = rows.ConvertAll(r => Ids.Of((byte[])r["id"]!));
         var states = PostRevisions.Of(connection, PostsWith("is_changed"));
         // The query knows only the own review of a post, not a later one of its copies.
         var withheld = found.Where(
             (id, i) =>
                 states.GetValueOrDefault(id)?.Review is { } review
-                && AccessRule.OfPost(viewer, Ids.Of((byte[])rows[i].author_id), review.Value, isDeleted: false, ChannelOf(i))
+                && AccessRule.OfPost(viewer, Ids.Of((byte[])rows[i]["author_id"]!), review.Value, isDeleted: false, ChannelOf(i))
                     == Visibility.Absent
         );
         if (string.Concat(withheld.Select(id => $" AND p.id <> 0x{id:N}")) is { Length: > 0 } without)
@@ -317,13 +319,13 @@ public sealed class PostReader(
         var details = parts
             .SelectMany((part, i) => PostsWith($"part{i}") is [_, ..] some ? part.Read(connection, some) : [])
             .ToLookup(d => d.Post, d => d.Detail);
-        var texts = found.Select((id, i) => TextOf(id, (object)rows[i], states.GetValueOrDefault(id, PostState.AsWritten))).ToList();
+        var texts = found.Select((id, i) => TextOf(id, rows[i], states.GetValueOrDefault(id, PostState.AsWritten))).ToList();
         var people = Mentions.Of(connection, [.. texts.Where(t => Mentions.MayBeIn(t.Post.Body)).Select(t => t.Id)]);
         var headings = QuoteHeadings.Of(connection, texts.Select(t => t.Post));
         var posts = ErasedReasons.Hide(
             connection,
             CoreTables.Decision,
-            [.. texts.Select((t, i) => View((object)rows[i], states, details, new(new([.. people[t.Id]]), new([.. headings[t.Post.Id]]))))],
+            [.. texts.Select((t, i) => View(rows[i], states, details, new(new([.. people[t.Id]]), new([.. headings[t.Post.Id]]))))],
             p => (p.Approval?.Id ?? Guid.Empty, p.Approval?.Reason ?? ""),
             p => p with { Approval = p.Approval! with { Reason = "" } }
         );
@@ -333,13 +335,13 @@ public sealed class PostReader(
         ids.Observe(posts.Max(p => new[] { p.Id, p.Version, p.State.Newest, p.Approval?.Id ?? Guid.Empty }.Max()));
         return posts;
 
-        Guid ChannelOf(int row) => directory.Known.ChannelOfHeld(Ids.Of((byte[])rows[row].topic_id), found[row]);
+        Guid ChannelOf(int row) => directory.Known.ChannelOfHeld(Ids.Of((byte[])rows[row]["topic_id"]!), found[row]);
 
-        List<Guid> PostsWith(string condition) => [.. found.Where((_, i) => IsTrue((object)rows[i], condition))];
+        List<Guid> PostsWith(string condition) => [.. found.Where((_, i) => IsTrue(rows[i], condition))];
 
-        List<dynamic> Read(Statement statement, string which) =>
+        List<object> Read(Statement statement, string which) =>
             connection
-                .Query(
+                .Query<object>(
                     $"SELECT {conditions}{statement.Columns} FROM post p {(isTopic ? ByTopic : "")} {statement.Joins} WHERE {which} "
                         + $"AND {IsPresentFor(statement.Posts, viewer)} ORDER BY p.id {(backwards ? "DESC" : "ASC")} LIMIT {limit}",
                     WithReader(viewer, parameters)

@@ -313,15 +313,15 @@ public sealed class TopicReader(
         return Views(connection, rows, id => latest[id]).ToDictionary(view => new TopicPlace(view.Id, view.LastPost));
     }
 
-    private List<TopicView> Views(DbConnection connection, IEnumerable<dynamic> found, Func<Guid, Guid> latest)
+    private List<TopicView> Views(DbConnection connection, IEnumerable<object> found, Func<Guid, Guid> latest)
     {
         var named = NameQueries.Complete(connection, found, ("author", "author_id"));
-        var rows = named.Select(r => (Row: r, Id: Ids.Of((byte[])r.id))).ToList();
+        var rows = named.Select(r => (Row: r, Id: Ids.Of((byte[])r["id"]!))).ToList();
         if (rows.Count == 0)
             return [];
         var authors = LastAuthors(connection, rows.ConvertAll(r => latest(r.Id)));
         var states = decisions.Of(connection, [.. rows.Select(r => r.Id)]);
-        return [.. rows.Select(r => WithLatest(View((object)r.Row, r.Id, states), latest(r.Id), authors))];
+        return [.. rows.Select(r => WithLatest(View(r.Row, r.Id, states), latest(r.Id), authors))];
     }
 
     /// <summary>The authors by post.</summary>
@@ -330,16 +330,18 @@ public sealed class TopicReader(
     {
         // A reply must sort after the posts of its topic, even if the clock of another node is a little ahead.
         ids.Observe(latest.Max());
-        var rows = connection.Query(
+        var rows = connection.Query<(byte[] Post, byte[] Author, string? Name)>(
             $"""
-            SELECT p.id, p.author_id, {NameQueries.Usual("a")} AS name
+            SELECT p.id, p.author_id, {NameQueries.Usual("a")}
             FROM post p LEFT JOIN account a ON a.id = p.author_id WHERE p.id IN @ids
             """,
             new { ids = latest.Select(date => Ids.Bytes(dates.RowOf(date))) }
         );
-        return NameQueries
-            .Complete(connection, rows, ("name", "author_id"))
-            .ToDictionary(r => Ids.Of((byte[])r.id), r => (Ids.Of((byte[])r.author_id), Name((string?)r.name, (byte[])r.author_id)));
+        var rare = NameQueries.Of(connection, [.. rows.Where(r => r.Name is "").Select(r => Ids.Of(r.Author)).Distinct()]);
+        return rows.ToDictionary(
+            r => Ids.Of(r.Post),
+            r => (Ids.Of(r.Author), Name(r.Name is "" ? rare.GetValueOrDefault(Ids.Of(r.Author)) : r.Name, r.Author))
+        );
     }
 
     private TopicView WithLatest(TopicView topic, Guid latest, Dictionary<Guid, (Guid Id, string Name)> authors)
