@@ -26,7 +26,10 @@ internal sealed class MatchFinder(SqliteConnection connection, SearchQuery query
     /// <summary>The deadline of a query of the index. 1 s.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(1);
 
-    /// <summary>Lazy: the index is read as far as the caller reads.</summary>
+    /// <summary>All matches in titles are needed, and FTS5 skips through the long list of a language twice as fast forwards.</summary>
+    private bool ReadsForwards => scope.InTitles;
+
+    /// <summary>Lazy: the index is read as far as the caller reads, unless it <see cref="ReadsForwards"/>.</summary>
     public IEnumerable<IndexEntry> Before(Guid? before, CancellationToken cancel)
     {
         using var soon = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -46,7 +49,7 @@ internal sealed class MatchFinder(SqliteConnection connection, SearchQuery query
         foreach (var (number, post) in Read(match, first, end, soon))
         {
             Add(post);
-            while (waiting.TryPeek(out _, out var place) && place.Number >= number)
+            while (!ReadsForwards && waiting.TryPeek(out _, out var place) && place.Number >= number)
                 yield return waiting.Dequeue();
         }
         while (waiting.Count > 0)
@@ -68,7 +71,7 @@ internal sealed class MatchFinder(SqliteConnection connection, SearchQuery query
             connection,
             $"""
             SELECT number, id, entry.topic, entry.author, is_first FROM {tables} {number} >= @first AND {number} < @end
-            ORDER BY {number} DESC
+            ORDER BY {number} {(ReadsForwards ? "ASC" : "DESC")}
             """,
             ("@match", match ?? ""),
             ("@first", first),
