@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Http.Json;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
@@ -77,13 +78,13 @@ public sealed class RecentChangesTests
             foreach (var marks in positions)
             {
                 var stored = await node.Service<PostReader>().BeyondAsync(topic, marks, Viewer.Guest, default);
-                var found = await node.Service<ArrivalWatch>().MissedAsync(topic, marks, reconnects: false, Viewer.Guest, default);
+                var found = await node.Service<ArrivalWatch>().MissedAsync(topic, marks, Viewer.Guest, default);
                 Assert.Equal(stored.Select(row => (row.Id, row.Post.Id)), found.Select(row => (row.Id, row.Post.Id)));
             }
         }
         var watch = stage.B.Service<ArrivalWatch>();
-        Assert.NotEmpty(await watch.MissedAsync(topic, positions[1], reconnects: false, Viewer.Guest, default));
-        var nothing = watch.MissedAsync(topic, stage.B.Service<ChangeFeed>().Seen, reconnects: false, Viewer.Guest, default);
+        Assert.NotEmpty(await watch.MissedAsync(topic, positions[1], Viewer.Guest, default));
+        var nothing = watch.MissedAsync(topic, stage.B.Service<ChangeFeed>().Seen, Viewer.Guest, default);
         Assert.True(nothing.IsCompletedSuccessfully, "it waits for the database");
         Assert.Empty(await nothing);
 
@@ -92,6 +93,24 @@ public sealed class RecentChangesTests
             (await write).EnsureSuccessStatusCode();
             await stage.A.StepAsync();
             positions.Add(stage.A.Service<ChangeFeed>().Seen);
+        }
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task No_stream_opens_for_a_topic_that_another_node_has_just_hidden()
+    {
+        await using var stage = await SendingStage.StartAsync("MariaDB");
+        using var admin = stage.Admin();
+        using var guest = stage.B.Client();
+        var (topic, _) = await stage.TopicAsync("Open at first");
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync());
+        (await admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { hidden = true })).EnsureSuccessStatusCode();
+        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync());
+
+        async Task<HttpStatusCode> StatusAsync()
+        {
+            using var response = await guest.GetAsync($"/t/{topic}/live", HttpCompletionOption.ResponseHeadersRead);
+            return response.StatusCode;
         }
     }
 

@@ -87,12 +87,11 @@ public sealed class ArrivalWatch(
 
     /// <summary>As <see cref="PostReader.BeyondAsync"/>, after <see cref="SubscribeAsync"/>. Rows that the feed has not found yet can be
     /// left to the subscription. So the stream of a page that has missed nothing needs no query.</summary>
-    /// <param name="reconnects">Many rows can be waiting for the feed, so they are not left to the subscription.</param>
-    public async Task<List<ArrivedPost>> MissedAsync(Guid topic, Watermarks marks, bool reconnects, Viewer viewer, CancellationToken cancel)
+    public async Task<List<ArrivedPost>> MissedAsync(Guid topic, Watermarks marks, Viewer viewer, CancellationToken cancel)
     {
         // The watermarks of the stream pass the rows that are found, so no lower row may still wait for the feed.
         var rows = Recent();
-        if (rows is not null && (rows.Count > 0 || reconnects))
+        if (rows is { Count: > 0 })
         {
             await feed.LatestAsync(cancel);
             rows = Recent();

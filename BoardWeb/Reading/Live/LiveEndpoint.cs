@@ -45,11 +45,11 @@ public static class LiveEndpoint
         var cancel = context.RequestAborted;
         // The queries at the start count like a page.
         using var turn = await shares.EnterAsync(SharedResource.Pages, context);
-        // Mostly from memory, like the check before each event.
+        // One shared step, so that a decision of another node counts at once. The rest comes mostly from memory.
+        await directory.CurrentAsync(cancel);
         if (await topics.FindToWriteAsync(topic, context.User, cancel) is not { } found)
             return TypedResults.NotFound();
-        var lastEvent = positions.Parse(context.Request.Headers["Last-Event-ID"]);
-        var marks = lastEvent ?? positions.Parse(after);
+        var marks = positions.Parse(context.Request.Headers["Last-Event-ID"]) ?? positions.Parse(after);
         // Subscribe before the response starts. A failure returns 503, and the browser retries on another node.
         var subscription = await watch.SubscribeAsync(found.Id, context.User, cancel);
         context.Response.RegisterForDispose(subscription);
@@ -57,7 +57,7 @@ public static class LiveEndpoint
         context.Response.RegisterForDispose(presence);
         var header = headers.Subscribe(context.User);
         context.Response.RegisterForDispose(header);
-        var missed = marks is null ? [] : await watch.MissedAsync(found.Id, marks, reconnects: lastEvent is not null, context.User, cancel);
+        var missed = marks is null ? [] : await watch.MissedAsync(found.Id, marks, context.User, cancel);
         if (missed.Count > 0)
         {
             await directory.CurrentAsync(cancel);
