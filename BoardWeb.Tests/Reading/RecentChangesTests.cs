@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Reading.Live;
 using Connect.BoardWeb.Tests.Stage;
 using Xunit;
@@ -115,20 +116,23 @@ public sealed class RecentChangesTests
     }
 
     [Fact, Trait("Run", "all")]
-    public async Task Lists_get_replies_but_no_reactions()
+    public async Task Lists_get_replies_but_no_reactions_and_all_count_as_arrivals()
     {
         await using var stage = await SendingStage.StartAsync("MariaDB");
         using var admin = stage.Admin();
         var (topic, first) = await stage.TopicAsync("Liked");
+        var (_, unwatched) = await stage.TopicAsync("Another");
         await stage.B.StepAsync();
         var watch = stage.B.Service<ArrivalWatch>();
         using var page = await watch.SubscribeAsync(topic, Viewer.Guest, default);
         using var list = await watch.SubscribeAsync(ArrivalWatch.AllTopics, Viewer.Guest, default);
+        (await admin.PutAsJsonAsync($"/api/v1/posts/{unwatched}/reactions/like", new { })).EnsureSuccessStatusCode();
         (await admin.PutAsJsonAsync($"/api/v1/posts/{first}/reactions/like", new { })).EnsureSuccessStatusCode();
         (await admin.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "A reply" })).EnsureSuccessStatusCode();
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         Assert.Equal(first, (await page.Arrivals.ReadAsync(limit.Token)).Arrived.Post.Id);
         Assert.Equal("A reply", (await list.Arrivals.ReadAsync(limit.Token)).Arrived.Post.Body);
+        Assert.Equal(3, stage.B.Service<BoardMetrics>().Arrivals.Value);
     }
 
     private static Guid Id(int number) => new(number, 0, 0, new byte[8]);

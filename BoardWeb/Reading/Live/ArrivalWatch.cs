@@ -130,7 +130,11 @@ public sealed class ArrivalWatch(
             var topic = topics.GetValueOrDefault(post);
             // First, so that a stream which subscribes now gets the row in at least one of the two ways.
             _recent.Add(change.Origin, change.Id, post, topic);
-            if (!isFull && IsAwaited(change, topic))
+            if (isFull || Volatile.Read(ref _subscribers) == 0)
+                continue;
+            if (!IsAwaited(change, topic))
+                metrics.Arrivals.Inc(); // the others count when they are sent
+            else
                 isFull = !_queue.Writer.TryWrite((change, seen = seen.WithPast(change.Origin, change.Id, now)));
         }
         if (isFull)
@@ -141,7 +145,7 @@ public sealed class ArrivalWatch(
     /// <summary>Pages load themselves again only when the topics have been read (<see cref="TopicRenewal.Renewed"/>).</summary>
     public Task ResetAsync(CancellationToken cancel)
     {
-        _recent.Reset(feed.Settled);
+        _recent.Reset(feed.Seen);
         return Task.CompletedTask;
     }
 
@@ -200,7 +204,7 @@ public sealed class ArrivalWatch(
     private bool IsAwaited(RowChange row, Guid topic)
     {
         lock (_gate)
-            return _subscribers > 0 && (topic == Guid.Empty || _topics.ContainsKey(topic) || ChangedPosts.ShowsInLists(row.Table));
+            return topic == Guid.Empty || _topics.ContainsKey(topic) || ChangedPosts.ShowsInLists(row.Table);
     }
 
     /// <summary>Other posts must not fill or delay a stream. That of a topic checks the topic itself, because it must end if it is closed.
