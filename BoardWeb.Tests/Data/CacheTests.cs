@@ -14,6 +14,26 @@ public sealed class CacheTests
 
     public CacheTests() => _cache = new(10, _versions, (_, _) => _versions.Of(CoreTables.Post)) { SizeOf = text => text.Length };
 
+    [Fact]
+    public void The_version_of_many_subjects_is_the_highest_of_theirs()
+    {
+        // With so few slots, subjects share them.
+        var versions = new Versions(slots: 16);
+        Table[] tables = [CoreTables.Post, CoreTables.Topic, CoreTables.Decision];
+        List<Guid> ids = [.. Enumerable.Range(1, 7).Select(i => new Guid(i, 0, 0, new byte[8]))];
+        for (var row = 0; row < 30; row++)
+        {
+            if (row == 20)
+                versions.AddAll();
+            versions.Add(tables[row % tables.Length], ids[row % ids.Count]);
+            for (var count = 1; count <= ids.Count; count++)
+                Assert.Equal(
+                    ids[..count].Max(id => versions.Of(id, CoreTables.Post, CoreTables.Topic)),
+                    versions.OfAny(ids[..count], CoreTables.Post, CoreTables.Topic)
+                );
+        }
+    }
+
     /// <summary>With one slot for each subject, about 30 would be outdated.</summary>
     [Fact]
     public void Many_new_rows_of_one_table_do_not_outdate_the_subjects_of_others()

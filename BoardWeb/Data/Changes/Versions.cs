@@ -40,6 +40,19 @@ public class Versions(int slots = Versions.ForMinutes)
     /// <inheritdoc cref="Of(Guid, ReadOnlySpan{Table})"/>
     public long Of(string subject, params ReadOnlySpan<Table> tables) => Latest(HashOf(subject), tables);
 
+    /// <summary>When a row of these tables with one of these subjects last changed.</summary>
+    public long OfAny(List<Guid> subjects, params ReadOnlySpan<Table> tables)
+    {
+        var latest = Volatile.Read(ref _all);
+        foreach (var table in tables)
+        {
+            var (hash, ofTable) = (RuntimeHelpers.GetHashCode(table), Volatile.Read(ref _tables[SlotOf(table)]));
+            for (var i = 0; i < subjects.Count && ofTable > latest; i++)
+                latest = Later(latest, ofTable, SlotsOf(hash, subjects[i].GetHashCode()));
+        }
+        return latest;
+    }
+
     /// <summary>A row has changed, and can be read.</summary>
     /// <param name="subjects">Ids, texts or their bytes.</param>
     public virtual void Add(Table table, params ReadOnlySpan<object?> subjects)
@@ -71,7 +84,7 @@ public class Versions(int slots = Versions.ForMinutes)
 
     private void Write(Table table, int subject, long now)
     {
-        var (first, second) = SlotsOf(table, subject);
+        var (first, second) = SlotsOf(RuntimeHelpers.GetHashCode(table), subject);
         Volatile.Write(ref _slots[first], now);
         Volatile.Write(ref _slots[second], now);
     }
@@ -82,13 +95,17 @@ public class Versions(int slots = Versions.ForMinutes)
         foreach (var table in tables)
         {
             var ofTable = Volatile.Read(ref _tables[SlotOf(table)]);
-            if (ofTable <= latest)
-                continue;
-            var (first, second) = SlotsOf(table, subject);
-            if (Math.Min(ofTable, Volatile.Read(ref _slots[first])) is var version && version > latest)
-                latest = Math.Max(latest, Math.Min(version, Volatile.Read(ref _slots[second])));
+            if (ofTable > latest)
+                latest = Later(latest, ofTable, SlotsOf(RuntimeHelpers.GetHashCode(table), subject));
         }
         return latest;
+    }
+
+    /// <summary>The version of a subject, or <paramref name="latest"/> if that is higher.</summary>
+    private long Later(long latest, long ofTable, (int First, int Second) at)
+    {
+        var version = Math.Min(ofTable, Volatile.Read(ref _slots[at.First]));
+        return version > latest ? Math.Max(latest, Math.Min(version, Volatile.Read(ref _slots[at.Second]))) : latest;
     }
 
     /// <summary>An id or a text has the same hash as its bytes.</summary>
@@ -107,9 +124,9 @@ public class Versions(int slots = Versions.ForMinutes)
     private static int SlotOf(Table table) => RuntimeHelpers.GetHashCode(table) & (TableSlots - 1);
 
     /// <summary>A list asks for a thousand versions, so this uses only the finalizer of SplitMix64.</summary>
-    private (int First, int Second) SlotsOf(Table table, int subject)
+    private (int First, int Second) SlotsOf(int table, int subject)
     {
-        var hash = ((ulong)RuntimeHelpers.GetHashCode(table) << 32) | (uint)subject;
+        var hash = ((ulong)table << 32) | (uint)subject;
         hash = (hash ^ (hash >> 30)) * 0xBF58476D1CE4E5B9;
         hash = (hash ^ (hash >> 27)) * 0x94D049BB133111EB;
         hash ^= hash >> 31;

@@ -43,25 +43,29 @@ public sealed class NotificationScopes(
     public const int MaxInChannels = 100;
 
     /// <summary>When the reader's choices or mentions, or one of their latest conversations last changed.</summary>
-    internal long VersionOf(Viewer viewer) =>
-        directory
-            .Known.ConversationsOf(viewer, null, Unread.MaxConversations)
-            .Select(c => versions.Of(c.Topic, CoreTables.Post, CoreTables.Participant))
-            .Append(versions.Of(viewer.Account!.Value, CoreTables.Mention, CoreTables.Attention, CoreTables.Participant))
-            .Append(viewer.IsModerator ? versions.Of(Conversations.Moderators, CoreTables.Mention) : 0)
-            .Append(ignoring.VersionOf(viewer.Account.Value))
-            .Concat(followed.Select(source => source.VersionOf(viewer.Account.Value)))
-            .Concat(GroupsOf(viewer).Select(g => versions.Of(g.Group.Id, CoreTables.Mention)))
-            .Max();
+    internal long VersionOf(Viewer viewer)
+    {
+        // Without LINQ, because it runs for each open page every second.
+        var me = viewer.Account!.Value;
+        var latest = Math.Max(versions.Of(me, CoreTables.Mention, CoreTables.Attention, CoreTables.Participant), ignoring.VersionOf(me));
+        if (viewer.IsModerator)
+            latest = Math.Max(latest, versions.Of(Conversations.Moderators, CoreTables.Mention));
+        foreach (var conversation in directory.Known.ConversationsOf(viewer, null, Unread.MaxConversations))
+            latest = Math.Max(latest, versions.Of(conversation.Topic, CoreTables.Post, CoreTables.Participant));
+        foreach (var source in followed)
+            latest = Math.Max(latest, source.VersionOf(me));
+        foreach (var (group, _) in GroupsOf(viewer))
+            latest = Math.Max(latest, versions.Of(group.Id, CoreTables.Mention));
+        return latest;
+    }
 
     /// <summary>When anything but read marks last changed the notifications that come from these topics and channels. Every decision
     /// counts, because rights depend on those about groups, channels and other topics.</summary>
     internal long VersionOf(Viewer viewer, List<Guid> sources) =>
-        sources
-            .Select(source => versions.Of(source, CoreTables.Post, CoreTables.Topic))
-            .Append(versions.Of(CoreTables.Decision, CoreTables.Channel))
-            .Append(VersionOf(viewer))
-            .Max();
+        Math.Max(
+            Math.Max(versions.OfAny(sources, CoreTables.Post, CoreTables.Topic), versions.Of(CoreTables.Decision, CoreTables.Channel)),
+            VersionOf(viewer)
+        );
 
     internal async Task<NotificationScope> OfAsync(Viewer viewer, CancellationToken cancel)
     {
