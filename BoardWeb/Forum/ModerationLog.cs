@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
 using Connect.Node.Tables;
-using Dapper;
 
 namespace Connect.BoardWeb.Forum;
 
@@ -84,7 +83,10 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
             ORDER BY e.id DESC
             """;
         var values = new { before = Ids.Bytes(before ?? Guid.AllBitsSet), me = Ids.Bytes(viewer.Account ?? Guid.Empty) };
-        var rows = await database.ReadAsync(c => c.Query(sql, values).Select(r => (Id: Ids.Of((byte[])r.id), Row: r)).ToList(), cancel);
+        var rows = await database.ReadAsync(
+            c => c.QueryOnce<dynamic>(sql, values).Select(r => (Id: Ids.Of((byte[])r.id), Row: r)).ToList(),
+            cancel
+        );
         var found = await database.ReadAsync(c => decisions.Find(c, rows.ConvertAll(r => r.Id)), cancel);
         // not on the database thread, which does not have the language of the request
         return (

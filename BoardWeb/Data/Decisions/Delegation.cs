@@ -37,7 +37,7 @@ internal static class Delegation
           EXISTS (SELECT 1 FROM api_token_grant g WHERE g.token_id = UNHEX(d.value) AND g.scopes = '' AND g.id < @before)
             OR EXISTS (SELECT 1 FROM decision x WHERE x.subject_id = d.author_id AND {RowOrder.IsAfter("x.id", "d.id")} AND x.id < @at
               AND (x.property = '{DecisionProperty.Banned}' AND x.value <> ''
-                OR x.property = '{DecisionProperty.Role}' AND x.value <> '{Roles.Administrator}'))
+                OR x.property = '{DecisionProperty.Role}' AND x.value <> '{Roles.Administrator}')) AS had_ended
         FROM account a JOIN decision d ON d.subject_id = a.id
         WHERE a.id = @to AND d.author_id <> a.id AND {Given} < @before AND {ValidId.Is("d.id")}
           AND ({IsAboutToken} AND NOT {HasSignInMethod} AND NOT {IsFounder}

@@ -54,7 +54,7 @@ public sealed record LocalServer(Engine Engine, long ServerId, string Origin)
                 _ => ranges,
                 (table, range) => $"SELECT MAX(id) FROM {table} WHERE node = COALESCE(@origin, @@server_id) AND {range}"
             );
-        return [.. connection.Query<byte[]?>(string.Join(" UNION ALL ", parts), new { origin }).OfType<byte[]>().Select(Ids.Of)];
+        return [.. connection.QueryOnce<byte[]?>(string.Join(" UNION ALL ", parts), new { origin }).OfType<byte[]>().Select(Ids.Of)];
     }
 
     /// <summary>The own transactions in a result of <see cref="PositionAfterCommit"/>. Other nodes must receive these.</summary>

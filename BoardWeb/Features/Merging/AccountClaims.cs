@@ -68,7 +68,7 @@ public sealed class AccountClaims(
     private async Task JoinAsync(Guid other, Guid me, CancellationToken cancel)
     {
         var sql = $"""
-            SELECT p.topic_id, p.account_id = @me, p.present FROM participant p
+            SELECT p.topic_id, p.account_id = @me AS is_me, p.present FROM participant p
             WHERE p.account_id IN (@other, @me) AND {RowOrder.Participants.IsLatest("p")}
             """;
         var rows = await database.ReadAsync(

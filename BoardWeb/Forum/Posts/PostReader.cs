@@ -312,8 +312,13 @@ public sealed class PostReader(
                 && AccessRule.OfPost(viewer, Ids.Of((byte[])rows[i].author_id), review.Value, isDeleted: false, ChannelOf(i))
                     == Visibility.Absent
         );
-        if (string.Concat(withheld.Select(id => $" AND p.id <> 0x{id:N}")) is { Length: > 0 } without)
-            return Query(connection, isTopic, where + without, backwards, limit, parameters, viewer);
+        if (withheld.Select(Ids.Bytes).ToList() is [_, ..] without)
+        {
+            // Each repetition needs another name.
+            var (name, more) = ($"withheld{where.Length}", new DynamicParameters(parameters));
+            more.Add(name, without);
+            return Query(connection, isTopic, $"{where} AND p.id NOT IN @{name}", backwards, limit, more, viewer);
+        }
         var details = parts
             .SelectMany((part, i) => PostsWith($"part{i}") is [_, ..] some ? part.Read(connection, some) : [])
             .ToLookup(d => d.Post, d => d.Detail);

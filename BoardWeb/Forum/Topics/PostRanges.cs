@@ -2,7 +2,6 @@ using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
-using Dapper;
 
 namespace Connect.BoardWeb.Forum.Topics;
 
@@ -65,7 +64,7 @@ public sealed class PostRanges(BoardDatabase database, TopicDirectory directory,
     /// <summary>The condition for public posts is slow to plan, so it stands once in the statement.</summary>
     private static Dictionary<TopicEnd, PostRange> Read(DbConnection connection, List<TopicEnd> ends, long since)
     {
-        var parameters = new DynamicParameters();
+        var parameters = new Dictionary<string, object?>();
         var each = new List<string>();
         foreach (var (i, end) in ends.Index())
         {
@@ -74,7 +73,7 @@ public sealed class PostRanges(BoardDatabase database, TopicDirectory directory,
             each.Add($"(SELECT {i} AS n, id FROM post FORCE INDEX (by_topic) WHERE topic_id = @t{i} ORDER BY id {order} LIMIT {Rows})");
         }
         var rows = connection
-            .Query<(int Number, byte[] Id, byte[] Author, bool IsPublic)>(
+            .QueryOnce<(int Number, byte[] Id, byte[] Author, bool IsPublic)>(
                 $"""
                 SELECT ends.n, p.id, p.author_id, IF({PostSql.Public.Condition}, 1, 0)
                 FROM ({string.Join(" UNION ALL ", each)}) ends STRAIGHT_JOIN {PostSql.Public.From} WHERE p.id = ends.id

@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
-using Dapper;
 
 namespace Connect.BoardWeb.Forum.Topics;
 
@@ -185,7 +184,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
     {
         if (topics.Count == 0)
             return [];
-        var parameters = new DynamicParameters();
+        var parameters = new Dictionary<string, object?>();
         var each = topics.Select(
             (topic, i) =>
             {
@@ -196,7 +195,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
             }
         );
         return connection
-            .Query<(byte[] Topic, long Posts, byte[] First)>(string.Join(" UNION ALL ", each), parameters)
+            .QueryOnce<(byte[] Topic, long Posts, byte[] First)>(string.Join(" UNION ALL ", each), parameters)
             .ToDictionary(r => Ids.Of(r.Topic), r => ((int)r.Posts, Ids.Of(r.First)));
     }
 
@@ -204,7 +203,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
     /// statement, and is applied to the newest rows. Where too few of them are public, more rows are read.</summary>
     private static Dictionary<Guid, List<(Guid Id, Guid Author)>> Latest(DbConnection connection, List<Guid> topics, long rows = FirstRows)
     {
-        var parameters = new DynamicParameters();
+        var parameters = new Dictionary<string, object?>();
         var each = topics.Select(
             (topic, i) =>
             {
@@ -213,7 +212,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
             }
         );
         var posts = connection
-            .Query<(byte[] Topic, byte[] Id, byte[] Author, bool IsPublic)>(
+            .QueryOnce<(byte[] Topic, byte[] Id, byte[] Author, bool IsPublic)>(
                 $"""
                 SELECT DISTINCT p.topic_id, p.id, p.author_id, IF({PostSql.Public.Condition}, 1, 0)
                 FROM ({string.Join(" UNION ALL ", each)}) newest STRAIGHT_JOIN {PostSql.Public.From} WHERE p.id = newest.id
@@ -244,7 +243,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
             return [];
         var changed = PostRevisions.Of(connection, posts);
         var texts = connection
-            .Query<(byte[] Id, string Body, bool IsReply)>(
+            .QueryOnce<(byte[] Id, string Body, bool IsReply)>(
                 $"""
                 SELECT p.id, LEFT(p.body, {Excerpt.SourceLength}),
                   IF(p.id IN @earliest, NOT {FirstPost.Is("p", PostFacts.Review | PostFacts.Removal)}, 0)

@@ -199,7 +199,7 @@ public sealed class PendingDeliveries
         // No mark passes rows that are far ahead, so they are all checked with the last part.
         var end = origin == 0 ? null : EventQuery.EndOf(connection, of);
         var found = connection
-            .Query<(byte[] Id, byte[] Post, string Event)>(sql, of with { last = end ?? Ids.Bytes(ValidId.Last) })
+            .QueryOnce<(byte[] Id, byte[] Post, string Event)>(sql, of with { last = end ?? Ids.Bytes(ValidId.Last) })
             .Select(row => new WebhookTask(Ids.Of(row.Id), Ids.Of(row.Post), origin, row.Event, 0, null, now))
             .OrderBy(task => task.Id)
             .Take(AtOnce)

@@ -97,7 +97,7 @@ public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, Fil
         while (posts.Count > 0 && seen.Count <= 2 * MaxPlaces)
         {
             var states = PostRevisions.Of(connection, posts);
-            var rows = connection.Query<(byte[] Id, byte[] Topic, bool HadLink, bool IsPublic)>(
+            var rows = connection.QueryOnce<(byte[] Id, byte[] Topic, bool HadLink, bool IsPublic)>(
                 $"SELECT p.id, p.topic_id, p.body LIKE @link, {PostSql.Public.Condition} FROM {PostSql.Public.From} WHERE p.id IN @posts",
                 Parameters(file, posts)
             );
@@ -143,7 +143,7 @@ public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, Fil
         var isRecorded = feed.Has(CoreTables.FileUse)
             ? "EXISTS (SELECT 1 FROM file_use u WHERE u.file_id = @file AND u.author_id = @owner AND u.topic_id = p.topic_id)"
             : "FALSE";
-        var found = connection.Query<byte[]>(
+        var found = connection.QueryOnce<byte[]>(
             $"""
             SELECT p.id FROM (
               SELECT id FROM post WHERE {isNear}

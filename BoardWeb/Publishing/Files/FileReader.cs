@@ -118,7 +118,8 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
                 c =>
                 {
                     var wanted = contents.Select(one => FormattableString.Invariant($"SELECT 0x{one.Id:N} AS id, {one.Size} AS size"));
-                    var found = c.Query<byte[]>($"SELECT w.id FROM ({string.Join(" UNION ALL ", wanted)}) w WHERE {Has("w.id", "w.size")}");
+                    var sql = $"SELECT w.id FROM ({string.Join(" UNION ALL ", wanted)}) w WHERE {Has("w.id", "w.size")}";
+                    var found = c.QueryOnce<byte[]>(sql);
                     return contents.IntersectBy(found.Select(id => Ids.Of(id)), content => content.Id).ToHashSet();
                 },
                 cancel

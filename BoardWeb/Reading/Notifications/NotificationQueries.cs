@@ -6,7 +6,6 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
 using Connect.Node.Tables;
-using Dapper;
 using static Connect.BoardWeb.Reading.Notifications.SeenNotifications;
 
 namespace Connect.BoardWeb.Reading.Notifications;
@@ -188,29 +187,28 @@ internal sealed class NotificationQueries(
                 AND k.subject_id = {MovedMarks.SubjectOf("p.topic_id")} AND k.up_to >= p.id))
             """;
 
-    /// <summary>With <c>@ids</c>. Ids must not be in the text of a query, because Dapper compiles and keeps code for each text.</summary>
-    public DynamicParameters Parameters(IEnumerable<Guid> ids)
+    /// <summary>With <c>@ids</c>.</summary>
+    public Dictionary<string, object?> Parameters(IEnumerable<Guid> ids)
     {
         var parameters = Parameters();
         parameters.Add("ids", ids.Select(Ids.Bytes).ToList());
         return parameters;
     }
 
-    public DynamicParameters Parameters()
+    /// <summary>For <see cref="SingleUseSql"/>, because the texts depend on the user's rights, groups and channels.</summary>
+    public Dictionary<string, object?> Parameters()
     {
-        var parameters = new DynamicParameters(
-            new
-            {
-                me = Ids.Bytes(scope.Viewer.Account!.Value),
-                moderators = Ids.Bytes(Conversations.Moderators),
-                notices = notices.Select(n => n.Name).ToList(),
-                always = notices.Where(n => !n.IsPersonal).Select(n => n.Name).Append(NotificationKind.Decision).ToList(),
-                grouped = grouped.Select(g => g.Name).ToList(),
-                ignored = scope.Ignored.Parameter,
-                horizon = Ids.Bytes(dates.Horizon),
-                conversations = scope.Conversations.ConvertAll(Ids.Bytes),
-            }
-        );
+        var parameters = new Dictionary<string, object?>
+        {
+            ["me"] = Ids.Bytes(scope.Viewer.Account!.Value),
+            ["moderators"] = Ids.Bytes(Conversations.Moderators),
+            ["notices"] = notices.Select(n => n.Name).ToList(),
+            ["always"] = notices.Where(n => !n.IsPersonal).Select(n => n.Name).Append(NotificationKind.Decision).ToList(),
+            ["grouped"] = grouped.Select(g => g.Name).ToList(),
+            ["ignored"] = scope.Ignored.Parameter,
+            ["horizon"] = Ids.Bytes(dates.Horizon),
+            ["conversations"] = scope.Conversations.ConvertAll(Ids.Bytes),
+        };
         foreach (var (i, (since, topics)) in scope.InChannels.Index())
         {
             parameters.Add($"s{i}", dates.Of(since).ToString("N"));

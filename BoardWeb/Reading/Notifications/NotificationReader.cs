@@ -295,7 +295,7 @@ public sealed class NotificationReader(
         if (_unseen.TryGet(scope.Viewer, out var known) && known.Seen == seen)
             return isSteady && known.Watched is { } same && known.Conversations.SequenceEqual(scope.Conversations)
                 ? (known, same)
-                : (known, await database.ReadAsync(c => c.Query<(byte[], byte[]?)>(sql.Watched, sql.Parameters()).AsList(), cancel));
+                : (known, await database.ReadAsync(c => c.QueryOnce<(byte[], byte[]?)>(sql.Watched, sql.Parameters()), cancel));
         var filter = new MentionFilter("AND id > @bound", seen, NotificationQueries.MaxNew);
         var ofAccount = sql.OfAccount($"AND {dates.Sql("d.id")} > @bound", filter.Limit);
         var rows = await database.ReadAsync(c => Read(c, sql, scope.Viewer, filter, ofAccount), cancel);
@@ -369,27 +369,27 @@ public sealed class NotificationReader(
         List<(Guid Id, Guid Topic, string Kind)> rows;
         List<(byte[], byte[]?)> watched;
         List<Candidate> own;
-        using (var results = connection.QueryMultiple($"{sql.Sources(condition, limit)}; {sql.Watched}; {ofAccount}", Parameters()))
+        using (var results = connection.ExecuteOnce($"{sql.Sources(condition, limit)}; {sql.Watched}; {ofAccount}", Parameters()))
         {
-            rows = SourcesOf(results.Read<(byte[], byte[], string)>());
-            watched = results.Read<(byte[], byte[]?)>().AsList();
-            own = CandidatesOf(results.Read());
+            rows = SourcesOf(results.NextRows<(byte[], byte[], string)>());
+            watched = results.NextRows<(byte[], byte[]?)>();
+            own = CandidatesOf(results.NextRows<dynamic>());
         }
         if (rows.Count == 0)
             return (own, watched, []);
         var among = sql.Among(rows, topic => news.IsShown(viewer, topic));
-        var found = CandidatesOf(connection.Query(among, sql.Parameters(rows.Select(r => r.Id))));
+        var found = CandidatesOf(connection.QueryOnce<dynamic>(among, sql.Parameters(rows.Select(r => r.Id))));
         if (rows.Count >= limit && found.Count < rows.Count)
         {
-            found = CandidatesOf(connection.Query(sql.Addressed(condition, limit), Parameters()));
+            found = CandidatesOf(connection.QueryOnce<dynamic>(sql.Addressed(condition, limit), Parameters()));
             var parameters = Parameters();
             parameters.Add("last", Ids.Bytes(found.Select(f => f.Id).OrderDescending().ElementAtOrDefault(limit - 1)));
             var later = sql.Sources($"{condition} AND id > @last", MaxSources);
-            rows = SourcesOf(connection.Query<(byte[], byte[], string)>(later, parameters));
+            rows = SourcesOf(connection.QueryOnce<(byte[], byte[], string)>(later, parameters));
         }
         return ([.. found, .. own], watched, rows.ConvertAll(r => r.Topic));
 
-        DynamicParameters Parameters()
+        Dictionary<string, object?> Parameters()
         {
             var all = sql.Parameters();
             all.Add("bound", Ids.Bytes(bound));

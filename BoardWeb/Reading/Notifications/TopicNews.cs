@@ -3,7 +3,6 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
-using Dapper;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
@@ -87,6 +86,6 @@ public sealed class TopicNews(
         }
 
         Task<List<T>> QueryAsync<T>(string query, IEnumerable<Guid> ids) =>
-            database.ReadAsync(c => c.Query<T>(query, sql.Parameters(ids)).AsList(), cancel);
+            database.ReadAsync(c => c.QueryOnce<T>(query, sql.Parameters(ids)), cancel);
     }
 }

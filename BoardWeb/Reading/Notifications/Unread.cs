@@ -11,7 +11,6 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Messages;
 using Connect.Node.Tables;
-using Dapper;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
@@ -432,8 +431,12 @@ public sealed class Unread(
 
     private Dictionary<AfterMark, Counted> Count(DbConnection connection, List<AfterMark> topics, IgnoreList ignored)
     {
-        var parameters = new DynamicParameters(new { account = Ids.Bytes(topics[0].Account), ignored = ignored.Parameter });
-        parameters.Add("horizon", Ids.Bytes(dates.Horizon));
+        var parameters = new Dictionary<string, object?>
+        {
+            ["account"] = Ids.Bytes(topics[0].Account),
+            ["ignored"] = ignored.Parameter,
+            ["horizon"] = Ids.Bytes(dates.Horizon),
+        };
         var each = topics.Select(
             (topic, i) =>
             {
@@ -450,7 +453,7 @@ public sealed class Unread(
             }
         );
         var found = connection
-            .Query<(int Index, byte[] First, byte[] Last, long Count)>(string.Join(" UNION ALL ", each), parameters)
+            .QueryOnce<(int Index, byte[] First, byte[] Last, long Count)>(string.Join(" UNION ALL ", each), parameters)
             .ToDictionary(r => topics[r.Index], r => new Counted(new(Ids.Of(r.First), (int)r.Count), Ids.Of(r.Last), 0));
         return topics.ToDictionary(t => t, t => found.GetValueOrDefault(t) ?? new(default, Guid.Empty, 0));
     }

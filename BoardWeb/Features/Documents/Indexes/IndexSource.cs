@@ -77,7 +77,7 @@ internal sealed class IndexSource(BoardDatabase database, string stamp, HashSet<
     {
         // Cleared keys count for the limit, or one statement would pass all of them.
         var sql = $"""
-            SELECT d.doc_key, IF(d.id > {Cleared}, LEFT(d.body, @longest), NULL)
+            SELECT d.doc_key, IF(d.id > {Cleared}, LEFT(d.body, @longest), NULL) AS body
             FROM ({LatestOfKeys(keys, AtOnce)}) latest STRAIGHT_JOIN document d ON d.id = latest.id
             """;
         var rows = await database.ReadAsync(c => c.Query<(string Key, string? Body)>(sql, Parameters(collection, parameters)), cancel);
