@@ -10,6 +10,9 @@ using static Connect.BoardWeb.Reading.Notifications.SeenNotifications;
 
 namespace Connect.BoardWeb.Reading.Notifications;
 
+/// <summary>A row of <see cref="NotificationQueries.Sources"/>.</summary>
+internal readonly record struct MentionRow(Guid Id, long Origin, Guid Topic, string Kind);
+
 /// <summary>The SQL that finds the notifications of one reader. Rows about what they cannot see take no place in a list.</summary>
 internal sealed class NotificationQueries(
     NotificationScope scope,
@@ -62,10 +65,10 @@ internal sealed class NotificationQueries(
     /// <summary>The posts that notify the user.</summary>
     private readonly PostSql _posts = new(scope.Viewer with { OnlyPublished = true }, PostFacts.All & ~PostFacts.Duplicate);
 
-    /// <summary>The id, topic and kind of the latest rows, also if they are not visible. Their posts can add rows to
+    /// <summary>The id, origin, topic and kind of the latest rows, also if they are not visible. Their posts can add rows to
     /// <see cref="Addressed"/>. If there are none, it has no such rows.</summary>
     /// <param name="condition">A further condition, or an empty string.</param>
-    public string Sources(string condition, int limit) => $"SELECT m.id, m.topic_id, m.kind FROM ({Mentions(condition, limit)}) m";
+    public string Sources(string condition, int limit) => $"SELECT m.id, m.node, m.topic_id, m.kind FROM ({Mentions(condition, limit)}) m";
 
     /// <summary>Those of the topics <c>@ids</c> that are shown to the user, each with its newest post that can notify them, and the
     /// author.</summary>
@@ -133,19 +136,23 @@ internal sealed class NotificationQueries(
 
     /// <summary>Replies, mentions and notices. Rows that are not shown have <c>shown = 0</c>.</summary>
     /// <param name="condition">A further condition, or an empty string.</param>
-    public string Addressed(string condition, int limit) => Described(Mentions($"{condition} AND {IsVisible}", limit), grouped);
+    public string Addressed(string condition, int limit) =>
+        Described(Mentions($"{condition} AND {IsVisible(OfTopic, hasDecisions: true)}", limit), grouped);
 
-    /// <summary>The same for the rows <c>@ids</c> of <see cref="Sources"/>. The rules are slow to plan, so it has only those that these
-    /// rows need.</summary>
-    /// <param name="isShown">True only if the topic is shown to the user.</param>
-    public string Among(List<(Guid Id, Guid Topic, string Kind)> rows, Func<Guid, bool> isShown)
+    /// <summary>The same for these rows of <see cref="Sources"/>. The rules are slow to plan, so it has only the parts that these rows
+    /// need.</summary>
+    /// <param name="isShown">True only if the topic of the row is shown to the user.</param>
+    public (string Sql, Dictionary<string, object?> Values) Among(List<MentionRow> rows, Func<MentionRow, bool> isShown)
     {
-        var isPlain = rows.TrueForAll(r => notices.Any(n => n.Name == r.Kind) || (r.Kind != NotificationKind.Decision && isShown(r.Topic)));
-        var isVisible = isPlain ? $"(a.kind IN @notices OR {_posts.Admits("a.post_id")})" : IsVisible;
-        return Described(
-            $"SELECT {Columns} FROM mention a WHERE id IN @ids AND {isVisible}",
-            grouped.Where(g => rows.Exists(r => r.Kind == g.Name))
+        var (values, known) = (Parameters(rows.Select(r => r.Id)), rows.ToLookup(isShown));
+        values.Add("shown", known[true].Select(r => r.Id).Append(Guid.AllBitsSet).Select(Ids.Bytes).ToList());
+        var ofOthers = known[false].All(r => notices.Any(n => n.Name == r.Kind)) ? $"{(int)Visibility.Absent}" : OfTopic;
+        var isVisible = IsVisible(
+            $"IF(a.id IN @shown, {(int)Visibility.Shown}, {ofOthers})",
+            hasDecisions: rows.Exists(r => r.Kind == NotificationKind.Decision)
         );
+        var kinds = grouped.Where(g => rows.Exists(r => r.Kind == g.Name));
+        return (Described($"SELECT {Columns} FROM mention a WHERE id IN @ids AND {isVisible}", kinds), values);
     }
 
     private string Described(string rows, IEnumerable<GroupedNotice> kinds) =>
@@ -161,15 +168,23 @@ internal sealed class NotificationQueries(
 
     /// <summary>The user may know of the row <c>a</c>. They are told of decisions also if these hide their post or topic.</summary>
     /// <remarks>A new title is told to the author, who can open the topic also when it is empty.</remarks>
-    private string IsVisible =>
-        $"""
-            (a.kind IN @notices OR a.kind = '{NotificationKind.Decision}' AND a.named = '{NewMention.Closing}'
-              OR {topics.Of("a.topic_id", hasPost: true)} >= IF(a.kind = '{NotificationKind.Decision}' AND NOT {IsNewTitle},
-                  {(int)Visibility.Placeholder}, {(int)Visibility.Shown})
-                AND IF(a.kind = '{NotificationKind.Decision}',
-                  a.post_id = a.topic_id OR {new PostSql(scope.Viewer, PostFacts.Review).Admits("a.post_id")},
-                  {_posts.Admits("a.post_id")}))
-            """;
+    /// <param name="ofTopic">The <see cref="Visibility"/> of its topic.</param>
+    /// <param name="hasDecisions">False if the row is no decision.</param>
+    private string IsVisible(string ofTopic, bool hasDecisions)
+    {
+        var isClosing = IfDecision($"a.named = '{NewMention.Closing}'", "FALSE");
+        var least = IfDecision($"IF({IsNewTitle}, {(int)Visibility.Shown}, {(int)Visibility.Placeholder})", $"{(int)Visibility.Shown}");
+        var hasPost = IfDecision(
+            $"a.post_id = a.topic_id OR {new PostSql(scope.Viewer, PostFacts.Review).Admits("a.post_id")}",
+            _posts.Admits("a.post_id")
+        );
+        return $"(a.kind IN @notices OR {isClosing} OR {ofTopic} >= {least} AND {hasPost})";
+
+        string IfDecision(string then, string otherwise) =>
+            hasDecisions ? $"IF(a.kind = '{NotificationKind.Decision}', {then}, {otherwise})" : otherwise;
+    }
+
+    private string OfTopic => topics.Of("a.topic_id", hasPost: true);
 
     /// <summary><see cref="AccountNotices"/>, with the columns and parameters of <see cref="Addressed"/>.</summary>
     public string OfAccount(string before, int limit) =>

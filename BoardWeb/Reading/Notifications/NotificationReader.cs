@@ -366,26 +366,26 @@ public sealed class NotificationReader(
     )
     {
         var (condition, bound, limit) = filter;
-        List<(Guid Id, Guid Topic, string Kind)> rows;
+        List<MentionRow> rows;
         List<(byte[], byte[]?)> watched;
         List<Candidate> own;
         using (var results = connection.ExecuteOnce($"{sql.Sources(condition, limit)}; {sql.Watched}; {ofAccount}", Parameters()))
         {
-            rows = SourcesOf(results.NextRows<(byte[], byte[], string)>());
+            rows = SourcesOf(results.NextRows<(byte[], long, byte[], string)>());
             watched = results.NextRows<(byte[], byte[]?)>();
             own = CandidatesOf(results.NextRows<dynamic>());
         }
         if (rows.Count == 0)
             return (own, watched, []);
-        var among = sql.Among(rows, topic => news.IsShown(viewer, topic));
-        var found = CandidatesOf(connection.QueryOnce<dynamic>(among, sql.Parameters(rows.Select(r => r.Id))));
+        var (among, values) = sql.Among(rows, row => news.IsShown(viewer, row));
+        var found = CandidatesOf(connection.QueryOnce<dynamic>(among, values));
         if (rows.Count >= limit && found.Count < rows.Count)
         {
             found = CandidatesOf(connection.QueryOnce<dynamic>(sql.Addressed(condition, limit), Parameters()));
             var parameters = Parameters();
             parameters.Add("last", Ids.Bytes(found.Select(f => f.Id).OrderDescending().ElementAtOrDefault(limit - 1)));
             var later = sql.Sources($"{condition} AND id > @last", MaxSources);
-            rows = SourcesOf(connection.QueryOnce<(byte[], byte[], string)>(later, parameters));
+            rows = SourcesOf(connection.QueryOnce<(byte[], long, byte[], string)>(later, parameters));
         }
         return ([.. found, .. own], watched, rows.ConvertAll(r => r.Topic));
 
@@ -397,8 +397,8 @@ public sealed class NotificationReader(
         }
     }
 
-    private static List<(Guid Id, Guid Topic, string Kind)> SourcesOf(IEnumerable<(byte[] Id, byte[] Topic, string Kind)> rows) =>
-        [.. rows.Select(r => (Ids.Of(r.Id), Ids.Of(r.Topic), r.Kind))];
+    private static List<MentionRow> SourcesOf(IEnumerable<(byte[] Id, long Origin, byte[] Topic, string Kind)> rows) =>
+        [.. rows.Select(r => new MentionRow(Ids.Of(r.Id), r.Origin, Ids.Of(r.Topic), r.Kind))];
 
     private static List<Candidate> CandidatesOf(IEnumerable<dynamic> rows) =>
         rows.Select(r => new Candidate(

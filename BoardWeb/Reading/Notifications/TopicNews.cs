@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 
@@ -26,8 +27,10 @@ public sealed class TopicNews(
     /// <summary>False while the topics are read again after a repair.</summary>
     private bool IsRenewed => renewal.Completed >= feed.Rows!.Number;
 
-    /// <summary>True if it is known without a query that the topic is shown to the reader, as of the feed's last step.</summary>
-    internal bool IsShown(Viewer viewer, Guid topic) => IsRenewed && directory.Known.IsSeenBy(viewer, topic);
+    /// <summary>True if it is known without a query that the topic of the row is shown to the reader, as of the feed's last step. A later
+    /// row can have been written after its topic was closed.</summary>
+    internal bool IsShown(Viewer viewer, MentionRow row) =>
+        IsRenewed && (row.Origin == ImportedRow.Origin || row.Id <= feed.Seen[row.Origin]) && directory.Known.IsSeenBy(viewer, row.Topic);
 
     /// <summary>The reader has seen their notifications up to this id.</summary>
     internal async ValueTask<Guid> SeenUpToAsync(Guid account, CancellationToken cancel) =>
