@@ -265,20 +265,13 @@ public sealed class TopicTable
     /// <param name="before">As in <see cref="Recent(Viewer, Guid?, int)"/>.</param>
     public List<TopicPlace> ConversationsOf(Viewer viewer, Guid? before, int limit)
     {
-        var readers = new List<Guid>();
-        if (viewer.Participant is { } account)
-            readers.Add(account);
-        if (viewer.IsModerator)
-            readers.Add(Conversations.Moderators);
         lock (_gate)
-            return
-            [
-                .. readers
-                    .SelectMany(r => _conversations.TryGetValue(r, out var places) ? After(places, before).Take(limit) : [])
-                    .Distinct()
-                    .Order(NewestFirst)
-                    .Take(limit),
-            ];
+            return viewer.IsModerator
+                ? [.. LatestOf(viewer.Participant).Union(LatestOf(Conversations.Moderators)).Order(NewestFirst).Take(limit)]
+                : LatestOf(viewer.Participant);
+
+        List<TopicPlace> LatestOf(Guid? reader) =>
+            reader is { } id && _conversations.TryGetValue(id, out var places) ? [.. After(places, before).Take(limit)] : [];
     }
 
     /// <summary>The list entries of those of these topics that a reader can see. Unknown topics and duplicates are left out.</summary>

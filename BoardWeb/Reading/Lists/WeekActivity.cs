@@ -36,7 +36,7 @@ public sealed class WeekActivity(TopicReader topics, TopicDirectory directory, C
     }
 
     /// <summary>Who posted most, at most <see cref="ShownPeople"/>.</summary>
-    public async Task<IReadOnlyList<ActivePerson>> PeopleAsync(CancellationToken cancel) => (await CountAsync(cancel)).People;
+    public async Task<IReadOnlyList<ActivePerson>> PeopleAsync(CancellationToken cancel) => (await CountAsync(cancel)).People.Value;
 
     private async Task<Count> CountAsync(CancellationToken cancel)
     {
@@ -47,33 +47,30 @@ public sealed class WeekActivity(TopicReader topics, TopicDirectory directory, C
 
     private Count CountOf(TopicTable table, Guid since)
     {
-        var posts = directory
+        var authors = directory
             .Posts.Public(LatestPosts.MaxPosts, since)
-            .CountBy(p => (p.Topic, p.Author))
-            .Select(p => (p.Key.Topic, p.Key.Author, Posts: p.Value))
+            .ToLookup(p => p.Topic, p => p.Author)
+            .Where(topic => table.ChannelOf(topic.Key) != Conversations.Channel)
             .ToList();
-        posts.RemoveAll(p => table.ChannelOf(p.Topic) == Conversations.Channel);
-        return new(
+        var busiest = authors
+            .Select(topic => (People: topic.Distinct().Count(), Posts: topic.Count(), Topic: topic.Key))
+            .Where(t => t.People > 1)
+            .OrderDescending();
+        return new([.. busiest.Select(t => t.Topic)], new(MostActive));
+
+        List<ActivePerson> MostActive() =>
             [
-                .. posts
-                    .GroupBy(p => p.Topic)
-                    .Where(t => t.Count() > 1)
-                    .OrderByDescending(t => t.Count())
-                    .ThenByDescending(t => t.Sum(p => p.Posts))
-                    .ThenByDescending(t => t.Key)
-                    .Select(t => t.Key),
-            ],
-            [
-                .. posts
-                    .Where(p => table.IsSeenBy(Viewer.Guest, p.Topic))
-                    .GroupBy(p => p.Author)
-                    .Select(a => new ActivePerson(a.Key, a.Sum(p => p.Posts)))
+                .. authors
+                    .Where(topic => table.IsSeenBy(Viewer.Guest, topic.Key))
+                    .SelectMany(topic => topic)
+                    .CountBy(author => author)
+                    .Select(a => new ActivePerson(a.Key, a.Value))
                     .OrderByDescending(a => a.Posts)
                     .ThenBy(a => a.Id)
                     .Take(ShownPeople),
-            ]
-        );
+            ];
     }
 
-    private sealed record Count(IReadOnlyList<Guid> Topics, IReadOnlyList<ActivePerson> People);
+    /// <param name="People">Few pages need them.</param>
+    private sealed record Count(IReadOnlyList<Guid> Topics, Lazy<List<ActivePerson>> People);
 }
