@@ -52,7 +52,8 @@ public sealed class GalleryTable(BoardDatabase database, ChangeFeed feed)
     public async Task<List<string>?> KeysWithAsync(Guid gallery, Guid file, CancellationToken cancel)
     {
         var sql = $"""
-            SELECT d.doc_key, d.id > {Cleared} AND d.id = {LatestOf("d.doc_key")} FROM document d WHERE {OfCollection} AND d.body LIKE @file
+            SELECT d.doc_key, d.id > {Cleared} AND d.id = {LatestOf("d.doc_key")} AS is_current
+            FROM document d WHERE {OfCollection} AND d.body LIKE @file
             """;
         var rows = await ReadAsync<(string Key, bool IsCurrent)>(sql, Parameters(gallery, new { file = $"%\"file\":\"{file}\"%" }), cancel);
         return rows.Count == 0 ? null : [.. rows.Where(row => row.IsCurrent).Select(row => row.Key)];
