@@ -5,6 +5,7 @@ using AngleSharp.Dom;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Reading.Notifications;
+using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.BoardWeb.Web.Fragments;
 using Xunit;
@@ -129,6 +130,23 @@ public sealed class SharedListTests(MariaDbStage ring)
                 await member.OwnPageAsync($"/t/{topic}");
             }
         }
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Members_who_share_the_page_of_messages_get_only_their_own_conversations()
+    {
+        using var ann = await Member.SignUpAsync(ring);
+        using var ben = await Member.SignUpAsync(ring);
+        using var writer = await Reader.NewAsync(ring);
+        var talks = new List<(Member To, Guid Id)>();
+        foreach (var member in new[] { ann, ben })
+        {
+            string[] to = [member.Name];
+            var message = new { to, title = "Hello", body = $"Hello {PageTests.Unique()}" };
+            talks.Add((member, (Guid)(await writer.CallAsync("POST conversations", message))["id"]!));
+        }
+        foreach (var (member, id) in talks.Concat(talks))
+            Assert.Equal([$"t-{id}"], (await member.OwnPageAsync("/messages")).QuerySelectorAll(".topics > li").Select(row => row.Id));
     }
 
     [Fact]
