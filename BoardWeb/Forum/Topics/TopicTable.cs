@@ -266,11 +266,12 @@ public sealed class TopicTable
     public List<TopicPlace> ConversationsOf(Viewer viewer, Guid? before, int limit)
     {
         lock (_gate)
-            return viewer.IsModerator
-                ? [.. LatestOf(viewer.Participant).Union(LatestOf(Conversations.Moderators)).Order(NewestFirst).Take(limit)]
-                : LatestOf(viewer.Participant);
+        {
+            var own = ListOf(viewer.Participant);
+            return viewer.IsModerator ? [.. own.Union(ListOf(Conversations.Moderators)).Order(NewestFirst).Take(limit)] : own;
+        }
 
-        List<TopicPlace> LatestOf(Guid? reader) =>
+        List<TopicPlace> ListOf(Guid? reader) =>
             reader is { } id && _conversations.TryGetValue(id, out var places) ? [.. After(places, before).Take(limit)] : [];
     }
 
