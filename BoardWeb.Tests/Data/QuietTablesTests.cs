@@ -44,14 +44,38 @@ public sealed class QuietTablesTests
     {
         NewRows[] suspects =
         [
-            Usual with { QuietEnd = Id(-1) },
-            Usual with { Rows = [Post(Present, -60)] },
-            Usual with { Rows = [Post(Failed, 0)] },
-            Usual with { Rows = [Post(9, 0)] },
-            Usual with { Heartbeats = new(Heartbeats) { [Failed] = Now } },
-            Usual with { Heartbeats = new(Heartbeats) { [Present] = At(-600) } },
-            Usual with { Heartbeats = new(Heartbeats) { [9] = Now } },
-            Usual with { Restarts = [(Present, Id(-600))] },
+            Usual with
+            {
+                QuietEnd = Id(-1),
+            },
+            Usual with
+            {
+                Rows = [Post(Present, -60)],
+            },
+            Usual with
+            {
+                Rows = [Post(Failed, 0)],
+            },
+            Usual with
+            {
+                Rows = [Post(9, 0)],
+            },
+            Usual with
+            {
+                Heartbeats = new(Heartbeats) { [Failed] = Now },
+            },
+            Usual with
+            {
+                Heartbeats = new(Heartbeats) { [Present] = At(-600) },
+            },
+            Usual with
+            {
+                Heartbeats = new(Heartbeats) { [9] = Now },
+            },
+            Usual with
+            {
+                Restarts = [(Present, Id(-600))],
+            },
         ];
         Assert.All(suspects, news => Assert.False(_rule.Allow(news, Now)));
     }

@@ -142,7 +142,12 @@ public sealed class SharedListTests(MariaDbStage ring)
         foreach (var member in new[] { ann, ben })
         {
             string[] to = [member.Name];
-            var message = new { to, title = "Hello", body = $"Hello {PageTests.Unique()}" };
+            var message = new
+            {
+                to,
+                title = "Hello",
+                body = $"Hello {PageTests.Unique()}",
+            };
             talks.Add((member, (Guid)(await writer.CallAsync("POST conversations", message))["id"]!));
         }
         foreach (var (member, id) in talks.Concat(talks))

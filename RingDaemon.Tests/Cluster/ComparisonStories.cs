@@ -44,7 +44,17 @@ public sealed class ComparisonStories
         await using var cluster = ComparedSystem.All.Single(s => s.Name == name).Create(place.Port);
         cluster.InZones = true;
         await cluster.StartAsync(Cancel);
-        await using var link = await DelayedLink.StartAsync(cluster.Network!.Name, [["n1"], ["n2"], ["n3"]], delay: 20, loss: 0, Cancel);
+        await using var link = await DelayedLink.StartAsync(
+            cluster.Network!.Name,
+            [
+                ["n1"],
+                ["n2"],
+                ["n3"],
+            ],
+            delay: 20,
+            loss: 0,
+            Cancel
+        );
         Assert.InRange((await cluster.Network.PingAsync(seconds: 2, Cancel)).Min(), 38, double.MaxValue);
         await cluster.ResumeAsync(Cancel);
         foreach (var node in cluster.Nodes)

@@ -67,7 +67,10 @@ public sealed class ComparisonTests
         Assert.Equal(valid, !report.Void().Any());
 
         SystemNumbers Far(string name, double rate, double wait) =>
-            Measured(name, rate, 0) with { Far = new(Summary.Of([wait]), Summary.Of([40]), Summary.Of([ping])) };
+            Measured(name, rate, 0) with
+            {
+                Far = new(Summary.Of([wait]), Summary.Of([40]), Summary.Of([ping])),
+            };
     }
 
     [Theory]

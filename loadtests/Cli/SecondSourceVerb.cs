@@ -16,8 +16,8 @@ internal static class SecondSourceVerb
         {
             var (ring, all) = (new SecondSourceRun(TimeSpan.FromSeconds(run.Get(during)), run.Port), new List<SourceNumbers?>());
             foreach (var engine in (Engine[])[Engine.MariaDB, Engine.MySQL])
-                foreach (var count in (int[])[1, 2])
-                    all.Add(await run.Series.RunAsync($"{engine}, sources: {count}", () => ring.RunAsync(engine, count, cancel), cancel));
+            foreach (var count in (int[])[1, 2])
+                all.Add(await run.Series.RunAsync($"{engine}, sources: {count}", () => ring.RunAsync(engine, count, cancel), cancel));
             var report = new SecondSourceReport(run.Get(during), RunSeries.FileSystem, [.. all.OfType<SourceNumbers>()]);
             return new("The cost of a second replication source", report, report.Body(), report.Verdicts());
         }

@@ -28,13 +28,9 @@ internal sealed record Site(Option[] Options, Func<Run, Func<RingUnderTest?, Tas
 
     /// <summary>A ring in a temporary folder.</summary>
     /// <param name="upOptions">Further options of <c>connect up</c>.</param>
-    public static Site NewRing(int nodes, params string[] upOptions) =>
-        new(
-            Servers().Options,
-            async (run, measure, cancel) =>
-            {
-                await using var temporary = new TemporaryRing();
-                await measure(await temporary.StartAsync(run.Engine, nodes, run.Port, upOptions, cancel));
-            }
-        );
+    public static Site NewRing(int nodes, params string[] upOptions) => new(Servers().Options, async (run, measure, cancel) =>
+        {
+            await using var temporary = new TemporaryRing();
+            await measure(await temporary.StartAsync(run.Engine, nodes, run.Port, upOptions, cancel));
+        });
 }

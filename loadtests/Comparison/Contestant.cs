@@ -61,7 +61,17 @@ internal sealed class Contestant(ComparedSystem system, ComparisonOptions option
         _version = await Cluster.VersionAsync(cancel);
         if (Cluster.Network is not { } network)
             return _version;
-        _link = await DelayedLink.StartAsync(network.Name, [["n1"], ["n2"], ["n3"]], options.Distance / 2, loss: 0, cancel);
+        _link = await DelayedLink.StartAsync(
+            network.Name,
+            [
+                ["n1"],
+                ["n2"],
+                ["n3"],
+            ],
+            options.Distance / 2,
+            loss: 0,
+            cancel
+        );
         _quietPings = Summary.Of(await network.PingAsync(seconds: 2, cancel));
         if (!options.IsDistance(_quietPings))
             throw new MeasurementException($"A round trip between the zones must take {options.Distance} ms, but is: {_quietPings}");

@@ -18,8 +18,7 @@ public sealed record DayTurn(string Board, double Rate, double OpenPages, string
     public int Errors => Load.Outcomes.Where(o => o.Key is not (Outcome.Ok or Outcome.Pending)).Sum(o => o.Value);
 
     /// <summary>A late generator or an unexpected answer says nothing about the limit of the board.</summary>
-    public bool IsOverloaded =>
-        Load.Latency.P99 >= MaxMilliseconds || Errors > Load.Outcomes[Outcome.Wrong] || OpenPages < MinOpenPages;
+    public bool IsOverloaded => Load.Latency.P99 >= MaxMilliseconds || Errors > Load.Outcomes[Outcome.Wrong] || OpenPages < MinOpenPages;
 
     public bool Holds => !IsOverloaded && Errors == 0 && Load.Void.Count == 0;
 

@@ -33,7 +33,11 @@ internal sealed class DayRun(BoardPair pair, int people, double firstRate, int s
         await pair.StartAsync(cancel);
         using var boards = new BoardSwitch(pair);
         BoardSide[] sides = rounds is null ? [boards.Checkout] : [boards.Checkout, boards.Release];
-        List<DayTurn>[] turns = [[], []];
+        List<DayTurn>[] turns =
+        [
+            [],
+            [],
+        ];
         try
         {
             foreach (var side in sides)

@@ -136,10 +136,8 @@ public sealed class PoolRun(RingUnderTest ring, CancellationToken cancel) : IDis
     /// <summary>The page below the verdicts.</summary>
     /// <param name="image">The name of the file with the charts.</param>
     public string Body(string image) =>
-        MarkdownTable.Of(
-            Traces,
-            "load | requests | errors | median, ms | p99, ms | sizes of the pool",
-            t => $"{t.Name} | {t.Requests:N0} | {t.Errors} | {t.Latency.P50:0.0} | {t.Latency.P99:0.0} | {string.Join(", ", t.Sizes)}"
+        MarkdownTable.Of(Traces, "load | requests | errors | median, ms | p99, ms | sizes of the pool", t =>
+            $"{t.Name} | {t.Requests:N0} | {t.Errors} | {t.Latency.P50:0.0} | {t.Latency.P99:0.0} | {string.Join(", ", t.Sizes)}"
         )
         + $"\nPictures have 48 KiB, and cache nodes {CapacityMegabytes} MB. Every answer is compared with the uploaded picture.\n"
         + (Charts.Count > 0 ? $"\n![Charts]({image})\n" : "");

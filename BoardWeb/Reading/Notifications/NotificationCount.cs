@@ -19,10 +19,7 @@ public sealed class NotificationCount(NotificationReader notifications, Notifica
     private const int EntryIds = 25;
 
     private readonly Cache<Viewer, (int Count, List<Guid> Topics)> _known = new(MaxIds, feed.Versions, (viewer, known) =>
-        Math.Max(
-            scopes.VersionOf(viewer, known.Topics),
-            known.Count > 0 ? feed.Versions.Of(viewer.Account!.Value, CoreTables.ReadMark) : 0
-        )
+        Math.Max(scopes.VersionOf(viewer, known.Topics), known.Count > 0 ? feed.Versions.Of(viewer.Account!.Value, CoreTables.ReadMark) : 0)
     )
     {
         SizeOf = known => EntryIds + known.Topics.Count,

@@ -460,9 +460,7 @@ public sealed class Unread(
 
     /// <summary>For 10,000 readers. A value depends on all posts, and on the marks, levels and ignored people of its reader.</summary>
     private static Cache<Viewer, T> ForReaders<T>(Versions versions, TopicDirectory directory, IgnoredPeople ignoring) =>
-        new(10_000, versions, (viewer, _) =>
-            Math.Max(directory.VersionOfAll, VersionOfReader(versions, ignoring, viewer.Account!.Value))
-        );
+        new(10_000, versions, (viewer, _) => Math.Max(directory.VersionOfAll, VersionOfReader(versions, ignoring, viewer.Account!.Value)));
 
     private static long VersionOfReader(Versions versions, IgnoredPeople ignoring, Guid account) =>
         Math.Max(versions.Of(account, CoreTables.ReadMark, CoreTables.Attention), ignoring.VersionOf(account));
