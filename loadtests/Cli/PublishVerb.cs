@@ -17,7 +17,7 @@ internal static class PublishVerb
             (run, _) =>
             {
                 var folder = Path.Combine(Provenance.Repository, "artifacts", "benchmarks", run.Get(commit));
-                ReportCollection.Add(folder, run.Get(part), run.Get(results));
+                CollectedReports.Add(folder, run.Get(part), run.Get(results));
                 return Task.FromResult<Findings?>(null);
             }
         )

@@ -4,7 +4,7 @@ using Connect.LoadTests.Ring;
 namespace Connect.LoadTests.Results;
 
 /// <summary>Collects the reports of all parts of scripts/benchmarks in one page, with their pictures beside it.</summary>
-public static partial class ReportCollection
+public static partial class CollectedReports
 {
     /// <summary>Adds or replaces a part of <c>README.md</c> in <paramref name="folder"/>.</summary>
     /// <param name="results">Has the reports of the part: each NAME.md beside a NAME.json, also in the folders below.</param>

@@ -3,7 +3,7 @@ using Connect.LoadTests.Ring;
 
 namespace Connect.RingDaemon.Tests.Measuring;
 
-public sealed class ReportCollectionTests : IDisposable
+public sealed class CollectedReportsTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("connect-benchmarks-").FullName;
 
@@ -24,7 +24,7 @@ public sealed class ReportCollectionTests : IDisposable
 
     [Fact]
     public void A_part_without_a_report_is_an_error() =>
-        Assert.Throws<MeasurementException>(() => ReportCollection.Add(_folder, "pages", $"{_folder}/pages"));
+        Assert.Throws<MeasurementException>(() => CollectedReports.Add(_folder, "pages", $"{_folder}/pages"));
 
     private void Add(string part, string text)
     {
@@ -33,6 +33,6 @@ public sealed class ReportCollectionTests : IDisposable
         File.WriteAllText($"{results}/report.json", "{}");
         File.WriteAllText($"{results}/notes.md", "no report");
         File.WriteAllText($"{results}/chart.svg", text);
-        ReportCollection.Add(_folder, part, $"{_folder}/{part}");
+        CollectedReports.Add(_folder, part, $"{_folder}/{part}");
     }
 }
