@@ -1,8 +1,10 @@
+using System.Net;
 using System.Net.Http.Json;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Reading.Live;
 using Connect.BoardWeb.Tests.Stage;
 using Xunit;
@@ -77,13 +79,13 @@ public sealed class RecentChangesTests
             foreach (var marks in positions)
             {
                 var stored = await node.Service<PostReader>().BeyondAsync(topic, marks, Viewer.Guest, default);
-                var found = await node.Service<ArrivalWatch>().MissedAsync(topic, marks, reconnects: false, Viewer.Guest, default);
+                var found = await node.Service<ArrivalWatch>().MissedAsync(topic, marks, Viewer.Guest, default);
                 Assert.Equal(stored.Select(row => (row.Id, row.Post.Id)), found.Select(row => (row.Id, row.Post.Id)));
             }
         }
         var watch = stage.B.Service<ArrivalWatch>();
-        Assert.NotEmpty(await watch.MissedAsync(topic, positions[1], reconnects: false, Viewer.Guest, default));
-        var nothing = watch.MissedAsync(topic, stage.B.Service<ChangeFeed>().Seen, reconnects: false, Viewer.Guest, default);
+        Assert.NotEmpty(await watch.MissedAsync(topic, positions[1], Viewer.Guest, default));
+        var nothing = watch.MissedAsync(topic, stage.B.Service<ChangeFeed>().Seen, Viewer.Guest, default);
         Assert.True(nothing.IsCompletedSuccessfully, "it waits for the database");
         Assert.Empty(await nothing);
 
@@ -96,20 +98,41 @@ public sealed class RecentChangesTests
     }
 
     [Fact, Trait("Run", "all")]
-    public async Task Lists_get_replies_but_no_reactions()
+    public async Task No_stream_opens_for_a_topic_that_another_node_has_just_hidden()
+    {
+        await using var stage = await SendingStage.StartAsync("MariaDB");
+        using var admin = stage.Admin();
+        using var guest = stage.B.Client();
+        var (topic, _) = await stage.TopicAsync("Open at first");
+        Assert.Equal(HttpStatusCode.OK, await StatusAsync());
+        (await admin.PatchAsJsonAsync($"/api/v1/topics/{topic}", new { hidden = true })).EnsureSuccessStatusCode();
+        Assert.Equal(HttpStatusCode.NotFound, await StatusAsync());
+
+        async Task<HttpStatusCode> StatusAsync()
+        {
+            using var response = await guest.GetAsync($"/t/{topic}/live", HttpCompletionOption.ResponseHeadersRead);
+            return response.StatusCode;
+        }
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Lists_get_replies_but_no_reactions_and_all_count_as_arrivals()
     {
         await using var stage = await SendingStage.StartAsync("MariaDB");
         using var admin = stage.Admin();
         var (topic, first) = await stage.TopicAsync("Liked");
+        var (_, unwatched) = await stage.TopicAsync("Another");
         await stage.B.StepAsync();
         var watch = stage.B.Service<ArrivalWatch>();
         using var page = await watch.SubscribeAsync(topic, Viewer.Guest, default);
         using var list = await watch.SubscribeAsync(ArrivalWatch.AllTopics, Viewer.Guest, default);
+        (await admin.PutAsJsonAsync($"/api/v1/posts/{unwatched}/reactions/like", new { })).EnsureSuccessStatusCode();
         (await admin.PutAsJsonAsync($"/api/v1/posts/{first}/reactions/like", new { })).EnsureSuccessStatusCode();
         (await admin.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "A reply" })).EnsureSuccessStatusCode();
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         Assert.Equal(first, (await page.Arrivals.ReadAsync(limit.Token)).Arrived.Post.Id);
         Assert.Equal("A reply", (await list.Arrivals.ReadAsync(limit.Token)).Arrived.Post.Body);
+        Assert.Equal(3, stage.B.Service<BoardMetrics>().Arrivals.Value);
     }
 
     private static Guid Id(int number) => new(number, 0, 0, new byte[8]);
