@@ -1,5 +1,4 @@
 using Connect.LoadTests.Results;
-using Connect.LoadTests.Ring;
 
 namespace Connect.RingDaemon.Tests.Measuring;
 
@@ -24,7 +23,7 @@ public sealed class CollectedReportsTests : IDisposable
 
     [Fact]
     public void A_part_without_a_report_is_an_error() =>
-        Assert.Throws<MeasurementException>(() => CollectedReports.Add(_folder, "pages", $"{_folder}/pages"));
+        Assert.Throws<FileNotFoundException>(() => CollectedReports.Add(_folder, "pages", $"{_folder}/pages"));
 
     private void Add(string part, string text)
     {

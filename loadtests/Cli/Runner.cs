@@ -30,7 +30,7 @@ internal static class Runner
             // Ctrl-C also reaches child processes, which then fail in their own ways.
             await Console.Error.WriteLineAsync(
                 cancel.IsCancellationRequested ? "Interrupted. The result of this run was not written."
-                : e is MeasurementException ? e.Message
+                : e is MeasurementException or FileNotFoundException ? e.Message
                 : e.ToString()
             );
             return NoValidResult;

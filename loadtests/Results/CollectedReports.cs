@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Results;
 
@@ -8,7 +7,7 @@ public static partial class CollectedReports
 {
     /// <summary>Adds or replaces a part of <c>README.md</c> in <paramref name="folder"/>.</summary>
     /// <param name="results">Has the reports of the part: each NAME.md beside a NAME.json, also in the folders below.</param>
-    /// <exception cref="MeasurementException">There is no report.</exception>
+    /// <exception cref="FileNotFoundException">There is no report.</exception>
     public static void Add(string folder, string part, string results)
     {
         var reports = (Directory.Exists(results) ? Directory.GetFiles(results, "*.md", SearchOption.AllDirectories) : [])
@@ -16,7 +15,7 @@ public static partial class CollectedReports
             .Order(StringComparer.Ordinal)
             .ToList();
         if (reports.Count == 0)
-            throw new MeasurementException($"The part {part} has no report in {results}.");
+            throw new FileNotFoundException($"The part {part} has no report in {results}.");
         var parts = Directory.CreateDirectory(Path.Combine(folder, "parts")).FullName;
         var images = Directory.CreateDirectory(Path.Combine(folder, "images", part)).FullName;
         File.WriteAllLines(Path.Combine(parts, $"{part}.txt"), reports.Select(WithPictures));

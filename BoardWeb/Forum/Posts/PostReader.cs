@@ -277,8 +277,7 @@ public sealed class PostReader(
         );
 
     /// <summary>A value of an unexpected type counts as true, so that it cannot hide a removal or an erasure.</summary>
-    private static bool IsTrue(object row, string column) =>
-        ((IDictionary<string, object?>)row)[column] is not (null or 0 or 0L or false);
+    private static bool IsTrue(object row, string column) => ((IDictionary<string, object?>)row)[column] is not (null or 0 or 0L or false);
 
     private static DynamicParameters WithReader(Viewer viewer, object parameters)
     {
