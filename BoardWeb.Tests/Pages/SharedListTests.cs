@@ -4,6 +4,7 @@ using System.Text.Json;
 using AngleSharp.Dom;
 using AngleSharp.Html.Dom;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
@@ -152,6 +153,22 @@ public sealed class SharedListTests(MariaDbStage ring)
         }
         foreach (var (member, id) in talks.Concat(talks))
             Assert.Equal([$"t-{id}"], (await member.OwnPageAsync("/messages")).QuerySelectorAll(".topics > li").Select(row => row.Id));
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_shared_list_has_the_current_link_to_older_topics()
+    {
+        using var ann = await Member.SignUpAsync(ring);
+        for (var i = 0; i < TopicReader.PageSize; i++)
+            await ring.TopicAsync();
+        var links = new List<string?>();
+        for (var i = 0; i < 3; i++)
+        {
+            await ring.TopicAsync();
+            foreach (var list in (string[])["/", "/c/general"])
+                links.Add((await ann.OwnPageAsync(list)).QuerySelector("a.older")!.GetAttribute("href"));
+        }
+        Assert.Distinct(links);
     }
 
     [Fact]
