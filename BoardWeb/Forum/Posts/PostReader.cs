@@ -315,8 +315,8 @@ public sealed class PostReader(
         );
         if (withheld.Select(Ids.Bytes).ToList() is [_, ..] without)
         {
-            // Each repetition needs another name.
-            var (name, more) = ($"withheld{where.Length}", new DynamicParameters(parameters));
+            // Each repetition needs another name, also after Dapper has appended the numbers of the items.
+            var (name, more) = ($"withheld{where.Length}x", new DynamicParameters(parameters));
             more.Add(name, without);
             return Query(connection, isTopic, $"{where} AND p.id NOT IN @{name}", backwards, limit, more, viewer);
         }
