@@ -9,6 +9,16 @@ namespace Connect.BoardWeb.Tests.Web;
 /// <summary>Parts of pages that are compressed once.</summary>
 public sealed class FragmentTests
 {
+    [Theory]
+    [InlineData("<a href=\"?before=7\">", true)]
+    [InlineData("<a href=\"?before=7\" dir=\"auto\">", false)]
+    public void A_page_is_not_shared_if_its_markup_differs_from_an_own_text(string html, bool isShared)
+    {
+        var template = new PageTemplate();
+        template.Add(Encoding.UTF8.GetBytes(html), new("key", ["before=7\">"], "reader") { Private = "before=7" });
+        Assert.Equal(isShared, template.IsAnonymous);
+    }
+
     /// <summary>The decompressor verifies the checksum and the length. Few different bytes compress well, and 256 not at all.</summary>
     [Theory]
     [InlineData(1)]

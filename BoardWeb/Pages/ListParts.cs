@@ -47,6 +47,7 @@ public static class ListParts
         return await services.GetRequiredService<MemberParts>().ShapeAsync(page, list, cursor, own) is { } shape
             ? shape with
             {
+                Private = page.Next is null ? null : $"before={page.Next}",
                 Rows = await services.GetRequiredService<TopicRowHtml>().RenderAllAsync(rows),
                 CountOf = subject => CountOf(overview, subject),
             }

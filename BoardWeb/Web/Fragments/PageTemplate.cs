@@ -13,7 +13,7 @@ public sealed class PageTemplate
     /// <summary>The compressed size in bytes.</summary>
     public int Bytes => _items.OfType<Shared>().Sum(item => item.Part.Bytes);
 
-    /// <summary>False if the reader's id is outside the gaps.</summary>
+    /// <summary>False if the reader's id or <see cref="PageShape.Private"/> is outside the gaps.</summary>
     public bool IsAnonymous { get; private set; } = true;
 
     public void Add(GzipPart part) => _items.Add(new Shared(part));
@@ -35,7 +35,7 @@ public sealed class PageTemplate
             for (var i = 0; i < own.Length; i++)
                 if (html.IndexOf(own[i]) is >= 0 and var at && at < end && own[i].Length > 0)
                     (end, found) = (at, i);
-            IsAnonymous &= shape is null || html[..end].IndexOf(Encoding.UTF8.GetBytes(shape.Reader)) < 0;
+            IsAnonymous &= !Contains(html[..end], shape?.Reader) && !Contains(html[..end], shape?.Private);
             Add(end is > 0 and < MinCompressedBytes ? GzipPart.Store(html[..end]) : GzipPart.Compress(html[..end]));
             if (found < 0)
                 return;
@@ -71,6 +71,9 @@ public sealed class PageTemplate
 
         static GzipPart Store(string html) => GzipPart.Store(Encoding.UTF8.GetBytes(html));
     }
+
+    private static bool Contains(ReadOnlySpan<byte> html, string? text) =>
+        text is not null && html.IndexOf(Encoding.UTF8.GetBytes(text)) >= 0;
 
     private abstract record Item;
 
