@@ -47,12 +47,13 @@ public sealed class TopicNews(
         if (watched.Count == 0)
             return [];
         var (me, table) = (scope.Viewer.Account!.Value, await directory.CurrentAsync(cancel));
-        var isRenewed = IsRenewed;
+        // The directory knows only the latest public post, and moderators are also told of staff notes.
+        var usesDirectory = IsRenewed && !scope.Viewer.ModeratesAny;
         var active = new Dictionary<Guid, (TopicEntry? Known, Guid Since)>();
         foreach (var row in watched.Where(w => w.Since is not null))
         {
             var (id, since) = (Ids.Of(row.Topic), dates.Of(Ids.Of(row.Since!)));
-            if (!isRenewed)
+            if (!usesDirectory)
                 active.TryAdd(id, (null, since));
             else if (table.ShownEntryOf(scope.Viewer, id) is { HeldFor: null, IsEmpty: false } entry && entry.Latest > since)
                 active.TryAdd(id, (entry, since));
