@@ -142,6 +142,8 @@ public sealed class BoardNode : IAsyncDisposable
     /// <summary>A token with all scopes, which the person has created themselves.</summary>
     public async Task<string> OwnTokenAsync(AccountView person, bool unlimited = false)
     {
+        // After a stall of the machine, the daemon's last answer is too old for a moment.
+        await Wait.UntilAsync(() => Task.FromResult(Service<IWriteGate>().Closed is null), "the node takes writes");
         var user = Identity.Of(person, "test", DateTimeOffset.UtcNow);
         var wanted = new TokenRequest("test", unlimited, TokenScopes.Of(TokenScopes.All));
         return (await Service<TokenCreation>().CreateAsync(user, person.Id, wanted, CancellationToken.None)).Token;
