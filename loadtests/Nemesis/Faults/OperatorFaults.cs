@@ -1,3 +1,5 @@
+using Connect.LoadTests.Ring;
+
 namespace Connect.LoadTests.Nemesis.Faults;
 
 /// <summary>An administrator runs statements on a node's server.</summary>
@@ -67,7 +69,14 @@ public sealed class HeldLock(string node, string what, string statements, bool k
         if (!killed)
             return;
         await context.RunFixAsync(cancel);
-        await _session.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // the command has ended the session
+        try
+        {
+            await _session;
+        }
+        catch (MeasurementException)
+        {
+            // The command has ended the session.
+        }
     }
 }
 
