@@ -6,7 +6,7 @@ namespace Connect.BoardWeb.Web.Fragments;
 /// <param name="Reader">The reader's id. A page that still contains it without the own texts is not shared.</param>
 public sealed record PageShape(object Key, string[] Own, string Reader)
 {
-    /// <summary>A part of an own text. As with <see cref="Reader"/>, a page is not shared if changed markup leaves it behind.</summary>
+    /// <summary>A part of an own text. A page that contains it outside the own texts is not shared.</summary>
     public string? Private { get; init; }
 
     /// <summary>What the view passes to <see cref="JoinsFragmentsAttribute.InsertRows"/>.</summary>
