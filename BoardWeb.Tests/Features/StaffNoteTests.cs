@@ -160,6 +160,30 @@ public sealed class StaffNoteTests(AccessBoards boards) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_number_of_new_posts_in_a_followed_topic_includes_notes_of_others_only_for_moderators()
+    {
+        var member = await _board.PersonAsync();
+        foreach (var person in new[] { member, _moderator })
+            await _board.CallAsync($"PUT topics/{_topic}/attention", new { level = "follow" }, person.Token);
+        await NoteAsync(_topic, "Of the reader");
+        var note = await NoteAsync(_topic, "First", _board.Token);
+        var reply = (Guid)(await _board.CallAsync($"POST topics/{_topic}/posts", new { body = "A reply" }))["id"]!;
+        Assert.Equal((note, 2), await NewsAsync(_moderator));
+        Assert.Equal((reply, 1), await NewsAsync(member));
+
+        await NoteAsync(_topic, "Second", _board.Token);
+        Assert.Equal((note, 3), await NewsAsync(_moderator));
+        Assert.Equal((reply, 1), await NewsAsync(member));
+
+        async Task<(Guid First, int Posts)> NewsAsync(Person person)
+        {
+            var items = (await _board.CallAsync("GET notifications", by: person.Token))["items"]!.AsArray();
+            var item = Assert.Single(items, each => (string?)each!["kind"] == "topic")!;
+            return ((Guid)item["post"]!, (int)item["posts"]!);
+        }
+    }
+
+    [Fact]
     public async Task The_form_works_without_scripts_has_its_own_draft_and_keeps_files_for_moderators()
     {
         var (browser, drafts, member) = (_moderator.Browser, _board.Node.Service<DraftStore>(), await _board.PersonAsync());

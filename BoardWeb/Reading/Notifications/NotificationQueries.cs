@@ -75,11 +75,31 @@ internal sealed class NotificationQueries(
     public string Newest =>
         $"""
             SELECT n.topic_id, n.id, n.author_id FROM (
-              SELECT (SELECT p.id FROM {Telling} AND p.topic_id = g.id {IsNotOvertaken}
+              SELECT (SELECT p.id FROM {Telling(_posts)} AND p.topic_id = g.id {IsNotOvertaken}
                 ORDER BY p.topic_id DESC, p.id DESC LIMIT 1) AS newest
               FROM topic g WHERE g.id IN @ids AND {topics.Is(Visibility.Shown, "g.id", hasPost: true)}
             ) f JOIN post n ON n.id = f.newest
             """;
+
+    /// <summary>Those of these topics that have new posts for the user, each with the first one and their number.</summary>
+    /// <param name="news">Must not be empty.</param>
+    public (string Sql, Dictionary<string, object?> Values) Counted(List<NewestPost> news)
+    {
+        var (values, telling, parts) = (Parameters(), Telling(_posts with { Facts = PostFacts.All }), new List<string>());
+        foreach (var (i, newest) in news.Index())
+        {
+            values.Add($"t{i}", Ids.Bytes(newest.Topic));
+            values.Add($"m{i}", Ids.Bytes(newest.Mark));
+            parts.Add(
+                $"""
+                (SELECT u.topic_id, MIN(u.post), COUNT(*) FROM (
+                  SELECT p.topic_id, p.id AS post FROM {telling} AND p.topic_id = @t{i} AND p.id > @m{i} AND p.author_id <> @me
+                    AND {dates.Sql("p.id")} > @m{i} ORDER BY p.id LIMIT {Unread.MaxCounted}) u GROUP BY u.topic_id)
+                """
+            );
+        }
+        return (string.Join(" UNION ALL ", parts), values);
+    }
 
     /// <summary>Those of the posts <c>@ids</c> that reply to the user or mention them.</summary>
     public string Addressing =>
@@ -195,9 +215,9 @@ internal sealed class NotificationQueries(
             """;
 
     /// <summary>Tables and conditions: the post <c>p</c> can be a new one in a followed topic, unless the user wrote it.</summary>
-    private string Telling =>
+    private static string Telling(PostSql posts) =>
         $"""
-            post p FORCE INDEX (by_topic) {_posts.Joins} WHERE {_posts.Condition} AND p.author_id NOT IN @ignored
+            post p FORCE INDEX (by_topic) {posts.Joins} WHERE {posts.Condition} AND p.author_id NOT IN @ignored
               AND (p.node <> {ImportedRow.Origin} OR NOT EXISTS (SELECT 1 FROM read_mark k WHERE k.account_id = @me
                 AND k.subject_id = {MovedMarks.SubjectOf("p.topic_id")} AND k.up_to >= p.id))
             """;

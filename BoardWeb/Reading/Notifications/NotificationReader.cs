@@ -334,8 +334,12 @@ public sealed class NotificationReader(
             .OrderByDescending(f => f.Id)
             .ToList();
         var page = found.Take(limit).Where(f => f.Shown).ToList();
-        var counted = page.Where(f => f.Kind == NotificationKind.Topic).Select(f => followed[f.Topic]);
-        var counts = await unread.OfNewsAsync(scope.Viewer.Account!.Value, counted, cancel);
+        var counted = page.Where(f => f.Kind == NotificationKind.Topic).Select(f => followed[f.Topic]).ToList();
+        // Staff notes are news for moderators, although they are never unread.
+        var counts =
+            scope.Viewer.IsModerator && counted.Count > 0
+                ? await database.ReadAsync(c => CountWithNotes(c, sql, counted), cancel)
+                : await unread.OfNewsAsync(scope.Viewer.Account!.Value, counted, cancel);
         return (
             page.ConvertAll(WithCount),
             found.Count > limit ? found[limit - 1].Id : null,
@@ -395,6 +399,14 @@ public sealed class NotificationReader(
             all.Add("bound", Ids.Bytes(bound));
             return all;
         }
+    }
+
+    private static Dictionary<Guid, UnreadPosts> CountWithNotes(DbConnection connection, NotificationQueries sql, List<NewestPost> newest)
+    {
+        var (query, values) = sql.Counted(newest);
+        return connection
+            .QueryOnce<(byte[] Topic, byte[] First, long Count)>(query, values)
+            .ToDictionary(r => Ids.Of(r.Topic), r => new UnreadPosts(Ids.Of(r.First), (int)r.Count));
     }
 
     private static List<MentionRow> SourcesOf(IEnumerable<(byte[] Id, long Origin, byte[] Topic, string Kind)> rows) =>
