@@ -102,6 +102,7 @@ public sealed class BoardNode : IAsyncDisposable
             s.AddSingleton(new VisitDelay(Timeout.InfiniteTimeSpan));
             // No board asks a real site for a preview.
             s.AddSingleton(new PreviewNetwork((_, _) => throw new IOException(), (_, _, _) => throw new IOException()));
+            s.AddSingleton<IWriteGate>(p => ActivatorUtilities.CreateInstance<PatientGate>(p, daemon));
             services?.Invoke(s);
         });
         app.Services.GetRequiredService<WriteBatcher>().Origin = name switch
@@ -142,7 +143,7 @@ public sealed class BoardNode : IAsyncDisposable
     /// <summary>A token with all scopes, which the person has created themselves.</summary>
     public async Task<string> OwnTokenAsync(AccountView person, bool unlimited = false)
     {
-        // After a stall of the machine, the daemon's last answer is too old for a moment.
+        // After a stall of the machine, a late heartbeat can stop writes for a moment.
         await Wait.UntilAsync(() => Task.FromResult(Service<IWriteGate>().Closed is null), "the node takes writes");
         var user = Identity.Of(person, "test", DateTimeOffset.UtcNow);
         var wanted = new TokenRequest("test", unlimited, TokenScopes.Of(TokenScopes.All));

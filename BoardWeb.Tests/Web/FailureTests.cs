@@ -84,6 +84,7 @@ public sealed class FailureTests(MariaDbStage ring)
         await node.ReadyAsync();
         node.Daemon.Broken = true;
         await NotReadyAsync("has not answered");
+        await Wait.UntilAsync(() => Task.FromResult(node.Service<IWriteGate>().Closed is not null), "writes are refused");
         // Otherwise a post that is being saved would lose the permissions of its files.
         Assert.True(node.Service<IWriteGate>().HidesPrivatePlaces);
         // A restarted daemon has not heard of the others yet.
