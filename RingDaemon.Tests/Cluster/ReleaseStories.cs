@@ -8,11 +8,12 @@ using Connect.Node;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Replication;
+using Connect.RingDaemon.Tests.Backup;
 using Connect.RingDaemon.Tests.Local;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-/// <summary>Upgrades a ring from the real programs of earlier releases to those of this build.</summary>
+/// <summary>Upgrades a ring from the real programs of earlier releases to those of this build, and opens what they have saved.</summary>
 [Trait("Run", "all"), Trait("Needs", "idle machine")]
 public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
 {
@@ -74,12 +75,61 @@ public sealed class ReleaseStories(ITestOutputHelper output) : IAsyncDisposable
         await AssertNoWayBackAsync(_new, _old);
     }
 
+    [Theory]
+    [InlineData("e8f6dad4")]
+    [InlineData("f47e6262")]
+    public async Task The_backup_and_the_export_of_a_running_release_give_new_rings_with_every_post(string commit)
+    {
+        await StartAsync(commit);
+        await CheckUnderPostsAsync(OldVersion);
+        var (backups, export, passphrase) = (_build.At("backups"), _build.At("board.jsonl"), TestBackups.PassphraseOptions(_build.Path));
+        await ConnectAsync(_old, ExitCodes.Done, ["backup", backups, .. passphrase]);
+        await ConnectAsync(_old, ExitCodes.Done, "export", "--out", export);
+
+        await _ring.Local.DownAsync(wipe: true);
+        await CreateRingAsync(_new, "up", "--detach");
+        await ConnectAsync(_new, ExitCodes.Done, "import", export);
+        await AssertImportedAsync();
+
+        await _ring.Local.DownAsync(wipe: true);
+        await CreateRingAsync(_new, ["restore", backups, .. passphrase]);
+        await CheckUnderPostsAsync(NewVersion);
+    }
+
+    private async Task CreateRingAsync(string programs, params string[] command)
+    {
+        await ConnectAsync(programs, ExitCodes.Done, [.. command, "--engine", "mariadb", "--port", $"{_ring.Port}"]);
+        _ring.Attach();
+    }
+
+    /// <summary>Afterwards nobody posts, and all nodes have every acknowledged post.</summary>
+    private async Task CheckUnderPostsAsync(string version)
+    {
+        await using var posts = new SteadyPosts(_ring, postsPerSecond: 2);
+        await CheckAsync(version, version, version);
+        await posts.StopAsync();
+        await _ring.WholeAsync();
+    }
+
+    private async Task AssertImportedAsync()
+    {
+        await _ring.HealthyAsync();
+        using var guest = new Visitor();
+        var topic = await _ring.TopicAsync(_ring.Balancer);
+        foreach (var board in _ring.Names.Select(_ring.BoardOf))
+        {
+            await Eventually.RowsAsync(() => guest.SeesAsync($"{board}/t/{topic}", "the first post"), () => $"{board} lacks {topic}");
+            foreach (var hidden in _privateTopics)
+                Assert.False(await guest.SeesAsync($"{board}/t/{hidden}", Secret), $"{board} shows {hidden} to a guest");
+        }
+        await _ring.WholeAsync();
+    }
+
     private async Task StartAsync(string commit)
     {
         _old = (await RunAsync(ExitCodes.Done, Path.Combine(Programs.Repository, "scripts/get-release"), commit)).Trim();
         _new = await UpgradeStories.ReleaseOfThisBuildAsync(_build, NewVersion);
-        await ConnectAsync(_old, ExitCodes.Done, "up", "--detach", "--engine", "mariadb", "--port", $"{_ring.Port}");
-        _ring.Attach();
+        await CreateRingAsync(_old, "up", "--detach");
         await _reader.SignUpAsync(_ring.BoardOf("n1"), "Annabel");
         await _outsider.SignUpAsync(_ring.BoardOf("n1"), "Bartholomew");
         var program = await _ring.AcknowledgedAsync(_ring.BoardOf("n1"), "/api/v1/tokens", new { account = "A program", label = "old" });
