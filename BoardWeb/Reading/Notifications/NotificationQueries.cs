@@ -113,7 +113,7 @@ internal sealed class NotificationQueries(
             [
                 $"""
                     SELECT topic_id, {RowOrder.Latest("id")} AS since FROM (
-                      SELECT topic_id, id FROM attention WHERE account_id = @me AND {ValidId.Is("id")}
+                      SELECT topic_id, id FROM attention FORCE INDEX (by_account) WHERE account_id = @me AND {ValidId.Is("id")}
                       ORDER BY id DESC LIMIT {NotificationReader.MaxFollowed}
                     ) c GROUP BY topic_id
                     """,
@@ -258,7 +258,7 @@ internal sealed class NotificationQueries(
 
         string Of(string which) =>
             $"""
-                SELECT {Columns} FROM mention a
+                SELECT {Columns} FROM mention a FORCE INDEX (by_account)
                 WHERE {which} {condition} AND {Counts} ORDER BY id DESC LIMIT {limit}
                 """;
     }

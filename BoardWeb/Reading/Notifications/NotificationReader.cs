@@ -320,7 +320,8 @@ public sealed class NotificationReader(
     {
         var (after, limit) = (key.After, key.Limit);
         var before = after is null ? "" : "AND id < @bound";
-        var filter = new MentionFilter(before + (key.WithGrouped ? "" : " AND kind NOT IN @grouped"), after ?? Guid.Empty, limit + 1);
+        var condition = before + (key.WithGrouped ? "" : " AND kind NOT IN @grouped");
+        var filter = new MentionFilter(condition, after ?? Guid.Empty, limit + 1, Spare: limit / 2);
         var (addressed, watched, addressedIn) = await database.ReadAsync(
             c => Read(c, sql, scope.Viewer, filter, sql.OfAccount(before, filter.Limit)),
             cancel
@@ -355,7 +356,7 @@ public sealed class NotificationReader(
     }
 
     /// <summary>Finds the latest rows without the rules of access, and applies only the rules that they need. Mostly all are visible. The
-    /// whole rule is only used if earlier rows must take the places of invisible ones.</summary>
+    /// whole rule is only used if the spare rows cannot take the places of all invisible ones.</summary>
     /// <returns>Also the topics of the rows whose posts can change the result, at most <see cref="MaxSources"/>.</returns>
     private (List<Candidate> Addressed, List<(byte[] Topic, byte[]? Since)> Watched, List<Guid> Sources) Read(
         DbConnection connection,
@@ -365,11 +366,11 @@ public sealed class NotificationReader(
         string ofAccount
     )
     {
-        var (condition, bound, limit) = filter;
+        var (condition, bound, limit, spare) = filter;
         List<MentionRow> rows;
         List<(byte[], byte[]?)> watched;
         List<Candidate> own;
-        using (var results = connection.ExecuteOnce($"{sql.Sources(condition, limit)}; {sql.Watched}; {ofAccount}", Parameters()))
+        using (var results = connection.ExecuteOnce($"{sql.Sources(condition, limit + spare)}; {sql.Watched}; {ofAccount}", Parameters()))
         {
             rows = SourcesOf(results.NextRows<(byte[], long, byte[], string)>());
             watched = results.NextRows<(byte[], byte[]?)>();
@@ -379,7 +380,7 @@ public sealed class NotificationReader(
             return (own, watched, []);
         var (among, values) = sql.Among(rows, row => news.IsShown(viewer, row));
         var found = CandidatesOf(connection.QueryOnce<dynamic>(among, values));
-        if (rows.Count >= limit && found.Count < rows.Count)
+        if (rows.Count >= limit + spare && rows.Count - found.Count > spare)
         {
             found = CandidatesOf(connection.QueryOnce<dynamic>(sql.Addressed(condition, limit), Parameters()));
             var parameters = Parameters();
@@ -418,7 +419,8 @@ public sealed class NotificationReader(
             .ToList();
 
     /// <param name="Condition">A further condition, or an empty string. It can use <c>@bound</c>.</param>
-    private readonly record struct MentionFilter(string Condition, Guid Bound, int Limit);
+    /// <param name="Spare">The number of earlier rows that are read too. They can be in the result.</param>
+    private readonly record struct MentionFilter(string Condition, Guid Bound, int Limit, int Spare = 0);
 
     /// <param name="Seen">The user had seen all rows up to this id.</param>
     /// <param name="New">For each new notification: whether the user need not belong to the audience of its topic, and whether it counts
