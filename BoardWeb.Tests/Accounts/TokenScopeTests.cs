@@ -167,6 +167,32 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal("administrator", (await owner)?.Account.Name);
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task After_many_wrong_tokens_the_queries_of_only_that_address_take_turns_and_right_tokens_still_work()
+    {
+        const string Guesser = "192.0.2.1";
+        var tokens = new ApiTokens(mariaDb.A.Service<AccountReader>(), mariaDb.A.Service<ChangeFeed>(), new StoppedClock());
+        var right = await mariaDb.MemberAsync($"Neighbour {PageTests.Unique()}");
+        for (var i = 0; i < ApiTokens.WrongBurst; i++)
+            Assert.Equal((false, 0), await FindAsync($"wrong{i}", Guesser));
+        Assert.Equal((false, 2), await FindAsync(ApiTokens.New(), Guesser)); // it could still have arrived
+        Assert.Equal((true, 1), await FindAsync(right, Guesser));
+        Assert.Equal((false, 0), await FindAsync("revoked", "192.0.2.2"));
+        Assert.Equal((false, 1), await FindAsync("revoked", "192.0.2.2"));
+
+        async Task<(bool IsFound, int Turns)> FindAsync(string token, string address)
+        {
+            var turns = 0;
+            var sender = new TokenSender(address, () =>
+            {
+                turns++;
+                return ValueTask.FromResult<IDisposable>(Stream.Null);
+            });
+            var owner = await tokens.FindAsync(token, sender, TestContext.Current.CancellationToken);
+            return (owner is not null, turns);
+        }
+    }
+
     [Fact]
     public async Task Only_a_token_without_scopes_works_as_a_password_and_revoking_it_ends_its_sessions()
     {

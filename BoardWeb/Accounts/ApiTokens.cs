@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 
@@ -38,10 +39,18 @@ public sealed record TokenOwner(AccountView Account, bool Unlimited, TokenScopes
         );
 }
 
+/// <summary>Where the request with a token comes from.</summary>
+/// <param name="TurnAsync">Waits for the turn of the address. It lasts until the result is disposed.</param>
+public sealed record TokenSender(string Address, Func<ValueTask<IDisposable>> TurnAsync);
+
 /// <summary>API tokens: 256 random bits. The board stores only their SHA-256 hash.</summary>
 public sealed class ApiTokens(AccountReader accounts, ChangeFeed feed, TimeProvider time)
 {
     public const string Prefix = "connect_";
+
+    /// <summary>After this many different wrong tokens within a minute, the queries for the tokens of an address wait for its
+    /// turn.</summary>
+    public const int WrongBurst = 10;
 
     /// <summary>
     /// The prefix of tokens with scopes. Such a token is invalid until the row with its scopes has arrived, so it never has too many
@@ -71,6 +80,8 @@ public sealed class ApiTokens(AccountReader accounts, ChangeFeed feed, TimeProvi
     /// <summary>Tokens that did not arrive in time. Nobody waits for them again.</summary>
     private readonly Cache<string, bool> _unknown = new(MaxKnown);
 
+    private readonly LeakyBuckets<string> _wrong = new(WrongBurst, TimeSpan.FromMinutes(1), time);
+
     private int _waiting;
 
     public static string New(TokenScopes? scopes = null, bool isGiven = false) =>
@@ -88,22 +99,46 @@ public sealed class ApiTokens(AccountReader accounts, ChangeFeed feed, TimeProvi
     /// <summary>The owner of a token; null if it is not valid.</summary>
     /// <exception cref="Connect.Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<TokenOwner?> OwnerAsync(string token, CancellationToken cancel) =>
-        await FindAsync(token, cancel) is { } owner && owner.IsValidAt(time.GetUtcNow()) ? owner : null;
+        await FindAsync(token, sender: null, cancel) is { } owner && owner.IsValidAt(time.GetUtcNow()) ? owner : null;
 
     /// <summary>As <see cref="OwnerAsync"/>, but also for a token that has expired or is cut off.</summary>
-    internal async Task<TokenOwner?> FindAsync(string token, CancellationToken cancel)
+    /// <param name="sender">Null if the caller limits wrong tokens itself.</param>
+    public async Task<TokenOwner?> FindAsync(string token, TokenSender? sender, CancellationToken cancel)
     {
         if (token.Length > 100)
             return null;
         var key = Convert.ToHexString(HashOf(token));
         if (!feed.IsRecent)
             _known.Remove(key);
-        var owner = await _known.GetAsync(key, () => accounts.WithTokenAsync(token, CancellationToken.None), cancel);
-        if (owner is null && token.StartsWith(Prefix, StringComparison.Ordinal) && !_unknown.TryGet(key, out _))
-            owner = await WaitAsync(token, cancel);
-        if (owner is null)
+        if (_known.TryGet(key, out var known))
+            return known;
+        var wasWrong = _unknown.TryGet(key, out _);
+        // A wrong token is refused before the limits for pages apply, so its queries need a turn of their own.
+        var limited = sender is not null && (wasWrong || _wrong.WaitFor(sender.Address, 1) is not null) ? sender : null;
+        var owner = await LookUpAsync();
+        if (owner is null && !wasWrong && token.StartsWith(Prefix, StringComparison.Ordinal))
+            owner = limited is null ? await WaitAsync(token, cancel) : await LookUpLaterAsync();
+        if (owner is not null && wasWrong)
+            _unknown.Remove(key);
+        else if (owner is null && !wasWrong)
+        {
             _unknown.Put(key, true);
+            if (sender is not null)
+                _wrong.Add(sender.Address, 1);
+        }
         return owner;
+
+        async Task<TokenOwner?> LookUpAsync()
+        {
+            using var turn = limited is null ? null : await limited.TurnAsync();
+            return await _known.GetAsync(key, () => accounts.WithTokenAsync(token, CancellationToken.None), cancel);
+        }
+
+        async Task<TokenOwner?> LookUpLaterAsync()
+        {
+            await Task.Delay(ArrivalTimeout, time, cancel);
+            return await LookUpAsync();
+        }
     }
 
     private async Task<TokenOwner?> WaitAsync(string token, CancellationToken cancel)

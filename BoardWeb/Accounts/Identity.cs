@@ -269,6 +269,7 @@ public static class Identity
         ILoggerFactory log,
         UrlEncoder encoder,
         ApiTokens tokens,
+        ClientShares shares,
         IChannelModerators moderators
     ) : AuthenticationHandler<AuthenticationSchemeOptions>(options, log, encoder)
     {
@@ -276,7 +277,9 @@ public static class Identity
         {
             if (TokenOf(Request) is not { } token || token.StartsWith(CollectionTokenPrefix, StringComparison.Ordinal))
                 return AuthenticateResult.NoResult();
-            var owner = await tokens.FindAsync(token, Context.RequestAborted);
+            var address = LimitedClient.AddressOf(Context.Connection.RemoteIpAddress);
+            var sender = new TokenSender(address, () => shares.EnterAsync(SharedResource.Pages, Context));
+            var owner = await tokens.FindAsync(token, sender, Context.RequestAborted);
             var now = TimeProvider.GetUtcNow();
             if (owner?.IsValidAt(now) == true)
                 return AuthenticateResult.Success(new(await moderators.AddToAsync(Of(owner, now), Context.RequestAborted), Bearer));

@@ -96,7 +96,7 @@ public sealed class FileServing(ContentStores stores, VisibleFiles visible, File
 
     private async Task<IResult> ServeAsync(Guid id, string name, HttpContext context)
     {
-        var user = Identity.TokenOf(context.Request) is null ? context.User : await InTurnAsync(context, () => ProgramAsync(context));
+        var user = Identity.TokenOf(context.Request) is null ? context.User : await ProgramAsync(context);
         var file = await InTurnAsync(context, () => visible.FindAsync(id, user, context.RequestAborted));
         // The name is only compared with the stored one, and never used as a path.
         return file?.Named(name) is { } content && FilePermissions.MaySee(file, user)
