@@ -193,6 +193,22 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
         }
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task Wrong_tokens_count_also_if_their_client_does_not_wait_for_the_answer()
+    {
+        var sender = new TokenSender("192.0.2.1", () => throw new NotSupportedException());
+        var clock = new StoppedClock();
+        var tokens = new ApiTokens(mariaDb.A.Service<AccountReader>(), mariaDb.A.Service<ChangeFeed>(), clock);
+        for (var i = 1; i < ApiTokens.WrongBurst; i++)
+            Assert.Null(await tokens.FindAsync($"wrong{i}", sender, TestContext.Current.CancellationToken));
+        using var client = new CancellationTokenSource();
+        var left = tokens.FindAsync(ApiTokens.New(), sender, client.Token);
+        await Task.WhenAny(clock.Waits, left);
+        await client.CancelAsync();
+        // The next token asks for a turn.
+        await Assert.ThrowsAsync<NotSupportedException>(() => tokens.FindAsync("next", sender, TestContext.Current.CancellationToken));
+    }
+
     [Fact]
     public async Task Only_a_token_without_scopes_works_as_a_password_and_revoking_it_ends_its_sessions()
     {

@@ -118,20 +118,25 @@ public sealed class ApiTokens(AccountReader accounts, ChangeFeed feed, TimeProvi
         var owner = await LookUpAsync();
         if (owner is null && !wasWrong && token.StartsWith(Prefix, StringComparison.Ordinal))
             owner = limited is null ? await WaitAsync(token, cancel) : await LookUpLaterAsync();
-        if (owner is not null && wasWrong)
-            _unknown.Remove(key);
-        else if (owner is null && !wasWrong)
-        {
+        if (owner is null)
             _unknown.Put(key, true);
-            if (sender is not null)
-                _wrong.Add(sender.Address, 1);
-        }
+        else if (wasWrong)
+            _unknown.Remove(key);
         return owner;
 
         async Task<TokenOwner?> LookUpAsync()
         {
             using var turn = limited is null ? null : await limited.TurnAsync();
-            return await _known.GetAsync(key, () => accounts.WithTokenAsync(token, CancellationToken.None), cancel);
+            return await _known.GetAsync(key, LoadAsync, cancel);
+        }
+
+        // Counts here, because the query also runs if its client has closed the connection.
+        async Task<TokenOwner?> LoadAsync()
+        {
+            var found = await accounts.WithTokenAsync(token, CancellationToken.None);
+            if (found is null && !wasWrong && sender is not null)
+                _wrong.Add(sender.Address, 1);
+            return found;
         }
 
         async Task<TokenOwner?> LookUpLaterAsync()
