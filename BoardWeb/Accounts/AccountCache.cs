@@ -30,10 +30,10 @@ public sealed class AccountCache(AccountReader accounts, ChangeFeed feed, TimePr
         try
         {
             if (feed.IsRecent)
-                return await _known.GetAsync(id, () => accounts.FindAsync(id, CancellationToken.None), cancel);
+                return await _known.GetAsync(id, () => accounts.UserAsync(id, CancellationToken.None), cancel);
             // Bans must apply, and the console must open, also while the feed is stuck.
             var since = feed.Versions.Now;
-            var account = await accounts.FindAsync(id, cancel);
+            var account = await accounts.UserAsync(id, cancel);
             _known.Put(id, account, since);
             return account;
         }
@@ -63,7 +63,7 @@ public sealed class AccountCache(AccountReader accounts, ChangeFeed feed, TimePr
     /// <summary>True if the access that an account had at this id has ended with one of its <see cref="Delegation.SourcesOf"/>.</summary>
     internal async Task<bool> IsCutOffAsync(AccountView account, Guid at, (Guid, Guid) codes, CancellationToken cancel)
     {
-        if ((account.State[DecisionProperty.Token] ?? account.State[DecisionProperty.ProgramToken]) is null && codes == default)
+        if (!account.WasGivenToken && codes == default)
             return false;
         var sources = await _sources.GetAsync((account.Id, at, codes), () => accounts.SourcesAsync(account.Id, at, default, codes), cancel);
         foreach (var (id, isDirect) in sources)

@@ -71,6 +71,9 @@ public sealed record AccountView(Guid Id, string Name, string? PasswordHash, Sub
     /// displayed name.</summary>
     internal string NameKey { get; init; } = "";
 
+    /// <summary>Without such a token, only reset codes can be among its <see cref="Delegation.SourcesOf"/>.</summary>
+    internal bool WasGivenToken => (State[DecisionProperty.Token] ?? State[DecisionProperty.ProgramToken]) is not null;
+
     /// <summary>They are banned, and everything that they wrote is removed.</summary>
     public bool IsRemovedAt(DateTimeOffset now) => BannedUntil > now && State.Text(Removal.Property) is not null;
 
@@ -128,6 +131,9 @@ public sealed class AccountReader(
     private const string EndedSessions = """
         (SELECT JSON_ARRAYAGG(e.began_at) FROM ended_session e WHERE e.account_id = a.id AND e.began_at > @Oldest)
         """;
+
+    private readonly SharedReads<Guid, AccountView> _users = new(database, TimeProvider.System);
+    private readonly SharedReads<string, TokenOwner> _tokens = new(database, TimeProvider.System);
 
     /// <summary>The accounts that have or had this name, its owner first. <c>name~ab12</c> selects exactly one.</summary>
     public async Task<IReadOnlyList<AccountView>> NamedAsync(string name, CancellationToken cancel) =>
@@ -202,8 +208,7 @@ public sealed class AccountReader(
         );
 
     /// <summary>The owner and the permissions of a token; null if it is unknown or revoked.</summary>
-    public Task<TokenOwner?> WithTokenAsync(string secret, CancellationToken cancel) =>
-        database.ReadAsync(c => WithToken(c, secret), cancel);
+    public Task<TokenOwner?> WithTokenAsync(string secret, CancellationToken cancel) => _tokens.FindAsync(secret, WithTokens, cancel);
 
     /// <summary>A person signs in to this account, or did so.</summary>
     /// <inheritdoc cref="Delegation.IsOfPerson" path="/param"/>
@@ -217,6 +222,9 @@ public sealed class AccountReader(
     /// <inheritdoc cref="Delegation.SourcesOf"/>
     public Task<List<AccessSource>> SourcesAsync(Guid account, Guid at, CancellationToken cancel, (Guid, Guid) codes = default) =>
         database.ReadAsync(c => Delegation.SourcesOf(c, account, at, codes), cancel);
+
+    /// <summary>The account of a request. Thousands of people can arrive at once, so they share queries.</summary>
+    internal Task<AccountView?> UserAsync(Guid id, CancellationToken cancel) => _users.FindAsync(id, ById, cancel);
 
     /// <summary>When the rows of an account last changed.</summary>
     internal long VersionOf(AccountView account) =>
@@ -254,44 +262,64 @@ public sealed class AccountReader(
         }
     }
 
-    private TokenOwner? WithToken(DbConnection connection, string secret)
+    private Dictionary<string, TokenOwner> WithTokens(DbConnection connection, List<string> secrets)
     {
-        var hash = ApiTokens.HashOf(secret);
-        var token = connection.QueryFirstOrDefault<(byte[] Id, byte[] Account, bool Unlimited, bool IsUnconfirmed, string? Scopes)>(
+        var byHash = secrets.ToLookup(secret => Convert.ToHexString(ApiTokens.HashOf(secret)));
+        var rows = connection.Query<(byte[] Id, byte[] Hash, byte[] Account, bool Unlimited, bool IsUnconfirmed, string? Scopes)>(
             $"""
-            SELECT t.id, t.account_id, t.unlimited, {UnconfirmedTokens.Is(feed.Has(CoreTables.Poll))},
+            SELECT t.id, t.token_hash, t.account_id, t.unlimited, {UnconfirmedTokens.Is(feed.Has(CoreTables.Poll))},
               ({RowOrder.Grants.OfLatest("g.scopes", "g", "g.token_id = t.id")}) AS scopes
-            FROM api_token t WHERE t.token_hash = @hash AND {ValidId.Is("t.id")} AND NOT {WasRevokedEarlier} ORDER BY t.id LIMIT 1
+            FROM api_token t FORCE INDEX (by_hash) WHERE t.token_hash IN @hashes AND {ValidId.Is("t.id")} AND NOT {WasRevokedEarlier}
+            ORDER BY t.id
             """,
-            new { hash }
+            new { hashes = secrets.Select(ApiTokens.HashOf) }
         );
-        if (token.Account is null || token.Scopes is "" || (ApiTokens.IsScoped(secret) && token.Scopes is null))
-            return null;
-        if (Find(connection, Ids.Of(token.Account)) is not { IsClosed: false } account)
+        var tokens = rows.SelectMany(row => byHash[Convert.ToHexString(row.Hash)], (row, secret) =>
+                new TokenRow(secret, Ids.Of(row.Id), Ids.Of(row.Account), row.Unlimited, row.IsUnconfirmed, row.Scopes)
+            )
+            .DistinctBy(token => token.Secret)
+            .Where(token => token.Scopes is not "" && !(ApiTokens.IsScoped(token.Secret) && token.Scopes is null))
+            .ToList();
+        var gifts = Delegation.Of(feed, connection, [.. tokens.Where(token => ApiTokens.IsGiven(token.Secret)).Select(token => token.Id)]);
+        var accounts = ById(connection, [.. tokens.Select(token => token.Account).Union(gifts.Values.Select(gift => gift.Giver))]);
+        var owners = new Dictionary<string, TokenOwner>();
+        foreach (var token in tokens)
+            if (OwnerOf(connection, token, gifts, accounts) is { } owner)
+                owners[token.Secret] = owner;
+        return owners;
+    }
+
+    private TokenOwner? OwnerOf(
+        DbConnection connection,
+        TokenRow token,
+        Dictionary<Guid, (Guid Giver, bool IsDelegated)> gifts,
+        Dictionary<Guid, AccountView> accounts
+    )
+    {
+        if (accounts.GetValueOrDefault(token.Account) is not { IsClosed: false } account)
             return null;
         var owner = new TokenOwner(account, token.Unlimited, TokenScopes.Read(token.Scopes))
         {
-            Subjects = [Ids.Of(token.Id), account.Id],
+            Subjects = [token.Id, account.Id],
             IsUnconfirmed = token.IsUnconfirmed,
         };
-        if (!ApiTokens.IsGiven(secret))
+        if (!ApiTokens.IsGiven(token.Secret))
             return owner with { IsDelegated = owner.Scopes is null && token.IsUnconfirmed };
-        if (
-            Delegation.Of(feed, connection, account.Id, Ids.Of(token.Id)) is not var (by, isDelegated)
-            || Find(connection, by) is not { } giver
-        )
+        if (!gifts.TryGetValue(token.Id, out var gift) || !accounts.TryGetValue(gift.Giver, out var giver))
             return null;
-        if (by == account.Id)
+        if (giver.Id == account.Id)
             return owner with { IsDelegated = token.IsUnconfirmed };
-        var sources = Delegation.SourcesOf(connection, by, Ids.Of(token.Id)).ConvertAll(source => source.Id);
+        var sources = giver.WasGivenToken ? Delegation.SourcesOf(connection, giver.Id, token.Id).ConvertAll(source => source.Id) : [];
         return owner with
         {
             Giver = giver,
             Sources = Find(connection, sources),
-            Subjects = [.. owner.Subjects, by, .. sources],
-            IsDelegated = isDelegated,
+            Subjects = [.. owner.Subjects, giver.Id, .. sources],
+            IsDelegated = gift.IsDelegated,
         };
     }
+
+    private Dictionary<Guid, AccountView> ById(DbConnection connection, List<Guid> ids) => Find(connection, ids).ToDictionary(a => a.Id);
 
     private AccountView? Find(DbConnection connection, Guid id) =>
         Views(connection, connection.Query($"{Select} WHERE a.id = @id", new { id = Ids.Bytes(id), Oldest })).FirstOrDefault();
@@ -338,4 +366,6 @@ public sealed class AccountReader(
             }),
         ];
     }
+
+    private sealed record TokenRow(string Secret, Guid Id, Guid Account, bool Unlimited, bool IsUnconfirmed, string? Scopes);
 }

@@ -45,7 +45,12 @@ public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, Write
     /// <summary>Those of a person's tokens that an administrator has created (<see cref="Delegation"/>).</summary>
     public Task<HashSet<Guid>> DelegatedAsync(Guid account, IEnumerable<Guid> tokens, CancellationToken cancel) =>
         database.ReadAsync(
-            c => tokens.Where(token => Delegation.Of(feed, c, account, token) is (var by, true) && by != account).ToHashSet(),
+            c =>
+                Delegation
+                    .Of(feed, c, [.. tokens])
+                    .Where(token => token.Value.IsDelegated && token.Value.Giver != account)
+                    .Select(token => token.Key)
+                    .ToHashSet(),
             cancel
         );
 

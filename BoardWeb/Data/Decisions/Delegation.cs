@@ -45,19 +45,21 @@ internal static class Delegation
         ORDER BY is_code, {RowOrder.LatestFirst("d.id")}
         """;
 
-    /// <summary>Who created a token, and whether it is delegated; null until the log entry has arrived.</summary>
-    public static (Guid Giver, bool IsDelegated)? Of(ChangeFeed feed, DbConnection connection, Guid account, Guid token)
+    /// <summary>Who created each token, and whether it is delegated. A token is left out until its log entry has arrived.</summary>
+    public static Dictionary<Guid, (Guid Giver, bool IsDelegated)> Of(ChangeFeed feed, DbConnection connection, List<Guid> tokens)
     {
-        var (giver, property) = connection.QueryFirstOrDefault<(byte[]?, string)>(
-            $"""
-            SELECT d.author_id, d.property FROM decision d
-            WHERE d.subject_id = @account AND {IsAboutToken} AND d.value = @token AND {ValidId.Is("d.id")} ORDER BY d.id LIMIT 1
-            """,
-            new { account = Ids.Bytes(account), token = DecisionProperty.IdText(token) }
-        );
-        if (giver is null)
-            return null;
-        return (Ids.Of(giver), IsOfPerson(feed, connection, account, property == DecisionProperty.Token ? token : Guid.Empty));
+        if (tokens.Count == 0)
+            return [];
+        var sql = $"""
+            SELECT t.id, d.author_id, {IsPerson(feed, $"AND d.property = '{DecisionProperty.Token}' AND s.id < t.id")} AS is_delegated
+            FROM api_token t JOIN account a ON a.id = t.account_id
+              STRAIGHT_JOIN decision d FORCE INDEX (by_subject) ON d.subject_id = t.account_id
+            WHERE t.id IN @tokens AND {IsAboutToken} AND d.value = LOWER(HEX(t.id)) AND {ValidId.Is("d.id")} ORDER BY d.id
+            """;
+        return connection
+            .Query<(byte[] Token, byte[] Giver, bool IsDelegated)>(sql, new { tokens = tokens.Select(Ids.Bytes) })
+            .DistinctBy(row => Ids.Of(row.Token))
+            .ToDictionary(row => Ids.Of(row.Token), row => (Ids.Of(row.Giver), row.IsDelegated));
     }
 
     /// <summary>The administrators whose tokens an account without another way in can have used at an id, their own sources, and so on.
@@ -96,11 +98,7 @@ internal static class Delegation
     /// <param name="sessionsBefore">Sessions count up to this id. A token must not lock itself out by being used as a password.</param>
     public static bool IsOfPerson(ChangeFeed feed, DbConnection connection, Guid account, Guid sessionsBefore) =>
         connection.ExecuteScalar<bool>(
-            $"""
-            SELECT COUNT(*) FROM account a WHERE a.id = @id
-              AND ({HasSignInMethod} OR {IsFounder} OR {HasSession(feed)}
-                OR {(feed.Has(CoreTables.Participant) ? HasOldConversations : "FALSE")})
-            """,
+            $"SELECT COUNT(*) FROM account a WHERE a.id = @id AND {IsPerson(feed, "AND s.id < @before")}",
             new { id = Ids.Bytes(account), before = Ids.Bytes(sessionsBefore) }
         );
 
@@ -126,6 +124,13 @@ internal static class Delegation
                 )
                 .Select(Ids.Of),
         ];
+
+    /// <param name="sessions">Conditions for the sessions <c>s</c> that count.</param>
+    private static string IsPerson(ChangeFeed feed, string sessions) =>
+        $"""
+            ({HasSignInMethod} OR {IsFounder} OR {HasSession(feed, sessions)}
+              OR {(feed.Has(CoreTables.Participant) ? HasOldConversations : "FALSE")})
+            """;
 
     private static string HasSession(ChangeFeed feed, string which = "AND s.id < @before") =>
         feed.Has(CoreTables.BegunSession) ? $"EXISTS (SELECT 1 FROM begun_session s WHERE s.account_id = a.id {which})" : "FALSE";
