@@ -36,6 +36,25 @@ public sealed class SharedReadTests(MariaDbStage mariaDb, MySqlStage mysql)
         }
     }
 
+    [Fact]
+    public async Task A_key_that_makes_the_query_fail_does_not_fail_the_others()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        var reads = new SharedReads<int, string>(mariaDb.A.Service<BoardDatabase>(), new FakeTimeProvider());
+        var crowd = new List<Task<string?>>();
+        Assert.Equal("value 0", await reads.FindAsync(0, Query, cancel));
+        Assert.Equal("value 1", await crowd[0]);
+        await Assert.ThrowsAsync<FormatException>(() => crowd[1]);
+        Assert.Equal("value 3", await crowd[2]);
+
+        Dictionary<int, string> Query(DbConnection _, List<int> keys)
+        {
+            if (keys is [0])
+                crowd.AddRange(Enumerable.Range(1, 3).Select(key => reads.FindAsync(key, Query, cancel)));
+            return keys.Contains(2) ? throw new FormatException() : keys.ToDictionary(key => key, key => $"value {key}");
+        }
+    }
+
     [Theory]
     [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
     public async Task Tokens_that_are_read_together_have_the_same_owners_as_alone(string engine)

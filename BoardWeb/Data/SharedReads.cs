@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Data;
 
@@ -22,7 +23,7 @@ public sealed class SharedReads<TKey, TValue>(BoardDatabase database, TimeProvid
     /// <summary>The keys of the last query; null if it has begun.</summary>
     private HashSet<TKey>? _open;
 
-    /// <param name="query">The same in each call. All callers who share it get its exception.</param>
+    /// <param name="query">The same in each call. If it fails for several keys while the server answers, it runs again for each.</param>
     /// <param name="cancel">Ends only the wait.</param>
     /// <returns>Null if the query leaves the key out.</returns>
     /// <inheritdoc cref="BoardDatabase.ReadAsync" path="/exception"/>
@@ -30,18 +31,27 @@ public sealed class SharedReads<TKey, TValue>(BoardDatabase database, TimeProvid
     {
         cancel.ThrowIfCancellationRequested();
         Task<Dictionary<TKey, TValue>> shared;
+        HashSet<TKey> keys;
         lock (_gate)
         {
-            if (_open is { Count: < MaxKeys })
-                _open.Add(key);
-            else
+            keys = _open is { Count: < MaxKeys } ? _open : [];
+            keys.Add(key);
+            if (keys != _open)
             {
-                _open = [key];
-                _last = ReadAsync(_open, query, _last);
+                _open = keys;
+                _last = ReadAsync(keys, query, _last);
             }
             shared = _last;
         }
-        return (await shared.WaitAsync(cancel)).GetValueOrDefault(key);
+        try
+        {
+            return (await shared.WaitAsync(cancel)).GetValueOrDefault(key);
+        }
+        catch (Exception e) when (e is not (DatabaseUnavailableException or OperationCanceledException) && keys.Count > 1)
+        {
+            // Unreadable rows of one person must not lock out the others.
+            return (await database.ReadAsync(c => query(c, [key]), cancel)).GetValueOrDefault(key);
+        }
     }
 
     private async Task<Dictionary<TKey, TValue>> ReadAsync(
