@@ -55,6 +55,24 @@ public sealed class SharedReadTests(MariaDbStage mariaDb, MySqlStage mysql)
         }
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task People_whose_languages_are_read_together_each_get_their_last_choice()
+    {
+        var (languages, cancel) = (mariaDb.A.Service<AccountLanguages>(), TestContext.Current.CancellationToken);
+        string[][] choices = [["en"], ["en", "de"], [], ["de", ""]];
+        var people = new List<Guid>();
+        foreach (var tags in choices)
+        {
+            var token = await mariaDb.MemberAsync($"Speaker {PageTests.Unique()}");
+            people.Add((await mariaDb.A.Service<AccountReader>().WithTokenAsync(token, cancel))!.Account.Id);
+            foreach (var tag in tags)
+                await languages.SaveAsync(people[^1], tag);
+        }
+        await mariaDb.StepAsync();
+        var together = await Task.WhenAll(people.Select(person => languages.SavedAsync(person, cancel).AsTask()));
+        Assert.Equal(choices.Select(tags => tags.LastOrDefault()), together);
+    }
+
     [Theory]
     [MemberData(nameof(Engines.MySqlWithAll), MemberType = typeof(Engines))]
     public async Task Tokens_that_are_read_together_have_the_same_owners_as_alone(string engine)

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
@@ -9,7 +10,7 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Accounts;
 
 /// <summary>The languages that people have saved in their accounts. The latest row of an account counts.</summary>
-public sealed class AccountLanguages(LatestRows rows, WriteBatcher writes, ChangeFeed feed, IBoardLanguages languages)
+public sealed class AccountLanguages(BoardDatabase database, WriteBatcher writes, ChangeFeed feed, IBoardLanguages languages)
 {
     /// <summary>The maximum number of accounts, about 200 bytes each.</summary>
     private const int MaxKnown = 20_000;
@@ -17,6 +18,7 @@ public sealed class AccountLanguages(LatestRows rows, WriteBatcher writes, Chang
     private static readonly RowOrder Order = new(CoreTables.LanguageChoice);
 
     private readonly Cache<Guid, string?> _known = new(MaxKnown, feed.Versions, (id, _) => feed.Versions.Of(id, CoreTables.LanguageChoice));
+    private readonly SharedReads<Guid, Row> _rows = new(database, TimeProvider.System);
 
     /// <summary>The saved tag; empty for the language of each browser, and null if the person has never chosen. While the server does not
     /// answer, it is what was last read.</summary>
@@ -61,7 +63,10 @@ public sealed class AccountLanguages(LatestRows rows, WriteBatcher writes, Chang
     }
 
     private async Task<string?> ReadAsync(Guid account) =>
-        (await rows.FindAsync<Row>(Order, new { account }, CancellationToken.None))?.Language;
+        feed.Has(CoreTables.LanguageChoice) ? (await _rows.FindAsync(account, RowsOf, CancellationToken.None))?.Language : null;
 
-    private sealed record Row(string Language);
+    private static Dictionary<Guid, Row> RowsOf(DbConnection connection, List<Guid> accounts) =>
+        LatestRows.Read<Row>(connection, Order, new { account = accounts }).ToDictionary(row => row.Account);
+
+    private sealed record Row(Guid Account, string Language);
 }
