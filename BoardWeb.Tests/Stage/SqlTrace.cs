@@ -20,7 +20,8 @@ public sealed class SqlTrace : IDisposable
         _activity.Start();
         _listener = new()
         {
-            ShouldListenTo = source => source.Name == "MySqlConnector",
+            // Without a listener, a board continues no trace.
+            ShouldListenTo = source => source.Name is "MySqlConnector" or "Microsoft.AspNetCore",
             Sample = (ref options) =>
                 IsRecorded(options.Parent.TraceId) ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
             ActivityStopped = call =>
