@@ -5,7 +5,7 @@ using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Forum.Access;
 
-/// <summary>What can keep a post from a reader. Each costs a join.</summary>
+/// <summary>What can keep a post from a reader. Each costs a join. <c>LatestPosts.UnusualSql</c> must know them all.</summary>
 [Flags]
 public enum PostFacts
 {
