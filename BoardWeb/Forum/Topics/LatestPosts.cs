@@ -1,7 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
-using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
@@ -54,17 +53,17 @@ public sealed class LatestPosts(BoardDatabase database, TopicTable table, RowDat
     }
 
     /// <summary>As <see cref="ReadAsync"/>. Of many new posts, it reads only the unusual ones: the feed has all about the others.</summary>
-    /// <param name="arrived">New posts among them. Their ids must be of the present, so that few other rows lie between them.</param>
+    /// <param name="arrived">New posts among them, for <see cref="PostSql.Unusual"/>.</param>
     internal async Task<List<PostEntry>> ReadChangedAsync(IEnumerable<Guid> posts, List<RowChange> arrived, CancellationToken cancel)
     {
         var found = new List<PostEntry>();
         if (arrived.Count >= ManyNew)
         {
             var usual = arrived.ConvertAll(row => new PostEntry(row.Id, row.IdIn("topic_id"), row.IdIn("author_id"), true, true));
-            var sql = UnusualSql(arrived, usual);
+            var sql = PostSql.Unusual(arrived);
             var unusual = await database.ReadAsync(c => c.QueryOnce<byte[]>(sql).Select(Ids.Of).ToHashSet(), cancel);
             usual.RemoveAll(p => unusual.Contains(p.Id) || unusual.Contains(p.Topic) || unusual.Contains(p.Author));
-            found.AddRange(Add([.. usual.OrderBy(p => p.Id)]));
+            found.AddRange(Add(usual));
         }
         found.AddRange(await ReadAsync([.. posts.Except(found.Select(p => p.Id))], cancel));
         return found;
@@ -76,7 +75,7 @@ public sealed class LatestPosts(BoardDatabase database, TopicTable table, RowDat
         var found = new List<PostEntry>();
         foreach (var some in posts.Chunk(ReadAtOnce))
         {
-            var wanted = $"p.id IN ({Listed(some)}) AND {ValidId.Is("p.id")}";
+            var wanted = $"p.id IN ({string.Join(',', some.Select(id => $"0x{id:N}"))}) AND {ValidId.Is("p.id")}";
             var sql = $"""
                 SELECT {Columns}, l.id FROM {PostSql.Public.From} LEFT JOIN post l ON l.request_key = p.request_key AND l.id > p.id
                 WHERE {wanted}
@@ -134,29 +133,6 @@ public sealed class LatestPosts(BoardDatabase database, TopicTable table, RowDat
             before = last;
         }
     }
-
-    /// <summary>The posts, topics and authors that have a row for any of the <see cref="PostFacts"/>, or a later duplicate.</summary>
-    private static string UnusualSql(List<RowChange> arrived, List<PostEntry> posts)
-    {
-        const string Decided = "SELECT subject_id FROM decision FORCE INDEX (by_subject) WHERE property";
-        var ranges = arrived
-            .GroupBy(row => row.Origin, row => row.Id)
-            .Select(ids => (Origin: ids.Key, Sql: $"BETWEEN 0x{ids.Min():N} AND 0x{ids.Max():N}"))
-            .ToList();
-        var ofOrigins = string.Join(" OR ", ranges.Select(range => $"p.node = {range.Origin} AND p.id {range.Sql}"));
-        return $"""
-            {Decided} = '{DecisionProperty.Review}' AND ({InRanges("subject_id")})
-            UNION ALL {Decided} = '{DecisionProperty.Review}' AND subject_id IN ({Listed(posts.Select(p => p.Topic))})
-            UNION ALL {Decided} = '{Removal.Property}' AND subject_id IN ({Listed(posts.Select(p => p.Author))})
-            UNION ALL SELECT post_id FROM post_revision FORCE INDEX (by_post) WHERE {InRanges("post_id")}
-            UNION ALL SELECT p.id FROM post p STRAIGHT_JOIN post twin FORCE INDEX (by_request)
-              ON twin.request_key = p.request_key AND twin.id <> p.id WHERE {ofOrigins}
-            """;
-
-        string InRanges(string column) => string.Join(" OR ", ranges.Select(range => $"{column} {range.Sql}"));
-    }
-
-    private static string Listed(IEnumerable<Guid> ids) => string.Join(',', ids.Distinct().Select(id => $"0x{id:N}"));
 
     private static (List<PostEntry> Posts, List<Guid> Later) Query(DbConnection connection, string sql)
     {
