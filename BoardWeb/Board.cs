@@ -78,22 +78,11 @@ public static class Board
         builder
             .Logging.AddFilter("Microsoft", LogLevel.Warning)
             .AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Information)
-            // While this log is on, each request gets an Activity that nothing reads. The host itself logs a failed start.
-            .AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None)
             // A missing key is reported by KeyRingReader and by readiness. Invalid tokens and forms are reported to the client.
             .AddFilter("Microsoft.AspNetCore.DataProtection", LogLevel.None)
             .AddFilter("Microsoft.AspNetCore.Antiforgery", LogLevel.None)
             .AddFilter("Connect.BoardWeb.Accounts.Identity", LogLevel.Warning);
         builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromSeconds(5));
-    }
-
-    /// <summary>Without an Activity, the trace id would be that of the connection, which counts the visitors.</summary>
-    private static void Describe(ProblemDetailsContext problem, NodeSettings settings)
-    {
-        var isTraced = ActivityContext.TryParse(problem.HttpContext.Request.Headers.TraceParent, null, out var parent);
-        var trace = isTraced ? parent.TraceId : ActivityTraceId.CreateRandom();
-        problem.ProblemDetails.Extensions["traceId"] = $"00-{trace}-{ActivitySpanId.CreateRandom()}-00";
-        problem.ProblemDetails.Extensions["node"] = settings.Name;
     }
 
     private static void AddServices(IServiceCollection services, NodeSettings settings)
@@ -148,7 +137,7 @@ public static class Board
             .AddSingleton<TrafficMeter>()
             .AddHostedService<TrafficReporter>()
             .AddHostedService<UsageReporter>();
-        services.AddProblemDetails(o => o.CustomizeProblemDetails = c => Describe(c, settings));
+        services.AddProblemDetails(o => o.CustomizeProblemDetails = c => c.ProblemDetails.Extensions["node"] = settings.Name);
         services.AddApiDescription();
         services.Configure<RouteHandlerOptions>(o => o.ThrowOnBadRequest = true);
         // Form fields have plain names. The jQuery syntax for nested names makes the framework fail with a 500 on an unclosed bracket

@@ -66,8 +66,6 @@ public static class DaemonHost
             (o.SingleLine, o.TimestampFormat, o.UseUtcTimestamp) = (true, "yyyy-MM-ddTHH:mm:ss.fffZ ", true)
         );
         builder.Logging.AddFilter("Microsoft", LogLevel.Warning).AddFilter("System.Net.Http", LogLevel.Warning);
-        // While this log is on, each request gets an Activity that nothing reads. The host itself logs a failed start.
-        builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None);
         var https = new Uri(settings.Daemon.Url).Scheme == Uri.UriSchemeHttps;
         if (https)
             builder.WebHost.UseKestrelHttpsConfiguration();

@@ -20,8 +20,7 @@ public sealed class SqlTrace : IDisposable
         _activity.Start();
         _listener = new()
         {
-            // Without a listener, a board continues no trace.
-            ShouldListenTo = source => source.Name is "MySqlConnector" or "Microsoft.AspNetCore",
+            ShouldListenTo = source => source.Name == "MySqlConnector",
             Sample = (ref options) =>
                 IsRecorded(options.Parent.TraceId) ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
             ActivityStopped = call =>
