@@ -59,7 +59,13 @@ public sealed class SharedReadTests(MariaDbStage mariaDb, MySqlStage mysql)
     public async Task People_whose_languages_are_read_together_each_get_their_last_choice()
     {
         var (languages, cancel) = (mariaDb.A.Service<AccountLanguages>(), TestContext.Current.CancellationToken);
-        string[][] choices = [["en"], ["en", "de"], [], ["de", ""]];
+        string[][] choices =
+        [
+            ["en"],
+            ["en", "de"],
+            [],
+            ["de", ""],
+        ];
         var people = new List<Guid>();
         foreach (var tags in choices)
         {

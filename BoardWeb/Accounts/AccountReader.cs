@@ -274,8 +274,9 @@ public sealed class AccountReader(
             """,
             new { hashes = secrets.Select(ApiTokens.HashOf) }
         );
-        var tokens = rows.SelectMany(row => byHash[Convert.ToHexString(row.Hash)], (row, secret) =>
-                new TokenRow(secret, Ids.Of(row.Id), Ids.Of(row.Account), row.Unlimited, row.IsUnconfirmed, row.Scopes)
+        var tokens = rows.SelectMany(
+                row => byHash[Convert.ToHexString(row.Hash)],
+                (row, secret) => new TokenRow(secret, Ids.Of(row.Id), Ids.Of(row.Account), row.Unlimited, row.IsUnconfirmed, row.Scopes)
             )
             .DistinctBy(token => token.Secret)
             .Where(token => token.Scopes is not "" && !(ApiTokens.IsScoped(token.Secret) && token.Scopes is null))
