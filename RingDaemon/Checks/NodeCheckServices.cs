@@ -93,7 +93,13 @@ internal static class NodeCheckServices
         services
             .AddSingleton<OtherNodes>()
             .AddSingleton<TableRecovery>()
-            .AddSingleton(p => new TableWatch(server, settings.Database.Schema, p.GetRequiredService<OwnServerWatch>(), settings.Clock))
+            .AddSingleton(p => new TableWatch(
+                server,
+                NewConnection(),
+                settings.Database.Schema,
+                p.GetRequiredService<OwnServerWatch>(),
+                settings.Clock
+            ))
             .AddSingleton<INodeCheck, TableCheck>()
             .AddSingleton<INodeCheck, EarlierReleaseColumns>()
             .AddSingleton(_ => new StoredNote<TableIds>(new StateFile<TableIds>(settings.Resolve(settings.StateFolder), TableIds.File)))

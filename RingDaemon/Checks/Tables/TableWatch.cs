@@ -8,8 +8,10 @@ namespace Connect.RingDaemon.Checks.Tables;
 
 /// <summary>Compares the definitions of the board's tables on this node's server with the expected ones.</summary>
 /// <param name="database">This node's server, with the board's schema as default schema.</param>
+/// <param name="forIds">Another connection like it. MySQL lists no ids while an ALTER TABLE waits for a lock, and the query keeps its
+/// connection busy after the deadline.</param>
 /// <param name="schema">The name of that schema.</param>
-public sealed class TableWatch(Database database, string schema, OwnServerWatch own, TimeProvider time)
+public sealed class TableWatch(Database database, Database forIds, string schema, OwnServerWatch own, TimeProvider time)
 {
     /// <summary>Definitions are read again after this time, even if the server's counters have not changed. 30 s.</summary>
     private static readonly TimeSpan ReadAnyway = TimeSpan.FromSeconds(30);
@@ -30,7 +32,7 @@ public sealed class TableWatch(Database database, string schema, OwnServerWatch 
     /// <summary>The differences at the last look.</summary>
     public IReadOnlyList<TableDifference> Found => _last?.Found ?? [];
 
-    /// <summary><see cref="TableReader.Ids"/> at the last look; null before the first one.</summary>
+    /// <summary><see cref="TableReader.Ids"/> at the last <see cref="LookAsync(CancellationToken)"/>; null before.</summary>
     public IReadOnlyDictionary<string, long>? Ids => _ids?.Ids;
 
     /// <returns>Empty if all tables are as expected.</returns>
@@ -39,7 +41,7 @@ public sealed class TableWatch(Database database, string schema, OwnServerWatch 
     public Task<IReadOnlyList<TableDifference>> LookAsync(CancellationToken cancel) => LookAsync(again: false, cancel);
 
     /// <summary>Reads the definitions now, because another node has different ones. The server's counters show a replicated statement when
-    /// it begins, and not when it ends.</summary>
+    /// it begins, and not when it ends. It reads no ids, because it must answer while that statement waits.</summary>
     /// <inheritdoc cref="LookAsync(CancellationToken)" path="/exception"/>
     public Task<TableDifferences> ReadAsync(CancellationToken cancel)
     {
@@ -82,7 +84,7 @@ public sealed class TableWatch(Database database, string schema, OwnServerWatch 
             Deadline,
             cancel
         );
-        if (_ids is not { } ids || ids.Changes != changes || time.GetElapsedTime(ids.At) > ReadAnyway)
+        if (!again && (_ids is not { } ids || ids.Changes != changes || time.GetElapsedTime(ids.At) > ReadAnyway))
             await ReadIdsAsync(changes, cancel);
         if (tables is null)
             return last!.Found;
@@ -93,7 +95,7 @@ public sealed class TableWatch(Database database, string schema, OwnServerWatch 
     {
         try
         {
-            await database.RunAsync(connection => _ids = new(TableReader.Ids(connection), changes, time.GetTimestamp()), Deadline, cancel);
+            await forIds.RunAsync(connection => _ids = new(TableReader.Ids(connection), changes, time.GetTimestamp()), Deadline, cancel);
         }
         catch (Exception e) when (e is DatabaseUnavailableException or DbException)
         {
