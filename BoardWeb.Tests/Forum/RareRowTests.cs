@@ -1,14 +1,11 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
-using Connect.Node.Tables;
 using Dapper;
 using Xunit;
 
@@ -78,48 +75,6 @@ public sealed class RareRowTests(MariaDbStage mariaDb, MySqlStage mysql)
                 Assert.Equal(replied, (await stage.B.Service<PostReader>().FindAsync(reply, viewer, default))!.RepliesTo?.Author);
             }
         }
-    }
-
-    [Theory, MemberData(nameof(Engines.Both), MemberType = typeof(Engines))]
-    public async Task Of_many_posts_that_arrive_together_the_latest_posts_have_those_that_a_query_finds_public(string engine)
-    {
-        var stage = StageOn.Of(engine, mariaDb, mysql);
-        using var ann = await TestAccount.NewAsync(stage, stage.A);
-        var (topic, _) = await ann.TopicAsync("general", "Bees");
-        var (heldTopic, _) = await ann.TopicAsync("general", "Wasps");
-        var (ids, spammer, other, key) = (stage.A.Service<Uuid7>(), Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid());
-        var posts = Enumerable.Range(0, LatestPosts.ManyNew + 6).Select(_ => ids.Next()).ToList();
-        var (rejected, deleted, removed, inHeldTopic, original, duplicate) = (posts[0], posts[1], posts[2], posts[3], posts[4], posts[5]);
-        var note = posts[6];
-        var sql = $"""
-            START TRANSACTION;
-            INSERT INTO post (id, node, topic_id, author_id, body, request_key) VALUES {string.Join(',', posts.Select(Post))};
-            INSERT INTO decision VALUES {Decided(rejected, DecisionProperty.Review, Approval.Rejected)},
-              {Decided(note, DecisionProperty.Review, Approval.ForStaff)},
-              {Decided(heldTopic, DecisionProperty.Review, Approval.Rejected)},
-              {Decided(spammer, Removal.Property, Removal.ValueOf(Uuid7.TimeOf(removed).AddDays(1)))};
-            INSERT INTO post_revision (id, node, post_id, author_id, kind, reason)
-              VALUES (0x{ids.Next():N}, 7144, 0x{deleted:N}, 0x{other:N}, '{RevisionKind.Delete}', '');
-            COMMIT
-            """;
-        await stage.SqlAsync(c => c.Execute(sql));
-        await stage.StepAsync();
-
-        var query = $"SELECT p.id FROM {PostSql.Public.From} WHERE p.topic_id IN (0x{topic:N}, 0x{heldTopic:N}) AND p.node IN (7144, 7145)";
-        var found = await stage.SqlAsync(c => c.QueryOnce<byte[]>($"{query} AND {PostSql.Public.Condition} ORDER BY p.id"));
-        Assert.Equal(posts.Except([rejected, note, deleted, removed, inHeldTopic, duplicate]), found.Select(Ids.Of));
-        var known = stage.B.Service<TopicDirectory>().Posts.Public(LatestPosts.MaxPosts).Where(post => posts.Contains(post.Id));
-        Assert.Equal(found.Select(id => new PostEntry(Ids.Of(id), topic, other, true, true)), known.Reverse());
-        // The feed reads the posts of a held topic again, which would hide a fault of this query.
-        var unusual = PostSql.Unusual([new RowChange(CoreTables.Post, 7144, inHeldTopic, [Ids.Bytes(heldTopic), Ids.Bytes(other)])]);
-        Assert.Equal([heldTopic], (await stage.SqlAsync(c => c.QueryOnce<byte[]>(unusual))).Select(Ids.Of).Distinct());
-
-        string Post(Guid id) =>
-            $"(0x{id:N}, {(id == duplicate ? 7145 : 7144)}, 0x{(id == inHeldTopic ? heldTopic : topic):N}, "
-            + $"0x{(id == removed ? spammer : other):N}, 'x', 0x{key:N}{(id == duplicate ? original : id):N})";
-
-        string Decided(Guid subject, string property, string value) =>
-            $"(0x{ids.Next():N}, 7144, 0x{subject:N}, '{property}', '{value}', 0x{ann.Id:N}, '')";
     }
 
     private static async Task<IReadOnlyList<PostView>> PostsAsync(StageOn stage, Guid topic, Viewer viewer) =>

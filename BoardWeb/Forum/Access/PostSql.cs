@@ -1,12 +1,11 @@
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Forum.Access;
 
-/// <summary>What can keep a post from a reader. Each costs a join. <see cref="PostSql.Unusual"/> must find them all.</summary>
+/// <summary>What can keep a post from a reader. Each costs a join.</summary>
 [Flags]
 public enum PostFacts
 {
@@ -79,31 +78,6 @@ public sealed record PostSql(Viewer Viewer, PostFacts Facts, string Post = "p")
     {
         var inner = this with { Post = "admitted" };
         return $"((SELECT 1 FROM {inner.From} WHERE admitted.id = {post} AND {inner.Condition} LIMIT 1) IS NOT NULL)";
-    }
-
-    /// <summary>A query for the ids of those posts, and of their topics and authors, that have a row for any of the <see
-    /// cref="PostFacts"/>, or a later duplicate. A post is <see cref="Public"/> if it finds none of the three.</summary>
-    /// <param name="posts">At least one. Their ids must be valid and of the present, so that few other rows lie between them.</param>
-    public static string Unusual(IReadOnlyList<RowChange> posts)
-    {
-        const string Decided = "SELECT subject_id FROM decision FORCE INDEX (by_subject) WHERE property";
-        var ranges = posts
-            .GroupBy(row => row.Origin, row => row.Id)
-            .Select(ids => (Origin: ids.Key, Sql: $"BETWEEN 0x{ids.Min():N} AND 0x{ids.Max():N}"))
-            .ToList();
-        var ofOrigins = string.Join(" OR ", ranges.Select(range => $"p.node = {range.Origin} AND p.id {range.Sql}"));
-        return $"""
-            {Decided} = '{DecisionProperty.Review}' AND ({InRanges("subject_id")})
-            UNION ALL {Decided} = '{DecisionProperty.Review}' AND subject_id IN ({Listed("topic_id")})
-            UNION ALL {Decided} = '{Data.Removal.Property}' AND subject_id IN ({Listed("author_id")})
-            UNION ALL SELECT post_id FROM post_revision FORCE INDEX (by_post) WHERE {InRanges("post_id")}
-            UNION ALL SELECT p.id FROM post p STRAIGHT_JOIN post twin FORCE INDEX (by_request)
-              ON twin.request_key = p.request_key AND twin.id <> p.id WHERE {ofOrigins}
-            """;
-
-        string InRanges(string column) => string.Join(" OR ", ranges.Select(range => $"{column} {range.Sql}"));
-
-        string Listed(string column) => string.Join(',', posts.Select(row => row.IdIn(column)).Distinct().Select(id => $"0x{id:N}"));
     }
 
     private string IsApprovedForReader

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
@@ -19,9 +18,6 @@ public sealed class LatestPosts(BoardDatabase database, TopicTable table, RowDat
 {
     /// <summary>The number of posts, about 120 bytes each.</summary>
     public const int MaxPosts = 20_000;
-
-    /// <summary>From this number of new posts on, a query for the unusual ones among them saves more than it costs.</summary>
-    public const int ManyNew = 50;
 
     /// <summary>The number of posts, and of topics, in one query. It must end within the deadline of a page.</summary>
     private const int ReadAtOnce = 2000,
@@ -50,23 +46,6 @@ public sealed class LatestPosts(BoardDatabase database, TopicTable table, RowDat
     {
         lock (_gate)
             return [.. _posts.Where(p => authors.Contains(p.Author)).Select(p => p.Id)];
-    }
-
-    /// <summary>As <see cref="ReadAsync"/>. Of many new posts, it reads only the unusual ones: the feed has all about the others.</summary>
-    /// <param name="arrived">New posts among them, for <see cref="PostSql.Unusual"/>.</param>
-    internal async Task<List<PostEntry>> ReadChangedAsync(IEnumerable<Guid> posts, List<RowChange> arrived, CancellationToken cancel)
-    {
-        var found = new List<PostEntry>();
-        if (arrived.Count >= ManyNew)
-        {
-            var usual = arrived.ConvertAll(row => new PostEntry(row.Id, row.IdIn("topic_id"), row.IdIn("author_id"), true, true));
-            var sql = PostSql.Unusual(arrived);
-            var unusual = await database.ReadAsync(c => c.QueryOnce<byte[]>(sql).Select(Ids.Of).ToHashSet(), cancel);
-            usual.RemoveAll(p => unusual.Contains(p.Id) || unusual.Contains(p.Topic) || unusual.Contains(p.Author));
-            found.AddRange(Add(usual));
-        }
-        found.AddRange(await ReadAsync([.. posts.Except(found.Select(p => p.Id))], cancel));
-        return found;
     }
 
     /// <summary>Reads these posts, and their later duplicates.</summary>

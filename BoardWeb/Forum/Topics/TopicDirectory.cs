@@ -123,15 +123,13 @@ public sealed class TopicDirectory(
         ];
         var relatives = await PostFamilies.RelativesAsync(database, changes, cancel);
         relatives.ForEach(post => feed.Versions.Add(CoreTables.PostRevision, post));
-        var (inTime, horizon) = (Uuid7.LowestAt(time.GetUtcNow() - LateAfter), Uuid7.Horizon(time.GetUtcNow()));
-        var present = rows[CoreTables.Post].Where(c => c.Id >= inTime && c.Id <= horizon).ToList();
-        var posts = await Posts.ReadChangedAsync(PostsOf(changes).Union(relatives).Union(dates.Changed), present, cancel);
+        var posts = await Posts.ReadAsync([.. PostsOf(changes).Union(relatives).Union(dates.Changed)], cancel);
         LastRead = posts;
         changed.UnionWith(posts.Where(post => dates.Changed.Contains(post.Id)).Select(post => post.Topic));
         // The review of a topic also decides about the replies in it.
         var reviews = rows[CoreTables.Decision].Where(c => c.TextIn("property") == DecisionProperty.Review);
         await Posts.ReadTopicsAsync(imported.Union(reviews.Select(c => c.IdIn("subject_id"))), cancel);
-        inTime = Uuid7.LowestAt(time.GetUtcNow() - LateAfter); // the queries can take long
+        var inTime = Uuid7.LowestAt(time.GetUtcNow() - LateAfter);
         var (reviewed, late) = (PostsOf(rows[CoreTables.Decision]), PostsOf(rows[CoreTables.Post].Where(c => c.Id < inTime)));
         var topics = posts.ToLookup(post => post.Topic);
         changed.UnionWith(topics.Where(t => !Known.IsListed(t.Key) || t.Any(p => !p.IsLive || reviewed.Contains(p.Id))).Select(t => t.Key));
