@@ -228,6 +228,24 @@ public sealed class ChangeFeedTests
         await Assert.Single(callers.Distinct());
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task Callers_go_on_at_the_end_of_their_step_also_if_other_turns_are_before_theirs()
+    {
+        await using var stage = await SendingStage.StartAsync("MariaDB");
+        var (feed, turns, caller) = (stage.A.Service<ChangeFeed>(), new List<Task>(), Task.CompletedTask);
+        await feed.InTurnAsync(
+            () =>
+            {
+                turns.Add(feed.StepAsync(CancellationToken.None));
+                turns.Add(feed.InTurnAsync(() => caller.WaitAsync(TimeSpan.FromMinutes(1)), CancellationToken.None));
+                caller = feed.LatestAsync(CancellationToken.None);
+                return Task.CompletedTask;
+            },
+            CancellationToken.None
+        );
+        await Task.WhenAll(turns);
+    }
+
     [Fact]
     public async Task A_node_says_that_a_topic_does_not_exist_only_if_it_cannot_be_on_its_way()
     {

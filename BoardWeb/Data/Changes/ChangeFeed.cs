@@ -31,9 +31,12 @@ public sealed class ChangeFeed : IDisposable
     private readonly AsyncLocal<long?> _ofPage = new();
 
     /// <summary>The steps for which callers wait, by number.</summary>
-    private readonly ConcurrentDictionary<long, Task> _awaited = new();
+    private readonly ConcurrentDictionary<long, TaskCompletionSource> _awaited = new();
 
     private volatile Step _last = new(0, 0, 0, null);
+
+    /// <summary>The step that began last. It can have ended or failed.</summary>
+    private volatile Step? _running;
     private volatile TaskCompletionSource _changed = NewSignal();
     private long _begun;
 
@@ -121,9 +124,16 @@ public sealed class ChangeFeed : IDisposable
     /// second after they have arrived, and never later than <see cref="MaxAge"/>.</summary>
     public Task RecentAsync(CancellationToken cancel) => IncludeAsync(Own.Of(CoreTables.Decision, CoreTables.Participant), cancel);
 
-    /// <summary>As <see cref="LatestAsync"/>, unless a step began within this time.</summary>
-    public Task RecentAsync(TimeSpan maxAge, CancellationToken cancel) =>
-        IsRecent && Age < maxAge ? Task.CompletedTask : LatestAsync(cancel);
+    /// <summary>As <see cref="LatestAsync"/>, unless a step began within this time. If that one is still running, it waits only for its
+    /// end.</summary>
+    public Task RecentAsync(TimeSpan maxAge, CancellationToken cancel)
+    {
+        if (!IsRecent)
+            return LatestAsync(cancel);
+        if (Age < maxAge)
+            return Task.CompletedTask;
+        return ReachAsync(_running is { } step && Stopwatch.GetElapsedTime(step.Began) < maxAge ? step.Number : NextStep, cancel);
+    }
 
     /// <summary>As <see cref="RecentAsync(CancellationToken)"/>, with the commits up to this version of <see cref="Own"/>.</summary>
     public Task IncludeAsync(long own, CancellationToken cancel) => IsRecent && _last.Own >= own ? Task.CompletedTask : LatestAsync(cancel);
@@ -188,10 +198,10 @@ public sealed class ChangeFeed : IDisposable
         if (_last.Number >= step)
             return Task.CompletedTask;
         var own = NewSignal();
-        var shared = _awaited.GetOrAdd(step, own.Task);
-        if (shared == own.Task)
+        var shared = _awaited.GetOrAdd(step, own);
+        if (shared == own)
             _ = ReachForAllAsync(step, own);
-        return shared.WaitAsync(cancel);
+        return shared.Task.WaitAsync(cancel);
     }
 
     private async Task ReachForAllAsync(long step, TaskCompletionSource reached)
@@ -202,13 +212,14 @@ public sealed class ChangeFeed : IDisposable
         );
         await turn.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _awaited.TryRemove(step, out _);
-        reached.SetFromTask(turn);
+        reached.TrySetFromTask(turn);
     }
 
     private async Task RunAsync(bool quick, CancellationToken cancel)
     {
         var (rows, before) = (_database.Rows, Versions.Now);
         var step = new Step(Interlocked.Increment(ref _begun), Stopwatch.GetTimestamp(), Own.Now, _last.Position);
+        _running = step;
         quick &= rows == Rows;
         if (!quick)
             await _queries.ReadSchemaAsync(_tables, cancel);
@@ -225,6 +236,9 @@ public sealed class ChangeFeed : IDisposable
         (_last, SteppedAt) = (step, quick ? SteppedAt : Versions.Now);
         if (!quick || Versions.Now != before)
             Interlocked.Exchange(ref _changed, NewSignal()).SetResult();
+        // The turn of these callers can be behind that of the next step.
+        if (_awaited.TryGetValue(step.Number, out var reached))
+            reached.TrySetResult();
     }
 
     /// <param name="count">Runs before the projections, which can use caches, and after them, because caches can use projections.</param>
