@@ -105,7 +105,7 @@ public sealed partial class EventLoop(ILogger log)
 
     private static partial class Log
     {
-        [LoggerMessage(103, LogLevel.Warning, "Checking another member failed: {Reason}")]
+        [LoggerMessage(103, LogLevel.Warning, "A task of the daemon failed: {Reason}")]
         public static partial void BackgroundFailed(ILogger logger, string reason);
 
         [LoggerMessage(109, LogLevel.Error, "A task of the daemon failed unexpectedly")]
