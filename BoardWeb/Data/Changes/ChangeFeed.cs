@@ -236,8 +236,8 @@ public sealed class ChangeFeed : IDisposable
         (_last, SteppedAt) = (step, quick ? SteppedAt : Versions.Now);
         if (!quick || Versions.Now != before)
             Interlocked.Exchange(ref _changed, NewSignal()).SetResult();
-        // The turn of these callers can be behind that of the next step.
-        if (_awaited.TryGetValue(step.Number, out var reached))
+        // The turn of these callers can be behind that of the next step. During the start, they must wait for its end.
+        if (Started.IsCompleted && _awaited.TryGetValue(step.Number, out var reached))
             reached.TrySetResult();
     }
 
