@@ -10,7 +10,7 @@ public sealed class Server : IAsyncDisposable
     private static readonly SemaphoreSlim OneAtATime = new(1);
 
     /// <summary>Held until the process ends.</summary>
-    private static readonly PortRange Ports = PortRange.Claim(from: 14_000, to: 19_000, size: 500);
+    private static readonly PortRange Ports = PortRange.Claim(from: 14_000, to: 19_000, size: 1000);
 
     private static readonly string[] MariaDbOptions =
     [

@@ -7,10 +7,11 @@ namespace Connect.Tests;
 internal sealed class PortRange : IDisposable
 {
     private readonly TcpListener _claim;
-    private readonly int _end;
-    private int _last;
+    private readonly int _first;
+    private readonly int _count;
+    private int _tried = -1;
 
-    private PortRange(TcpListener claim, int first, int size) => (_claim, _last, _end) = (claim, first, first + size);
+    private PortRange(TcpListener claim, int first, int size) => (_claim, _first, _count) = (claim, first + 1, size - 1);
 
     /// <summary>Claims the first free range of this size between <paramref name="from"/> and <paramref name="to"/> (exclusive).</summary>
     public static PortRange Claim(int from, int to, int size)
@@ -23,18 +24,17 @@ internal sealed class PortRange : IDisposable
         throw new InvalidOperationException($"Every range of {size} ports from {from} to {to} is in use.");
     }
 
-    /// <summary>A free port of this range that was not returned before.</summary>
+    /// <summary>A free port of this range. A port is returned again only after all the others were tried.</summary>
     public int Next()
     {
-        while (true)
+        for (var i = 0; i < _count; i++)
         {
-            var port = Interlocked.Increment(ref _last);
-            if (port >= _end)
-                throw new InvalidOperationException($"The ports up to {_end} are used up.");
+            var port = _first + Interlocked.Increment(ref _tried) % _count;
             using var probe = Listen(port);
             if (probe is not null)
                 return port;
         }
+        throw new InvalidOperationException($"All {_count} ports from {_first} are in use.");
     }
 
     public void Dispose() => _claim.Dispose();
