@@ -65,8 +65,8 @@ internal sealed partial class LeakCheck(Replica whole, Replica part, Scene scene
         await part.ApplyAsync(_rows.Select(visible.Of).OfType<Row>());
         await part.ExecuteAsync($"INSERT INTO heartbeat SELECT * FROM {whole.Schema}.heartbeat WHERE name <> 'n1'");
         await using var second = await SendingBoard.StartAsync(part, bug);
-        await using OpenPages pagesOfFirst = new(first.Board, reader.Browser),
-            pagesOfSecond = new(second.Board, reader.Browser);
+        await using OpenPages pagesOfFirst = new(first.Board, reader),
+            pagesOfSecond = new(second.Board, reader);
 
         var topics = scene.All<Topic>().OrderBy(_ => random.Next()).ToLookup(t => sight.SeesTopic(t.Id.Replace("-", "")));
         // In a held topic, its author sees no posts of others.
@@ -77,14 +77,18 @@ internal sealed partial class LeakCheck(Replica whole, Replica part, Scene scene
         ];
         await Task.WhenAll(pagesOfFirst.OpenAsync(open), pagesOfSecond.OpenAsync(open));
 
+        // Moderators of a channel see its held posts, which change the number of their queue.
+        var arriving = _arrivals.Hidden(reader, closed, open, withCrowd);
+        if (arriving.Select(new VisibleRows([.. _rows, .. arriving], reader).Of).Any(row => row is not null))
+            await WaitForNumbersAsync();
         // The streams have time to show hidden rows while the pages are compared.
-        await ArriveAsync(_arrivals.Hidden(reader, closed, open, withCrowd));
+        await ArriveAsync(arriving);
         var hidden = _rows.Where(row => visible.Of(row) is null).Select(row => row["id"]).ToHashSet();
         foreach (var (route, address) in new ReadingRoutes(new(_rows), visible, random).Addresses())
             if (await AskAsync(route, address) is { Body: ['{', ..] list } && list.Contains("\"next\":"))
                 await AskAsync(With(route, "limit=1"), With(address, "limit=1"));
 
-        await Task.WhenAll(pagesOfFirst.WaitForBellAsync(), pagesOfSecond.WaitForBellAsync());
+        await WaitForNumbersAsync();
         var word = $"last{_rows.Count}post";
         await ArriveAsync(_arrivals.Visible(reader, open, word));
         await CompareAsync(pagesOfFirst.ReadAsync(word, _arrivals.LastTopic), pagesOfSecond.ReadAsync(word, _arrivals.LastTopic));
@@ -101,6 +105,8 @@ internal sealed partial class LeakCheck(Replica whole, Replica part, Scene scene
         var last = Guid.Parse(_rows.Last(row => row.Table == "post")["id"]);
         if (reader == scene.Administrator)
             await CompareAsync(first.HookAsync(reader, _arrivals, last), second.HookAsync(reader, _arrivals, last));
+
+        Task WaitForNumbersAsync() => Task.WhenAll(pagesOfFirst.WaitForNumbersAsync(), pagesOfSecond.WaitForNumbersAsync());
 
         Task ArriveAsync(List<Row> rows)
         {
