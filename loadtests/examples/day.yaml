@@ -1,5 +1,9 @@
-# A day on a busy board. scripts/measure-day runs it on a generated board. It posts, so use a copy of your own board:
-# write accounts into members.csv and ids of old topics into topics.csv, lower `people` to the number of accounts, and run
+# A day on a busy board. scripts/measure-day does it all: it generates a board, accounts and topics, and runs this file.
+# For your own board, use a copy of it, because the scenario posts. The rows in members.csv and topics.csv are placeholders:
+# 1. Create accounts at /signup, without a second factor. Put a line `name,password` for each into members.csv, in place of alice.
+# 2. Set `people` below to the number of these accounts. Without steps 1 and 2, 'POST /signin' fails with 422.
+# 3. Put ids of topics that they may read into topics.csv, one in each line below `id`. An id follows /t/ in the address of a topic.
+# 4. Run this for the local ring, or with `--target URL` in place of `--from ...` for a board on another machine:
 #   ./connect load loadtests/examples/day.yaml --from 127.0.1.1
 # Values are taken with regular expressions, because parsing each page would take as long as making it.
 description: Members read, search, react and post, and each has a page open.
