@@ -31,6 +31,12 @@ has_option() {
   [[ " $* " == *" --$name"[\ =]* ]]
 }
 
+# Help begins with the comment at the top of the script, because the verb does not know the script's own arguments.
+if [[ " $* " == *" --help "* || " $* " == *" -h "* ]]; then
+  sed -n '1d; /^# shellcheck /q; /^#/!q; s/^# \?//p' "$0"
+  echo
+fi
+
 # run_once VERB ARGUMENTS...: builds, measures and exits.
 run_once() {
   build
