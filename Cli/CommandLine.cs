@@ -52,6 +52,14 @@ public static partial class CommandLine
         {
             foreach (var fault in parse.Errors)
                 configuration.Error.WriteLine($"connect: {InvalidValue().Replace(fault.Message, "'$1' is not a valid value for $2.")}");
+            var known = parse.CommandResult.Command.Options.Where(option => !option.Hidden).Select(option => option.Name).ToList();
+            foreach (var word in parse.UnmatchedTokens.Where(word => word.StartsWith("--", StringComparison.Ordinal)))
+            {
+                var name = word.Split('=')[0];
+                var meant = known.MinBy(one => UnknownSettings.Distance(name, one));
+                if (meant is not null && UnknownSettings.Distance(name, meant) is 1 or 2)
+                    configuration.Error.WriteLine($"connect: '{name}' is not an option. Did you mean '{meant}'?");
+            }
             var path = string.Join(' ', Path(parse.CommandResult.Command));
             configuration.Error.WriteLine($"'{Examples.Launcher} {(path.Length > 0 ? path + " " : "")}--help' shows the usage.");
             return ExitCodes.Usage;

@@ -390,6 +390,16 @@ public sealed class CommandLineTests : IDisposable
         Connect.Node.Security.ClusterKeys.Create(folder.KeyFile);
     }
 
+    [Theory]
+    [InlineData("load my.yaml --durring 10")]
+    [InlineData("load my.yaml --durring=10")]
+    public async Task A_misspelled_option_gets_a_suggestion(string line)
+    {
+        var (code, _, error) = await RunAsync(line.Split(' '));
+        Assert.Equal(ExitCodes.Usage, code);
+        Assert.Contains("'--durring' is not an option. Did you mean '--during'?", error, StringComparison.Ordinal);
+    }
+
     private static async Task<(int Code, string Output, string Error)> RunAsync(string[] args)
     {
         using var output = new StringWriter();
