@@ -243,6 +243,45 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         await AssertOnlyInAsync(_to, _sides.Guest);
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task A_restriction_keeps_a_post_although_the_side_that_has_moved_it_repeats_the_restriction()
+    {
+        await B.MoveAsync(_from, _to, _post);
+        await A.CallAsync($"PATCH topics/{_from}", new { hidden = true });
+        await B.CallAsync($"PATCH topics/{_from}", new { hidden = true });
+        await _sides.ExchangeAsync();
+        Assert.Empty(await B.FindAsync(_word, _sides.Member, _from, _to));
+        await _sides.SettleAsync();
+        await AssertOnlyInAsync(_from, _sides.Administrator);
+
+        await B.MoveAsync(_from, _to, _post);
+        await _sides.HealAsync();
+        await AssertOnlyInAsync(_to, _sides.Guest);
+    }
+
+    [Theory, Trait("Run", "all")]
+    [InlineData("before the deletion arrives")]
+    [InlineData("while it is deleted")]
+    [InlineData("before the restoration arrives")]
+    public async Task A_moved_post_that_is_restored_in_its_old_topic_stays_there_if_that_is_restricted(string when)
+    {
+        await B.MoveAsync(_from, _to, _post);
+        await A.CallAsync($"DELETE posts/{_post}");
+        await RestrictAsync("before the deletion arrives");
+        await _sides.HealAsync();
+        await RestrictAsync("while it is deleted");
+        await _sides.HealAsync();
+        await A.CallAsync($"POST posts/{_post}/restore");
+        await RestrictAsync("before the restoration arrives");
+        await _sides.ExchangeAsync();
+        Assert.Empty(await B.FindAsync(_word, _sides.Member, _from, _to));
+        await _sides.SettleAsync();
+        await AssertOnlyInAsync(_from, _sides.Administrator);
+
+        Task RestrictAsync(string now) =>
+            now == when ? B.CallAsync($"PATCH topics/{_from}", new { channel = Sides.Staff }) : Task.CompletedTask;
+    }
+
     [Fact]
     public async Task An_imported_link_to_a_private_message_brings_no_words_of_it()
     {

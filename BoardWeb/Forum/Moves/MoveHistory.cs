@@ -8,6 +8,9 @@ namespace Connect.BoardWeb.Forum.Moves;
 /// apart. It has no I/O.</summary>
 internal sealed class MoveHistory
 {
+    /// <summary>In the id of a release that a restriction writes for a post that has left. It is no <see cref="ReadersMark"/>.</summary>
+    public const byte LeftMark = 8;
+
     /// <summary>The rows of one move of a post get their ids within this time. 1 s.</summary>
     private static readonly TimeSpan OneMove = TimeSpan.FromSeconds(1);
 
@@ -81,8 +84,15 @@ internal sealed class MoveHistory
     /// <summary>True if a moderator has taken the post away in the knowledge of this claim. Earlier releases do not record that, so their
     /// later moves count.</summary>
     public bool HasEnded(ReadersClaim claim) =>
-        _rows.Exists(r => r.Kind == RevisionKind.Release && r.Post == claim.Post && r.Other == claim.Id)
+        _rows.Exists(r => r.Kind == RevisionKind.Release && r.Post == claim.Post && r.Other == claim.Id && IdMarks.Of(r.Id) != LeftMark)
+        || HadLeft(claim.Post, claim.Id)
         || Moves.Exists(move => RowOrder.IsAfter(move.Id, claim.Id) && ReadersMark.Of(move.Id) is null);
+
+    /// <summary>True if a restriction was made after the post had left this place, and nobody has restored it there since. Such a
+    /// restriction neither holds the post nor replaces one that does.</summary>
+    public bool HadLeft(Guid post, Guid restriction) =>
+        _rows.Find(r => r.Post == post && r.Other == restriction && IdMarks.Of(r.Id) == LeftMark) is { } left
+        && !_rows.Exists(r => r.Post == post && r.Kind == RevisionKind.Restore && RowOrder.IsAfter(r.Id, left.Id) && !IsReturnTo(post, r));
 
     private bool IsReturnTo(Guid post, Revision row) => row.Post == post && row.Kind == RevisionKind.Restore && _ofReturns.Contains(row.Id);
 }

@@ -29,6 +29,9 @@ public sealed record ReadersClaim(Guid Id, Guid Post, Audience Readers, bool IsR
     /// <summary>A restriction wins over a move to the same audience, because two channels can name different people.</summary>
     public int Weight => (2 * (int)Readers) + (IsRestriction ? 1 : 0);
 
+    /// <summary>The latest decision on the same property of its topic; null for a move or a channel.</summary>
+    public Guid? Latest { get; init; }
+
     /// <summary>The row that ends it.</summary>
     public NewRow Release(Func<Guid> next, Guid by) => PostFamily.Remark(next(), Post, by, RevisionKind.Release, Id);
 }
@@ -101,8 +104,10 @@ public sealed class PostFamily
     public static NewRow Remark(Guid id, Guid post, Guid by, string kind, Guid other) =>
         new ImportedRow(id, CoreTables.PostRevision, [post, by, kind, DecisionProperty.IdText(other), ""]);
 
-    /// <summary>True if this post is in that topic or channel only to stand for one that was moved away.</summary>
-    public bool HasLeft(Guid place) => !IsHere && (Own.Topic == place || _channels.IsIn(Own, place, Guid.AllBitsSet));
+    /// <summary>True if this post is in that topic or channel only to stand for one that was moved away, and cannot be restored
+    /// there.</summary>
+    public bool HasLeft(Guid place) =>
+        !IsHere && _history.Deletion?.Post != Id && (Own.Topic == place || _channels.IsIn(Own, place, Guid.AllBitsSet));
 
     /// <summary>The text in the own rows of a post of the family.</summary>
     public string OwnTextOf(StoredPost post) => OwnStateOf(post.Id).Edit?.Body ?? post.Body;
@@ -154,8 +159,8 @@ public sealed class PostFamily
                 yield return new(move.Id, move.Other!.Value, mark.Readers, IsRestriction: false);
         foreach (var post in Posts)
         foreach (var values in decisions.Where(d => d.Subject == post.Topic && !IdMarks.IsDerived(d.Id)).GroupBy(d => d.Property))
-            if (values.Last().Id is var latest && ReadersMark.Of(latest) is { } mark)
-                yield return new(latest, post.Id, mark.Readers, IsRestriction: true);
+            if (values.LastOrDefault(d => !_history.HadLeft(post.Id, d.Id)) is { } last && ReadersMark.Of(last.Id) is { } mark)
+                yield return new(last.Id, post.Id, mark.Readers, IsRestriction: true) { Latest = values.Last().Id };
         foreach (var post in Posts)
         foreach (var claim in _channels.ClaimsOn(post, _history.DepartureFrom(post.Id)?.Id ?? _history.ArrivalAt(post.Id)))
             yield return claim;

@@ -19,7 +19,12 @@ public sealed record TopicRestriction(Audience Readers, IReadOnlyList<Guid> Move
 
     /// <summary>The further rows of its transaction.</summary>
     public IEnumerable<NewRow> Rows(Func<Guid> next, NewDecision decision) =>
-        MovedAway.Select(post => new ReadersClaim(decision.Id, post, Readers, IsRestriction: true).Release(next, decision.Author));
+        MovedAway.Select(post =>
+            new ReadersClaim(decision.Id, post, Readers, IsRestriction: true).Release(
+                () => IdMarks.With(next(), MoveHistory.LeftMark),
+                decision.Author
+            )
+        );
 }
 
 /// <summary>Makes a restriction of a topic or a channel hold for the posts that another node moves away without seeing it.</summary>

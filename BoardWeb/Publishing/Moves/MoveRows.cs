@@ -132,7 +132,7 @@ internal sealed class MoveRows(TopicView from, TopicView? to, Guid first, Guid b
         if (family.Edit is { } edit && family.State.Edit?.Id == post.State.Edit?.Id)
             yield return PostFamily.Remark(next(), place, by, RevisionKind.Carry, edit.Id);
         foreach (var claim in family.IsHere ? family.Claims : [])
-            if (!claim.IsRestriction || claim.Post != post.Id || from.State.All.Any(d => d.Id == claim.Id))
+            if (!claim.IsRestriction || claim.Post != post.Id || from.State.All.Any(d => d.Id == claim.Id || d.Id == claim.Latest))
                 yield return claim.Release(next, by);
         foreach (var claim in family.ClaimsOfChannels)
             yield return claim.Release(next, by);
