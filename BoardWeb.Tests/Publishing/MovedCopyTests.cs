@@ -259,6 +259,19 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         await AssertOnlyInAsync(_to, _sides.Guest);
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task A_restriction_that_the_other_side_has_eased_brings_no_post_back_from_fewer_readers()
+    {
+        await B.CallAsync($"PATCH topics/{_to}", new { channel = Sides.Staff });
+        await B.MoveAsync(_from, _to, _post);
+        await A.CallAsync($"PATCH topics/{_from}", new { audience = "moderators" });
+        await B.CallAsync($"PATCH topics/{_from}", new { audience = "members" });
+        await _sides.ExchangeAsync();
+        Assert.Empty(await B.FindAsync(_word, _sides.Member, _from, _to));
+        await _sides.SettleAsync();
+        await AssertOnlyInAsync(_to, _sides.Administrator);
+    }
+
     [Theory, Trait("Run", "all")]
     [InlineData("before the deletion arrives")]
     [InlineData("while it is deleted")]

@@ -160,7 +160,12 @@ public sealed class PostFamily
         foreach (var post in Posts)
         foreach (var values in decisions.Where(d => d.Subject == post.Topic && !IdMarks.IsDerived(d.Id)).GroupBy(d => d.Property))
             if (values.LastOrDefault(d => !_history.HadLeft(post.Id, d.Id)) is { } last && ReadersMark.Of(last.Id) is { } mark)
-                yield return new(last.Id, post.Id, mark.Readers, IsRestriction: true) { Latest = values.Last().Id };
+            {
+                // The topic has the readers of the latest decision, and they can be more.
+                var latest = values.Last().Id;
+                var now = ReadersMark.Of(latest)?.Readers ?? Audience.Everybody;
+                yield return new(last.Id, post.Id, now < mark.Readers ? now : mark.Readers, IsRestriction: true) { Latest = latest };
+            }
         foreach (var post in Posts)
         foreach (var claim in _channels.ClaimsOn(post, _history.DepartureFrom(post.Id)?.Id ?? _history.ArrivalAt(post.Id)))
             yield return claim;
