@@ -272,6 +272,39 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         await AssertOnlyInAsync(_to, _sides.Administrator);
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task A_closed_channel_that_the_other_side_has_eased_brings_no_post_back_from_fewer_readers()
+    {
+        var channel = await ChannelAsync();
+        var (source, staff) = (await A.TopicAsync(channel: channel), await A.TopicAsync(channel: Sides.Staff));
+        var post = await A.ReplyAsync(source, "For the staff");
+        await _sides.HealAsync();
+        await A.CallAsync($"PATCH channels/{channel}", new { audience = "moderators" });
+        await B.MoveAsync(source, staff, post);
+        await B.CallAsync($"PATCH channels/{channel}", new { audience = "members" });
+        await _sides.ExchangeAsync();
+        Assert.Empty(await B.FindAsync("For the staff", _sides.Member, source, staff));
+        await _sides.SettleAsync();
+        foreach (var side in _sides.Both)
+            Assert.Equal([staff], await side.FindAsync("For the staff", _sides.Administrator, source, staff));
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_topic_that_both_sides_give_to_different_people_brings_no_post_back_from_other_people()
+    {
+        var (forAnn, forBen) = (await ChannelAsync(reader: "Ann"), await ChannelAsync(reader: "Ben"));
+        var other = await ChannelAsync(reader: "Ann");
+        _to = await A.TopicAsync(channel: other);
+        await _sides.HealAsync();
+        await A.CallAsync($"PATCH topics/{_from}", new { channel = forAnn });
+        await B.MoveAsync(_from, _to, _post);
+        await B.CallAsync($"PATCH topics/{_from}", new { channel = forBen });
+        await _sides.ExchangeAsync();
+        Assert.Empty(await B.FindAsync(_word, _sides.Member, _from, _to));
+        await _sides.SettleAsync();
+        await AssertOnlyInAsync(_to, _sides.Administrator);
+    }
+
     [Theory, Trait("Run", "all")]
     [InlineData("before the deletion arrives")]
     [InlineData("while it is deleted")]

@@ -38,13 +38,26 @@ internal sealed class ChannelRestrictions(ILookup<Guid, Decision> decisions)
             RowOrder.IsAfter(d.Id, moved)
                 ? RowOrder.IsAfter(moved, FirstMoveOf(d.Id)) && IsIn(post, d.Subject, d.Id)
                 : d == Before(d.Subject, d.Property, moved) && IsIn(post, d.Subject, moved)
-        select new ReadersClaim(d.Id, post.Id, ReadersMark.Of(d.Id)!.Value.Readers, IsRestriction: true);
+        select new ReadersClaim(d.Id, post.Id, ReadersMark.Of(d.Id)!.Value.Readers, IsRestriction: true) { Now = NowOf(d, post, moved) };
 
     /// <summary>True if the topic of the post was in this channel, or in a subchannel of it, at the time of an id.</summary>
     public bool IsIn(StoredPost post, Guid channel, Guid at)
     {
         var own = DecisionProperty.ChannelOf(Before(post.Topic, DecisionProperty.Channel, at)?.Value, post.Channel);
         return own == channel || ChannelRules.Parse(Before(own, DecisionProperty.ChannelAudience, at)?.Value).Parent == channel;
+    }
+
+    /// <summary>The <see cref="ReadersClaim.Now"/> of a restriction. As for restrictions, only the decisions on the channel until
+    /// <see cref="LookBack"/> after the move count.</summary>
+    private Audience? NowOf(Decision restriction, StoredPost post, Guid moved)
+    {
+        if (!IsIn(post, restriction.Subject, Guid.AllBitsSet) && Before(post.Topic, DecisionProperty.Channel, Guid.AllBitsSet) is { } away)
+            return ReadersMark.Of(away.Id)?.Readers ?? Audience.Everybody;
+        var soon = decisions[restriction.Subject]
+            .Where(d => d.Property == restriction.Property && RowOrder.IsAfter(moved, FirstMoveOf(d.Id)));
+        return RowOrder.Latest(soon, d => d.Id) is { } latest && latest.Value != restriction.Value
+            ? ChannelRules.Parse(latest.Value).Audience
+            : null;
     }
 
     private Decision? Before(Guid subject, string property, Guid at) =>

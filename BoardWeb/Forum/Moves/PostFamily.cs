@@ -27,7 +27,11 @@ public sealed record StoredPost(Guid Id, Guid Topic, Guid Author, string Body, G
 public sealed record ReadersClaim(Guid Id, Guid Post, Audience Readers, bool IsRestriction)
 {
     /// <summary>A restriction wins over a move to the same audience, because two channels can name different people.</summary>
-    public int Weight => (2 * (int)Readers) + (IsRestriction ? 1 : 0);
+    public int Weight => Math.Min((2 * (int)Readers) + (IsRestriction ? 1 : 0), Now is { } now ? 2 * (int)now : int.MaxValue);
+
+    /// <summary>The readers of a later decision that has replaced it with another value; null if there is none. They can be more, or
+    /// other people, so it then wins over no move to that audience.</summary>
+    public Audience? Now { get; init; }
 
     /// <summary>The latest decision on the same property of its topic; null for a move or a channel.</summary>
     public Guid? Latest { get; init; }
@@ -161,10 +165,9 @@ public sealed class PostFamily
         foreach (var values in decisions.Where(d => d.Subject == post.Topic && !IdMarks.IsDerived(d.Id)).GroupBy(d => d.Property))
             if (values.LastOrDefault(d => !_history.HadLeft(post.Id, d.Id)) is { } last && ReadersMark.Of(last.Id) is { } mark)
             {
-                // The topic has the readers of the latest decision, and they can be more.
-                var latest = values.Last().Id;
-                var now = ReadersMark.Of(latest)?.Readers ?? Audience.Everybody;
-                yield return new(last.Id, post.Id, now < mark.Readers ? now : mark.Readers, IsRestriction: true) { Latest = latest };
+                var latest = values.Last();
+                Audience? now = latest.Value == last.Value ? null : ReadersMark.Of(latest.Id)?.Readers ?? Audience.Everybody;
+                yield return new(last.Id, post.Id, mark.Readers, IsRestriction: true) { Latest = latest.Id, Now = now };
             }
         foreach (var post in Posts)
         foreach (var claim in _channels.ClaimsOn(post, _history.DepartureFrom(post.Id)?.Id ?? _history.ArrivalAt(post.Id)))
