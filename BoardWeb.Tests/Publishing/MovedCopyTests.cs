@@ -290,6 +290,25 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
     }
 
     [Fact, Trait("Run", "all")]
+    public async Task A_closed_channel_keeps_its_post_when_it_is_opened_below_a_closed_parent()
+    {
+        var channel = await ChannelAsync();
+        var source = await A.TopicAsync(channel: channel);
+        var post = await A.ReplyAsync(source, "Held back");
+        await _sides.HealAsync();
+        await A.CallAsync($"PATCH channels/{channel}", new { audience = "moderators" });
+        await B.MoveAsync(source, _to, post);
+        await _sides.HealAsync();
+        await A.CallAsync($"PATCH channels/{channel}", new { audience = "everybody", parent = Sides.Staff });
+        await _sides.HealAsync();
+        foreach (var side in _sides.Both)
+        {
+            Assert.Empty(await side.FindAsync("Held back", _sides.Member, source, _to));
+            Assert.Equal([source], await side.FindAsync("Held back", _sides.Administrator, source, _to));
+        }
+    }
+
+    [Fact, Trait("Run", "all")]
     public async Task A_topic_that_both_sides_give_to_different_people_brings_no_post_back_from_other_people()
     {
         var (forAnn, forBen) = (await ChannelAsync(reader: "Ann"), await ChannelAsync(reader: "Ben"));

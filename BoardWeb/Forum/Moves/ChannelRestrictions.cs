@@ -55,9 +55,11 @@ internal sealed class ChannelRestrictions(ILookup<Guid, Decision> decisions)
             return ReadersMark.Of(away.Id)?.Readers ?? Audience.Everybody;
         var soon = decisions[restriction.Subject]
             .Where(d => d.Property == restriction.Property && RowOrder.IsAfter(moved, FirstMoveOf(d.Id)));
-        return RowOrder.Latest(soon, d => d.Id) is { } latest && latest.Value != restriction.Value
-            ? ChannelRules.Parse(latest.Value).Audience
-            : null;
+        if (RowOrder.Latest(soon, d => d.Id) is not { } latest || latest.Value == restriction.Value)
+            return null;
+        // A new parent can leave fewer readers than the channel's own audience.
+        var rules = ChannelRules.Parse(latest.Value);
+        return rules.Parent is null || rules.Parent == ChannelRules.Parse(restriction.Value).Parent ? rules.Audience : null;
     }
 
     private Decision? Before(Guid subject, string property, Guid at) =>
