@@ -309,6 +309,23 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
     }
 
     [Fact, Trait("Run", "all")]
+    public async Task A_subchannel_keeps_its_post_when_it_goes_from_one_closed_parent_to_another()
+    {
+        var parent = await ChannelAsync();
+        var channel = await ChannelAsync(parent);
+        await A.CallAsync($"PATCH topics/{_from}", new { channel });
+        await _sides.HealAsync();
+        await A.CallAsync($"PATCH channels/{parent}", new { audience = "moderators" });
+        await B.MoveAsync(_from, _to, _post);
+        await _sides.HealAsync();
+        await A.CallAsync($"PATCH channels/{channel}", new { parent = Sides.Staff });
+        await A.CallAsync($"PATCH channels/{parent}", new { audience = "everybody" });
+        await _sides.HealAsync();
+        Assert.Empty(await B.FindAsync(_word, _sides.Member, _from, _to));
+        await AssertOnlyInAsync(_from, _sides.Administrator);
+    }
+
+    [Fact, Trait("Run", "all")]
     public async Task A_topic_that_both_sides_give_to_different_people_brings_no_post_back_from_other_people()
     {
         var (forAnn, forBen) = (await ChannelAsync(reader: "Ann"), await ChannelAsync(reader: "Ben"));

@@ -51,8 +51,14 @@ internal sealed class ChannelRestrictions(ILookup<Guid, Decision> decisions)
     /// <see cref="LookBack"/> after the move count.</summary>
     private Audience? NowOf(Decision restriction, StoredPost post, Guid moved)
     {
-        if (!IsIn(post, restriction.Subject, Guid.AllBitsSet) && Before(post.Topic, DecisionProperty.Channel, Guid.AllBitsSet) is { } away)
-            return ReadersMark.Of(away.Id)?.Readers ?? Audience.Everybody;
+        if (!IsIn(post, restriction.Subject, Guid.AllBitsSet))
+        {
+            // If the topic was not moved since, its subchannel has another parent, which can be closed too.
+            var away = Before(post.Topic, DecisionProperty.Channel, Guid.AllBitsSet);
+            return away is not null && RowOrder.IsAfter(away.Id, restriction.Id)
+                ? ReadersMark.Of(away.Id)?.Readers ?? Audience.Everybody
+                : null;
+        }
         var soon = decisions[restriction.Subject]
             .Where(d => d.Property == restriction.Property && RowOrder.IsAfter(moved, FirstMoveOf(d.Id)));
         if (RowOrder.Latest(soon, d => d.Id) is not { } latest || latest.Value == restriction.Value)
