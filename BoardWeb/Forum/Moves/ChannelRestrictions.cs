@@ -63,9 +63,9 @@ internal sealed class ChannelRestrictions(ILookup<Guid, Decision> decisions)
             .Where(d => d.Property == restriction.Property && RowOrder.IsAfter(moved, FirstMoveOf(d.Id)));
         if (RowOrder.Latest(soon, d => d.Id) is not { } latest || latest.Value == restriction.Value)
             return null;
-        // A new parent can leave fewer readers than the channel's own audience.
+        // A parent can leave fewer readers than the channel's own audience.
         var rules = ChannelRules.Parse(latest.Value);
-        return rules.Parent is null || rules.Parent == ChannelRules.Parse(restriction.Value).Parent ? rules.Audience : null;
+        return rules.Parent is null ? rules.Audience : null;
     }
 
     private Decision? Before(Guid subject, string property, Guid at) =>
