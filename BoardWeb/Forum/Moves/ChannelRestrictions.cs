@@ -6,7 +6,7 @@ using Connect.Node.Database;
 namespace Connect.BoardWeb.Forum.Moves;
 
 /// <summary>The decisions that leave a channel to few readers, as claims on its posts. They go by the channels that a topic had at that
-/// time. A decision that replaces one limits its claim. It has no I/O.</summary>
+/// time. A decision that replaces one limits its claim, unless it names a parent. It has no I/O.</summary>
 /// <param name="decisions">Those on the topics of some posts, and on all channels that these have had.</param>
 internal sealed class ChannelRestrictions(ILookup<Guid, Decision> decisions)
 {

@@ -142,7 +142,7 @@ public static class PostFamilies
     {
         if (change.Table != CoreTables.Decision)
             return change.IdIn("post_id");
-        // A decision that opens a channel has no mark, but it lets go of the posts that a restriction has held back.
+        // A decision that opens a channel has no mark, but it lets go of the posts that a restriction has held back. So it gets one here.
         return change.TextIn("property") == DecisionProperty.ChannelAudience
             ? new ReadersMark(Audience.Moderators).On(change.Id)
             : change.IdIn("subject_id");

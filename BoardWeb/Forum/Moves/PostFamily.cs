@@ -29,8 +29,8 @@ public sealed record ReadersClaim(Guid Id, Guid Post, Audience Readers, bool IsR
     /// <summary>A restriction wins over a move to the same audience, because two channels can name different people.</summary>
     public int Weight => Math.Min((2 * (int)Readers) + (IsRestriction ? 1 : 0), Now is { } now ? 2 * (int)now : int.MaxValue);
 
-    /// <summary>The readers of a later decision that has replaced it with another value; null if there is none. They can be more, or
-    /// other people, so it then wins over no move to that audience.</summary>
+    /// <summary>The readers of a later decision that has replaced it with another value. The claim then does not win over a move to that
+    /// audience. Null if there is no such decision, or if it names a parent channel.</summary>
     public Audience? Now { get; init; }
 
     /// <summary>The latest decision on the same property of its topic; null for a move or a channel.</summary>
