@@ -260,39 +260,9 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
     }
 
     [Fact, Trait("Run", "all")]
-    public async Task A_restriction_that_the_other_side_has_eased_brings_no_post_back_from_fewer_readers()
-    {
-        await B.CallAsync($"PATCH topics/{_to}", new { channel = Sides.Staff });
-        await B.MoveAsync(_from, _to, _post);
-        await A.CallAsync($"PATCH topics/{_from}", new { audience = "moderators" });
-        await B.CallAsync($"PATCH topics/{_from}", new { audience = "members" });
-        await _sides.ExchangeAsync();
-        Assert.Empty(await B.FindAsync(_word, _sides.Member, _from, _to));
-        await _sides.SettleAsync();
-        await AssertOnlyInAsync(_to, _sides.Administrator);
-    }
-
-    [Fact, Trait("Run", "all")]
-    public async Task A_closed_channel_that_the_other_side_has_eased_brings_no_post_back_from_fewer_readers()
-    {
-        var channel = await ChannelAsync();
-        var (source, staff) = (await A.TopicAsync(channel: channel), await A.TopicAsync(channel: Sides.Staff));
-        var post = await A.ReplyAsync(source, "For the staff");
-        await _sides.HealAsync();
-        await A.CallAsync($"PATCH channels/{channel}", new { audience = "moderators" });
-        await B.MoveAsync(source, staff, post);
-        await B.CallAsync($"PATCH channels/{channel}", new { audience = "members" });
-        await _sides.ExchangeAsync();
-        Assert.Empty(await B.FindAsync("For the staff", _sides.Member, source, staff));
-        await _sides.SettleAsync();
-        foreach (var side in _sides.Both)
-            Assert.Equal([staff], await side.FindAsync("For the staff", _sides.Administrator, source, staff));
-    }
-
-    [Fact, Trait("Run", "all")]
     public async Task A_closed_channel_keeps_its_post_when_it_is_opened_below_a_closed_parent()
     {
-        var channel = await ChannelAsync();
+        var channel = await A.ChannelAsync();
         var source = await A.TopicAsync(channel: channel);
         var post = await A.ReplyAsync(source, "Held back");
         await _sides.HealAsync();
@@ -311,8 +281,8 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
     [Fact, Trait("Run", "all")]
     public async Task A_subchannel_keeps_its_post_when_it_goes_from_one_closed_parent_to_another()
     {
-        var parent = await ChannelAsync();
-        var channel = await ChannelAsync(parent);
+        var parent = await A.ChannelAsync();
+        var channel = await A.ChannelAsync(parent);
         await A.CallAsync($"PATCH topics/{_from}", new { channel });
         await _sides.HealAsync();
         await A.CallAsync($"PATCH channels/{parent}", new { audience = "moderators" });
@@ -323,22 +293,6 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         await _sides.HealAsync();
         Assert.Empty(await B.FindAsync(_word, _sides.Member, _from, _to));
         await AssertOnlyInAsync(_from, _sides.Administrator);
-    }
-
-    [Fact, Trait("Run", "all")]
-    public async Task A_topic_that_both_sides_give_to_different_people_brings_no_post_back_from_other_people()
-    {
-        var (forAnn, forBen) = (await ChannelAsync(reader: "Ann"), await ChannelAsync(reader: "Ben"));
-        var other = await ChannelAsync(reader: "Ann");
-        _to = await A.TopicAsync(channel: other);
-        await _sides.HealAsync();
-        await A.CallAsync($"PATCH topics/{_from}", new { channel = forAnn });
-        await B.MoveAsync(_from, _to, _post);
-        await B.CallAsync($"PATCH topics/{_from}", new { channel = forBen });
-        await _sides.ExchangeAsync();
-        Assert.Empty(await B.FindAsync(_word, _sides.Member, _from, _to));
-        await _sides.SettleAsync();
-        await AssertOnlyInAsync(_to, _sides.Administrator);
     }
 
     [Theory, Trait("Run", "all")]
@@ -427,8 +381,8 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         bool isParent
     )
     {
-        var channel = await ChannelAsync();
-        var source = await A.TopicAsync(channel: isParent ? await ChannelAsync(channel) : channel);
+        var channel = await A.ChannelAsync();
+        var source = await A.TopicAsync(channel: isParent ? await A.ChannelAsync(channel) : channel);
         var post = await A.ReplyAsync(source, "Harmless");
         var left = await A.SplitAsync(source, await A.ReplyAsync(source, "It has left"));
         await _sides.HealAsync();
@@ -453,26 +407,13 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
     [Fact, Trait("Run", "all")]
     public async Task A_post_that_both_sides_move_stays_in_the_channel_that_one_of_them_has_closed_since()
     {
-        var channel = await ChannelAsync();
+        var channel = await A.ChannelAsync();
         var closed = await A.TopicAsync(channel: channel);
         await A.MoveAsync(_from, closed, _post);
         await A.CallAsync($"PATCH channels/{channel}", new { audience = "members" });
         await B.MoveAsync(_from, _to, _post);
         await _sides.HealAsync();
         await AssertOnlyInAsync(closed, _sides.Member, closed);
-    }
-
-    [Fact]
-    public async Task An_edit_for_some_people_does_not_follow_the_move_of_the_other_side_to_other_people()
-    {
-        var forAnn = await A.TopicAsync(channel: await ChannelAsync(reader: "Ann"));
-        var forBen = await A.TopicAsync(channel: await ChannelAsync(reader: "Ben"));
-        await _sides.ExchangeAsync();
-        await A.MoveAsync(_from, forAnn, _post);
-        await A.CallAsync($"PUT posts/{await A.IdAsync(_post)}", new { body = "Not for Ben" });
-        await B.MoveAsync(_from, forBen, _post);
-        await _sides.HealAsync();
-        Assert.Equal([forBen], await A.FindAsync($"written {_word}", _sides.Member, forBen));
     }
 
     [Fact]
@@ -550,25 +491,6 @@ public sealed class MovedCopyTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         (_from, _to) = (await A.TopicAsync(), await A.TopicAsync("The other topic"));
         _post = await A.ReplyAsync(_from, $"written {_word}");
         await _sides.HealAsync();
-    }
-
-    /// <summary>Its slug.</summary>
-    private async Task<string> ChannelAsync(string? parent = null, string? reader = null)
-    {
-        var slug = $"c{Guid.NewGuid():N}"[..20];
-        string[]? people = reader is null ? null : [reader];
-        await A.CallAsync(
-            "POST channels",
-            new
-            {
-                slug,
-                title = slug,
-                parent,
-                people,
-                audience = reader is null ? null : "people",
-            }
-        );
-        return slug;
     }
 
     private Task<List<string>> KindsAsync(Guid post) =>

@@ -7,7 +7,8 @@ using static Connect.BoardWeb.Api.ApiResponses;
 
 namespace Connect.BoardWeb.Api;
 
-/// <param name="State"><c>waiting</c>, <c>rejected</c>, <c>removed</c> with all posts of its author, or only for <c>moderators</c>.</param>
+/// <param name="State"><c>waiting</c>, <c>rejected</c>, <c>removed</c> with all posts of its author, only for <c>moderators</c>, or
+/// <c>disputed</c> after conflicting moves.</param>
 /// <param name="Reason">The moderator's reason for a rejection; may be empty.</param>
 public sealed record HeldItem(string State, string Reason)
 {
@@ -17,6 +18,7 @@ public sealed record HeldItem(string State, string Reason)
             { IsRejected: true } => new("rejected", approval.Reason),
             { IsRemoved: true } => new("removed", approval.Reason),
             { IsForModerators: true } => new("moderators", ""),
+            { IsDisputed: true } => new("disputed", ""),
             { IsHeld: true } => new("waiting", ""),
             _ => null,
         };
@@ -24,7 +26,7 @@ public sealed record HeldItem(string State, string Reason)
 
 /// <param name="Id">The id to approve or reject: the post, or the topic if it is the first post.</param>
 /// <param name="Kind"><c>post</c> or <c>topic</c>.</param>
-/// <param name="Word">The listed word because of which it is held; null if its author is a new member, and for moderators of
+/// <param name="Word">The listed word because of which it is held; null if it has another reason, and for moderators of
 /// single channels.</param>
 public sealed record HeldPostItem(Guid Id, string Kind, string? Word, string Title, PostItem Post)
 {

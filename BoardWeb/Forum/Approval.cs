@@ -26,6 +26,10 @@ public sealed record Approval(Guid Id, string Value, string Reason)
     /// <summary>A note for staff.</summary>
     public const string ForStaff = SharedDecision.ForStaff;
 
+    /// <summary>Held for review because two nodes gave it different private places. Only moderators of the board can see it, because it
+    /// can have an edit from either place.</summary>
+    public const string Disputed = "disputed";
+
     /// <summary>The prefix of values that mean "held for review". The reason follows.</summary>
     public const string Waiting = "wait:";
 
@@ -36,7 +40,8 @@ public sealed record Approval(Guid Id, string Value, string Reason)
 
     /// <summary>An SQL condition: the decision <c>d</c> holds its subject for review, and no later one has replaced it.</summary>
     internal static readonly string IsWaiting =
-        $"d.property = '{DecisionProperty.Review}' AND d.value LIKE '{Waiting}%' AND {RowOrder.Decisions.IsLatest("d")}";
+        $"d.property = '{DecisionProperty.Review}' AND (d.value LIKE '{Waiting}%' OR d.value = '{Disputed}') "
+        + $"AND {RowOrder.Decisions.IsLatest("d")}";
 
     /// <summary>Held because it contains this word of the word list.</summary>
     public static string OfWord(string word) => BeforeWord + word;
@@ -47,7 +52,7 @@ public sealed record Approval(Guid Id, string Value, string Reason)
 
     public static bool Waits(string value) => value.StartsWith(Waiting, StringComparison.Ordinal);
 
-    /// <summary>It waits for a review, or a review has rejected it.</summary>
+    /// <summary>It waits for its first review, or a review has rejected it. Its author can see it.</summary>
     public static bool IsOfReview(string value) => value == Rejected || Waits(value);
 
     /// <summary>It is not public: it is held, rejected, removed, or for moderators.</summary>
@@ -57,6 +62,8 @@ public sealed record Approval(Guid Id, string Value, string Reason)
 
     public bool IsRemoved => Value == Removed;
 
+    public bool IsDisputed => Value == Disputed;
+
     /// <summary>No review gives this value, so none can publish the post. Its author sees it only as a moderator.</summary>
-    public bool IsForModerators => IsHeld && !IsRemoved && !IsOfReview(Value);
+    public bool IsForModerators => IsHeld && !IsRemoved && !IsDisputed && !IsOfReview(Value);
 }

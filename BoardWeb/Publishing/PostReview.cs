@@ -30,6 +30,7 @@ public sealed record HeldPost(Guid Subject, string Value, PostView Post, string 
         {
             ({ } word, _) => T["HeldForWord", word],
             (_, Approval.Waiting) => "",
+            (_, Approval.Disputed) => "", // the post says it
             _ => T["HeldForNewMember"],
         };
 }
@@ -85,7 +86,7 @@ public sealed class PostReview(
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
         return await PlanAsync(id, approve, by, reason, cancel) switch
         {
-            (false, _) => Refusal.NotFound(T["NoHeldPost"]),
+            ({ } refusal, _) => refusal,
             (_, null) => await writes.WriteAsync(Write.Nothing),
             (_, { } rows) => new Outcome(await writes.WriteAsync(new(rows)), null)
             {
@@ -95,8 +96,8 @@ public sealed class PostReview(
     }
 
     /// <summary>As <see cref="DecideAsync"/>, but the caller checks the user, and saves the rows.</summary>
-    /// <returns>Found is false if no post with this id was held on this node. Rows is null if nothing changes.</returns>
-    internal async Task<(bool Found, Func<Func<Guid>, IReadOnlyList<NewRow>>? Rows)> PlanAsync(
+    /// <returns>The refusal is 404 if no post with this id was held on this node. Rows is null if nothing changes.</returns>
+    internal async Task<(Refusal? Refusal, Func<Func<Guid>, IReadOnlyList<NewRow>>? Rows)> PlanAsync(
         Guid id,
         bool approve,
         ClaimsPrincipal by,
@@ -106,17 +107,25 @@ public sealed class PostReview(
     {
         var opening = await database.ReadAsync(c => FirstPost.Of(c, id), cancel) ?? await moving.FollowAsync(by, id, cancel);
         if (await posts.FindAsync(opening, by, cancel) is not { } post || !post.IsModeratedBy(by))
-            return (false, null);
+            return (Refusal.NotFound(T["NoHeldPost"]), null);
+        var author = Identity.AccountOf(by)!.Value;
+        if (post.Approval is { IsDisputed: true } && id != post.Topic)
+        {
+            // Its author and the moderators of its channel could read a rejected post.
+            if (!approve)
+                return (Refusal.Invalid("", T["HeldNotRejectable"]), null);
+            var family = (await database.ReadAsync(c => PostFamilies.Of(c, [post.Id]), cancel))[post.Id];
+            return (null, next => [.. family.EndOfDispute(next, author, reason ?? "")]);
+        }
         var (subject, before) = await database.ReadAsync(c => Find(c, id, post), cancel);
         if (before is null || new Approval(before.Id, before.Value, "").IsForModerators)
-            return (false, null);
+            return (Refusal.NotFound(T["NoHeldPost"]), null);
         var value = approve ? Approval.Approved : Approval.Rejected;
         if (before.Value == value)
-            return (true, null);
+            return (null, null);
         var limit = await restrictions.OfAsync(subject, DecisionProperty.Review, value, cancel);
         var to = approve ? await recipientFinder.OfPostAsync(post.Topic, post.AuthorId, post.Body, post.RepliesTo?.Post, cancel) : null;
-        var author = Identity.AccountOf(by)!.Value;
-        return (true, next =>
+        return (null, next =>
         {
             var decision = New(subject);
             List<NewRow> rows =

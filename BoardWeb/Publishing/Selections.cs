@@ -139,9 +139,9 @@ public sealed class Selections(
     {
         foreach (var id in ids)
         {
-            var (found, rows) = await review.PlanAsync(id, selection.Action == SelectionAction.Approve, user, selection.Reason, cancel);
-            if (!found)
-                return Refusal.Invalid("ids", T["Selection.NotHeld", id]);
+            var (refusal, rows) = await review.PlanAsync(id, selection.Action == SelectionAction.Approve, user, selection.Reason, cancel);
+            if (refusal is not null)
+                return refusal.Status == StatusCodes.Status404NotFound ? Refusal.Invalid("ids", T["Selection.NotHeld", id]) : refusal;
             if (rows is not null)
                 plan.Rows.Add(rows);
         }

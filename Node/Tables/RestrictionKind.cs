@@ -86,6 +86,7 @@ public static class RestrictionKind
         {
             Versions => "who may read earlier versions of posts (after a moderator's edit, a change of readers or a hidden version)",
             Erasures => "erasures (of a drawing, a document, a ride or an account)",
+            StaffNotes => "notes for staff or disputed posts",
             _ => kind,
         };
 }

@@ -47,6 +47,25 @@ internal sealed class Side(string name, HistoryBoard board, Replica replica, Sid
         await board.StepAsync();
     }
 
+    /// <summary>Its slug.</summary>
+    public async Task<string> ChannelAsync(string? parent = null, string? reader = null)
+    {
+        var slug = $"c{Guid.NewGuid():N}"[..20];
+        string[]? people = reader is null ? null : [reader];
+        await CallAsync(
+            "POST channels",
+            new
+            {
+                slug,
+                title = slug,
+                parent,
+                people,
+                audience = reader is null ? null : "people",
+            }
+        );
+        return slug;
+    }
+
     public async Task<Guid> TopicAsync(string body = "First", string channel = "general") =>
         (Guid)(await CallAsync($"POST channels/{channel}/topics", new { title = "A topic", body }))["id"]!;
 

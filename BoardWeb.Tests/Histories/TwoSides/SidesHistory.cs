@@ -21,6 +21,9 @@ internal sealed class SidesHistory(Sides sides, int seed)
     private readonly string _channel = $"c{Guid.NewGuid():N}"[..20];
     private int _words;
 
+    /// <summary>They were deleted when the sides last met, so no queue had them.</summary>
+    private List<SidesPost> _unreviewed = [];
+
     /// <exception cref="InvalidOperationException">An answer is wrong. The message has the seed and all actions.</exception>
     public async Task RunAsync()
     {
@@ -31,7 +34,11 @@ internal sealed class SidesHistory(Sides sides, int seed)
             for (var partition = 0; partition < (seed <= 10 ? 2 : 4); partition++)
             {
                 for (var i = 0; i < ActionsInPartition; i++)
-                    await ActAsync(OneOf(sides.Both));
+                {
+                    var side = OneOf(sides.Both);
+                    await ActAsync(side);
+                    await NotePlacesAsync(side);
+                }
                 await HealAsync();
             }
         }
@@ -53,7 +60,37 @@ internal sealed class SidesHistory(Sides sides, int seed)
         }
         await sides.ExchangeAsync();
         _known[sides.B].Learn(_known[sides.A]);
+        await NotePlacesAsync(sides.A);
     }
+
+    /// <summary>Also checks that one side alone causes no dispute.</summary>
+    private async Task NotePlacesAsync(Side side)
+    {
+        foreach (var post in _known[side].Posts.Where(post => !post.IsErased))
+        {
+            var now = await side.FollowAsync(post.Id);
+            post.Places.Add((Guid)now["topic"]!);
+            Assert.False(IsDisputed(now) && !_unreviewed.Contains(post), $"{post.Words[0]} is disputed on {side}");
+        }
+    }
+
+    /// <summary>A moderator accepts the places of the disputed posts.</summary>
+    private async Task ReviewDisputesAsync()
+    {
+        _unreviewed = _posts.FindAll(post => post.IsDeleted || post.IsErased);
+        foreach (var post in _posts.Except(_unreviewed))
+        {
+            if (await sides.A.FollowAsync(post.Id) is var now && !IsDisputed(now))
+                continue;
+            _log.Add($"-- {post.Words[0]} is disputed");
+            Assert.True(post.Places.Count(topic => _known[sides.A].Topics[topic] > Readers.Guests) > 1, "It had no two private places");
+            Assert.Empty(await sides.B.FindAsync(post.Words[^1], sides.Author, [.. post.Places]));
+            await sides.A.CallAsync($"POST waiting/{now["id"]}/approve", new { });
+        }
+        await sides.HealAsync();
+    }
+
+    private static bool IsDisputed(JsonNode post) => (string?)post["held"]?["state"] == "disputed";
 
     private async Task ActAsync(Side side)
     {
@@ -68,7 +105,7 @@ internal sealed class SidesHistory(Sides sides, int seed)
             case < 12 when isDeleted && _random.Next(2) == 0:
                 post.IsDeleted &= await TryAsync(side, $"POST posts/{id}/restore") is null;
                 break;
-            case < 12 when review is not null && _random.Next(2) == 0:
+            case < 12 when review is not (null or "disputed") && _random.Next(2) == 0:
                 var approves = review == "rejected" || _random.Next(2) == 0;
                 if (await TryAsync(side, $"POST waiting/{id}/{(approves ? "approve" : "reject")}", new { reason = "checked" }) is not null)
                     post.IsHeld = !approves;
@@ -167,6 +204,7 @@ internal sealed class SidesHistory(Sides sides, int seed)
         await CheckAsync(isSettled: false);
         _log.Add("-- the boards settle");
         await sides.SettleAsync();
+        await ReviewDisputesAsync();
         await CheckAsync(isSettled: true);
     }
 

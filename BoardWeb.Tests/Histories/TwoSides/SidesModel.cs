@@ -28,6 +28,9 @@ internal sealed class SidesPost(Guid id, string word)
 
     public bool IsForModerators { get; init; }
 
+    /// <summary>The topics in which a side has had it.</summary>
+    public HashSet<Guid> Places { get; } = [];
+
     /// <summary>The fewest readers that a side has left to it.</summary>
     public Readers Limit { get; set; }
 

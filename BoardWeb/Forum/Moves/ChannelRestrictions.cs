@@ -6,7 +6,7 @@ using Connect.Node.Database;
 namespace Connect.BoardWeb.Forum.Moves;
 
 /// <summary>The decisions that leave a channel to few readers, as claims on its posts. They go by the channels that a topic had at that
-/// time. A decision that replaces one limits its claim, unless it names a parent. It has no I/O.</summary>
+/// time, so later decisions bring no post back. It has no I/O.</summary>
 /// <param name="decisions">Those on the topics of some posts, and on all channels that these have had.</param>
 internal sealed class ChannelRestrictions(ILookup<Guid, Decision> decisions)
 {
@@ -38,34 +38,13 @@ internal sealed class ChannelRestrictions(ILookup<Guid, Decision> decisions)
             RowOrder.IsAfter(d.Id, moved)
                 ? RowOrder.IsAfter(moved, FirstMoveOf(d.Id)) && IsIn(post, d.Subject, d.Id)
                 : d == Before(d.Subject, d.Property, moved) && IsIn(post, d.Subject, moved)
-        select new ReadersClaim(d.Id, post.Id, ReadersMark.Of(d.Id)!.Value.Readers, IsRestriction: true) { Now = NowOf(d, post, moved) };
+        select new ReadersClaim(d.Id, post.Id, ReadersMark.Of(d.Id)!.Value.Readers, IsRestriction: true);
 
     /// <summary>True if the topic of the post was in this channel, or in a subchannel of it, at the time of an id.</summary>
     public bool IsIn(StoredPost post, Guid channel, Guid at)
     {
         var own = DecisionProperty.ChannelOf(Before(post.Topic, DecisionProperty.Channel, at)?.Value, post.Channel);
         return own == channel || ChannelRules.Parse(Before(own, DecisionProperty.ChannelAudience, at)?.Value).Parent == channel;
-    }
-
-    /// <summary>The <see cref="ReadersClaim.Now"/> of a restriction. As for restrictions, only the decisions on the channel until
-    /// <see cref="LookBack"/> after the move count.</summary>
-    private Audience? NowOf(Decision restriction, StoredPost post, Guid moved)
-    {
-        if (!IsIn(post, restriction.Subject, Guid.AllBitsSet))
-        {
-            // If the topic was not moved since, its subchannel has another parent, which can be closed too.
-            var away = Before(post.Topic, DecisionProperty.Channel, Guid.AllBitsSet);
-            return away is not null && RowOrder.IsAfter(away.Id, restriction.Id)
-                ? ReadersMark.Of(away.Id)?.Readers ?? Audience.Everybody
-                : null;
-        }
-        var soon = decisions[restriction.Subject]
-            .Where(d => d.Property == restriction.Property && RowOrder.IsAfter(moved, FirstMoveOf(d.Id)));
-        if (RowOrder.Latest(soon, d => d.Id) is not { } latest || latest.Value == restriction.Value)
-            return null;
-        // A parent can leave fewer readers than the channel's own audience.
-        var rules = ChannelRules.Parse(latest.Value);
-        return rules.Parent is null ? rules.Audience : null;
     }
 
     private Decision? Before(Guid subject, string property, Guid at) =>

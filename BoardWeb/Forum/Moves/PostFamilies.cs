@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
-using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
 using Connect.Node.Tables;
@@ -142,10 +141,7 @@ public static class PostFamilies
     {
         if (change.Table != CoreTables.Decision)
             return change.IdIn("post_id");
-        // A decision that opens a channel has no mark, but it lets go of the posts that a restriction has held back. So it gets one here.
-        return change.TextIn("property") == DecisionProperty.ChannelAudience
-            ? new ReadersMark(Audience.Moderators).On(change.Id)
-            : change.IdIn("subject_id");
+        return change.TextIn("property") == DecisionProperty.ChannelAudience ? change.Id : change.IdIn("subject_id");
     }
 
     private static IEnumerable<Guid> LinkIn(Revision revision) =>

@@ -22,16 +22,13 @@ public sealed record StoredPost(Guid Id, Guid Topic, Guid Author, string Body, G
     public Guid? Conversation { get; init; }
 }
 
-/// <summary>A reason to keep a post in a place with few readers: a move to it, or a restriction of its topic or channel.</summary>
+/// <summary>A reason to keep a post in a place with few readers: a move to it, or a restriction of its topic or channel. It stays when
+/// the place is opened, so that no later decision sends the post elsewhere.</summary>
 /// <param name="Id">That of the row with the <see cref="ReadersMark"/>.</param>
 public sealed record ReadersClaim(Guid Id, Guid Post, Audience Readers, bool IsRestriction)
 {
     /// <summary>A restriction wins over a move to the same audience, because two channels can name different people.</summary>
-    public int Weight => Math.Min((2 * (int)Readers) + (IsRestriction ? 1 : 0), Now is { } now ? 2 * (int)now : int.MaxValue);
-
-    /// <summary>The readers of a later decision that has replaced it with another value. The claim then does not win over a move to that
-    /// audience. Null if there is no such decision, or if it names a parent channel.</summary>
-    public Audience? Now { get; init; }
+    public int Weight => (2 * (int)Readers) + (IsRestriction ? 1 : 0);
 
     /// <summary>The latest decision on the same property of its topic; null for a move or a channel.</summary>
     public Guid? Latest { get; init; }
@@ -73,6 +70,8 @@ public sealed class PostFamily
         Current = (last.Count > 0 ? null : RowOrder.Latest(missing, post => _history.ArrivalAt(post!.Value))) ?? best.Id;
         // Without the row of the current post, another one may have been right.
         IsHere = posts.Exists(post => post.Id == Current) ? Current == id : OwnStateOf(id).Deleted is not { IsMoveAway: true };
+        Overruled = IsHere && Erasure is null ? [.. Claims.Where(claim => IsElsewhere(claim.Post))] : [];
+        Review = FoldReview();
         State = Fold();
     }
 
@@ -93,14 +92,20 @@ public sealed class PostFamily
     /// <summary>The claims that have not ended.</summary>
     public IReadOnlyList<ReadersClaim> Claims { get; }
 
+    /// <summary>The claims of other places than that of this post. Nobody who made them chose its present readers, so it is
+    /// <see cref="Approval.Disputed"/> until a review releases them.</summary>
+    public IReadOnlyList<ReadersClaim> Overruled { get; }
+
     /// <summary>The claims of channels that would hold this post back if it were moved now.</summary>
     public IEnumerable<ReadersClaim> ClaimsOfChannels => _channels.ClaimsOn(Own, Guid.AllBitsSet);
 
     /// <summary>The latest edit in any place.</summary>
     public Revision? Edit => _history.Edit;
 
-    /// <summary>The latest review in any place.</summary>
-    public Decision? Review => _reviews.FindLast(d => !IdMarks.IsDerived(d.Id));
+    /// <summary>The latest review in any place, or the one that follows from <see cref="Overruled"/>.</summary>
+    public Decision? Review { get; }
+
+    private Revision? Erasure => _revisions.Find(r => r.Kind == RevisionKind.Erase) ?? BlankedMove();
 
     private StoredPost Own => Posts.First(post => post.Id == Id);
 
@@ -142,6 +147,16 @@ public sealed class PostFamily
         NewRow Repeated(Revision r, string? body) => new NewPostRevision(IdMarks.Derived(next()), Id, r.ById, r.Kind, r.Reason, body);
     }
 
+    /// <summary>The rows with which a moderator accepts the place of a disputed post. It gets back the review that it had.</summary>
+    public IEnumerable<NewRow> EndOfDispute(Func<Guid> next, Guid by, string reason)
+    {
+        var earlier = _reviews.FindLast(d => !IdMarks.IsDerived(d.Id) && d.Value != Approval.Disputed);
+        var (value, why) = earlier is { Value: not Approval.Approved } ? (earlier.Value, earlier.Reason) : (Approval.Approved, reason);
+        yield return new NewDecision(next(), Id, DecisionProperty.Review, value, by, why);
+        foreach (var claim in Overruled)
+            yield return claim.Release(next, by);
+    }
+
     /// <summary>The number of <see cref="Corrections"/> that this post has got since then.</summary>
     public int CorrectedAfter(DateTimeOffset time, RowDates dates) =>
         _revisions
@@ -156,6 +171,7 @@ public sealed class PostFamily
 
     private (bool, int, Guid) RankOf(StoredPost post) => (!post.IsInDuplicate, WeightOf(post), _history.ArrivalAt(post.Id));
 
+    /// <summary>Of restrictions, those count that applied when a post came or left, and later ones.</summary>
     private IEnumerable<ReadersClaim> ClaimsIn(List<Decision> decisions)
     {
         foreach (var move in _history.Moves)
@@ -163,15 +179,33 @@ public sealed class PostFamily
                 yield return new(move.Id, move.Other!.Value, mark.Readers, IsRestriction: false);
         foreach (var post in Posts)
         foreach (var values in decisions.Where(d => d.Subject == post.Topic && !IdMarks.IsDerived(d.Id)).GroupBy(d => d.Property))
-            if (values.LastOrDefault(d => !_history.HadLeft(post.Id, d.Id)) is { } last && ReadersMark.Of(last.Id) is { } mark)
-            {
-                var latest = values.Last();
-                Audience? now = latest.Value == last.Value ? null : ReadersMark.Of(latest.Id)?.Readers ?? Audience.Everybody;
-                yield return new(last.Id, post.Id, mark.Readers, IsRestriction: true) { Latest = latest.Id, Now = now };
-            }
+        {
+            var moved = LastMoveOf(post);
+            var first = values.LastOrDefault(d => RowOrder.IsAfter(moved, d.Id) && !_history.HadLeft(post.Id, d.Id)) ?? values.First();
+            foreach (var decision in values.SkipWhile(d => d != first))
+                if (ReadersMark.Of(decision.Id) is { } mark)
+                    yield return new(decision.Id, post.Id, mark.Readers, IsRestriction: true) { Latest = values.Last().Id };
+        }
         foreach (var post in Posts)
-        foreach (var claim in _channels.ClaimsOn(post, _history.DepartureFrom(post.Id)?.Id ?? _history.ArrivalAt(post.Id)))
+        foreach (var claim in _channels.ClaimsOn(post, LastMoveOf(post)))
             yield return claim;
+    }
+
+    private Guid LastMoveOf(StoredPost post) => _history.DepartureFrom(post.Id)?.Id ?? _history.ArrivalAt(post.Id);
+
+    /// <summary>A repeated request can leave two copies in one topic, or in duplicates of it.</summary>
+    private bool IsElsewhere(Guid post) => !Posts.Any(p => p.Id == post && (p.Topic == Own.Topic || p.IsInDuplicate));
+
+    private Decision? FoldReview()
+    {
+        var decided = _reviews.FindLast(d => !IdMarks.IsDerived(d.Id));
+        if (decided is not null && new Approval(decided.Id, decided.Value, "").IsForModerators)
+            return decided;
+        if (Overruled.Count > 0)
+            return new(Overruled.Max(claim => claim.Id), Id, DecisionProperty.Review, Approval.Disputed, Own.Author, "", "");
+        // A repair or an import can bring a claim before its release. The correction for that time must not stay.
+        var own = _reviews.FindLast(d => d.Subject == Id);
+        return decided ?? (own is { Value: Approval.Disputed } ? own with { Value = Approval.Approved } : null);
     }
 
     private PostState Fold()
@@ -181,8 +215,8 @@ public sealed class PostFamily
         var state = (own with { Erasure = null }).Deleted == deletion ? own : own with { Deletion = deletion, Restoration = null };
         return state with
         {
-            Erasure = own.Erasure ?? _revisions.Find(r => r.Kind == RevisionKind.Erase) ?? BlankedMove(),
-            Edit = IsHere && _history.EditMissingAt(Id) is { } edit && !IsForOtherPeople(edit) ? edit : own.Edit,
+            Erasure = own.Erasure ?? Erasure,
+            Edit = IsHere && _history.EditMissingAt(Id) is { } edit ? edit : own.Edit,
             Review = IsHere && Review is { } review && review.Value != OwnReviewOf(Id) ? review : null,
             IsOwnText = own.Move is null || Posts.Any(post => post.Id == Id && IsWrittenByAuthor(post)),
             Newest = _revisions.Select(r => r.Id).Concat(_reviews.Select(d => d.Id)).Append(Id).Max(),
@@ -194,12 +228,7 @@ public sealed class PostFamily
     private Revision? FoldDeletion(PostState own)
     {
         if (_history.Deletion is { } deletion && (IsHere || deletion.Post == Id))
-            return (deletion.Post != Id && _history.MayBePrivate(deletion)) || IsForOtherPeople(deletion)
-                ? deletion with
-                {
-                    Reason = "",
-                }
-                : deletion;
+            return deletion.Post != Id && _history.MayBePrivate(deletion) ? deletion with { Reason = "" } : deletion;
         if (IsHere)
             return null;
         return _history.DepartureFrom(Id)
@@ -209,10 +238,6 @@ public sealed class PostFamily
                 null => null,
             };
     }
-
-    /// <summary>Two sides can have moved the post to channels that name different people.</summary>
-    private bool IsForOtherPeople(Revision revision) =>
-        revision.Post != Id && Claims.Any(claim => claim.Post == revision.Post && claim.Readers == Audience.People);
 
     /// <summary>A daemon that erases a copy can remove its link to the post whose erasure it follows.</summary>
     private Revision? BlankedMove() =>

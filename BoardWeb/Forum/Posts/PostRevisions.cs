@@ -48,6 +48,9 @@ public sealed record PostState(Revision? Edit, Revision? Deletion, Revision? Res
         : Deletion is { } deletion && !RowOrder.IsAfter(Restoration?.Id ?? Guid.Empty, deletion.Id) ? deletion
         : null;
 
+    /// <summary>It is not deleted, and no <see cref="Review"/> holds it. Its own review can still do so.</summary>
+    public bool IsShown => Deleted is null && Review is null or { Value: Approval.Approved };
+
     /// <summary>Null if nobody has edited the post. A <see cref="ConvertedText"/> does not count.</summary>
     public DateTimeOffset? EditedAt => Edit is { } edit && !ConvertedText.Is(edit.Post, edit.Id) ? edit.At : null;
 

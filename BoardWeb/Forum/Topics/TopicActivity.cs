@@ -252,7 +252,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
                 new { posts = posts.Select(Ids.Bytes), earliest = earliest.Select(Ids.Bytes) }
             )
             .Select(r => (Id: Ids.Of(r.Id), r.Body, r.IsReply, State: changed.GetValueOrDefault(Ids.Of(r.Id), PostState.AsWritten)))
-            .Where(p => p.State is { Deleted: null, Review: null or { Value: Approval.Approved } })
+            .Where(p => p.State.IsShown)
             .Select(p => (p.Id, Text: p.State.Edit?.Id ?? p.Id, Body: p.State.TextOf(p.Body), p.IsReply))
             .ToList();
         var people = Mentions.Of(connection, [.. texts.Where(p => Mentions.MayBeIn(p.Body)).Select(p => p.Text)]);

@@ -151,7 +151,9 @@ public sealed class BoardImport(
             DecisionProperty.Version => NewRestriction.Versions,
             DecisionProperty.Banned when row["value"] is not "" => NewRestriction.Bans,
             DecisionProperty.ReadOnly when row["value"] is not "" => NewRestriction.ReadOnly,
-            DecisionProperty.Review when new Approval(row.Id, (string)row["value"]!, "").IsForModerators => NewRestriction.StaffNotes,
+            DecisionProperty.Review
+                when new Approval(row.Id, (string)row["value"]!, "") is { IsForModerators: true } or { IsDisputed: true } =>
+                NewRestriction.StaffNotes,
             Data.Settings.EntrySettings.ConfirmProperty when row["value"] is not "" => RestrictionKind.SignUp,
             AccountProperty.Merged => MergedAccounts.Restriction,
             var property => ChannelAccess.RestrictionOf(property, (string)row["value"]!),

@@ -106,7 +106,7 @@ public sealed class FilePlaceReader(BoardDatabase database, ChangeFeed feed, Fil
                 var state = states.GetValueOrDefault(Ids.Of(row.Id), PostState.AsWritten);
                 var hasLink = state.Edit?.Body?.Contains($"/f/{file.Id}", StringComparison.Ordinal) ?? row.HadLink;
                 ever.Add(Ids.Of(row.Topic));
-                if (hasLink && row.IsPublic && state.Deleted is null)
+                if (hasLink && row.IsPublic && state.IsShown)
                     showing.Add(Ids.Of(row.Topic));
                 else if (hasLink && state.Deleted is null)
                     unpublished.Add(Ids.Of(row.Id));

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.Node.Database;
 using Connect.Node.Tables;
@@ -76,9 +77,13 @@ public sealed class MoveSettlement(BoardDatabase database, WriteBatcher writes, 
 
     private async Task CorrectAsync(PostFamily family)
     {
+        // Earlier releases would show a disputed post to its author, like a note.
+        var restricts = family.State.Review?.Value == Approval.Disputed ? NewRestriction.StaffNotes : null;
         if (family.CorrectedAfter(time.GetUtcNow().AddHours(-1), dates) >= MaxPerHour)
             _changed[family.Id] = true;
         else
-            await writes.WriteAsync(new(next => [.. family.Corrections(next)]) { After = family.State.Newest });
+            await writes.WriteAsync(
+                new(next => [.. family.Corrections(next), .. NewRestriction.Of(writes, next, restricts)]) { After = family.State.Newest }
+            );
     }
 }

@@ -166,10 +166,7 @@ internal sealed class SearchUpdate(BoardDatabase database, SearchIndex index, Ti
             var id = Ids.Of(row.Id);
             var state = states.GetValueOrDefault(id, PostState.AsWritten);
             var topic = topics.GetValueOrDefault(Ids.Of(row.Topic));
-            var shown =
-                state is { Deleted: null, Review: null or { Value: Approval.Approved } }
-                && row.Published
-                && (row.Twin is null || Ids.Of(row.Twin) > id);
+            var shown = state.IsShown && row.Published && (row.Twin is null || Ids.Of(row.Twin) > id);
             return new IndexedPost(
                 id,
                 row.Node,
