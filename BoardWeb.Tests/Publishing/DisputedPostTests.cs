@@ -1,6 +1,9 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Tests.Histories.Model;
 using Connect.BoardWeb.Tests.Histories.TwoSides;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Tables;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Publishing;
@@ -138,6 +141,31 @@ public sealed class DisputedPostTests(MariaDbStage mariaDb, SharedSides shared) 
         await _sides.HealAsync();
         Assert.Empty(await A.FindAsync(_word, _sides.Member, _from, _staff));
         Assert.Equal("rude", (string?)(await A.CallAsync($"GET posts/{_post}", who: _sides.Author))["held"]!["reason"]);
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_review_that_has_not_seen_the_dispute_does_not_end_it()
+    {
+        await DisputeAsync();
+        var open = await A.TopicAsync();
+        await A.MoveAsync(_from, open, _post);
+        await B.WriteAsync(next => [new NewDecision(next(), _post, "waits", "", _post, "")]);
+        await AssertDisputedAsync(open, _from, _staff);
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task An_import_that_has_brought_a_dispute_but_not_all_moves_does_not_publish_the_post()
+    {
+        var open = await A.TopicAsync();
+        await A.MoveAsync(_from, open, _post);
+        var copy = await A.IdAsync(_post);
+        await A.WriteAsync(next =>
+            [
+                new ImportedRow(IdMarks.Derived(next()), CoreTables.Decision, [copy, "waits", "disputed", _post, ""]),
+                new NewImportNote(next(), open),
+            ]
+        );
+        await AssertDisputedAsync(open, _from);
     }
 
     [Fact, Trait("Run", "all")]

@@ -6,6 +6,7 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
@@ -33,7 +34,8 @@ public sealed class DecisionUndoing(
     private static readonly TimeSpan OneWrite = TimeSpan.FromSeconds(10);
 
     public static bool CanUndo(Decision decision) =>
-        (decision.Property, decision.Value)
+        ReviewHistory.EndsDispute(decision)
+        || (decision.Property, decision.Value)
             is
                 (DecisionProperty.Hidden or DecisionProperty.Locked or DecisionProperty.Pinned or DecisionProperty.Channel, _)
                 or

@@ -115,10 +115,10 @@ public sealed class PostReview(
             if (!approve)
                 return (Refusal.Invalid("", T["HeldNotRejectable"]), null);
             var family = (await database.ReadAsync(c => PostFamilies.Of(c, [post.Id]), cancel))[post.Id];
-            return (null, next => [.. family.EndOfDispute(next, author, reason ?? "")]);
+            return (null, next => family.EndOfDispute(next, author, reason ?? ""));
         }
         var (subject, before) = await database.ReadAsync(c => Find(c, id, post), cancel);
-        if (before is null || new Approval(before.Id, before.Value, "").IsForModerators)
+        if (before is null or { Value: Approval.Disputed } || new Approval(before.Id, before.Value, "").IsForModerators)
             return (Refusal.NotFound(T["NoHeldPost"]), null);
         var value = approve ? Approval.Approved : Approval.Rejected;
         if (before.Value == value)

@@ -4,6 +4,8 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.Node.Database;
 using Connect.Node.Tables;
@@ -141,7 +143,10 @@ public static class PostFamilies
     {
         if (change.Table != CoreTables.Decision)
             return change.IdIn("post_id");
-        return change.TextIn("property") == DecisionProperty.ChannelAudience ? change.Id : change.IdIn("subject_id");
+        // A decision that opens a channel has no mark, but it can arrive after a later move and end a claim on it. So it gets one here.
+        return change.TextIn("property") == DecisionProperty.ChannelAudience
+            ? new ReadersMark(Audience.Moderators).On(change.Id)
+            : change.IdIn("subject_id");
     }
 
     private static IEnumerable<Guid> LinkIn(Revision revision) =>
@@ -191,12 +196,15 @@ public static class PostFamilies
     /// <summary>They have no names of their authors.</summary>
     private static IEnumerable<Decision> DecisionsOn(DbConnection connection, List<Guid> subjects) =>
         connection
-            .Query<(byte[] Id, byte[] Subject, string Property, string Value, byte[] By, string Reason)>(
+            .Query<(byte[] Id, byte[] Subject, string Property, string Value, byte[] By, string Reason, uint Node)>(
                 $"""
-                SELECT d.id, d.subject_id, d.property, d.value, d.author_id, d.reason FROM decision d FORCE INDEX (by_subject)
+                SELECT d.id, d.subject_id, d.property, d.value, d.author_id, d.reason, d.node FROM decision d FORCE INDEX (by_subject)
                 WHERE d.subject_id IN @subjects AND d.property IN @Properties AND {ValidId.Is("d.id")}
                 """,
                 new { subjects = subjects.Select(Ids.Bytes), Properties }
             )
-            .Select(d => new Decision(Ids.Of(d.Id), Ids.Of(d.Subject), d.Property, d.Value, Ids.Of(d.By), "", d.Reason));
+            .Select(d => new Decision(Ids.Of(d.Id), Ids.Of(d.Subject), d.Property, d.Value, Ids.Of(d.By), "", d.Reason)
+            {
+                IsImported = d.Node == ImportedRow.Origin,
+            });
 }

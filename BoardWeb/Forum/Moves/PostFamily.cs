@@ -44,7 +44,7 @@ public sealed record ReadersClaim(Guid Id, Guid Post, Audience Readers, bool IsR
 public sealed class PostFamily
 {
     private readonly List<Revision> _revisions;
-    private readonly List<Decision> _reviews;
+    private readonly ReviewHistory _reviews;
     private readonly MoveHistory _history;
     private readonly ChannelRestrictions _channels;
 
@@ -61,7 +61,7 @@ public sealed class PostFamily
     )
     {
         (Id, Posts, _revisions, _history, _channels) = (id, posts, revisions, new(revisions), channels);
-        _reviews = decisions.FindAll(d => d.Property == DecisionProperty.Review && linked.Contains(d.Subject));
+        _reviews = new(decisions.FindAll(d => d.Property == DecisionProperty.Review && linked.Contains(d.Subject)));
         Claims = [.. ClaimsIn(decisions).Where(claim => claim.Readers != Audience.Everybody && !_history.HasEnded(claim))];
         var valid = posts.FindAll(post => !posts.Exists(other => other.Id == post.Earlier));
         var missing = linked.Except(posts.Select(post => post.Id)).Select(post => (Guid?)post);
@@ -71,7 +71,7 @@ public sealed class PostFamily
         // Without the row of the current post, another one may have been right.
         IsHere = posts.Exists(post => post.Id == Current) ? Current == id : OwnStateOf(id).Deleted is not { IsMoveAway: true };
         Overruled = IsHere && Erasure is null ? [.. Claims.Where(claim => IsElsewhere(claim.Post))] : [];
-        Review = FoldReview();
+        Review = _reviews.Of(Own, Overruled);
         State = Fold();
     }
 
@@ -122,7 +122,7 @@ public sealed class PostFamily
     public string OwnTextOf(StoredPost post) => OwnStateOf(post.Id).Edit?.Body ?? post.Body;
 
     /// <summary>The <see cref="Approval.Value"/> in the own rows of a post of the family.</summary>
-    public string OwnReviewOf(Guid post) => _reviews.FindLast(d => d.Subject == post)?.Value ?? Approval.Approved;
+    public string OwnReviewOf(Guid post) => _reviews.OwnOf(post)?.Value ?? Approval.Approved;
 
     /// <summary>The rows with which the own rows of this post give its <see cref="State"/>. Mostly there are none.</summary>
     public IEnumerable<NewRow> Corrections(Func<Guid> next)
@@ -147,22 +147,16 @@ public sealed class PostFamily
         NewRow Repeated(Revision r, string? body) => new NewPostRevision(IdMarks.Derived(next()), Id, r.ById, r.Kind, r.Reason, body);
     }
 
-    /// <summary>The rows with which a moderator accepts the place of a disputed post. It gets back the review that it had.</summary>
-    public IEnumerable<NewRow> EndOfDispute(Func<Guid> next, Guid by, string reason)
-    {
-        var earlier = _reviews.FindLast(d => !IdMarks.IsDerived(d.Id) && d.Value != Approval.Disputed);
-        var (value, why) = earlier is { Value: not Approval.Approved } ? (earlier.Value, earlier.Reason) : (Approval.Approved, reason);
-        yield return new NewDecision(next(), Id, DecisionProperty.Review, value, by, why);
-        foreach (var claim in Overruled)
-            yield return claim.Release(next, by);
-    }
+    /// <summary>The rows with which a moderator accepts the place of a disputed post.</summary>
+    public List<NewRow> EndOfDispute(Func<Guid> next, Guid by, string reason) =>
+        [_reviews.EndOfDispute(next(), Id, by, reason), .. Overruled.Select(claim => claim.Release(next, by))];
 
     /// <summary>The number of <see cref="Corrections"/> that this post has got since then.</summary>
     public int CorrectedAfter(DateTimeOffset time, RowDates dates) =>
         _revisions
             .Where(r => r.Post == Id)
             .Select(r => r.Id)
-            .Concat(_reviews.Where(d => d.Subject == Id).Select(d => d.Id))
+            .Concat(_reviews.Rows.Where(d => d.Subject == Id).Select(d => d.Id))
             .Count(id => IdMarks.IsDerived(id) && Uuid7.TimeOf(dates.Earliest(id)) > time);
 
     private PostState OwnStateOf(Guid post) => PostState.Of(_revisions.FindAll(r => r.Post == post));
@@ -196,18 +190,6 @@ public sealed class PostFamily
     /// <summary>A repeated request can leave two copies in one topic, or in duplicates of it.</summary>
     private bool IsElsewhere(Guid post) => !Posts.Any(p => p.Id == post && (p.Topic == Own.Topic || p.IsInDuplicate));
 
-    private Decision? FoldReview()
-    {
-        var decided = _reviews.FindLast(d => !IdMarks.IsDerived(d.Id));
-        if (decided is not null && new Approval(decided.Id, decided.Value, "").IsForModerators)
-            return decided;
-        if (Overruled.Count > 0)
-            return new(Overruled.Max(claim => claim.Id), Id, DecisionProperty.Review, Approval.Disputed, Own.Author, "", "");
-        // A repair or an import can bring a claim before its release. The correction for that time must not stay.
-        var own = _reviews.FindLast(d => d.Subject == Id);
-        return decided ?? (own is { Value: Approval.Disputed } ? own with { Value = Approval.Approved } : null);
-    }
-
     private PostState Fold()
     {
         var own = OwnStateOf(Id);
@@ -219,7 +201,7 @@ public sealed class PostFamily
             Edit = IsHere && _history.EditMissingAt(Id) is { } edit ? edit : own.Edit,
             Review = IsHere && Review is { } review && review.Value != OwnReviewOf(Id) ? review : null,
             IsOwnText = own.Move is null || Posts.Any(post => post.Id == Id && IsWrittenByAuthor(post)),
-            Newest = _revisions.Select(r => r.Id).Concat(_reviews.Select(d => d.Id)).Append(Id).Max(),
+            Newest = _revisions.Select(r => r.Id).Concat(_reviews.Rows.Select(d => d.Id)).Append(Id).Max(),
         };
     }
 

@@ -2,6 +2,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Moderation;
@@ -128,6 +129,7 @@ public sealed class ModerationLogModel(ModerationLog log, GroupDirectory groups,
                 (var word, WordEffect.Wait) => T.Html("Log.WordHeld", about, word),
                 var (word, _) => T.Html("Log.WordOff", about, word),
             },
+            (DecisionProperty.Review, _) when ReviewHistory.EndsDispute(entry.Decision) => T.Html("Log.Approved", about),
             (DecisionProperty.Review, Approval.Approved) => T.Html("Log.Approved", about),
             (DecisionProperty.Review, Approval.Rejected) => T.Html("Log.Rejected", about),
             (DecisionProperty.Review, var value) when Approval.WordOf(value) is { } word => T.Html("Log.HeldForWord", about, word),

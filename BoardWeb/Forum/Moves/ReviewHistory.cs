@@ -1,0 +1,50 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+
+namespace Connect.BoardWeb.Forum.Moves;
+
+/// <summary>The reviews of a post and its copies. It has no I/O.</summary>
+/// <param name="rows">Oldest first.</param>
+internal sealed class ReviewHistory(List<Decision> rows)
+{
+    /// <summary>In the id of the review that ends a dispute. It is no <see cref="ReadersMark"/>.</summary>
+    private const byte EndMark = 9;
+
+    private readonly List<Decision> _decided = rows.FindAll(d => !IdMarks.IsDerived(d.Id));
+
+    public IReadOnlyList<Decision> Rows => rows;
+
+    public static bool EndsDispute(Decision review) => IdMarks.Of(review.Id) == EndMark;
+
+    /// <summary>The latest row about this post itself.</summary>
+    public Decision? OwnOf(Guid post) => rows.FindLast(d => d.Subject == post);
+
+    /// <summary>The review that counts for a post with these <see cref="PostFamily.Overruled"/> claims; null if it has none.</summary>
+    public Decision? Of(StoredPost post, IReadOnlyList<ReadersClaim> overruled)
+    {
+        var latest = _decided.LastOrDefault();
+        if (latest is not null && new Approval(latest.Id, latest.Value, "").IsForModerators)
+            return latest;
+        if (overruled.Count > 0)
+            return new(overruled.Max(claim => claim.Id), post.Id, DecisionProperty.Review, Approval.Disputed, post.Author, "", "");
+        if (_decided.FindLast(d => d.Value == Approval.Disputed || EndsDispute(d)) is { Value: Approval.Disputed } open)
+            return open;
+        return OwnOf(post.Id) switch
+        {
+            // An import brings the claims later.
+            { Value: Approval.Disputed, IsImported: true } own => own,
+            // A repair or an import can bring a claim before its release. The correction for that time must not stay.
+            { Value: Approval.Disputed } own => latest ?? own with { Value = Approval.Approved },
+            _ => latest,
+        };
+    }
+
+    /// <summary>The row that gives a disputed post the review that it had before.</summary>
+    public NewDecision EndOfDispute(Guid id, Guid post, Guid by, string reason)
+    {
+        var earlier = _decided.FindLast(d => d.Value != Approval.Disputed);
+        var why = earlier?.Value == Approval.Rejected ? earlier.Reason : reason;
+        return new(IdMarks.With(id, EndMark), post, DecisionProperty.Review, earlier?.Value ?? Approval.Approved, by, why);
+    }
+}
