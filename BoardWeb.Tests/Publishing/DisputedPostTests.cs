@@ -45,7 +45,7 @@ public sealed class DisputedPostTests(MariaDbStage mariaDb, SharedSides shared) 
     {
         (string Call, object Close, object Open) how = restriction switch
         {
-            "hidden" => ($"topics/{_from}", new { hidden = true }, new { hidden = false, allowMoreReaders = true }),
+            "hidden" => ($"topics/{_from}", new { hidden = true }, new { hidden = false }),
             "audience" => ($"topics/{_from}", For("moderators"), For("members")),
             "other channel" => ($"topics/{_from}", In(await A.ChannelAsync(reader: "Ann")), In(await A.ChannelAsync(reader: "Ben"))),
             "subchannel" => ($"channels/{_channel}", For("moderators"), For("members")),
@@ -194,15 +194,9 @@ public sealed class DisputedPostTests(MariaDbStage mariaDb, SharedSides shared) 
         Assert.DoesNotContain(_word, (await A.CallAsync("GET waiting")).ToJsonString());
     }
 
-    private static object In(string channel) => new { channel, allowMoreReaders = true };
+    private static object In(string channel) => new { channel };
 
-    private static object For(string audience, string? person = null) =>
-        new
-        {
-            audience,
-            people = person is null ? null : new[] { person },
-            allowMoreReaders = true,
-        };
+    private static object For(string audience, params string[] people) => people is [] ? new { audience } : new { audience, people };
 
     /// <summary>Afterwards the post is in its first topic, which is public again.</summary>
     private async Task DisputeAsync()
