@@ -48,7 +48,7 @@ public sealed class OlderCommandTests : IDisposable
     {
         Assert.Null(await HoldAsync(new("old", new())));
         var refusal = await HoldAsync(new("old", new() { Serial = 1, Version = Old }));
-        Assert.Contains($"restrictions, which the board has used: {Notes}.", refusal, StringComparison.Ordinal);
+        Assert.Contains($"restrictions, which the board has used: {Notes} or disputed posts.", refusal, StringComparison.Ordinal);
         Assert.Null(await HoldAsync(new("new", new())));
     }
 

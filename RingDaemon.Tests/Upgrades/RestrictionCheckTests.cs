@@ -12,9 +12,9 @@ public sealed class RestrictionCheckTests
 
     [Theory]
     [InlineData("0.1.1098", "bans", "bans")]
-    [InlineData("0.1.1098", $"bans;{Notes}", $"bans, {Notes}")]
+    [InlineData("0.1.1098", $"bans;{Notes}", $"bans, {Notes} or disputed posts")]
     [InlineData("0.1.1507", "bans;merged accounts;removals of all posts;a board for members only", null)]
-    [InlineData("0.1.1507", $"bans;{Notes}", Notes)]
+    [InlineData("0.1.1507", $"bans;{Notes}", $"{Notes} or disputed posts")]
     [InlineData(
         "0.1.1507",
         "erased copies of texts;limits of programs and tokens",
