@@ -144,12 +144,12 @@ public sealed class DisputedPostTests(MariaDbStage mariaDb, SharedSides shared) 
     }
 
     [Fact, Trait("Run", "all")]
-    public async Task A_review_that_has_not_seen_the_dispute_does_not_end_it()
+    public async Task An_approval_of_one_place_does_not_publish_the_post_in_another()
     {
         await DisputeAsync();
         var open = await A.TopicAsync();
         await A.MoveAsync(_from, open, _post);
-        await B.WriteAsync(next => [new NewDecision(next(), _post, "waits", "", _post, "")]);
+        await B.CallAsync($"POST waiting/{_post}/approve", new { });
         await AssertDisputedAsync(open, _from, _staff);
     }
 
@@ -166,6 +166,8 @@ public sealed class DisputedPostTests(MariaDbStage mariaDb, SharedSides shared) 
             ]
         );
         await AssertDisputedAsync(open, _from);
+        await A.MoveAsync(open, _from, copy);
+        await AssertDisputedAsync(_from, open);
     }
 
     [Fact, Trait("Run", "all")]

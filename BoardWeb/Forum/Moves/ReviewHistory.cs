@@ -28,7 +28,11 @@ internal sealed class ReviewHistory(List<Decision> rows)
             return latest;
         if (overruled.Count > 0)
             return new(overruled.Max(claim => claim.Id), post.Id, DecisionProperty.Review, Approval.Disputed, post.Author, "", "");
-        if (_decided.FindLast(d => d.Value == Approval.Disputed || EndsDispute(d)) is { Value: Approval.Disputed } open)
+        // A moderator who has approved another place has not seen this one.
+        if (
+            _decided.FindLast(d => d.Value == Approval.Disputed) is { } open
+            && !_decided.SkipWhile(d => d != open).Any(d => EndsDispute(d) && (d.Subject == open.Subject || d.Subject == post.Id))
+        )
             return open;
         return OwnOf(post.Id) switch
         {

@@ -128,7 +128,7 @@ internal sealed class MoveRows(TopicView from, TopicView? to, Guid first, Guid b
         if (value != family.OwnReviewOf(place))
             yield return new NewDecision(IdMarks.Derived(next()), place, DecisionProperty.Review, value, family.Review?.ById ?? by, why);
         // The move ends the claims, but only a review ends the dispute.
-        if (family is { Overruled.Count: > 0, Review.Value: Approval.Disputed })
+        if (family.Review?.Value == Approval.Disputed)
             yield return new NewDecision(next(), place, DecisionProperty.Review, Approval.Disputed, by, "");
         if (Readers is null)
             yield break;
