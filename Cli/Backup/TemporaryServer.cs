@@ -14,12 +14,17 @@ internal static class TemporaryServer
     private const string CleanUp = """kill -KILL "$1"; sleep 1; rm -rf -- "$0" """;
 
     /// <summary>InnoDB's cache for an empty server, which runs beside a node. Rows arrive in the order of their ids, so only the other
-    /// indexes need it. It is a sixteenth of the memory within these limits.</summary>
+    /// indexes need it. It is 1/24 of the memory within these limits.</summary>
     private const int MinCacheMiB = 32,
         MaxCacheMiB = 256;
 
-    /// <summary>The board has no tables of these engines.</summary>
-    private static readonly string[] SmallCaches = ["key_buffer_size = 1M", "loose_aria_pagecache_buffer_size = 4M"];
+    /// <summary>The board has no MyISAM or Aria tables. MariaDB has two log buffers, of 16 MiB each by default.</summary>
+    private static readonly string[] SmallCaches =
+    [
+        "key_buffer_size = 1M",
+        "loose_aria_pagecache_buffer_size = 4M",
+        "innodb_log_buffer_size = 4M",
+    ];
 
     /// <summary>A scheduled backup has a low priority, so on an overloaded machine the server starts slowly.</summary>
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(15),
@@ -63,7 +68,7 @@ internal static class TemporaryServer
         return (
             plan with
             {
-                BufferPoolMiB = (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16 >> 20, MinCacheMiB, MaxCacheMiB),
+                BufferPoolMiB = (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 24 >> 20, MinCacheMiB, MaxCacheMiB),
                 Extra = ["innodb_flush_log_at_trx_commit = 0", "sync_binlog = 0", .. SmallCaches],
             },
             new("the temporary copy", new() { Port = plan.Port }, accounts.Daemon)
