@@ -153,6 +153,55 @@ public sealed class DisputedPostTests(MariaDbStage mariaDb, SharedSides shared) 
         await AssertDisputedAsync(open, _from, _staff);
     }
 
+    [Theory, Trait("Run", "all")]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task After_a_second_partition_the_place_that_counts_needs_exactly_one_approval(bool approvesOtherPlace)
+    {
+        var (open, later) = (await A.TopicAsync(), await A.TopicAsync());
+        await DisputeAsync();
+        await A.MoveAsync(_from, _staff, _post);
+        await B.MoveAsync(_from, open, _post);
+        if (approvesOtherPlace)
+            await B.CallAsync($"POST waiting/{_post}/approve", new { });
+        await AssertDisputedAsync(_staff, _from, open);
+
+        await A.CallAsync($"POST waiting/{_post}/approve", new { });
+        await A.MoveAsync(_staff, later, await A.IdAsync(_post));
+        await _sides.HealAsync();
+        Assert.Equal([later], await B.FindAsync(_word, _sides.Guest, _from, open, later));
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task An_approval_can_be_undone()
+    {
+        await DisputeAsync();
+        var approval = await A.CallAsync("POST decisions", new { action = "approve", ids = new[] { _post } });
+        Assert.Equal([_from], await A.FindAsync(_word, _sides.Guest, _from));
+        await A.CallAsync("POST decisions/undo", new { decisions = approval["decisions"] });
+        await AssertDisputedAsync(_from, _staff);
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_change_of_channel_can_be_undone_while_the_only_post_is_disputed()
+    {
+        var opened = await A.CallAsync("POST channels/general/topics", new { title = "Alone", body = "The only post" });
+        var topic = (Guid)opened["id"]!;
+        var before = (Guid)(await A.CallAsync($"GET topics/{topic}"))["channel"]!;
+        var change = await A.CallAsync(
+            "POST decisions",
+            new
+            {
+                action = "move",
+                ids = new[] { topic },
+                channel = _channel,
+            }
+        );
+        await A.WriteAsync(next => [new NewDecision(next(), (Guid)opened["postId"]!, "waits", "disputed", _post, "")]);
+        await A.CallAsync("POST decisions/undo", new { decisions = change["decisions"] });
+        Assert.Equal(before, (Guid)(await A.CallAsync($"GET topics/{topic}"))["channel"]!);
+    }
+
     [Fact, Trait("Run", "all")]
     public async Task An_import_that_has_brought_a_dispute_but_not_all_moves_does_not_publish_the_post()
     {

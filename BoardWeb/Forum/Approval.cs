@@ -43,6 +43,17 @@ public sealed record Approval(Guid Id, string Value, string Reason)
         $"d.property = '{DecisionProperty.Review}' AND (d.value LIKE '{Waiting}%' OR d.value = '{Disputed}') "
         + $"AND {RowOrder.Decisions.IsLatest("d")}";
 
+    /// <summary>An SQL condition: the decision publishes its subject for the first time. A post that was only disputed is not
+    /// new.</summary>
+    /// <param name="d">A constant, never input.</param>
+    internal static string IsFirst(string d) =>
+        $"""
+            {d}.property = '{DecisionProperty.Review}' AND {d}.value = '{Approved}' AND (
+              SELECT COUNT(*) = 0 OR (SUM(b.value = '{Approved}') = 0 AND SUM(b.value <> '{Disputed}') > 0)
+              FROM decision b FORCE INDEX (by_subject)
+              WHERE b.subject_id = {d}.subject_id AND b.property = '{DecisionProperty.Review}' AND {RowOrder.IsAfter($"{d}.id", "b.id")})
+            """;
+
     /// <summary>Held because it contains this word of the word list.</summary>
     public static string OfWord(string word) => BeforeWord + word;
 

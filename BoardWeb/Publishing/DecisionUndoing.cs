@@ -112,10 +112,13 @@ public sealed class DecisionUndoing(
             }
             else if (property == DecisionProperty.Post && ofPosts.TryGetValue(subject, out var post))
                 await plan.SetDeletedAsync(post, decision.Value == RevisionKind.Restore, user, reason, cancel);
-            else if (ofTopics.TryGetValue(subject, out var topic) && TopicEditing.MayChange(topic, user))
+            else if (await FindAsync(subject) is { } topic && topic.Id == subject && TopicEditing.MayChange(topic, user))
                 await plan.ChangeAsync(topic, await OppositeAsync(decision, before, cancel), cancel);
         }
         return null;
+
+        // A topic whose posts are all held is in no list.
+        async Task<TopicView?> FindAsync(Guid id) => ofTopics.GetValueOrDefault(id) ?? await topics.FindAsync(id, user, cancel);
 
         Guid? TopicOf(Guid subject) => ofTopics.ContainsKey(subject) ? subject : ofPosts.GetValueOrDefault(subject)?.Topic;
     }
@@ -146,9 +149,12 @@ public sealed class DecisionUndoing(
             DecisionProperty.Hidden => new(null, Hidden: was),
             DecisionProperty.Locked => new(null, Locked: was),
             DecisionProperty.Pinned => new(null, Pinned: was),
-            DecisionProperty.Channel when await topics.OpeningAsync(decision.Subject, cancel) is { } opening => new(
+            DecisionProperty.Channel => new(
                 null,
-                Channel: DecisionProperty.ChannelOf(before, opening.Channel)
+                Channel: DecisionProperty.ChannelOf(
+                    before,
+                    (await topics.OriginalsAsync([decision.Subject], cancel))[decision.Subject].Channel
+                )
             ),
             _ => new(null),
         };

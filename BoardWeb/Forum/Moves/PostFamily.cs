@@ -149,7 +149,7 @@ public sealed class PostFamily
 
     /// <summary>The rows with which a moderator accepts the place of a disputed post.</summary>
     public List<NewRow> EndOfDispute(Func<Guid> next, Guid by, string reason) =>
-        [_reviews.EndOfDispute(next(), Id, by, reason), .. Overruled.Select(claim => claim.Release(next, by))];
+        [.. _reviews.EndOfDispute(next, Id, by, reason), .. Overruled.Select(claim => claim.Release(next, by))];
 
     /// <summary>The number of <see cref="Corrections"/> that this post has got since then.</summary>
     public int CorrectedAfter(DateTimeOffset time, RowDates dates) =>

@@ -15,6 +15,8 @@ internal sealed class ReviewHistory(List<Decision> rows)
 
     public IReadOnlyList<Decision> Rows => rows;
 
+    private Decision? LatestDispute => _decided.FindLast(d => d.Value == Approval.Disputed);
+
     public static bool EndsDispute(Decision review) => IdMarks.Of(review.Id) == EndMark;
 
     /// <summary>The latest row about this post itself.</summary>
@@ -30,25 +32,28 @@ internal sealed class ReviewHistory(List<Decision> rows)
             return new(overruled.Max(claim => claim.Id), post.Id, DecisionProperty.Review, Approval.Disputed, post.Author, "", "");
         // A moderator who has approved another place has not seen this one.
         if (
-            _decided.FindLast(d => d.Value == Approval.Disputed) is { } open
+            LatestDispute is { } open
             && !_decided.SkipWhile(d => d != open).Any(d => EndsDispute(d) && (d.Subject == open.Subject || d.Subject == post.Id))
         )
             return open;
         return OwnOf(post.Id) switch
         {
-            // An import brings the claims later.
-            { Value: Approval.Disputed, IsImported: true } own => own,
+            // An import brings the claims later, and a move has ended them.
+            { Value: Approval.Disputed } own when own.IsImported || !IdMarks.IsDerived(own.Id) => own,
             // A repair or an import can bring a claim before its release. The correction for that time must not stay.
             { Value: Approval.Disputed } own => latest ?? own with { Value = Approval.Approved },
             _ => latest,
         };
     }
 
-    /// <summary>The row that gives a disputed post the review that it had before.</summary>
-    public NewDecision EndOfDispute(Guid id, Guid post, Guid by, string reason)
+    /// <summary>The rows that give a disputed post the review that it had before.</summary>
+    public IEnumerable<NewDecision> EndOfDispute(Func<Guid> next, Guid post, Guid by, string reason)
     {
+        // Otherwise the dispute of the other place would count again after the next move.
+        if (LatestDispute is { } open && open.Subject != post)
+            yield return new(next(), post, DecisionProperty.Review, Approval.Disputed, by, "");
         var earlier = _decided.FindLast(d => d.Value != Approval.Disputed);
         var why = earlier?.Value == Approval.Rejected ? earlier.Reason : reason;
-        return new(IdMarks.With(id, EndMark), post, DecisionProperty.Review, earlier?.Value ?? Approval.Approved, by, why);
+        yield return new(IdMarks.With(next(), EndMark), post, DecisionProperty.Review, earlier?.Value ?? Approval.Approved, by, why);
     }
 }

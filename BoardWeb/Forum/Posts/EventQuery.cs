@@ -22,13 +22,10 @@ internal sealed record EventQuery(string Event, string Post, string Rows, string
     private const string Reviews = $"SELECT 1 FROM decision d FORCE INDEX (by_subject) WHERE d.property = '{DecisionProperty.Review}'";
 
     /// <summary>Posts and topics that were held for review become events with their first approval.</summary>
-    private const string IsApproval = $"""
-        e.node = @origin AND e.property = '{DecisionProperty.Review}' AND e.value = '{Approval.Approved}'
-          AND NOT EXISTS ({Reviews} AND d.subject_id = e.subject_id AND d.value = e.value AND d.id < e.id)
-        """;
+    private static readonly string IsApproval = $"e.node = @origin AND {Approval.IsFirst("e")}";
 
     private static readonly string IsPublished = $"""
-        e.node = @origin AND NOT EXISTS ({Reviews} AND d.subject_id = e.id)
+        e.node = @origin AND NOT EXISTS ({Reviews} AND d.subject_id = e.id AND {Approval.IsFirst("d")})
           AND NOT (EXISTS ({Reviews} AND d.subject_id = e.topic_id) AND {FirstPost.Is("e")})
         """;
 
@@ -51,7 +48,8 @@ internal sealed record EventQuery(string Event, string Post, string Rows, string
         new(
             PostChanged,
             "e.post_id",
-            $"post_revision e WHERE e.node = @origin AND NOT EXISTS ({Reviews} AND d.subject_id = e.post_id AND d.id > e.id)"
+            $"post_revision e WHERE e.node = @origin "
+                + $"AND NOT EXISTS ({Reviews} AND d.subject_id = e.post_id AND d.id > e.id AND {Approval.IsFirst("d")})"
         ),
     ];
 

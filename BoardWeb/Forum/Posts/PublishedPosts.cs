@@ -1,7 +1,5 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 
@@ -23,8 +21,7 @@ internal static class PublishedPosts
         var approved = Read(
             $"""
             SELECT p.id, p.topic_id, p.author_id, d.id FROM decision d STRAIGHT_JOIN post p ON p.id = d.subject_id {posts.Joins}
-            WHERE {IsApproval("d")} AND d.id > 0x{since:N} AND {isNew} AND NOT EXISTS (
-              SELECT 1 FROM decision e WHERE e.subject_id = d.subject_id AND {IsApproval("e")} AND {RowOrder.IsAfter("d.id", "e.id")})
+            WHERE {Approval.IsFirst("d")} AND d.id > 0x{since:N} AND {isNew}
             ORDER BY d.id DESC LIMIT {limit}
             """
         );
@@ -44,6 +41,4 @@ internal static class PublishedPosts
                 .QueryOnce<(byte[] Id, byte[] Topic, byte[] Author, byte[] At)>(sql, viewer.Account)
                 .ConvertAll(r => new PublishedPost(Ids.Of(r.Id), Ids.Of(r.Topic), Ids.Of(r.Author), Ids.Of(r.At)));
     }
-
-    private static string IsApproval(string d) => $"{d}.property = '{DecisionProperty.Review}' AND {d}.value = '{Approval.Approved}'";
 }
