@@ -43,8 +43,8 @@ public sealed record Approval(Guid Id, string Value, string Reason)
         $"d.property = '{DecisionProperty.Review}' AND (d.value LIKE '{Waiting}%' OR d.value = '{Disputed}') "
         + $"AND {RowOrder.Decisions.IsLatest("d")}";
 
-    /// <summary>An SQL condition: the decision publishes its subject for the first time. A post that was only disputed is not
-    /// new.</summary>
+    /// <summary>An SQL condition: the decision publishes its subject for the first time. A post that was only disputed is not new.
+    /// The first post of a held topic has no earlier review.</summary>
     /// <param name="d">A constant, never input.</param>
     internal static string IsFirst(string d) =>
         $"""

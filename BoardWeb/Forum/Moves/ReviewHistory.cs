@@ -39,7 +39,7 @@ internal sealed class ReviewHistory(List<Decision> rows)
         return OwnOf(post.Id) switch
         {
             // An import brings the claims later, and a move has ended them.
-            { Value: Approval.Disputed } own when own.IsImported || !IdMarks.IsDerived(own.Id) => own,
+            { Value: Approval.Disputed } own when own.IsImported || _decided.FindLast(d => d.Subject == post.Id)?.Value == own.Value => own,
             // A repair or an import can bring a claim before its release. The correction for that time must not stay.
             { Value: Approval.Disputed } own => latest ?? own with { Value = Approval.Approved },
             _ => latest,

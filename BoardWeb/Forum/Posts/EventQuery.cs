@@ -48,7 +48,7 @@ internal sealed record EventQuery(string Event, string Post, string Rows, string
         new(
             PostChanged,
             "e.post_id",
-            $"post_revision e WHERE e.node = @origin "
+            "post_revision e WHERE e.node = @origin "
                 + $"AND NOT EXISTS ({Reviews} AND d.subject_id = e.post_id AND d.id > e.id AND {Approval.IsFirst("d")})"
         ),
     ];
