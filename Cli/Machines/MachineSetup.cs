@@ -11,6 +11,9 @@ namespace Connect.Cli.Machines;
 /// these, so a second run finishes an interrupted one, and repairs what is missing.</summary>
 internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
 {
+    /// <returns>The plan with the name that the node has got.</returns>
+    private delegate Task<MachinePlan> WriteSecrets();
+
     private static string SharedSettingsFile => $"{Installation.StateFolder}/{RingSettingsFile.Name}";
 
     /// <summary>Longer than <see cref="BalancerUpdate"/> needs on a busy machine. systemd can start it at any time.</summary>
@@ -45,7 +48,7 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
             progress.Doing(doubt.TrimEnd('.')); // a node with a wrong address may wait for long
         }
         if (writeSecrets is not null)
-            await CreateAsync(plan, writeSecrets, changes, cancel);
+            plan = await CreateAsync(plan, writeSecrets, changes, cancel);
         await ApplyAsync(plan, current, changes, cancel);
         if (plan.IsFounder && !request.DryRun)
             await CreateRingAsync(changes, cancel);
@@ -58,7 +61,7 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
     }
 
     /// <returns>The checked plan, and what writes the secrets; null if the machine has them.</returns>
-    private async Task<(MachinePlan, Func<Task>?)> PlanAsync(Inviter? inviter, NodeSettings? current, CancellationToken cancel)
+    private async Task<(MachinePlan, WriteSecrets?)> PlanAsync(Inviter? inviter, NodeSettings? current, CancellationToken cancel)
     {
         var planner = new MachinePlanner(request, current);
         var missing = Array.Find(Secrets, file => !File.Exists(file));
@@ -81,7 +84,7 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
         return (founder, () => CreateSecretsAsync(founder));
     }
 
-    private static async Task<(MachinePlan, Func<Task>?)> PlanEnrollmentAsync(
+    private static async Task<(MachinePlan, WriteSecrets?)> PlanEnrollmentAsync(
         Inviter inviter,
         MachinePlanner planner,
         NodeSettings? current,
@@ -99,11 +102,9 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
         return (plan, EnrollAsync);
 
         // The code is used here, so Ctrl-C must not stop it.
-        async Task EnrollAsync()
+        async Task<MachinePlan> EnrollAsync()
         {
             var enrollment = await inviter.EnrollAsync(daemon, ring, own, dryRun: false, CancellationToken.None);
-            if (plan.IsNew && enrollment.Name != plan.Name)
-                throw new SettingsException($"Another machine has just joined as {plan.Name}. Run connect invite again for this one.");
             var secrets = enrollment.Secrets!;
             var key = inviter.Code.Open(secrets.SealedAuthorityKey) ?? throw new SettingsException($"The answer of {member} is damaged.");
             SecretFile.Write(NodeCertificate.AuthorityFile, ring.Authority);
@@ -112,11 +113,13 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
             if (secrets.Settings is { } shared)
                 SecretFile.Write(SharedSettingsFile, shared);
             secrets.Accounts.Save(MachineDatabase.AccountsFile);
+            // Another machine can have taken the planned name meanwhile.
+            return plan.IsNew ? plan with { Name = enrollment.Name } : plan;
         }
     }
 
     /// <summary>Without settings and data, existing secrets are left from an interrupted run or an earlier node.</summary>
-    private static Task CreateSecretsAsync(MachinePlan plan)
+    private static Task<MachinePlan> CreateSecretsAsync(MachinePlan plan)
     {
         File.Delete(SharedSettingsFile);
         File.Delete(NodeCertificate.AuthorityFile);
@@ -124,10 +127,15 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
         new CertificateAuthority(Installation.SettingsFolder, TimeProvider.System).Create(plan.Cluster);
         ClusterKeys.Create(MachineSettings.KeyFile);
         DatabaseAccounts.Generate().Save(MachineDatabase.AccountsFile);
-        return Task.CompletedTask;
+        return Task.FromResult(plan);
     }
 
-    private static async Task CreateAsync(MachinePlan plan, Func<Task> writeSecrets, MachineChanges changes, CancellationToken cancel)
+    private static async Task<MachinePlan> CreateAsync(
+        MachinePlan plan,
+        WriteSecrets writeSecrets,
+        MachineChanges changes,
+        CancellationToken cancel
+    )
     {
         if (!Installation.IsForeground)
         {
@@ -143,11 +151,12 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
             await changes.DoAsync($"Move the state of an earlier node to {kept}", () => Directory.Move(Installation.StateFolder, kept));
         }
         Directory.CreateDirectory(Installation.StateFolder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        await changes.DoAsync("Write keys and passwords", writeSecrets, [.. Services.Programs]);
+        await changes.DoAsync("Write keys and passwords", async () => plan = await writeSecrets(), [.. Services.Programs]);
         if (!plan.IsNew)
-            return;
+            return plan;
         plan.Certificate?.Remember();
         await changes.WriteAsync(Installation.SettingsFile, MachineSettings.Text(plan), null);
+        return plan;
     }
 
     private static async Task ApplyAsync(MachinePlan plan, NodeSettings? current, MachineChanges changes, CancellationToken cancel)
