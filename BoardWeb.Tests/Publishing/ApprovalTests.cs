@@ -381,7 +381,7 @@ public sealed partial class ApprovalTests(MariaDbStage mariaDb, MySqlStage mysql
                 )
             );
         // The audience, review and hiding of the topic, the removal and the ban of two authors, and a later removal.
-        Assert.Equal(8, PlanKey().Count(plan));
+        Assert.True(PlanKey().Count(plan) == 8, plan);
     }
 
     [GeneratedRegex("\"(key|index_name)\": *\"by_subject\"", RegexOptions.CultureInvariant)]

@@ -11,7 +11,7 @@ namespace Connect.BoardWeb.Data.Rows;
 /// <param name="within">Further columns that are equal in rows which replace each other, besides <see cref="Table.Key"/>.</param>
 public sealed class RowOrder(Table table, params string[] within)
 {
-    public static readonly RowOrder Decisions = new(CoreTables.Decision),
+    public static readonly RowOrder Decisions = new(CoreTables.Decision) { KeyHint = "FORCE INDEX (by_subject) " },
         Participants = new(CoreTables.Participant),
         Grants = new(CoreTables.ApiTokenGrant),
         MailAddresses = new(CoreTables.MailAddress) { ImportsLose = true };
@@ -28,6 +28,9 @@ public sealed class RowOrder(Table table, params string[] within)
 
     /// <summary>A row and its copies (<see cref="Uuid7.WithTimeOf"/>) do not replace each other.</summary>
     public bool KeepsCopies { get; init; }
+
+    /// <summary>For <see cref="IsLatest"/>. Without it, MySQL can read all decisions of a property for each row.</summary>
+    private string KeyHint { get; init; } = "";
 
     /// <summary>True if a row with the first id replaces one with the other. The empty id stands for no row.</summary>
     public static bool IsAfter(Guid id, Guid other) => id > other;
@@ -50,7 +53,7 @@ public sealed class RowOrder(Table table, params string[] within)
     /// <param name="counts">Gets an alias, and returns a condition for the rows that take part; null for all.</param>
     public string IsLatest(string row, Func<string, string>? counts = null)
     {
-        return $"{Counts(row)} AND NOT EXISTS (SELECT 1 FROM {table} later "
+        return $"{Counts(row)} AND NOT EXISTS (SELECT 1 FROM {table} later {KeyHint}"
             + $"WHERE {IsSame("later", row)} AND {IsAfter(Rank("later"), Rank(row))} AND {Counts("later")})";
 
         string Counts(string alias) => ValidId.Is($"{alias}.id") + (counts is null ? "" : $" AND {counts(alias)}");
