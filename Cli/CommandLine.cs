@@ -178,11 +178,13 @@ public static partial class CommandLine
         root.Options.OfType<VersionOption>().Single().Action = new VersionAction();
         Examples.Add(
             root,
-            ("./connect up", "start a ring of three nodes; the board is at http://127.0.0.1:8080"),
+            ("./connect up", "start a local ring of three nodes; the board is at http://127.0.0.1:8080"),
             ("./connect status", "show the state of the ring"),
             ("./connect kill n2", "simulate the crash of a whole machine"),
             ("./connect start n2", "start it again"),
-            ("./connect down --wipe", "stop the ring and delete its data")
+            ("./connect down --wipe", "stop the ring and delete its data"),
+            ("./connect init", "with the package: create a board on this machine"),
+            ("./connect invite", "print the command that adds another machine")
         );
         return root;
     }

@@ -23,6 +23,6 @@ internal static class ProblemText
         if (problem.Fix.Length > 0)
             output.WriteLine($"  Fix: {problem.Fix}");
         if (problem.Runbook is { } page)
-            output.WriteLine($"  Help: {(Installation.HasThisProgram ? Path.Combine(Installation.ProgramFolder, page) : page)}");
+            output.WriteLine($"  Help: {Installation.PathOf(page)}");
     }
 }

@@ -42,6 +42,8 @@ internal sealed class HelpWithExamples(HelpAction usual) : SynchronousCommandLin
         output.WriteLine("Examples:");
         foreach (var (line, does) in examples)
             output.WriteLine($"  {line.PadRight(width).Replace("./connect", Examples.Launcher, StringComparison.Ordinal)}  {does}");
+        if (Installation.HasThisProgram)
+            output.WriteLine($"\nManual: {Installation.ProgramFolder}/docs/README.md");
         output.WriteLine();
         return result;
     }

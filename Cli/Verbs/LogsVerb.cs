@@ -29,7 +29,7 @@ internal static class LogsVerb
         var lines = new Option<int>("--lines") { Description = "Number of lines of each log", DefaultValueFactory = _ => 50 };
         var follow = new Option<bool>("--follow", "-f") { Description = "Keep printing new lines until Ctrl-C" };
         var data = RingTargetOptions.DataOption();
-        var command = new Command("logs", "Show a node's log.") { node, what, lines, follow, data };
+        var command = new Command("logs", "Show a node's log (in a local ring, or with connect run).") { node, what, lines, follow, data };
         Examples.Add(
             command,
             ("./connect logs n2 --what daemon", "show the log of its daemon"),

@@ -19,7 +19,7 @@ internal static class StartVerb
         var dryRun = RingTargetOptions.DryRunOption();
         var command = new Command(
             "start",
-            "Start a node again: start stopped processes, resume frozen ones, and copy the ring's data if the node has lost its own."
+            "Start a node of a local ring: start stopped processes, resume frozen ones, and copy the ring's data if it has lost its own."
         )
         {
             node,

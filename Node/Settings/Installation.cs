@@ -80,6 +80,9 @@ public static class Installation
     public static bool HasThisProgram { get; } =
         Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory) == ProgramFolder && File.Exists($"/usr/bin/{Command}");
 
+    /// <summary>Where an operator finds a page of the manual, like <c>docs/README.md</c>.</summary>
+    public static string PathOf(string page) => HasThisProgram ? Path.Combine(ProgramFolder, page) : page;
+
     /// <summary>Whether <c>connect run</c> has used this folder.</summary>
     public static bool IsHome(string folder) => File.Exists(Path.Combine(folder, LockName));
 
