@@ -82,8 +82,8 @@ public sealed class AddressStory(ITestOutputHelper output) : MachineStory(output
 
     private async Task Two_more_machines_join()
     {
-        foreach (var machine in (Container[])[Second, Third])
-            await machine.RunAsync($"{JoinCommand().Match(await First.RunAsync("connect invite")).Value} {Https}");
+        foreach (var (machine, member) in ((Container, Container)[])[(Second, First), (Third, Second)])
+            await machine.RunAsync($"{JoinCommand().Match(await member.RunAsync("connect invite")).Value} {Https}");
         await HealthyAsync();
         await PostAsync(Second);
     }

@@ -60,16 +60,17 @@ public sealed class InstallationStory(ITestOutputHelper output) : MachineStory(o
         await Second.RunAsync($"{join} {Https} --dry-run; test ! -e /etc/connect");
 
         // The third machine also plans to be n2. It pauses before it uses its code.
-        const string Pause = """
+        const string Wait = """
             mkdir /root/pause; cd /root/pause
             printf '#!/bin/sh\ntouch "$0.waits"; while [ -e "$0.waits" ]; do sleep 0.2; done\n' >systemd-sysusers; chmod +x *
             """;
-        var late = Third.RunAsync($"{Pause}; PATH=$PWD:$PATH {JoinCommand().Match(await First.RunAsync("connect invite")).Value} {Https}");
+        var late = Third.RunAsync($"{Wait}; PATH=$PWD:$PATH {JoinCommand().Match(await First.RunAsync("connect invite")).Value} {Https}");
         await UntilAsync(async () => late.IsCompleted || (await Third.TryAsync("ls /root/pause/*.waits")).ExitCode == 0);
         var early = Second.RunAsync($"{join} {Https}");
         await UntilAsync(async () => early.IsCompleted || (await Second.TryAsync($"test -e {Installation.SettingsFile}")).ExitCode == 0);
+        // The paused command has the lock.
         await RefusedAsync(Third, $"rm {Services.RunFolder}/lock; {join} {Https}", "does not accept this code");
-        await Third.RunAsync("rm /root/pause/*.waits");
+        await Third.RunAsync("rm -f /root/pause/*.waits");
         await Task.WhenAll(early, late);
         Assert.Equal(["n1", "n2", "n3"], (await HealthyAsync()).Ring.Order);
         Token = (await First.RunAsync($"cat {Installation.TokenFile}")).Trim();
