@@ -35,6 +35,9 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
 
     public int CounterReads { get; private set; }
 
+    /// <summary>The number of tables in all these reads together.</summary>
+    public int CountedTables { get; private set; }
+
     public long RowsDigested { get; private set; }
 
     public IReadOnlyDictionary<UInt128, ulong> Rows => _rows;
@@ -88,9 +91,11 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
     /// <summary>Like FLUSH TABLES, which resets the counter.</summary>
     public void Flush() => (_modified, _flushes) = (0, _flushes + 1);
 
-    public Task<ModificationCounters?> CountersAsync(CancellationToken cancel)
+    public Task<ModificationCounters?> CountersAsync(CancellationToken cancel, string? table = null)
     {
         CounterReads++;
+        var read = table is null ? names : [table];
+        CountedTables += read.Count;
         var now = Clock();
         return Task.FromResult(
             ShowsCounters
@@ -99,7 +104,7 @@ public sealed class ModelTable(params IReadOnlyList<string> names) : IRangeReade
                     now - Started,
                     _flushes,
                     _inFlight.Count + OtherTransactions,
-                    [.. names.Select(name => new TableCounters(name, 7, true, _modified, null, _statistics))]
+                    [.. read.Select(name => new TableCounters(name, 7, true, _modified, null, _statistics))]
                 )
                 : null
         );

@@ -24,6 +24,23 @@ public abstract class ReplicaStories(TestServers servers, Engine engine)
     private static readonly string[] Bodies = ["", "a", "Grüße 🌍", "-", "a#b", "\0", "\\'\"`", new('x', 32 << 10), "ÿ", "é", "e\u0301"];
 
     [Fact, Trait("Run", "all")]
+    public async Task The_counters_of_one_table_are_read_without_those_of_the_others()
+    {
+        using var server = await servers.StartAsync(engine);
+        using var daemon = new Database(server.Address, server.Accounts.Daemon, TestServer.Schema, tls: false, maxThreads: 1);
+        var reader = new RangeReader(daemon, server.Settings);
+        await server.WriteAsync(3, new Uuid7(TimeProvider.System));
+
+        var one = Assert.Single((await reader.CountersAsync(Cancel, "post"))!.Tables);
+        var all = (await reader.CountersAsync(Cancel))!.Tables;
+
+        Assert.NotNull(one.UpdatedAt);
+        var same = Assert.Single(all, table => table.Table == "post");
+        Assert.Equal((same.TableId, same.UpdatedAt), (one.TableId, one.UpdatedAt));
+        Assert.Contains(all, table => table.Table != "post");
+    }
+
+    [Fact, Trait("Run", "all")]
     public async Task Checksum_agrees_with_CHECKSUM_TABLE_and_with_a_dump()
     {
         var pair = await PairAsync();

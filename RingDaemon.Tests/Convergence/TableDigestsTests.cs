@@ -40,4 +40,17 @@ public sealed class TableDigestsTests
         // Waiting reads the counters 20 times. Without it, each table reads them twice.
         Assert.InRange(tables.CounterReads, 20, 20 + (2 * read.Tables.Count));
     }
+
+    [Fact]
+    public async Task Each_table_that_is_read_whole_asks_only_for_its_own_counters()
+    {
+        var tables = new ModelTable(BoardSchema.Tables);
+        var server = new FakeServer();
+        server.Identity = server.Identity with { SchemaStep = BoardSchema.Steps.Count };
+        using var digests = new TableDigests(tables, server, new NodeSettings { Name = "n1" }, TimeProvider.System);
+
+        var read = await digests.ReadAsync(whole: true, TestContext.Current.CancellationToken);
+
+        Assert.InRange(tables.CountedTables, read.Tables.Count, tables.CounterReads);
+    }
 }

@@ -258,7 +258,7 @@ public sealed class DigestedTable(string name, IRangeReader reader, TimeProvider
     }
 
     private async Task<TableMark?> MarkAsync(CancellationToken cancel) =>
-        await reader.CountersAsync(cancel) is { } counters ? MarkOf(counters) : null;
+        await reader.CountersAsync(cancel, name) is { } counters ? MarkOf(counters) : null;
 
     private TableMark? MarkOf(ModificationCounters counters) =>
         counters.Tables.FirstOrDefault(t => t.Table == name) is { } own

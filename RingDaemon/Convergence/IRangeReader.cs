@@ -24,7 +24,9 @@ public readonly record struct Slice(UInt128 Last, int Digits)
 public interface IRangeReader
 {
     /// <summary>The counters of changed rows; null if this server does not provide them.</summary>
-    Task<ModificationCounters?> CountersAsync(CancellationToken cancel);
+    /// <param name="cancel">Ends the query.</param>
+    /// <param name="table">Only this table; null for all.</param>
+    Task<ModificationCounters?> CountersAsync(CancellationToken cancel, string? table = null);
 
     /// <summary>Counts the rows from a key to the end of the table, by the first digits of their keys, sorted.</summary>
     Task<List<PrefixCount>> CountAsync(string table, UInt128 from, int digits, CancellationToken cancel);

@@ -26,13 +26,13 @@ public sealed class RangeReader(Database database, NodeSettings settings) : IRan
     public RowColumns Columns { get; init; } = new();
 
     /// <remarks>Null if the account has no right to read them, because an older version set up the server.</remarks>
-    public Task<ModificationCounters?> CountersAsync(CancellationToken cancel) =>
+    public Task<ModificationCounters?> CountersAsync(CancellationToken cancel, string? table = null) =>
         database.RunAsync(
             connection =>
             {
                 try
                 {
-                    return _dialect.Counters(connection, settings.Database.Schema);
+                    return _dialect.Counters(connection, settings.Database.Schema, table);
                 }
                 catch (DbException e) when (Database.ErrorNumber(e) is AccessDenied or TableAccessDenied or UnknownTable)
                 {

@@ -34,6 +34,6 @@ internal interface IDialect
     /// <param name="rows">Rows to look up after the position was read, when all rows up to it are visible.</param>
     GtidSet WaitAndRead(DbConnection connection, GtidSet position, string? ownOrigin, TimeSpan timeout, RowLookup rows);
 
-    /// <summary>InnoDB's counters of changed rows. Needs the account Daemon.</summary>
-    ModificationCounters Counters(DbConnection connection, string schema);
+    /// <summary>InnoDB's counters of changed rows, of one table or (null) of all. Needs the account Daemon.</summary>
+    ModificationCounters Counters(DbConnection connection, string schema, string? table);
 }

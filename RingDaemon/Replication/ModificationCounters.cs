@@ -23,7 +23,7 @@ public sealed record TableCounters(
     DateTime? StatisticsAt
 );
 
-/// <summary>The counters of all tables of the board, with values that show whether they were reset.</summary>
+/// <summary>The counters of tables of the board, with values that show whether they were reset.</summary>
 /// <param name="Now">The server's clock.</param>
 /// <param name="Uptime">Time since the server started, in whole seconds.</param>
 /// <param name="Flushes">The number of FLUSH commands since the start. FLUSH TABLES can reset the counters.</param>
@@ -37,8 +37,9 @@ public sealed record ModificationCounters(DateTime Now, TimeSpan Uptime, long Fl
     /// <summary>Reads the counters in three round trips. Needs the right PROCESS, and SELECT on <c>mysql.innodb_table_stats</c>.</summary>
     /// <param name="connection">A connection to the server.</param>
     /// <param name="schema">The board's schema.</param>
+    /// <param name="table">Null for all tables. On MySQL, the work for all grows with the square of their number.</param>
     /// <param name="view">The engine's name for the InnoDB view with the counters.</param>
-    internal static ModificationCounters Read(DbConnection connection, string schema, string view)
+    internal static ModificationCounters Read(DbConnection connection, string schema, string? table, string view)
     {
         // If the clock was set back to before the server's start, the uptime is a negative number that is printed without a sign.
         var status = connection
@@ -58,8 +59,9 @@ public sealed record ModificationCounters(DateTime Now, TimeSpan Uptime, long Fl
                 FROM information_schema.{view} s
                 JOIN information_schema.TABLES t ON t.TABLE_SCHEMA = @schema AND s.NAME = CONCAT(@schema, '/', t.TABLE_NAME)
                 LEFT JOIN mysql.innodb_table_stats p ON p.database_name = @schema AND p.table_name = t.TABLE_NAME
+                {(table is null ? "" : "WHERE t.TABLE_NAME = @table")}
                 """,
-                new { schema }
+                new { schema, table }
             )
             .AsList();
         return new(
