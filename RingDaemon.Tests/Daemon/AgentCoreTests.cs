@@ -397,6 +397,19 @@ public class AgentCoreTests
         Assert.Equal(yields, Find<AgentEffect.Resync>() is { Damage.Kind: DamageKind.SharedIdentity });
     }
 
+    /// <summary>Two nodes with one server id can be admitted at the same time. The joining one skips the posts of the other.</summary>
+    [Theory]
+    [InlineData("n1 n2 n3~ n4", Phase.Resyncing)]
+    [InlineData("n1 n2 n3~ n4~", Phase.Joining)]
+    public void A_joining_node_leaves_its_server_id_to_a_later_name_that_serves(string members, Phase expected)
+    {
+        var view = Members.View(members);
+        var twin = view.Find("n4")!;
+        view = view with { Members = view.Members.Replace(twin, twin with { Facts = twin.Facts with { ServerId = Mine.ServerId } }) };
+        Tell(new AgentInput.Joined(null, ServerHistory.First(Mine)), new AgentInput.ViewChanged(view, Complete: true), Server(null));
+        Assert.Equal(expected, _n3.Report.Phase);
+    }
+
     [Fact]
     public void A_serving_node_keeps_its_identity_if_a_new_node_has_the_same()
     {

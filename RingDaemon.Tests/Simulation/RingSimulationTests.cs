@@ -166,6 +166,17 @@ public class RingSimulationTests
             + "at 30.061 kill-node n3; at 30.276 cut-one-way n4 n3 for 9.598; at 30.493 freeze-node n2 for 5.784; "
             + "at 31.361 kill-daemon n1"
     )]
+    // Two nodes with one server id were admitted at the same time, and the later name served first.
+    [InlineData(
+        "seed 248; nodes 3; engine MySQL; latency 0.009; loss 0.2; duplicates 0; uneven-links yes; zones 3; skew 0; lasts 32; "
+            + "post-every 0.200; acknowledge Zone; at 3.652 freeze-node n1 for 1.626; at 6.363 lose-disk n1; at 7.343 stop-replica n2; "
+            + "at 7.894 cut-one-way n2 n3 for 5.743; at 8.532 freeze-node n1 for 1.007; at 10.995 isolate n3 for 3.901; "
+            + "at 12.029 leave n1; at 13.363 recover n3; at 13.862 break-applier n3; at 14.259 break-applier n1; "
+            + "at 14.661 advance-clock n1 for 15.501 of 17; at 15.613 kill-in-change n3 for 3.241 of 4; at 17.910 stop-replica n2; "
+            + "at 18.185 lose-machine n2; at 19.674 flap-server n2 of 2; at 20.644 isolate n1 for 0.964; at 21.778 share-identity n3 n2; "
+            + "at 22.089 stop-replica n1; at 22.495 lose-disk n2; at 24.088 freeze-daemon n2 for 3.823; "
+            + "at 26.533 power-loss n2 for 0.264; at 28.351 share-identity n1 n2; at 28.889 leave n3; at 30.386 join n1"
+    )]
     public async Task A_story_that_broke_a_rule_no_longer_does(string story) =>
         Assert.Null((await Task.Run(() => RingSimulation.Run(StoryText.Read(story)), TestContext.Current.CancellationToken)).Violation);
 

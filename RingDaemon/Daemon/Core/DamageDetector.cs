@@ -149,8 +149,9 @@ public sealed class DamageDetector(string me)
 
     /// <summary>
     /// Finds a wrong identity. Two servers with the same identity skip each other's transactions. The server that used it first keeps it;
-    /// if both did, the first one by name. An identity is never taken over from a dead or departed member, or from this server's own past.
-    /// Only the daemon changes the identity, so if it changed in another way, it may belong to a server that cannot be reached now.
+    /// if both did, the one that serves, or of two serving ones the first by name. An identity is never taken over from a dead or departed
+    /// member, or from this server's own past. Only the daemon changes the identity, so if it changed in another way, it may belong to a
+    /// server that cannot be reached now.
     /// </summary>
     public Damage? WrongIdentity(ServerIdentity? identity, View view)
     {
@@ -168,10 +169,11 @@ public sealed class DamageDetector(string me)
                     + $"{mine.Origin} without its daemon: it may be the identity of another server"
             );
         var isMine = History is not null;
+        bool YieldsTo(Member m) => view.Find(me)?.Facts.Phase == Phase.Joining || string.CompareOrdinal(me, m.Name) > 0;
         var other = view.Members.FirstOrDefault(m =>
             m.Name != me
             && (m.Facts.ServerId == mine.ServerId || m.Facts.Origin == mine.Origin)
-            && (!isMine || (m is { IsTrustworthy: true, Facts.Phase: Phase.Serving } && string.CompareOrdinal(me, m.Name) > 0))
+            && (!isMine || (m is { IsTrustworthy: true, Facts.Phase: Phase.Serving } && YieldsTo(m)))
         );
         return other is null
             ? null
