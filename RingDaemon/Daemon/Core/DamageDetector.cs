@@ -169,7 +169,8 @@ public sealed class DamageDetector(string me)
                     + $"{mine.Origin} without its daemon: it may be the identity of another server"
             );
         var isMine = History is not null;
-        bool YieldsTo(Member m) => view.Find(me)?.Facts.Phase == Phase.Joining || string.CompareOrdinal(me, m.Name) > 0;
+        bool YieldsTo(Member m) =>
+            (view.Find(me)?.Facts.Phase == Phase.Joining && view.HasHeard(m.Name)) || string.CompareOrdinal(me, m.Name) > 0;
         var other = view.Members.FirstOrDefault(m =>
             m.Name != me
             && (m.Facts.ServerId == mine.ServerId || m.Facts.Origin == mine.Origin)
