@@ -146,6 +146,7 @@ internal static class UpVerb
         if (demo is not null)
             output.WriteLine(demo);
         output.WriteLine($"An administrator's token is in {ring.Folder.TokenFile}");
+        output.WriteLine("Sign in as administrator, with this token as the password.");
         output.WriteLine($"Show its state: {ring.Folder.Commands.Verb("status")}");
         output.WriteLine($"Stop it: {(options.Detach ? ring.Folder.Commands.Verb("down") : "Ctrl-C")}");
         output.Flush();

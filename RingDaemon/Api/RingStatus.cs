@@ -57,7 +57,7 @@ public static class RingStatus
             InLoadBalancer = backend is { TakesTraffic: true },
             WhyNoTraffic = backend is { TakesTraffic: false, Why.Length: > 0 } ? backend.Why : null,
             Writable = answer?.Writable ?? false,
-            Why = answer?.Why ?? (lost ? "it is stopped or frozen, or the network to it is broken" : "its daemon does not answer"),
+            Why = answer?.Why ?? (lost ? "it is off, stopped or frozen, or the network to it is broken" : "its daemon does not answer"),
             ReadOnly = answer?.ReadOnly,
             Draining = answer?.Draining ?? false,
             Zone = facts.Zone,
