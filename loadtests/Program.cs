@@ -15,6 +15,7 @@ var root = new RootCommand(
     ReleaseVerb.Create(),
     ReleasePagesVerb.Create(),
     ReleasePagesVerb.CreateDay(),
+    OldPagesVerb.Create(),
     FalseBridgesVerb.Create(),
     FarApartVerb.Create(),
     LiveVerb.Create(),

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Connect.LoadTests.Day;
 using Connect.LoadTests.Pages;
-using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 
 namespace Connect.LoadTests.Cli;
@@ -118,9 +117,7 @@ internal static class ReleasePagesVerb
         CancellationToken cancel
     )
     {
-        var programs = Provenance.Line(Path.Combine(Provenance.Repository, "scripts/get-release"), commit);
-        if (programs.Length == 0)
-            throw new MeasurementException($"The release could not be built. 'scripts/get-release {commit}' says why.");
+        var programs = BoardPair.ProgramsOf(commit);
         var (kept, name) = (run.Get(Data), hidden is null ? "small" : "large");
         var staff = hidden is { } share ? (int)Math.Round(share * BoardRows.Channels) : 1;
         var size = new BoardSize(posts, PostsPerTopic, BigShare: 0) { StaffChannels = staff, HasShortTexts = true };

@@ -1,4 +1,5 @@
 using Connect.LoadTests.Load;
+using Connect.LoadTests.Results;
 using Connect.LoadTests.Ring;
 using Connect.Node.Ring;
 using Dapper;
@@ -16,8 +17,7 @@ public sealed class BoardPair(RingUnderTest ring, BoardSize size, string program
     /// <summary>At rest, all programs together use less than this share of a core.</summary>
     private const double RestingShare = 0.25;
 
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(400),
-        DaemonTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(400);
 
     private ChildProcess? _release;
 
@@ -36,6 +36,13 @@ public sealed class BoardPair(RingUnderTest ring, BoardSize size, string program
 
     private string ReleaseIndexFile => Path.Combine(Board.Node.Folder, "release-search.db");
 
+    /// <summary>The folder of a release, which is built at the first call.</summary>
+    /// <exception cref="MeasurementException">It cannot be built.</exception>
+    public static string ProgramsOf(string commit) =>
+        Provenance.Line(Path.Combine(Provenance.Repository, "scripts/get-release"), commit) is { Length: > 0 } folder
+            ? folder
+            : throw new MeasurementException($"The release could not be built. 'scripts/get-release {commit}' says why.");
+
     /// <summary>Creates the rows and both indexes, unless an earlier run has done so.</summary>
     /// <exception cref="MeasurementException">The folder has another board, or an incomplete one.</exception>
     public async Task PrepareAsync(CancellationToken cancel)
@@ -53,13 +60,9 @@ public sealed class BoardPair(RingUnderTest ring, BoardSize size, string program
         if (found is not null)
             return;
         await progress.WriteLineAsync($"{size.Posts:n0} posts are inserted after {Clock.Milliseconds(began, Clock.Now) / 1000:0} s");
-        using var daemon = new DaemonApi(ring);
-        var report = await daemon.GetAsync<NodeReport>(Board.Node, "/v1/node", DaemonTimeout, cancel)
-            ?? throw new MeasurementException($"The daemon in {ring.Folder} does not answer.");
-        await new ReleaseIndex(programs).WriteAsync(Board, ReleaseIndexFile, report.RowsVersion, cancel);
-        File.Delete(Board.IndexFile + "-wal");
-        File.Delete(Board.IndexFile + "-shm");
-        File.Copy(ReleaseIndexFile, Board.IndexFile, overwrite: true);
+        var index = new ReleaseIndex(programs);
+        await index.WriteAsync(Board, ReleaseIndexFile, cancel);
+        await index.CopyAsync(Board, ReleaseIndexFile, ring, Board.Node, cancel);
         await File.WriteAllTextAsync(note, wanted, cancel);
         await progress.WriteLineAsync($"They are indexed after {Clock.Milliseconds(began, Clock.Now) / 1000:0} s");
     }

@@ -12,6 +12,9 @@ public sealed record BoardSize(int Posts, int PostsPerTopic, double BigShare)
     /// <summary>Posts have one paragraph instead of one to three, and some have <see cref="BoardRows.StaffWord"/>.</summary>
     public bool HasShortTexts { get; init; }
 
+    /// <summary>All topics but the first and the last few have the same number of posts.</summary>
+    public bool HasEqualTopics { get; init; }
+
     public int PublicChannels => BoardRows.Channels - StaffChannels - 1;
 
     public int Topics => Posts / PostsPerTopic;
@@ -71,7 +74,9 @@ public sealed class BoardRows(BoardSize size, DateTimeOffset end)
     private long Begin => end.ToUnixTimeMilliseconds() - (_step * size.Posts);
 
     /// <summary>The number of the topic of the post. Topics begin at regular intervals, and most replies are in recent ones.</summary>
-    private string Place =>
+    private string Place => size.HasEqualTopics ? $"GREATEST(0, {Opened} - n % {size.PostsPerTopic})" : UnequalPlace;
+
+    private string UnequalPlace =>
         $"""
             CAST(CASE WHEN n % {size.PostsPerTopic} = 0 THEN {Opened} WHEN {Chance(1)} < {(int)(size.BigShare * 1e6)}e-6 THEN 0
               WHEN {Chance(1)} > 0.9 THEN LEAST({Opened}, 1 + {Pick(2, LongTopics)})

@@ -61,12 +61,16 @@ public sealed partial class MeasuredBoard(RingUnderTest ring, BoardSize size) : 
             await SqlAsync(c => c.Execute("SET sql_log_bin = 0"), cancel);
             foreach (var sql in new BoardRows(size, DateTimeOffset.UtcNow.AddMinutes(-5)).Statements())
                 await SqlAsync(c => c.Execute(sql), cancel);
-            await SqlAsync(c => c.Execute($"ANALYZE TABLE {string.Join(',', c.Query<string>(Tables))}"), cancel);
+            await SqlAsync(Analyze, cancel);
             _fillSeconds = Clock.Milliseconds(began, Clock.Now) / 1000;
         }
-        Samples = await SqlAsync(c => BoardSamples.Read(c, size), cancel);
+        await ReadSamplesAsync(cancel);
         await AddCredentialsAsync(cancel);
     }
+
+    internal async Task ReadSamplesAsync(CancellationToken cancel) => Samples = await SqlAsync(c => BoardSamples.Read(c, size), cancel);
+
+    internal static int Analyze(DbConnection server) => server.Execute($"ANALYZE TABLE {string.Join(',', server.Query<string>(Tables))}");
 
     /// <summary>Starts the board, again if it runs.</summary>
     /// <param name="withSearch">If false, a folder takes the place of the index, so that the board builds none.</param>

@@ -1,5 +1,7 @@
 using System.Reflection;
 using System.Runtime.Loader;
+using Connect.LoadTests.Ring;
+using Connect.Node.Ring;
 using Dapper;
 
 namespace Connect.LoadTests.Pages;
@@ -22,13 +24,26 @@ public sealed class ReleaseIndex(string programs) : AssemblyLoadContext
 
     private readonly AssemblyDependencyResolver _files = new(Path.Combine(programs, "BoardWeb.dll"));
 
-    /// <param name="rowsVersion">The daemon's. With another one, a board compares all posts with its index.</param>
-    public async Task WriteAsync(MeasuredBoard board, string file, string rowsVersion, CancellationToken cancel)
+    /// <summary>Marks an index as one for the rows of a node, and gives that node a copy. Its board must not run.</summary>
+    public async Task CopyAsync(MeasuredBoard board, string file, RingUnderTest ring, RingMember node, CancellationToken cancel)
     {
-        var (indexType, postType) = (TypeOf("SearchIndex"), TypeOf("IndexedPost"));
+        using var daemon = new DaemonApi(ring);
+        var report = await daemon.GetAsync<NodeReport>(node, "/v1/node", TimeSpan.FromSeconds(30), cancel)
+            ?? throw new MeasurementException($"The daemon in {node.Folder} does not answer.");
+        // With another version, a board compares all posts with its index.
+        using (var index = await OpenAsync(board, file, cancel))
+            Call(index, "set_ComparedFor", report.RowsVersion);
+        var own = node.Settings.Resolve(node.Settings.Web.SearchFile);
+        File.Delete(own + "-wal");
+        File.Delete(own + "-shm");
+        File.Copy(file, own, overwrite: true);
+    }
+
+    public async Task WriteAsync(MeasuredBoard board, string file, CancellationToken cancel)
+    {
+        var postType = TypeOf("IndexedPost");
         var newPost = postType.GetConstructors()[0];
-        var ring = await board.SqlAsync(c => Id(c.QueryFirst<byte[]>("SELECT id FROM ring")), cancel);
-        using var index = (IDisposable)Activator.CreateInstance(indexType, file, ring)!;
+        using var index = await OpenAsync(board, file, cancel);
         var (topics, last) = (new HashSet<Guid>(), Guid.Empty);
         for (var next = ReadAsync(last); await next is [_, ..] rows; )
         {
@@ -46,7 +61,6 @@ public sealed class ReleaseIndex(string programs) : AssemblyLoadContext
             Call(index, "Add", (object)posts);
         }
         Call(index, "Mark", Call(Call(index, "IndexedUpTo"), "With", (long)BoardRows.Origin, last));
-        Call(index, "set_ComparedFor", rowsVersion);
 
         Task<List<(byte[] Id, byte[], byte[], byte[], string, string?)>> ReadAsync(Guid after)
         {
@@ -72,6 +86,12 @@ public sealed class ReleaseIndex(string programs) : AssemblyLoadContext
     {
         const BindingFlags Any = BindingFlags.InvokeMethod | BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
         return target.GetType().InvokeMember(method, Any, null, target, arguments, null)!;
+    }
+
+    private async Task<IDisposable> OpenAsync(MeasuredBoard board, string file, CancellationToken cancel)
+    {
+        var ring = await board.SqlAsync(c => Id(c.QueryFirst<byte[]>("SELECT id FROM ring")), cancel);
+        return (IDisposable)Activator.CreateInstance(TypeOf("SearchIndex"), file, ring)!;
     }
 
     private Type TypeOf(string name) =>
