@@ -73,6 +73,29 @@ public sealed partial class ArchitectureTests
         ),
     ];
 
+    /// <summary>The files outside of <c>Forum/Access</c> that test the role or standing of a user.</summary>
+    private static readonly (string Reason, string[] Files)[] MayTestRoles =
+    [
+        ("It is in a layer below the rights.", ["Accounts/AccountLanguageMiddleware", "Accounts/Identity", "Accounts/RateLimits"]),
+        ("It reads as a reader with another role.", ["Features/Tags/TagWriter", "Publishing/RepeatedForms"]),
+        (
+            "It is a part of the rule for reading, or shares results between equal readers.",
+            [
+                "Forum/ModerationBacklog",
+                "Forum/Posts/PostPages",
+                "Integrations/Archive/ExportGate",
+                "Pages/MemberParts",
+                "Reading/Live/LiveEvents",
+                "Reading/Messages/ModeratorMessages",
+                "Reading/Notifications/ModerationCount",
+                "Reading/Notifications/NotificationQueries",
+                "Reading/Notifications/NotificationReader",
+                "Reading/Notifications/NotificationScopes",
+                "Reading/Notifications/TopicNews",
+            ]
+        ),
+    ];
+
     private static readonly FolderGraph Folders = new(typeof(Board).Assembly, "Connect.BoardWeb");
 
     [Fact]
@@ -111,6 +134,14 @@ public sealed partial class ArchitectureTests
     [Fact]
     public void Only_the_listed_files_query_posts_topics_and_decisions() =>
         AssertOnly(MayQuery, Queries, ["Data/", "Forum/"], "Use PostReader, TopicReader, TopicTable, DecisionReader or PostSql.");
+
+    [Fact]
+    public void At_most_thirty_files_test_the_role_or_standing_of_a_user()
+    {
+        AssertOnly(MayTestRoles, RoleTest().IsMatch, ["Forum/Access/"], "Ask for the right to the effect: user.May(Right.X).");
+        var ofGate = Directory.EnumerateFiles(Path.Combine(Programs.Repository, "BoardWeb/Forum/Access")).Select(File.ReadAllText);
+        Assert.InRange(ofGate.Count(RoleTest().IsMatch) + MayTestRoles.Sum(exception => exception.Files.Length), 1, 30);
+    }
 
     [Fact]
     public void Only_RowOrder_says_which_row_is_the_latest() =>
@@ -168,6 +199,9 @@ public sealed partial class ArchitectureTests
 
     [GeneratedRegex(@"^\s*//.*", RegexOptions.Multiline)]
     private static partial Regex Comment();
+
+    [GeneratedRegex(@"MayModerate|MayAdminister|ReadOnlyReason|IsModerator|Moderates|IsModeratedBy|IsInRole|\bHolders\.|\(Roles =")]
+    private static partial Regex RoleTest();
 
     [GeneratedRegex(
         $$"""

@@ -209,6 +209,7 @@ public static class Board
         LastVisits.Use(app);
         app.UseMiddleware<AwaitedRows>();
         GuestPageCache.Use(app);
+        app.UseActors();
         WriteQuota.Use(app);
         WriteWork.Use(app);
         Uploads.Use(app);

@@ -62,6 +62,7 @@ public static class RingCreator
             NullLogger<WriteBatcher>.Instance
         );
         await writer.StartAsync(default);
+        using var acting = Actor.OfJob("new ring").Begin();
         try
         {
             await writer.WriteAsync(

@@ -111,7 +111,8 @@ public sealed class BoardNode : IAsyncDisposable
             "n2" => 8,
             _ => 100 + Interlocked.Increment(ref _furtherBoards) % 16,
         };
-        await app.StartAsync();
+        using (new ActorScope(null))
+            await app.StartAsync();
         return new(app, daemon, settings);
     }
 

@@ -301,6 +301,7 @@ public sealed class AccountReader(
             return null;
         var owner = new TokenOwner(account, token.Unlimited, TokenScopes.Read(token.Scopes))
         {
+            Token = token.Id,
             Subjects = [token.Id, account.Id],
             IsUnconfirmed = token.IsUnconfirmed,
         };

@@ -12,6 +12,9 @@ namespace Connect.BoardWeb.Accounts;
 /// <param name="Scopes">The permissions; null if it has all permissions of its account.</param>
 public sealed record TokenOwner(AccountView Account, bool Unlimited, TokenScopes? Scopes)
 {
+    /// <summary>The id of the token.</summary>
+    public Guid Token { get; init; }
+
     /// <summary>The administrator who created the token for the account; null if none is recorded.</summary>
     public AccountView? Giver { get; init; }
 

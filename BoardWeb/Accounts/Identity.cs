@@ -45,6 +45,9 @@ public static class Identity
     /// <summary>The claim for each of <see cref="TokenOwner.Sources"/>.</summary>
     private const string Source = "source";
 
+    /// <summary>The claim with the id of the token.</summary>
+    private const string TokenId = "token";
+
     /// <summary>The claim with the start of the session, in milliseconds since 1970.</summary>
     private const string Since = "since";
 
@@ -82,6 +85,9 @@ public static class Identity
     /// <summary>The account whose read marks, levels and blocks the request uses; null for guests and delegated tokens. Unconfirmed tokens
     /// keep them, because people's own programs have such tokens.</summary>
     public static Guid? ReaderOf(ClaimsPrincipal user) => IsDelegated(user) && !IsUnconfirmed(user) ? null : AccountOf(user);
+
+    /// <summary>The id of the request's token; null if it has none.</summary>
+    public static Guid? TokenIdOf(ClaimsPrincipal user) => Guid.TryParse(user.FindFirstValue(TokenId), out var id) ? id : null;
 
     /// <inheritdoc cref="TokenOwner.Giver"/>
     public static Guid? GiverOf(ClaimsPrincipal user) => Guid.TryParse(user.FindFirstValue(Giver), out var id) ? id : null;
@@ -144,6 +150,7 @@ public static class Identity
     {
         var user = Of(owner.Account, Bearer, now, unlimited: owner.Unlimited, scopes: owner.Scopes);
         var identity = (ClaimsIdentity)user.Identity!;
+        identity.AddClaim(new(TokenId, owner.Token.ToString("N")));
         if (owner.IsDelegated)
             identity.AddClaim(new(Delegated, "1"));
         if (owner.IsUnconfirmed)

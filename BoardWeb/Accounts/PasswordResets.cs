@@ -53,6 +53,7 @@ public sealed class PasswordResets(
     {
         if (await OwnerAsync(code, cancel) is not var (account, resetsAll, isMailed))
             return null;
+        using var acting = Actors.OfProof(account.Id).Begin();
         if (isMailed && IsStranger(account))
             await writes.WriteAsync(
                 new(next => [new NewDecision(next(), account.Id, DecisionProperty.Role, Roles.Reader, account.Id, "")])

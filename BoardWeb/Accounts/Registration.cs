@@ -145,6 +145,7 @@ public sealed class Registration(
     {
         if (!OldPasswordHash.IsOld(account.PasswordHash!))
             return account;
+        using var acting = Actors.OfProof(account.Id).Begin();
         try
         {
             var hash = Passwords.Carried + await passwords.HashAsync(OldPasswordHash.Meant(account.PasswordHash!, password), cancel);

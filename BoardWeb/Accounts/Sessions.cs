@@ -150,6 +150,7 @@ public sealed class Sessions(
     {
         if (gate.Closed is not null || gate.SchemaStep < CoreTables.BegunSession.Step)
             return;
+        using var acting = Actors.OfProof(account.Id).Begin();
         var (user, agent) = (context.User, context.Request.Headers.UserAgent.ToString());
         var replaces = Identity.AccountOf(user) == account.Id && !HasEnded(user, account) && account.EndedSessions.Count < MaxEnded;
         var replaced = replaces ? Identity.BeganAt(user) : null;

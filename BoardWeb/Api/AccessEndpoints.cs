@@ -76,7 +76,7 @@ internal static class AccessEndpoints
         )
             return invalid;
         var unlimited = body.Unlimited ?? false;
-        if (!Identity.MayAdminister(user) && (name != own || unlimited))
+        if (!user.May(Right.GiveAccess) && (name != own || unlimited))
             return Problem(403, "Only administrators can create tokens for other accounts, or tokens without limits.");
         if (name != own && await accounts.GroupNamedAsync(name, cancel) is not null && await accounts.NamedAsync(name, cancel) is [])
             return Invalid(("account", T["Groups.NameOfGroup", name]))!;

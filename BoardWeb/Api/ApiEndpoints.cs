@@ -26,7 +26,8 @@ public static class ApiEndpoints
             .AddEndpointFilter(TokenLimits.ExplainAsync)
             .AddEndpointFilter(
                 (context, next) =>
-                    !HttpMethods.IsGet(context.HttpContext.Request.Method) && Identity.ReadOnlyReason(context.HttpContext.User) is { } why
+                    !HttpMethods.IsGet(context.HttpContext.Request.Method)
+                    && context.HttpContext.User.WhyBarred(Right.Contribute) is { } why
                         ? ValueTask.FromResult<object?>(Problem(403, why))
                         : next(context)
             );

@@ -57,7 +57,7 @@ internal static class ApprovalEndpoints
 
     private static async Task<IResult> ListAsync(ApiCall call, PostReview queue)
     {
-        if (!Viewer.Of(call.User).ModeratesAny)
+        if (!call.User.MaySomewhere(Right.ReadQueue))
             return OnlyModerators();
         var held = await queue.ListAsync(call.User, call.Cancel);
         var titled = await call.TitlesAsync(held.Select(w => w.Post));

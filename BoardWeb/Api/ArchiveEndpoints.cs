@@ -108,7 +108,7 @@ public static class ArchiveEndpoints
 
     private static async Task<IResult> ExportAll(HttpContext context, BoardExport export, ClientShares shares, CancellationToken cancel)
     {
-        if (!Identity.MayAdminister(context.User))
+        if (!context.User.May(Right.Export))
             return Problem(403, "Only administrators can export the whole board. To export your own data, use /api/v1/account/export.");
         // Only now, so that refused requests do not occupy the only place.
         await shares.RunAsync(SharedResource.BoardExports, context, async _ =>
@@ -198,7 +198,7 @@ public static class ArchiveEndpoints
         long? offset
     )
     {
-        if (!Identity.MayAdminister(call.User))
+        if (!call.User.May(Right.Import))
             return Problem(403, "Only administrators can import.");
         var request = call.Http.Request;
         try
@@ -229,7 +229,7 @@ public static class ArchiveEndpoints
     private static async Task<IResult> ImportAsync(ApiCall call, BoardImport boardImport, ImportedContents contents, bool onlyChecks)
     {
         var (user, cancel) = (call.User, call.Cancel);
-        if (!Identity.MayAdminister(user))
+        if (!user.May(Right.Import))
             return Problem(403, "Only administrators can import.");
         using var body = new MemoryStream();
         try

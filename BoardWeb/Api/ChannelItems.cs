@@ -107,7 +107,9 @@ public sealed record ChannelItem(
     public static ChannelItem Of(ChannelView c, ClaimsPrincipal user, GroupTable groups, NodeNames names)
     {
         var viewer = Viewer.Of(user);
-        var moderators = viewer.IsModerator ? new(Forum.Access.Audience.People, c.Rules.Moderators) : ChannelRight.Everybody;
+        var moderators = viewer.May(Right.ReadChannelRules)
+            ? new(Forum.Access.Audience.People, c.Rules.Moderators)
+            : ChannelRight.Everybody;
         return new(
             c.Id,
             c.Slug,
@@ -126,15 +128,15 @@ public sealed record ChannelItem(
             ItemOf(c.Rules.Start, TopicRules.ClosedReason(c, user)),
             ItemOf(c.Rules.Reply, TopicRules.WhyNoReplies(c, user)),
             c.TimeZone,
-            new(PeopleOf(moderators), GroupsOf(moderators), viewer.Moderates(c.Id))
+            new(PeopleOf(moderators), GroupsOf(moderators), viewer.MayIn(Right.ArrangeTopic, c.Id))
         );
 
         RightItem ItemOf(ChannelRight right, string? whyNot) =>
             new(
                 Audiences.NameOf(right.Audience),
-                viewer.IsModerator ? PeopleOf(right) : [],
+                viewer.May(Right.ReadChannelRules) ? PeopleOf(right) : [],
                 GroupsOf(right),
-                whyNot is null && Identity.ReadOnlyReason(user) is null
+                whyNot is null && user.WhyBarred(Right.Post) is null
             );
 
         List<Guid> PeopleOf(ChannelRight right) => [.. NamedIn(right).Where(id => groups.Find(id) is null)];

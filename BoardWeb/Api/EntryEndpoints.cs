@@ -54,7 +54,7 @@ internal static class EntryEndpoints
 
     private static async Task<IResult> GetAsync(ClaimsPrincipal user, BoardSettingsReader settings, CancellationToken cancel)
     {
-        if (!Identity.MayAdminister(user))
+        if (!user.May(Right.ChangeSettings))
             return OnlyAdministrators();
         await settings.ReadAsync(cancel);
         var (membersOnly, contact, question, answers) = settings.Current.Entry;
@@ -69,7 +69,7 @@ internal static class EntryEndpoints
         WriteBatcher writes
     )
     {
-        if (!Identity.MayAdminister(call.User))
+        if (!call.User.May(Right.ChangeSettings))
             return OnlyAdministrators();
         await settings.ReadAsync(call.Cancel);
         var current = settings.Current.Entry;

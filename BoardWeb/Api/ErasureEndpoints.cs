@@ -28,7 +28,7 @@ internal static class ErasureEndpoints
             return invalid;
         if (await posts.FindAsync(id, call.User, call.Cancel) is not { } post)
             return NoPost();
-        if (!Identity.MayAdminister(call.User))
+        if (!call.User.May(Right.Erase))
             return Problem(403, "Only administrators can erase a post. Moderators can delete it.");
         if (post.IsErased)
             return Results.Ok(new ErasureAnswer(id, [], [], call.Node, 0));

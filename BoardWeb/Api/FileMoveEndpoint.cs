@@ -33,7 +33,7 @@ internal static class FileMoveEndpoint
 
     private static async Task<IResult> MoveAsync(string? to, bool? dryRun, ApiCall call, FileMoves moves, WholeRing ring)
     {
-        if (!Identity.MayAdminister(call.User))
+        if (!call.User.May(Right.StoreFiles))
             return Problem(403, "Only administrators can move files.");
         if (to is not ("s3" or "database"))
             return Invalid(("to", "Use 's3' or 'database'."))!;

@@ -21,7 +21,7 @@ public static class ImportedPostEndpoints
 
     private static async Task<IResult> List(string slug, string? after, ApiCall call, ChannelReader channels, BoardDatabase database)
     {
-        if (!Identity.MayAdminister(call.User))
+        if (!call.User.May(Right.Import))
             return Problem(403, "Only administrators can import.");
         if (Page(after, null, out var cursor, out _) is { } invalid)
             return invalid;

@@ -124,7 +124,7 @@ internal static class ModerationEndpoints
         if (await accounts.FindAsync(id, call.Cancel) is not { } account)
             return NoAccount();
         var item = AccountItem.Of(account, time.GetUtcNow());
-        if (Identity.AccountOf(call.User) != id && !Identity.MayModerate(call.User))
+        if (Identity.AccountOf(call.User) != id && !call.User.May(Right.ReadRecords))
             return Results.Ok(item);
         var standing = Standings.NameOf(await members.StandingOfAsync(account, call.Cancel));
         var why = Standings.WhyNotWrite(account, time.GetUtcNow());
@@ -149,7 +149,7 @@ internal static class ModerationEndpoints
     {
         if (await accounts.FindAsync(id, call.Cancel) is not { } account)
             return NoAccount();
-        if (!DecisionWriter.MayGiveRole(call.User, account))
+        if (!call.User.May(Right.GiveRole, account))
             return Problem(403, "Only administrators can do this, and not for themselves.");
         var by = Identity.ActorOf(call.User, id);
         var (code, result) = await resets.MakeAsync(account, by);
@@ -167,7 +167,7 @@ internal static class ModerationEndpoints
 
     private static async Task<IResult> ListReports(ClaimsPrincipal user, Reports reports, ReportCopies copies, CancellationToken cancel)
     {
-        if (!Viewer.Of(user).ModeratesAny)
+        if (!user.MaySomewhere(Right.ReadQueue))
             return OnlyModerators();
         var open = await reports.OpenAsync(user, cancel);
         var held = await copies.OfAsync(open.ConvertAll(report => report.Id), cancel);
@@ -183,7 +183,7 @@ internal static class ModerationEndpoints
         DecisionWriter writer
     )
     {
-        if (!Viewer.Of(call.User).ModeratesAny)
+        if (!call.User.MaySomewhere(Right.CloseReport))
             return OnlyModerators();
         if (await reports.ExistingAsync([id], call.User, call.Cancel) is [])
             return Problem(404, "Report not found. If it was created just now, try again in a few seconds.");
@@ -195,7 +195,7 @@ internal static class ModerationEndpoints
     {
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;
-        if (!Identity.MayModerate(call.User))
+        if (!call.User.May(Right.ReadLog))
             return OnlyModerators();
         var (entries, next) = await log.PageAsync(call.User, cursor, count, call.Cancel);
         return Listed(entries.Select(DecisionItem.Of), next?.ToString());

@@ -70,7 +70,7 @@ internal static class WebhookEndpoints
             .ProducesProblem(403)
             .AddEndpointFilter(
                 async (context, next) =>
-                    Identity.MayAdminister(context.HttpContext.User)
+                    context.HttpContext.User.May(Right.ChangeWebhooks)
                         ? await next(context)
                         : Problem(403, "Only administrators can manage webhooks.")
             );

@@ -47,7 +47,7 @@ internal static class WordEndpoints
     }
 
     private static async Task<IResult> ListAsync(ClaimsPrincipal user, WordList words, CancellationToken cancel) =>
-        Identity.MayModerate(user) ? Listed((await words.AllAsync(cancel)).Select(WordItem.Of)) : OnlyModerators();
+        user.May(Right.ListWords) ? Listed((await words.AllAsync(cancel)).Select(WordItem.Of)) : OnlyModerators();
 
     private static async Task<IResult> AddAsync(WordBody body, ApiCall call, WordList words) =>
         call.Decided(await words.DecideAsync(call.User, body.Word, body.Effect ?? WordEffect.Refuse, body.Reason, call.Cancel));

@@ -69,7 +69,7 @@ public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, Undecide
                 WHERE {Applicants.MayInclude("d.subject_id")} AND {DecisionReader.IsReaderByChoice} ORDER BY 2 DESC LIMIT {MaxCounted})
             """;
 
-    /// <summary>An SQL condition: the reader gets the post, and it is <see cref="Posts.PostView.IsModeratedBy"/> them. It is always true
+    /// <summary>An SQL condition: the reader gets the post, and has <see cref="Right.Review"/> for it. It is always true
     /// for moderators of the board.</summary>
     /// <param name="post">A column with its id: a constant, never input.</param>
     /// <param name="row">A column with the id of the held post or the report.</param>

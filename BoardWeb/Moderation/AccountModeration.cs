@@ -20,7 +20,7 @@ public sealed class AccountModeration(DecisionWriter decisions, SignUpRules sign
     {
         if (Invalid("role", Roles.All.Contains(role) ? null : T["RoleUnknown", string.Join(", ", Roles.All)], reason) is { } invalid)
             return invalid;
-        if (!DecisionWriter.MayGiveRole(user, account))
+        if (!user.May(Right.GiveRole, account))
             return Refusal.Forbidden(T["RoleNotAllowed"]);
         var isDemotion = account.Role == Roles.Administrator && role != account.Role;
         if (isDemotion && await decisions.LocksOutAsync(user, account.Id, CancellationToken.None))
@@ -35,7 +35,7 @@ public sealed class AccountModeration(DecisionWriter decisions, SignUpRules sign
     {
         if (Invalid("until", DecisionWriter.BanFault(until, time.GetUtcNow()), reason) is { } invalid)
             return invalid;
-        if (!DecisionWriter.MayBan(user, account))
+        if (!user.May(Right.Ban, account))
             return Refusal.Forbidden(T["BanNotAllowed"]);
         if (until is not null && await decisions.LocksOutAsync(user, account.Id, CancellationToken.None))
             return Refusal.Forbidden(T["BanLocksOut"]);
@@ -53,14 +53,14 @@ public sealed class AccountModeration(DecisionWriter decisions, SignUpRules sign
             Restricts = until is null ? null : NewRestriction.ReadOnly,
         };
         return Invalid("until", fault, reason)
-            ?? (DecisionWriter.MayBan(user, account) ? null : Refusal.Forbidden(T["ReadOnlyNotAllowed"]))
+            ?? (user.May(Right.Ban, account) ? null : Refusal.Forbidden(T["ReadOnlyNotAllowed"]))
             ?? await decisions.SaveAsync(user, reason, until == account.ReadOnlyUntil ? [] : [change]);
     }
 
     /// <summary>Approves or refuses an applicant. A refused one can be approved later.</summary>
     public async Task<Outcome> AdmitAsync(ClaimsPrincipal user, AccountView account, bool? approved, string? reason)
     {
-        if (!Identity.MayModerate(user))
+        if (!user.May(Right.Admit))
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
         if (Invalid("approved", approved is null ? "Use true or false." : null, reason) is { } invalid)
             return invalid;

@@ -26,7 +26,7 @@ public sealed class DecisionNotices(TopicDirectory directory, ChannelReader chan
                 continue;
             var isClosing =
                 change.Property is DecisionProperty.TopicAudience or DecisionProperty.Channel
-                && (await directory.CurrentAsync(cancel)).IsOpenTo(AsMember(author), change.Subject);
+                && (await directory.CurrentAsync(cancel)).IsOpenTo(Viewer.Member(author), change.Subject);
             notices.Add(new(change, author, change.Subject, isClosing));
         }
         // A deletion also changes the audience. One notification is enough.
@@ -49,10 +49,9 @@ public sealed class DecisionNotices(TopicDirectory directory, ChannelReader chan
             .Take(MaxTopics)
             .OrderByDescending(p => p.Topic)
             .Select(p => new Notice(change, table.AuthorOf(p.Topic).GetValueOrDefault(), p.Topic, IsClosing: true))
-            .Where(n => table.IsSeenBy(AsMember(n.Account), n.Topic))
+            .Where(n => table.IsSeenBy(Viewer.Member(n.Account), n.Topic))
             .DistinctBy(n => n.Account);
     }
 
     /// <summary>Also for moderators, because their digests must contain only what members can see.</summary>
-    private static Viewer AsMember(Guid account) => new(account, IsMember: true, IsModerator: false);
 }

@@ -41,16 +41,6 @@ public sealed class DecisionWriter(
     /// <summary>The maximum length of a ban. 10 years.</summary>
     public static readonly TimeSpan LongestBan = TimeSpan.FromDays(3653);
 
-    /// <summary>Administrators can change the role of others, but not their own, so that at least one administrator remains.</summary>
-    public static bool MayGiveRole(ClaimsPrincipal user, AccountView to) =>
-        Identity.MayAdminister(user) && Identity.AccountOf(user) != to.Id;
-
-    /// <summary>Moderators can ban members. Administrators can ban everybody except themselves.</summary>
-    public static bool MayBan(ClaimsPrincipal user, AccountView whom) =>
-        Identity.MayModerate(user)
-        && Identity.AccountOf(user) != whom.Id
-        && (Identity.MayAdminister(user) || whom.Role is Roles.Reader or Roles.Member);
-
     /// <summary>The error in the end of a ban, or null. A null end lifts the ban.</summary>
     public static string? BanFault(DateTimeOffset? until, DateTimeOffset now) =>
         until is not { } end ? null
@@ -77,7 +67,7 @@ public sealed class DecisionWriter(
     /// <summary>Why the user cannot ban the account; null if they can.</summary>
     public async Task<string?> WhyNotBanAsync(ClaimsPrincipal user, AccountView account, CancellationToken cancel)
     {
-        if (!MayBan(user, account))
+        if (!user.May(Right.Ban, account))
             return T["MayNotBan", account.Name];
         return await LocksOutAsync(user, account.Id, cancel) ? T["BanLocksOut"] : null;
     }

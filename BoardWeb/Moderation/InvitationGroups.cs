@@ -21,5 +21,5 @@ public sealed class InvitationGroups(GroupDirectory groups) : IInvitationGroups
     }
 
     private static bool MayAdd(GroupTable table, ClaimsPrincipal user, Group group) =>
-        !group.IsDeleted && (Identity.MayAdminister(user) || table.ActsAsOwner(user, group));
+        !group.IsDeleted && (user.May(Right.RunGroup) || table.ActsAsOwner(user, group));
 }

@@ -58,7 +58,7 @@ public sealed class InvitationWriter(
     /// <summary>Repeating it changes nothing.</summary>
     public async Task<Outcome> RevokeAsync(ClaimsPrincipal user, Guid id, CancellationToken cancel)
     {
-        if (!Identity.MayModerate(user))
+        if (!user.May(Right.Invite))
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
         if (await table.FindAsync(id, cancel) is not { } found)
             return Refusal.Conflict(T["Invitations.NotFound"]);
@@ -68,7 +68,7 @@ public sealed class InvitationWriter(
     /// <summary>Also ends the links of earlier releases, which are not stored.</summary>
     public async Task<Outcome> RevokeAllAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
-        if (!Identity.MayModerate(user))
+        if (!user.May(Right.Invite))
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
         var outcome = await decisions.SaveAsync(user, null, [new(BoardSettings.Subject, DecisionProperty.InvitationsRevoked, "")]);
         await settings.ReadAsync(cancel);
@@ -77,7 +77,7 @@ public sealed class InvitationWriter(
 
     private async Task<Refusal?> WhyNotAsync(ClaimsPrincipal user, InvitationRequest wanted, CancellationToken cancel)
     {
-        if (!Identity.MayModerate(user))
+        if (!user.May(Right.Invite))
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
         var group = (await groups.OfAsync(user, cancel)).Find(each => each.Id == wanted.Group);
         var isLine = wanted.Label.Length <= CoreTables.MaxInvitationLabel && !wanted.Label.Any(char.IsControl);
@@ -90,7 +90,7 @@ public sealed class InvitationWriter(
         if (refusal is not null || group is null)
             return refusal;
         var moderated = await readers.ModeratedByAsync(group.Id, cancel);
-        if (moderated is not null && !Identity.MayAdminister(user))
+        if (moderated is not null && !user.May(Right.AppointModerators))
             return Refusal.Invalid("group", T["ChannelModerators.AddedByAdministrators"]);
         var more = moderated is null ? "" : $" {T["ChannelModerators.Invited", moderated]}";
         return wanted.AllowMoreReaders ? null : Refusal.Invalid(MoreReaders.Field, $"{T["Invitations.MoreReaders", group.Name]}{more}");

@@ -32,7 +32,7 @@ public sealed class InvitedMembers(InvitationUses uses, GroupDirectory groups, L
         {
             { IsOpen: false } => T["InvitationInvalid"],
             _ when wasRemoved => T["Invitations.Removed"],
-            _ => Identity.ReadOnlyReason(user),
+            _ => user.WhyBarred(Right.JoinGroup),
         };
         return new(whyNot is null ? group : null, false, whyNot);
     }

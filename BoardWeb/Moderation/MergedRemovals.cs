@@ -15,6 +15,7 @@ public sealed class MergedRemovals(AccountReader accounts, WriteBatcher writes, 
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer, or the node accepts no writes.</exception>
     public async Task ExtendAsync(Guid remaining, CancellationToken cancel)
     {
+        using var acting = Actor.OfJob("merged removals").Begin();
         if (await accounts.WithMergedAsync([remaining], cancel) is not [var shown, _, ..] all || IsStaff(shown))
             return;
         if (all.FirstOrDefault(a => IsRemoved(a) && (IsRemoved(shown) || !WasDecidedAfter(shown, a))) is not { } removed)

@@ -96,7 +96,7 @@ public sealed partial class NewMembers : IDisposable
         if (
             limits.Wait == 0
             || Identity.AccountOf(user) is not { } account
-            || Identity.MayModerate(user)
+            || user.May(Right.SkipLimits)
             || user.HasClaim(Identity.Unlimited, "1")
             || await PublishedAsync(account, limits.Wait, cancel) >= limits.Wait
         )
@@ -141,7 +141,7 @@ public sealed partial class NewMembers : IDisposable
         if (
             limits is { Days: 0, Posts: 0 }
             || Identity.AccountOf(user) is not { } account
-            || Identity.MayModerate(user)
+            || user.May(Right.SkipLimits)
             || user.HasClaim(Identity.Unlimited, "1")
         )
             return null;

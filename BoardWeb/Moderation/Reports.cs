@@ -122,7 +122,9 @@ public sealed class Reports(
     private async Task<List<Guid>> IdsAsync(string where, IEnumerable<Guid> ids, Viewer viewer, CancellationToken cancel)
     {
         var parameters = new { ids = ids.Select(Ids.Bytes).ToList(), me = Ids.Bytes(viewer.Account ?? Guid.Empty) };
-        var isTheirs = viewer.IsModerator ? "TRUE" : (await backlog.RecentAsync(viewer, cancel)).IsModerated("r.post_id", "r.id");
+        var isTheirs = viewer.May(Right.ReadWholeQueue)
+            ? "TRUE"
+            : (await backlog.RecentAsync(viewer, cancel)).IsModerated("r.post_id", "r.id");
         var sql = $"SELECT r.id FROM report r WHERE {where} AND {isTheirs} ORDER BY r.id";
         return parameters.ids.Count == 0
             ? []

@@ -20,7 +20,7 @@ public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota q
     {
         if (await mentions.WhyAmbiguousAsync(user, "", body, cancel) is { } ambiguous)
             return new(ambiguous, null);
-        if (Identity.MayModerate(user))
+        if (user.May(Right.SkipReview))
             return default;
         var listed = await words.InAsync(cancel, title, body);
         if (await WhyNotAsync(user, listed, body, before: null, cancel) is { } refusal)
@@ -38,7 +38,7 @@ public sealed class ReviewPolicy(WordList words, NewMembers members, TextQuota q
     {
         if (await mentions.WhyAmbiguousAsync(user, before, body, cancel) is { } ambiguous)
             return ambiguous;
-        if (Identity.MayModerate(user))
+        if (user.May(Right.SkipReview))
             return null;
         var listed = await words.InAsync(cancel, body);
         if (await WhyNotAsync(user, listed, body, before, cancel) is { } refusal)

@@ -85,7 +85,7 @@ public sealed class WordList(BoardDatabase database, DecisionReader decisions, D
 
     /// <summary>Why the user cannot name a place so; null if they can. A name cannot be held for review, so every word counts.</summary>
     public async Task<string?> NameFaultAsync(ClaimsPrincipal user, string? name, CancellationToken cancel) =>
-        !Identity.MayModerate(user) && await InAsync(cancel, name) is [var word, ..] ? T["WordRefusedInTitle", word.Text] : null;
+        !user.May(Right.SkipReview) && await InAsync(cancel, name) is [var word, ..] ? T["WordRefusedInTitle", word.Text] : null;
 
     /// <summary>Adds, changes or removes a word, for moderators.</summary>
     /// <param name="effect">One of <see cref="WordEffect.All"/>; null removes the word.</param>
@@ -94,7 +94,7 @@ public sealed class WordList(BoardDatabase database, DecisionReader decisions, D
         var unknown = effect is null ? null : WordEffect.Fault(effect);
         if (Refusal.OfFields(("word", Fault(word)), ("effect", unknown), ("reason", PostRules.Reason(reason))) is { } invalid)
             return invalid;
-        if (!Identity.MayModerate(by))
+        if (!by.May(Right.ListWords))
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
         var list = await ReadAsync(cancel);
         var before = list.Folded.GetValueOrDefault(FoldedText.Of(word!))?.Effect;

@@ -64,7 +64,7 @@ public abstract class BoardPage : PageModel
         FormKey ??= Guid.NewGuid().ToString("N");
         if (HttpMethods.IsPost(Request.Method) && Me is null && !AllowsGuests)
             context.Result = Challenge();
-        else if (!HttpMethods.IsGet(Request.Method) && !AllowsReadOnlyUsers && Identity.ReadOnlyReason(User) is { } why)
+        else if (!HttpMethods.IsGet(Request.Method) && !AllowsReadOnlyUsers && User.WhyBarred(Right.Contribute) is { } why)
             context.Result = Refused(why);
         else if (await FindAsync(HttpContext.RequestAborted))
             await next();

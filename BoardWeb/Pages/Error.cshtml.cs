@@ -80,7 +80,7 @@ public sealed class ErrorModel(IWriteGate writes) : PageModel
         (Heading, Advice) = status switch
         {
             400 => (T["Error400"], T["Error400Advice"]),
-            403 when IsForMembersOnly => (T["MembersOnlyTitle"], Identity.ReadOnlyReason(User) ?? T["MembersOnly"]),
+            403 when IsForMembersOnly => (T["MembersOnlyTitle"], User.WhyBarred(Right.Contribute) ?? T["MembersOnly"]),
             403 => (T["Error403"], T["Error403Advice"]),
             404 => (T["Error404"], T["Error404Advice"]),
             413 => (T["Error413"], T["Error413Advice"]),

@@ -19,7 +19,7 @@ public sealed record FirstSteps(IReadOnlyList<(string Address, string Text, bool
         CancellationToken cancel
     )
     {
-        if (settings.HasStarted || !Identity.MayAdminister(user))
+        if (settings.HasStarted || !user.May(Right.ChangeSettings))
             return null;
         var hasOwner = settings.HasOwner || await accounts.FindAsync(Identity.AccountOf(user)!.Value, cancel) is { PasswordHash: not null };
         var isProtected = settings.Entry.AsksQuestion || settings.Entry.ConfirmsAddress || settings.SignUp != SignUpPolicy.Everybody;

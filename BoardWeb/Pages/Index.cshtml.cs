@@ -51,7 +51,7 @@ public sealed class IndexModel(
     /// <summary>Closes the list of first steps.</summary>
     public async Task<IActionResult> OnPostStartedAsync(CancellationToken cancel)
     {
-        if (!Identity.MayAdminister(User))
+        if (!User.May(Right.ChangeSettings))
             return Refused();
         var result = await decisions.DecideAsync(
             User,

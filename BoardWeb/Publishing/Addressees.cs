@@ -86,7 +86,7 @@ public sealed partial class Addressees(AccountReader accounts, GroupDirectory gr
         List<Guid> others = [.. people.Where(p => p != Conversations.Moderators && p != Identity.AccountOf(user))];
         if (others.Count == 0 || !await members.IsHeldAsync(user, cancel))
             return null;
-        var staff = (await accounts.FindAsync(others, cancel)).Count(account => ViewerOf(account).IsModerator);
+        var staff = (await accounts.FindAsync(others, cancel)).Count(account => ViewerOf(account).May(Right.ReadMessagesToStaff));
         return staff == others.Count ? null : Refusal.Invalid(field, T["NewMemberNotPrivate"]);
     }
 

@@ -118,7 +118,7 @@ public sealed class ChannelAccess(ChannelReader channels, ChannelPeople people, 
         var readers = rules.Read.With(table).Within(parent?.Readers ?? default);
         var outsiders = rules
             .Moderators.Except(before.Moderators)
-            .Where(id => table.Find(id) is null && !readers.Includes(new(id, IsMember: true, IsModerator: false)))
+            .Where(id => table.Find(id) is null && !readers.Includes(Viewer.Member(id)))
             .ToHashSet();
         return outsiders.Count == 0
             ? null
@@ -137,7 +137,7 @@ public sealed class ChannelAccess(ChannelReader channels, ChannelPeople people, 
             return (before, null);
         if (wanted.Length == 0)
             return (null, null);
-        if (!Identity.MayModerate(user))
+        if (!user.May(Right.CreateChannel))
             return (null, T["Subchannels.OnlyModerators"]);
         var parent = await channels.FindAsync(wanted, user, cancel) ?? (isId ? await channels.FindAsync(id, user, cancel) : null);
         var hasSubchannels = channel is not null && (await channels.AllAsync(user, cancel)).Exists(c => c.Rules.Parent == channel.Id);

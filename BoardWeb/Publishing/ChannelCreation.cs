@@ -21,8 +21,8 @@ public sealed class ChannelCreation(
 )
 {
     public bool MayCreate(ClaimsPrincipal user) =>
-        Identity.MayModerate(user)
-        || (settings.Current.MembersCreateChannels && Identity.AccountOf(user) is not null && Identity.ReadOnlyReason(user) is null);
+        user.May(Right.CreateChannel)
+        || (settings.Current.MembersCreateChannels && Identity.AccountOf(user) is not null && user.WhyBarred(Right.CreateChannel) is null);
 
     /// <param name="kind">The name of a <see cref="ChannelKind"/>; null or empty for only topics.</param>
     /// <param name="timeZone">Null or empty for none.</param>

@@ -39,7 +39,7 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
         CancellationToken cancel
     )
     {
-        if (!Identity.MayAdminister(user))
+        if (!user.May(Right.ChangeChannel))
             return Refusal.Forbidden(T["OnlyAdministratorsDoThis"]);
         var (rules, faults) = await access.RulesAsync(user, channel, wanted.Access, cancel);
         // This machine can lack the data of a zone that was chosen through another node.
@@ -127,7 +127,7 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
     /// or the order is so already, nothing changes.</summary>
     public async Task<Outcome> PutBeforeAsync(ClaimsPrincipal user, Guid moved, Guid before, CancellationToken cancel)
     {
-        if (!Identity.MayAdminister(user))
+        if (!user.May(Right.ChangeChannel))
             return Refusal.Forbidden(T["OnlyAdministratorsDoThis"]);
         var all = await channels.AllAsync(user, cancel);
         var order = all.Find(c => c.Id == moved) is { } channel ? all.FindAll(channel.IsSortedWith) : [];

@@ -67,7 +67,7 @@ public sealed class DecisionUndoing(
         CancellationToken cancel
     )
     {
-        if (!Identity.MayModerate(user))
+        if (!user.May(Right.Undo))
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
         var size = entries.Count is 0 or > MaxDecisions ? T["Selection.Size", MaxDecisions] : null;
         if (Refusal.OfFields(("decisions", size), ("reason", PostRules.Reason(reason))) is { } bad)
@@ -98,7 +98,7 @@ public sealed class DecisionUndoing(
             var (subject, property) = (decision.Subject, decision.Property);
             if (people.TryGetValue(subject, out var account))
             {
-                if (!DecisionWriter.MayBan(user, account))
+                if (!user.May(Right.Ban, account))
                     return Refusal.Forbidden(T["MayNotBan", account.Name]);
                 plan.Changes.Add(new(subject, property, property == Removal.Property ? "" : before ?? ""));
             }

@@ -28,7 +28,7 @@ public sealed class PostErasure(BoardDatabase database, FileReader files, Report
     public const int MaxFiles = 50;
 
     /// <summary>Only administrators can erase a post.</summary>
-    public static bool MayErase(PostView post, ClaimsPrincipal user) => Identity.MayAdminister(user) && !post.IsErased;
+    public static bool MayErase(PostView post, ClaimsPrincipal user) => user.May(Right.Erase) && !post.IsErased;
 
     /// <summary>The decision that erases a drawing or a document.</summary>
     /// <param name="kind">One of the constants of <see cref="Erasure"/>.</param>

@@ -60,7 +60,7 @@ public sealed class PostMoving(
     )
     {
         var viewer = Viewer.Of(user);
-        if (!from.IsModeratedBy(viewer))
+        if (!viewer.May(Right.MovePosts, from))
             return Refused(StatusCodes.Status403Forbidden, ("", T["OnlyModeratorsMovePosts"]));
         var target = to.Topic is { } known ? await topics.FindAsync(known, user, cancel) : null;
         var channel = (target?.Channel ?? to.Channel) is { } wanted ? await channels.FindAsync(wanted, user, cancel) : null;
@@ -89,7 +89,7 @@ public sealed class PostMoving(
         var source = from is { IsHidden: true, IsMerged: false } or { IsHeld: true } ? null : home;
         var kept = to.AllowMoreReaders ? Audience.Everybody : AudienceToKeep(from, source, channel);
         // Moderators of channels open nothing, and cannot close a topic to themselves.
-        if (!viewer.IsModerator)
+        if (!viewer.May(Right.SetAudience))
             kept = AudienceToKeep(from, home, channel) is var same && same.Includes(viewer) ? same : from.Audience;
         var place = target?.Channel ?? channel!.Id;
         var forbidden = await moreReaders.WhyNotMoveAsync(viewer, from, place, target?.Audience ?? kept, cancel)
@@ -109,7 +109,7 @@ public sealed class PostMoving(
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooMany", MaxPosts]));
         if (
             await ChannelModerators.NamedAsync(channels, place, cancel) is { Count: > 0 }
-            && await moreReaders.HasPrivateQueueAsync(moved, viewer.IsModerator && after.Exceeds(before), cancel)
+            && await moreReaders.HasPrivateQueueAsync(moved, viewer.May(Right.AddReaders) && after.Exceeds(before), cancel)
         )
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["ChannelModerators.HeldStay"]));
         var opening = moved.Find(post => !post.IsHeld);

@@ -20,7 +20,7 @@ public static class PostPermissions
             return T["RestorePostFirst"];
         if (post.IsHeld && !post.IsForModerators)
             return T["HeldPostFixed"];
-        return IsAuthorOrModerator(post, user) ? null : T["OnlyAuthorAndModerators"];
+        return user.May(Right.EditPost, post) ? null : T["OnlyAuthorAndModerators"];
     }
 
     /// <summary>Why nobody can react to the post, vote in it or bookmark it; null if its readers can.</summary>
@@ -33,13 +33,13 @@ public static class PostPermissions
             _ => null,
         };
 
-    public static bool MayDelete(PostView post, ClaimsPrincipal user) => !post.IsDeleted && IsAuthorOrModerator(post, user);
+    public static bool MayDelete(PostView post, ClaimsPrincipal user) => !post.IsDeleted && user.May(Right.DeletePost, post);
 
     /// <summary>Authors can restore only what they deleted themselves. A moved post has to be moved back.</summary>
     public static bool MayRestore(PostView post, ClaimsPrincipal user) =>
         !post.IsErased
         && post.State.Deleted is { Other: null } deleted
-        && (post.IsModeratedBy(user) || (IsAuthorOrModerator(post, user) && deleted.ById == Identity.AccountOf(user)));
+        && (user.May(Right.OverruleDeletion, post) || (user.May(Right.DeletePost, post) && deleted.ById == Identity.AccountOf(user)));
 
     /// <summary>Only the author and moderators can see the history of a deleted post. The history of an erased post is not shown.
     /// A moved post can have gone where moderators of its former channel do not read.</summary>
@@ -48,8 +48,8 @@ public static class PostPermissions
         && post.State.Deleted switch
         {
             null => true,
-            { Other: null } => IsAuthorOrModerator(post, user),
-            _ => Identity.AccountOf(user) == post.AuthorId || Identity.MayModerate(user),
+            { Other: null } => user.May(Right.DeletePost, post),
+            _ => Identity.AccountOf(user) == post.AuthorId || user.May(Right.ReadPast),
         };
 
     /// <summary>The entry in the moderation log for a change of another user's post, and the notification of its author.</summary>
@@ -63,7 +63,4 @@ public static class PostPermissions
         var decision = new NewDecision(next(), post.Id, property, value, by, reason);
         return [decision, .. NewMention.Of(next, decision, post.AuthorId, post.Id, post.Topic)];
     }
-
-    private static bool IsAuthorOrModerator(PostView post, ClaimsPrincipal user) =>
-        Identity.AccountOf(user) == post.AuthorId || post.IsModeratedBy(user);
 }

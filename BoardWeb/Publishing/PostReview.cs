@@ -56,7 +56,13 @@ public sealed class PostReview(
         var waiting = await database.ReadAsync(
             c =>
                 c.QueryOnce<(byte[] Subject, string Value, byte[] Post)>(sql, viewer.Account)
-                    .Select(w => (Subject: Ids.Of(w.Subject), Value: viewer.IsModerator ? w.Value : Approval.Waiting, Post: Ids.Of(w.Post)))
+                    .Select(w =>
+                        (
+                            Subject: Ids.Of(w.Subject),
+                            Value: viewer.May(Right.ReadWholeQueue) ? w.Value : Approval.Waiting,
+                            Post: Ids.Of(w.Post)
+                        )
+                    )
                     .ToList(),
             cancel
         );
@@ -82,7 +88,7 @@ public sealed class PostReview(
     {
         if (Refusal.OfFields(("reason", PostRules.Reason(reason))) is { } invalid)
             return invalid;
-        if (!Viewer.Of(by).ModeratesAny)
+        if (!by.MaySomewhere(Right.Review))
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
         return await PlanAsync(id, approve, by, reason, cancel) switch
         {
@@ -106,7 +112,7 @@ public sealed class PostReview(
     )
     {
         var opening = await database.ReadAsync(c => FirstPost.Of(c, id), cancel) ?? await moving.FollowAsync(by, id, cancel);
-        if (await posts.FindAsync(opening, by, cancel) is not { } post || !post.IsModeratedBy(by))
+        if (await posts.FindAsync(opening, by, cancel) is not { } post || !by.May(Right.Review, post))
             return (Refusal.NotFound(T["NoHeldPost"]), null);
         var author = Identity.AccountOf(by)!.Value;
         if (post.Approval is { IsDisputed: true } && id != post.Topic)

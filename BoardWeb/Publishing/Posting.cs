@@ -216,7 +216,7 @@ public sealed class Posting(
             reviewed = default;
         }
         // Only moderators read a merged topic, and a public reply would show it again.
-        var heldFor = target.IsMerged && Identity.MayModerate(user) ? ForStaff : reviewed.HeldFor;
+        var heldFor = target.IsMerged && user.May(Right.WriteStaffNote) ? ForStaff : reviewed.HeldFor;
         var author = AuthorOf(user);
         return reviewed.Refusal ?? await SavePostAsync(target.Id, author, body!, inReplyTo, RequestKey(author, key), heldFor, cancel);
     }
@@ -308,7 +308,7 @@ public sealed class Posting(
     private static Refusal? Check(ClaimsPrincipal user, string? body, params (string Field, string? Error)[] others)
     {
         _ = AuthorOf(user);
-        if (Identity.ReadOnlyReason(user) is { } why)
+        if (user.WhyBarred(Right.Post) is { } why)
             return new(StatusCodes.Status403Forbidden, why);
         var (error, tooLarge) = PostRules.Body(body);
         return Refusal.OfFields(

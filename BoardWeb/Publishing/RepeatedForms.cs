@@ -28,7 +28,7 @@ public sealed class RepeatedForms(BoardDatabase database, TopicReader topics, Po
             c =>
             {
                 // What only moderators see is neither repeated by a reply, nor a sign that something has happened.
-                var seen = new PostSql(new(author, IsMember: true, IsModerator: false), PostFacts.Review | PostFacts.Removal);
+                var seen = new PostSql(Viewer.Member(author), PostFacts.Review | PostFacts.Removal);
                 var latest = c.Query<(byte[] Id, byte[] Author, byte[]? InReplyTo, string Body)>(
                     $"""
                     SELECT p.id, p.author_id, p.in_reply_to, LEFT(p.body, {PostRules.MaxBodyBytes}) FROM {seen.From}

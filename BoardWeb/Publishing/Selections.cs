@@ -59,9 +59,9 @@ public sealed class Selections(
     public async Task<Outcome> ActAsync(ClaimsPrincipal user, Selection selection, CancellationToken cancel)
     {
         var viewer = Viewer.Of(user);
-        if (!(selection.Action == SelectionAction.RemoveAuthors ? Identity.MayModerate(user) : viewer.ModeratesAny))
+        if (!(selection.Action == SelectionAction.RemoveAuthors ? user.May(Right.Ban) : viewer.MaySomewhere(Right.ArrangeTopic)))
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
-        if (selection is { Action: SelectionAction.Move, Channel: { } to } && !viewer.Moderates(to))
+        if (selection is { Action: SelectionAction.Move, Channel: { } to } && !viewer.MayIn(Right.ArrangeTopic, to))
             return Refusal.Forbidden(T["ChannelModerators.OnlyOwnChannels"]);
         var (plan, ids) = (new ModerationPlan(editing, readers, writer), selection.Ids.Distinct().ToList());
         var refusal = Refusal.OfFields(
@@ -173,7 +173,7 @@ public sealed class Selections(
     }
 
     private async Task<Dictionary<Guid, PostView>> ModeratedAsync(List<Guid> ids, Viewer viewer, CancellationToken cancel) =>
-        (await posts.FindAsync(ids, viewer, cancel)).Where(post => post.Value.IsModeratedBy(viewer)).ToDictionary();
+        (await posts.FindAsync(ids, viewer, cancel)).Where(post => viewer.May(Right.OverruleDeletion, post.Value)).ToDictionary();
 
     private static Refusal? Missing(List<Guid> ids, IEnumerable<Guid> found) =>
         ids.Except(found).ToList() is [var first, ..] ? Refusal.Invalid("ids", T["Selection.NotFound", first]) : null;

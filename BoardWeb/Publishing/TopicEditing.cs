@@ -24,14 +24,9 @@ public sealed record TopicChanges(
 public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, MoreReaders readers, Reports reports)
 {
     public static bool MayRename(TopicView topic, ClaimsPrincipal user) =>
-        MayChange(topic, user)
-        || (
-            Identity.AccountOf(user) == topic.AuthorId
-            && Identity.ReadOnlyReason(user) is null
-            && topic is { IsLocked: false, IsHidden: false, IsHeld: false }
-        );
+        MayChange(topic, user) || (Viewer.Of(user).Owns(topic) && user.WhyBarred(Right.RenameTopic) is null);
 
-    public static bool MayChange(TopicView topic, ClaimsPrincipal user) => topic.IsModeratedBy(user) && !topic.IsConversation;
+    public static bool MayChange(TopicView topic, ClaimsPrincipal user) => user.May(Right.ArrangeTopic, topic) && !topic.IsConversation;
 
     /// <summary>Saves the changes. The author of the topic is notified of those that others make.</summary>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
@@ -63,7 +58,7 @@ public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, 
     /// <summary>Why a moderator of the topic cannot show it, or give it the wanted channel or audience; null if they can.</summary>
     internal async Task<Refusal?> WhyNotPlaceAsync(Viewer actor, TopicView topic, TopicChanges wanted, CancellationToken cancel)
     {
-        if (wanted.Audience is { } audience && audience != topic.Audience && !actor.IsModerator)
+        if (wanted.Audience is { } audience && audience != topic.Audience && !actor.May(Right.SetAudience))
             return Refusal.Forbidden(T["ChannelModerators.NoAudience"]);
         if (wanted.Hidden == false && await readers.WhyNotShowAsync(actor, topic, cancel) is { } forbidden)
             return forbidden;

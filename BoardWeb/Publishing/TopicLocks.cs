@@ -12,10 +12,10 @@ public sealed class TopicLocks(TopicReader topics, ChannelReader channels)
     /// <summary>Why the user cannot change what they wrote in this topic; null if they can.</summary>
     public async Task<string?> WhyLockedAsync(Guid id, ClaimsPrincipal user, CancellationToken cancel)
     {
-        if (Identity.MayModerate(user) || await topics.FindAsync(id, user, cancel) is not { } topic)
+        if (user.May(Right.WriteWhenArchived) || await topics.FindAsync(id, user, cancel) is not { } topic)
             return null;
         var channel = await channels.FindAsync(topic.Channel, user, cancel);
-        var isLocked = topic.IsLocked && !topic.IsModeratedBy(user);
+        var isLocked = topic.IsLocked && !user.May(Right.WriteWhenLocked, topic);
         return isLocked || channel is { IsArchived: true } ? TopicRules.ClosedReason(topic, channel, user) : null;
     }
 }

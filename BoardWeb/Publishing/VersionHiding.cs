@@ -18,7 +18,7 @@ public sealed class VersionHiding(PostHistory history, DecisionReader log, Decis
     /// <param name="hidden">False undoes it.</param>
     public async Task<Outcome> HideAsync(ClaimsPrincipal user, PostView post, Guid version, bool hidden, CancellationToken cancel)
     {
-        if (Identity.AccountOf(user) != post.AuthorId && !Identity.MayModerate(user))
+        if (!user.May(Right.HideVersion, post))
             return Refusal.Forbidden(T["OnlyAuthorAndModerators"]);
         if (post.IsErased)
             return Refusal.Forbidden(T["PostErasedForever"]);

@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Data.Writes;
 using Connect.Node;
 
 namespace Connect.BoardWeb.Data.Jobs;
@@ -20,6 +21,7 @@ public sealed class JobRunner(IEnumerable<IJobSource> sources, JobFailures failu
     public async Task<TimeSpan?> RunAsync(string name, CancellationToken cancel)
     {
         var (job, turn) = _jobs[name];
+        using var acting = Actor.OfJob(name).Begin();
         await turn.WaitAsync(cancel);
         try
         {

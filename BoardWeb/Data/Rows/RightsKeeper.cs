@@ -44,6 +44,7 @@ public sealed partial class RightsKeeper(
     /// <exception cref="DatabaseUnavailableException">Rows could not be read or replaced.</exception>
     internal async Task KeepAsync(CancellationToken cancel)
     {
+        using var acting = Actor.OfJob("rights after wrong clocks").Begin();
         List<NewRow> rows;
         try
         {
@@ -69,6 +70,7 @@ public sealed partial class RightsKeeper(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        using var acting = Actor.OfJob("rights after wrong clocks").Begin();
         await feed.Started.WaitAsync(stoppingToken);
         while (!_hasEnded)
         {

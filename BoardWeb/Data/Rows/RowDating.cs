@@ -29,6 +29,7 @@ public sealed partial class RowDating(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        using var acting = Actor.OfJob("dates of rows").Begin();
         await feed.Started.WaitAsync(stoppingToken);
         while (true)
         {

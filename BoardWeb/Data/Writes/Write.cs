@@ -7,6 +7,11 @@ namespace Connect.BoardWeb.Data.Writes;
 /// <param name="UniqueValue">A value that must not exist on this node yet; null if there is none.</param>
 public sealed record Write(Func<Func<Guid>, IReadOnlyList<NewRow>> Rows, UniqueValue? UniqueValue = null)
 {
+    private static readonly Actor Writer = Actor.OfJob("writer");
+
+    /// <summary>Who causes it. The writer takes it from <see cref="ActorScope"/>. Only its own notes on ids keep this value.</summary>
+    public Actor Actor { get; internal init; } = Writer;
+
     /// <summary>Waits for all nodes that are alive, so that the next request sees it on any of them.</summary>
     public bool Everywhere { get; init; }
 

@@ -119,7 +119,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             _metrics.WritesRefused.Inc();
             throw new NodeBusyException(why);
         }
-        var pending = new Pending(WriteFence.Guard(write));
+        var pending = new Pending(WriteFence.Guard(write with { Actor = ActorScope.Current }));
         if (!_queue.Writer.TryWrite(pending))
         {
             _metrics.WritesRefused.Inc();

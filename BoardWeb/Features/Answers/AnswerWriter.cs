@@ -23,7 +23,7 @@ public sealed class AnswerWriter(BoardDatabase database, ChangeFeed feed, Answer
     /// <summary>Those who can rename a topic choose its answer. They need not be allowed to reply.</summary>
     public static Refusal? WhyNot(TopicView topic, ClaimsPrincipal user)
     {
-        if (!TopicEditing.MayRename(topic, user) && !Identity.MayModerate(user))
+        if (!TopicEditing.MayRename(topic, user) && !user.May(Right.AcceptAnswer))
             return Refusal.Forbidden(T["Answers.NotYours"]);
         return topic.IsConversation ? Invalid(T["Answers.NotInConversations"]) : null;
     }

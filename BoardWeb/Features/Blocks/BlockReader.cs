@@ -32,7 +32,7 @@ public sealed class BlockReader(LatestRows rows, ChangeFeed feed, AccountReader 
         SizeOf = blocked => 250 + (100 * blocked.All.Count),
     };
 
-    public static bool Moderates(AccountView person) => person.Role is Roles.Moderator or Roles.Administrator;
+    public static bool CannotBeBlocked(AccountView person) => person.HasByRole(Right.PassBlocks);
 
     public long VersionOf(Guid reader) => VersionOf(feed.Versions, reader);
 
@@ -80,7 +80,7 @@ public sealed class BlockReader(LatestRows rows, ChangeFeed feed, AccountReader 
     private async Task<Blocked> ReadAsync(Guid account)
     {
         var all = await CurrentAsync(account, CancellationToken.None);
-        var moderators = (await accounts.FindAsync(all.Keys, CancellationToken.None)).Where(Moderates).Select(a => a.Id).ToHashSet();
+        var moderators = (await accounts.FindAsync(all.Keys, CancellationToken.None)).Where(CannotBeBlocked).Select(a => a.Id).ToHashSet();
         return new(all, new(all.Where(b => !moderators.Contains(b.Key)).ToDictionary()));
     }
 

@@ -35,7 +35,7 @@ public sealed class BlockWriter(BlockReader reader, WriteBatcher writes, Account
         {
             null => Refusal.NotFound(T["Blocks.NoPerson"]),
             _ when person.Id == me => Refusal.Conflict(T["Blocks.NotYourself"]),
-            _ when BlockReader.Moderates(person) => Refusal.Conflict(T["Blocks.NoModerator"]),
+            _ when BlockReader.CannotBeBlocked(person) => Refusal.Conflict(T["Blocks.NoModerator"]),
             _ when blocks >= MaxBlocks => Refusal.Conflict(T["Blocks.TooMany", MaxBlocks]),
             _ => null,
         };

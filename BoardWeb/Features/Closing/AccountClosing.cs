@@ -36,7 +36,7 @@ public sealed class AccountClosing(
     public static string? WhyNot(ClaimsPrincipal user, AccountView account) =>
         account switch
         {
-            _ when Identity.AccountOf(user) != account.Id && !Identity.MayAdminister(user) => T["Closing.NotYours"],
+            _ when !user.May(Right.CloseAccount, account) => T["Closing.NotYours"],
             { IsClosed: true } => T["Closing.IsClosed"],
             { Role: Roles.Administrator } => T["Closing.Administrator"],
             _ => null,

@@ -51,7 +51,7 @@ public sealed class CloseModel(AccountReader accounts, AccountClosing closing, P
         if (await accounts.FindAsync(Person ?? Me!.Value, cancel) is not { } account)
             return NotFound();
         Account = account;
-        if (!IsMe && !Identity.MayAdminister(User))
+        if (!IsMe && !User.May(Right.CloseAccount))
             return Refused(T["Closing.NotYours"]);
         return await confirmation.IsNeededAsync(HttpContext) ? null : RequiresRecentSignInAttribute.Redirect(HttpContext);
     }

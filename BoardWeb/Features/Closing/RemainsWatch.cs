@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations;
 using Connect.Node.Database;
 using Connect.Node.Tables;
@@ -22,6 +23,7 @@ public sealed class RemainsWatch(
     /// <summary>Erases what this account has left. A failure is only logged, because the next look repeats the work.</summary>
     public async Task EraseAsync(Guid account)
     {
+        using var acting = Actor.OfJob("closed accounts").Begin();
         try
         {
             await remains.EraseAsync([account], lifetime.ApplicationStopped);

@@ -33,7 +33,7 @@ internal static class CollectionEndpoints
             .ProducesProblem(403)
             .AddEndpointFilter(
                 async (context, next) =>
-                    Identity.MayAdminister(context.HttpContext.User)
+                    context.HttpContext.User.May(Right.ChangeCollections)
                         ? await next(context)
                         : Problem(403, "Only administrators can manage collections.")
             );

@@ -36,10 +36,10 @@ public sealed record CollectionAccess(string Readers = CollectionAccess.Tokens, 
         CollectionTokens.ScopeOf(user) is null ? Identity.AccountOf(user) is not null && Includes(Writers, user) : MayClear(user);
 
     public static bool MayClear(ClaimsPrincipal user) =>
-        CollectionTokens.ScopeOf(user) == TokenScopes.Writing || Identity.MayAdminister(user);
+        CollectionTokens.ScopeOf(user) == TokenScopes.Writing || user.May(Right.ChangeCollections);
 
     private static bool Includes(string audience, ClaimsPrincipal user) =>
-        Identity.MayAdminister(user) || Audiences.Named(audience)?.Includes(user) == true;
+        user.May(Right.ChangeCollections) || Audiences.Named(audience)?.Includes(user) == true;
 }
 
 /// <summary>The collections of applications. Only administrators create them, so two sides of a partition that create the same name mean

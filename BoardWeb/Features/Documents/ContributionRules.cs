@@ -26,11 +26,11 @@ public sealed class ContributionRules(WordList words, NewMembers members, TextQu
     {
         if (await members.IsHeldAsync(user, cancel))
             return Refusal.Forbidden(T["NeedsApprovedPosts"]);
-        return !Identity.MayModerate(user) && await words.InAsync(cancel, text) is [var word, ..]
+        return !user.May(Right.SkipReview) && await words.InAsync(cancel, text) is [var word, ..]
             ? new(StatusCodes.Status422UnprocessableEntity, T["WordRefused", word.Text])
             : quota.Add(user, text);
     }
 
     private static Refusal? Refused(ClaimsPrincipal user, string? closed) =>
-        (Identity.ReadOnlyReason(user) ?? closed) is { } why ? Refusal.Forbidden(why) : null;
+        (user.WhyBarred(Right.Contribute) ?? closed) is { } why ? Refusal.Forbidden(why) : null;
 }

@@ -78,7 +78,7 @@ internal static class DocumentEndpoints
             return CollectionEndpoints.NoCollection();
         if (
             !reads
-            && (Identity.ReadOnlyReason(user) ?? (access.MayWrite(user) ? null : "This token can only read this collection.")) is { } why
+            && (user.WhyBarred(Right.Contribute) ?? (access.MayWrite(user) ? null : "This token can only read this collection.")) is { } why
         )
             return Problem(403, why);
         context.Features.Set(access);

@@ -31,7 +31,7 @@ public sealed class DrawingErasure(
         CancellationToken cancel
     )
     {
-        if (!Identity.MayAdminister(user))
+        if (!user.May(Right.Erase))
             return (null, null, Refusal.Forbidden(T["EraseOnlyAdministrators"]));
         if (await topics.FindAsync(id, user, cancel) is not { Kind: DrawingTopics } topic)
             return (null, null, Refusal.NotFound(T["Drawing.NotFound"]));

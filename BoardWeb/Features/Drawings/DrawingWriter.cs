@@ -36,7 +36,7 @@ public sealed class DrawingWriter(
     {
         if (await topics.FindToWriteAsync(id, user, cancel) is not { } topic || DrawingFormat.Of(topic) is not { } format)
             return (null, Refusal.NotFound(T["Drawing.NotFound"]));
-        var closed = Identity.ReadOnlyReason(user)
+        var closed = user.WhyBarred(Right.Draw)
             ?? TopicRules.ClosedReason(topic, await channels.FindToWriteAsync(topic.Channel, user, cancel), user)
             ?? (await members.IsHeldAsync(user, cancel) ? T["Drawing.NewMember"] : null);
         return closed is null
@@ -97,7 +97,7 @@ public sealed class DrawingWriter(
                 not PixelCanvas => Refusal.NotFound(T["Drawing.NoCanvas"]),
                 _ when edit.Fault(d.Format) is { } fault => Refusal.Invalid("pixel", fault),
                 { Fullness: >= 1 } => Refusal.Conflict(T["Drawing.Full"]),
-                PixelCanvas canvas when !Identity.MayModerate(user) && canvas.IsProtected(edit.Points![0], edit.Points[1]) =>
+                PixelCanvas canvas when !user.May(Right.ProtectDrawing) && canvas.IsProtected(edit.Points![0], edit.Points[1]) =>
                     Refusal.Forbidden(T["Drawing.IsProtected"]),
                 _ => null,
             }
@@ -144,7 +144,7 @@ public sealed class DrawingWriter(
             || (others.Count > 0 && !drawing.Read(d => d is Whiteboard board && others.IsSubsetOf(board.Pictures())))
         )
             return Refusal.Invalid("edits", T["Drawing.NotOwnPicture"]);
-        if (Identity.MayModerate(user))
+        if (user.May(Right.ProtectDrawing))
             return null;
         if (edits.Any(edit => edit.IsForModerators))
             return Refusal.Forbidden("Only moderators can do this.");

@@ -34,7 +34,7 @@ public sealed class VisibleDrawings(
 
     /// <summary>What <see cref="Drawing.HistoryStart"/> needs to know about a reader.</summary>
     public async Task<PastAccess?> PastAsync(OpenDrawing drawing, Viewer viewer, CancellationToken cancel) =>
-        viewer.IsModerator
+        viewer.May(Right.ReadPast)
             ? null
             : await _pasts.GetAsync((drawing.Topic, viewer), () => access.PastAsync(drawing.Topic, viewer, CancellationToken.None), cancel);
 

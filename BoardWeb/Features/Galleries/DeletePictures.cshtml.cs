@@ -6,13 +6,12 @@ using Connect.BoardWeb.Pages.Ops;
 using Connect.BoardWeb.Ring;
 using Connect.Node.Pools;
 using Connect.Node.Ring;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.Galleries;
 
 /// <summary>Deletes the pictures of all galleries after two questions, erases their files, and clears the cache.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.Erase))]
 [RequiresRecentSignIn]
 public sealed class DeletePicturesModel(ChannelReader channels, GalleryWriter writer, PictureErasure erasure, ConsoleClient daemon)
     : BoardPage

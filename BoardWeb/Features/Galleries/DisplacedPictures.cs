@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Threading.Channels;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Database;
@@ -73,6 +74,7 @@ public sealed partial class DisplacedPictures(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        using var acting = Actor.OfJob("displaced pictures").Begin();
         await foreach (var _ in _arrived.Reader.ReadAllAsync(stoppingToken))
         foreach (var key in _waiting.Keys)
             await CheckAsync(key, stoppingToken);

@@ -67,7 +67,7 @@ internal static class GalleryEndpoints
             context.Response.Headers.WWWAuthenticate = Identity.Bearer;
             return Failure(401, "This request needs a valid API token: as a bearer token, or as the password of basic authentication.");
         }
-        var readOnly = writes ? Identity.ReadOnlyReason(context.User) : null;
+        var readOnly = writes ? context.User.WhyBarred(Right.Upload) : null;
         if ((TokenScopes.WhyLacking(context.User, writes ? TokenScopes.Writing : TokenScopes.Reading) ?? readOnly) is { } why)
             return Failure(403, why);
         try

@@ -48,7 +48,8 @@ public sealed class GalleryWriter(
     private const int ThumbnailSide = 400;
 
     /// <summary>Only the person who added a picture and moderators can replace or delete it.</summary>
-    public static bool MayChange(Guid author, ClaimsPrincipal user) => Identity.AccountOf(user) == author || Identity.MayModerate(user);
+    public static bool MayChange(Guid author, ClaimsPrincipal user) =>
+        user.May(Right.RemoveItem, isOwner: Identity.AccountOf(user) == author);
 
     internal static Refusal Taken => new(StatusCodes.Status409Conflict, [("key", T["Gallery.KeyTaken"])]);
 

@@ -49,7 +49,7 @@ public sealed class PictureModel(
 
     public async Task<IActionResult> OnPostEraseAsync(string slug, [FromRoute] string key, string? reason, CancellationToken cancel)
     {
-        if (!Identity.MayAdminister(User))
+        if (!User.May(Right.Erase))
             return Refused();
         if (await OnGetAsync(slug, key, cancel) is NotFoundResult missing)
             return missing;

@@ -1,12 +1,11 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Pages;
-using Microsoft.AspNetCore.Authorization;
 
 namespace Connect.BoardWeb.Features.Groups;
 
 /// <summary>All groups with their owners and open requests, for administrators.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeGroup))]
 public sealed class AdminGroupsModel(GroupDirectory groups, MemberReader reader) : BoardPage
 {
     public GroupTable Table => groups.Known;

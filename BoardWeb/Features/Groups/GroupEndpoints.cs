@@ -111,7 +111,7 @@ internal static class GroupEndpoints
         var table = await groups.CurrentAsync(call.Cancel);
         if (table.Find(id) is not { } group || !table.MaySee(call.User, group))
             return NoGroup();
-        return Identity.MayAdminister(call.User) || table.ActsAsOwner(call.User, group)
+        return call.User.May(Right.RunGroup) || table.ActsAsOwner(call.User, group)
             ? Listed((await members.RequestsAsync([group], call.Cancel))[id].Take(MemberReader.MaxRequests))
             : Problem(403, T["Groups.OnlyOwners"]);
     }

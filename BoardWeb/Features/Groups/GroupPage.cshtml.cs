@@ -82,7 +82,7 @@ public sealed class GroupPageModel(
 
     /// <summary>Declines a request, or withdraws the own one.</summary>
     public async Task<IActionResult> OnPostDeclineAsync(Guid id, Guid account, CancellationToken cancel) =>
-        account != Me && Identity.ReadOnlyReason(User) is { } why
+        account != Me && User.WhyBarred(Right.RunGroup) is { } why
             ? Refused(why)
             : WrittenOrErrorPage(Group.AddressOf(id), await joins.EndRequestAsync(User, id, account, cancel));
 
@@ -109,7 +109,7 @@ public sealed class GroupPageModel(
     /// <param name="name">The field that shows an error; empty for the page.</param>
     private async Task<IActionResult> WriteAsync(Guid id, string name, Func<Task<Outcome>> action, CancellationToken cancel)
     {
-        if (Identity.ReadOnlyReason(User) is { } why)
+        if (User.WhyBarred(Right.RunGroup) is { } why)
             return Refused(why);
         var (result, refusal) = await action();
         if (result is not null)
@@ -124,10 +124,10 @@ public sealed class GroupPageModel(
             return false;
         Item = GroupItem.Of(group, table, viewer);
         Admission = group.Admission;
-        MayWrite = viewer.IsMember && Identity.ReadOnlyReason(User) is null && table.MayWriteTo(viewer, group);
-        if (Item.Owner || Identity.MayAdminister(User))
+        MayWrite = viewer.IsMember && User.WhyBarred(Right.Post) is null && table.MayWriteTo(viewer, group);
+        if (Item.Owner || User.May(Right.RunGroup))
             Requests = [.. (await reader.RequestsAsync([group], cancel))[id].Take(MemberReader.MaxRequests)];
-        if (Identity.MayAdminister(User))
+        if (User.May(Right.ChangeGroup))
             OwnerNames = MemberReader.NamesOf((await reader.OwnersAsync([group], cancel))[id]);
         if (viewer.IsMember && table.MayMention(viewer, group))
             Mention = GroupMentions.TextOf(group.Name);

@@ -1,13 +1,12 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Pages;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.Groups;
 
 /// <summary>The settings of a group, for administrators.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeGroup))]
 public sealed class GroupSettingsModel(GroupDirectory groups, GroupWriter writer) : GroupFormPage
 {
     public Group Shown { get; private set; } = null!;

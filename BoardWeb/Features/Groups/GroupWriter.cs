@@ -62,7 +62,7 @@ public sealed class GroupWriter(GroupDirectory groups, AccountReader accounts, M
     /// <exception cref="NodeBusyException">The node accepts no writes, or not all members have groups yet.</exception>
     public async Task<Outcome> SaveAsync(ClaimsPrincipal user, Guid? id, GroupBody wanted, CancellationToken cancel)
     {
-        if (!Identity.MayAdminister(user) && await WhyNotOwnerAsync(user, id, wanted, cancel) is { } forbidden)
+        if (!user.May(Right.ChangeGroup) && await WhyNotOwnerAsync(user, id, wanted, cancel) is { } forbidden)
             return forbidden;
         if (writes.WhyNotWritable(CoreTables.GroupMember.Step) is { } why)
             throw new NodeBusyException(why);
@@ -170,7 +170,7 @@ public sealed class GroupWriter(GroupDirectory groups, AccountReader accounts, M
         if (MemberWriter.WhyNotManage(user, await groups.CurrentAsync(cancel), id.Value) is { } refusal)
             return refusal;
         // A description cannot be held for review, so every listed word is refused.
-        return !Identity.MayModerate(user) && await words.InAsync(cancel, wanted.Description) is [var word, ..]
+        return !user.May(Right.SkipReview) && await words.InAsync(cancel, wanted.Description) is [var word, ..]
             ? Refusal.Invalid("description", T["WordRefused", word.Text])
             : null;
     }

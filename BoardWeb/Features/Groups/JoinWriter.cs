@@ -40,7 +40,7 @@ public sealed class JoinWriter(
     /// <exception cref="NodeBusyException">The node accepts no writes.</exception>
     public async Task<Outcome> JoinAsync(ClaimsPrincipal user, Guid id, CancellationToken cancel)
     {
-        if (Identity.ReadOnlyReason(user) is { } why)
+        if (user.WhyBarred(Right.JoinGroup) is { } why)
             return Refusal.Forbidden(why);
         var (table, me) = (await groups.CurrentAsync(cancel), Identity.AccountOf(user)!.Value);
         if (table.Find(id) is not { } group || !table.MaySee(user, group))

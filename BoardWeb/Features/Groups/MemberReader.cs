@@ -65,7 +65,7 @@ public sealed class MemberReader(GroupDirectory groups, AccountReader accounts, 
         var items =
             from row in page.Take(limit)
             let account = found.GetValueOrDefault(row.Account)
-            where viewer.IsModerator || account?.IsRemovedAt(time.GetUtcNow()) != true
+            where viewer.May(Right.ReadRemoved) || account?.IsRemovedAt(time.GetUtcNow()) != true
             let name = AccountName.DisplayName(account?.Name, row.Account)
             select new GroupMemberItem(row.Account, name, Uuid7.TimeOf(row.Id), owners.Contains(row.Account));
         return ([.. items], page.Count > limit ? page[limit - 1].Id : null);

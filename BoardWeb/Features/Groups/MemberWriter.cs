@@ -27,11 +27,11 @@ public sealed class MemberWriter(GroupDirectory groups, PeopleList people, MoreR
     /// <summary>Null for administrators and the owners of the group. Others get the same answer whether it exists or not.</summary>
     public static Refusal? WhyNotManage(ClaimsPrincipal user, GroupTable table, Guid id)
     {
-        if (Identity.MayAdminister(user))
+        if (user.May(Right.RunGroup))
             return null;
         if (table.Find(id) is not { } group || !table.ActsAsOwner(user, group))
             return Refusal.Forbidden(T["Groups.OnlyOwners"]);
-        return Identity.ReadOnlyReason(user) is { } why ? Refusal.Forbidden(why) : null;
+        return user.WhyBarred(Right.RunGroup) is { } why ? Refusal.Forbidden(why) : null;
     }
 
     /// <summary>For administrators and owners. If a name is wrong, nothing changes. People who have asked to join are told.</summary>
@@ -52,9 +52,9 @@ public sealed class MemberWriter(GroupDirectory groups, PeopleList people, MoreR
             return (null, Refusal.Invalid("add", T["Groups.TooManyAtOnce", MaxAtOnce, count]));
         var (added, notAdded) = await people.FindAsync(wanted.Add ?? [], _ => false, cancel);
         var (removed, notRemoved) = await people.FindAsync(wanted.Remove ?? [], a => groups.Known.MembershipOf(id, a).IsPresent, cancel);
-        if (!Identity.MayAdminister(user) && removed.Any(a => a != Identity.AccountOf(user) && table.IsOwner(group, a)))
+        if (!user.May(Right.AppointOwners) && removed.Any(a => a != Identity.AccountOf(user) && table.IsOwner(group, a)))
             return (null, Refusal.Forbidden(T["Groups.OwnersByAdministrators"]));
-        if (added.Count > 0 && !Identity.MayAdminister(user) && await readers.ModeratedByAsync(id, cancel) is not null)
+        if (added.Count > 0 && !user.May(Right.AppointModerators) && await readers.ModeratedByAsync(id, cancel) is not null)
             return (null, Refusal.Forbidden(T["ChannelModerators.AddedByAdministrators"]));
         var refusal = Refusal.OfFields(
             ("add", notAdded),

@@ -1,12 +1,12 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
-using Microsoft.AspNetCore.Authorization;
+using Connect.BoardWeb.Pages;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.Groups;
 
 /// <summary>Creates a group.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeGroup))]
 public sealed class NewGroupModel(GroupWriter writer) : GroupFormPage
 {
     public void OnGet() => Show(GroupWriter.Usual);

@@ -26,7 +26,7 @@ public sealed class OwnerWriter(GroupDirectory groups, PeopleList people, Member
             return Refusal.Invalid("add", T["Groups.TooManyOwners", MaxOwners]);
         var (added, notAdded) = await people.FindAsync(wanted.Add ?? [], _ => false, cancel);
         var (removed, notRemoved) = await people.FindAsync(wanted.Remove ?? [], group.Appointments.ContainsKey, cancel);
-        if (!Identity.MayAdminister(user) && (added.Count > 0 || removed.Any(account => account != me)))
+        if (!user.May(Right.AppointOwners) && (added.Count > 0 || removed.Any(account => account != me)))
             return Refusal.Forbidden(T["Groups.OwnersByAdministrators"]);
         List<Guid> before = [.. group.Appointments.Keys.Where(account => table.IsOwner(group, account))];
         List<Guid> after = [.. before.Union(added).Except(removed)];

@@ -25,7 +25,7 @@ public sealed class AccountMerging(
     /// <param name="into">The name or id of the account that remains.</param>
     public async Task<Outcome> MergeAsync(ClaimsPrincipal user, AccountView account, string? into, string? reason, CancellationToken cancel)
     {
-        if (!Identity.MayAdminister(user))
+        if (!user.May(Right.MergeAccounts))
             return Refusal.Forbidden(T["Merging.OnlyAdministrators"]);
         var name = into?.Trim() ?? "";
         var found = Guid.TryParse(name, out var id) ? await accounts.FindAsync([id], cancel) : await accounts.NamedAsync(name, cancel);
@@ -39,7 +39,7 @@ public sealed class AccountMerging(
     /// <summary>An administrator separates an account again.</summary>
     public async Task<Outcome> UndoAsync(ClaimsPrincipal user, AccountView account, CancellationToken cancel)
     {
-        if (!Identity.MayAdminister(user))
+        if (!user.May(Right.MergeAccounts))
             return Refusal.Forbidden(T["Merging.OnlyAdministrators"]);
         if (account.State.Text(AccountProperty.Merged) is null)
             return await writes.WriteAsync(Write.Nothing);

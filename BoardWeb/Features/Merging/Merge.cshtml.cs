@@ -2,13 +2,12 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Accounts;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.Merging;
 
 /// <summary>The forms with which an administrator merges an account into another one, and undoes that.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.MergeAccounts))]
 public sealed class MergeModel(AccountReader accounts, AccountMerging merging) : BoardPage
 {
     [BindProperty]

@@ -31,7 +31,7 @@ public sealed class VoteModel(PostReader posts) : BoardPage
 
     public Guid? Next { get; private set; }
 
-    public bool MayEdit => Me is not null && Identity.ReadOnlyReason(User) is null && PostPermissions.WhyNotEdit(Post, User) is null;
+    public bool MayEdit => Me is not null && User.WhyBarred(Right.EditPost) is null && PostPermissions.WhyNotEdit(Post, User) is null;
 
     internal Poll Poll { get; private set; } = null!;
 

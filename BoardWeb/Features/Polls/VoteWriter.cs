@@ -33,7 +33,7 @@ internal sealed class VoteWriter(
             _ when topic.IsLocked || channel is { IsArchived: true } or { IsDeleted: true } => T["Polls.PlaceClosed"],
             // The change of the result would tell the administrator what the person had voted for.
             _ when poll.IsSecret && Identity.IsDelegated(user) => T["Polls.NeedsOwnToken"],
-            _ => Identity.ReadOnlyReason(user),
+            _ => user.WhyBarred(Right.Vote),
         };
         return why is null ? null : Refusal.Forbidden(why);
     }

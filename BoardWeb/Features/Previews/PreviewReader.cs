@@ -41,7 +41,7 @@ public sealed class PreviewReader(
         feed.Has(CoreTables.LinkPreview) ? "EXISTS (SELECT 1 FROM link_preview WHERE link_preview.post_id = p.id)" : "FALSE";
 
     /// <summary>The reader with the fewest rights who can open the board.</summary>
-    private Viewer Everybody => new(null, IsMember: board.Current.Entry.MembersOnly, IsModerator: false);
+    private Viewer Everybody => Viewer.Guest with { IsMember = board.Current.Entry.MembersOnly };
 
     public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts) =>
         PreviewTable.Of(connection, posts);

@@ -3,13 +3,12 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.Previews;
 
 /// <summary>Takes the form of the switch, which is among the settings of the board.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeSettings))]
 public sealed class PreviewSettingsModel(DecisionReader decided, DecisionWriter decisions, ChangeFeed feed) : BoardPage
 {
     private const string Back = "/settings#previews";

@@ -66,6 +66,7 @@ public sealed partial class PreviewWork(PreviewSwitch previews, PreviewWriter wr
 
     private async Task WorkAsync(CancellationToken cancel)
     {
+        using var acting = Actor.OfJob("previews").Begin();
         await foreach (var subject in _waiting.Reader.ReadAllAsync(cancel))
         {
             try

@@ -35,8 +35,7 @@ public sealed class ProfileWriter(
         RenameDays = 30;
 
     /// <summary>People change their own profile, and moderators those of the people whom they can ban.</summary>
-    public static bool MayChange(ClaimsPrincipal user, AccountView account) =>
-        !account.IsClosed && (Identity.AccountOf(user) == account.Id || DecisionWriter.MayBan(user, account));
+    public static bool MayChange(ClaimsPrincipal user, AccountView account) => !account.IsClosed && user.May(Right.EditProfile, account);
 
     /// <summary>Repeating a call changes nothing.</summary>
     /// <exception cref="NodeBusyException">The node accepts no writes, or a member's release cannot show new names.</exception>
@@ -99,7 +98,7 @@ public sealed class ProfileWriter(
 
     /// <summary>A profile cannot be held for review, so every listed word is refused.</summary>
     private async Task<string?> WordFaultAsync(ClaimsPrincipal user, string text, CancellationToken cancel) =>
-        !Identity.MayModerate(user) && await words.InAsync(cancel, text) is [var word, ..] ? T["Profile.WordRefused", word.Text] : null;
+        !user.May(Right.SkipReview) && await words.InAsync(cancel, text) is [var word, ..] ? T["Profile.WordRefused", word.Text] : null;
 
     private async Task<Refusal?> WhyNotRenameAsync(ClaimsPrincipal user, AccountView account, string name, CancellationToken cancel)
     {
@@ -111,7 +110,7 @@ public sealed class ProfileWriter(
             return new(StatusCodes.Status409Conflict, [("name", T["NameTaken"])]);
         if (await blocked.HolderOfNameAsync(name, cancel) is not null)
             return new(StatusCodes.Status409Conflict, [("name", T["NameTaken"])]);
-        if (Identity.MayModerate(user))
+        if (user.May(Right.SkipLimits))
             return null;
         var earlier = await decisions.HistoryAsync(account.Id, DecisionProperty.Name, cancel);
         var own = earlier.FindAll(decision => decision.ById == account.Id);

@@ -5,13 +5,12 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Reading.Search;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.Removals;
 
 /// <summary>What somebody has written, with a form to ban them and remove all of it, or to restore it.</summary>
-[Authorize(Roles = $"{Roles.Moderator},{Roles.Administrator}")]
+[Needs(nameof(Right.Ban))]
 public sealed class RemovalModel(
     AccountReader accounts,
     RemovedPosts posts,

@@ -43,7 +43,7 @@ internal static class RemovalEndpoints
         RemovedPosts posts
     )
     {
-        if (!Identity.MayModerate(call.User))
+        if (!call.User.May(Right.Ban))
             return OnlyModerators();
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;

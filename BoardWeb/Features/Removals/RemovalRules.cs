@@ -43,7 +43,7 @@ public sealed class RemovalRules(AccountReader accounts, DecisionWriter decision
     )
     {
         var removed = (await accounts.WithMergedAsync([account.Id], cancel)).Where(a => Of(a) is not null).ToList();
-        if (removed.Prepend(account).FirstOrDefault(a => !DecisionWriter.MayBan(user, a)) is { } other)
+        if (removed.Prepend(account).FirstOrDefault(a => !user.May(Right.Ban, a)) is { } other)
             return ([], new(StatusCodes.Status403Forbidden, T["MayNotBan", other.Name]));
         if (Invalid(("reason", PostRules.Reason(reason))) is { } refusal)
             return ([], refusal);

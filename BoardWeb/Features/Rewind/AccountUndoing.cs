@@ -88,7 +88,7 @@ internal sealed class AccountUndoing(AccountReader accounts, DecisionWriter deci
     }
 
     private async Task<string?> WhyNotAsync(UndoScope scope, AccountView account, CancellationToken cancel) =>
-        !DecisionWriter.MayGiveRole(scope.User, account)
+        !scope.User.May(Right.GiveRole, account)
         || (account.Role == Roles.Administrator && await decisions.LocksOutAsync(scope.User, account.Id, cancel))
             ? T["Rewind.Not.Yours"]
             : null;

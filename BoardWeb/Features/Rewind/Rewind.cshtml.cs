@@ -6,7 +6,6 @@ using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Publishing.Undoing;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Html;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.Mvc;
@@ -14,7 +13,7 @@ using Microsoft.AspNetCore.Mvc;
 namespace Connect.BoardWeb.Features.Rewind;
 
 /// <summary>Shows all that a moderator or administrator has decided since a time, and undoes it.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.Rewind))]
 public sealed class RewindModel(
     Rewinding rewinding,
     RewindWriter writer,

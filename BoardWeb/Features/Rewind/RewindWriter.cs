@@ -35,7 +35,7 @@ public sealed class RewindWriter(
     /// <returns>After a refusal with the status 409, a part can be done.</returns>
     public async Task<Outcome> RewindAsync(ClaimsPrincipal user, RewindOrder order, CancellationToken cancel)
     {
-        if (!Identity.MayAdminister(user))
+        if (!user.May(Right.Rewind))
             return Refusal.Forbidden(T["OnlyAdministratorsDoThis"]);
         if (Refusal.OfFields(("reason", PostRules.Reason(order.Reason))) is { } invalid)
             return invalid;

@@ -16,7 +16,7 @@ internal sealed class WarningUndoing(AccountReader accounts, PersonWarnings warn
         foreach (var person in await accounts.FindAsync(some, cancel))
         {
             var lasting = await warnings.OfAsync(scope.User, person, cancel);
-            var whyNot = DecisionWriter.MayBan(scope.User, person) ? null : T["Rewind.Not.Yours"];
+            var whyNot = scope.User.May(Right.Ban, person) ? null : T["Rewind.Not.Yours"];
             foreach (var entries in logged[person.Id].GroupBy(d => d.Value.Length == 0 ? DecisionProperty.IdText(d.Id) : d.Value))
             {
                 var first = entries.First();

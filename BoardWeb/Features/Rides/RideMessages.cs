@@ -18,7 +18,7 @@ public sealed class RideMessages(RideReader rides, AccountReader accounts, Posti
     public static Refusal? WhyNot(ClaimsPrincipal user, Ride ride) =>
         ride switch
         {
-            _ when Identity.ReadOnlyReason(user) is { } why => new(StatusCodes.Status403Forbidden, why),
+            _ when user.WhyBarred(Right.Post) is { } why => new(StatusCodes.Status403Forbidden, why),
             _ when !ride.IsInCar(Identity.AccountOf(user)) => new(StatusCodes.Status403Forbidden, T["Ride.OnlyInCar"]),
             { IsRemoved: true } => new(StatusCodes.Status409Conflict, T["Ride.IsCancelled"]),
             _ => null,

@@ -51,7 +51,7 @@ public sealed class RideWriter(
 
     /// <summary>A moderator can also remove a ride that its driver has cancelled.</summary>
     public static bool CancelHasEffect(Ride ride, ClaimsPrincipal user) =>
-        Identity.AccountOf(user) == ride.Driver ? !ride.IsCancelled : Identity.MayModerate(user) && !ride.IsRemoved;
+        Identity.AccountOf(user) == ride.Driver ? !ride.IsCancelled : user.May(Right.RemoveItem) && !ride.IsRemoved;
 
     /// <param name="requestKey">The same key and departure offer no second ride; null if there is none.</param>
     public async Task<RideResult> OfferAsync(
@@ -88,7 +88,7 @@ public sealed class RideWriter(
     /// <summary>The event hides the ride, and the decision makes the daemons remove its offer. People in it are notified.</summary>
     public async Task<RideResult> EraseAsync(ClaimsPrincipal user, ChannelView channel, string id, string? reason, CancellationToken cancel)
     {
-        if (!Identity.MayAdminister(user))
+        if (!user.May(Right.Erase))
             return RideResult.Of(new(StatusCodes.Status403Forbidden, T["EraseOnlyAdministrators"]));
         if (PostErasure.ReasonFault(reason) is { } fault)
             return RideResult.Of(new(StatusCodes.Status422UnprocessableEntity, [("reason", fault)]));
@@ -175,7 +175,7 @@ public sealed class RideWriter(
     private Refusal? WhyNot(Ride ride, ChannelView channel, ClaimsPrincipal user, string action)
     {
         var me = Identity.AccountOf(user)!.Value;
-        if (action == RideEvent.Cancel && me != ride.Driver && !Identity.MayModerate(user))
+        if (action == RideEvent.Cancel && me != ride.Driver && !user.May(Right.RemoveItem))
             return new(StatusCodes.Status403Forbidden, T["Ride.OnlyDriver"]);
         var conflict = ride switch
         {

@@ -14,9 +14,9 @@ public sealed class NoteWriter(TopicReader topics, ChannelReader channels, Posti
     /// <param name="channel">That of the topic; null if it has none.</param>
     public static string? WhyNot(ChannelView? channel, ClaimsPrincipal user)
     {
-        if (!Identity.MayModerate(user))
+        if (!user.May(Right.WriteStaffNote))
             return T["StaffNotes.OnlyModerators"];
-        return Identity.ReadOnlyReason(user) ?? (channel is null ? null : TopicRules.WhyFrozen(channel, user));
+        return user.WhyBarred(Right.WriteStaffNote) ?? (channel is null ? null : TopicRules.WhyFrozen(channel, user));
     }
 
     /// <inheritdoc cref="WhyNot"/>

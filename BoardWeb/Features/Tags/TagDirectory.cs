@@ -40,7 +40,7 @@ public sealed class TagDirectory : IProjection, ITopicPart
         new(
             _groups,
             topic => _topics.Shows(viewer, topic),
-            viewer.IsModerator ? null : (id, cancel) => _access.PastAsync(id, viewer, cancel)
+            viewer.May(Right.ReadPast) ? null : (id, cancel) => _access.PastAsync(id, viewer, cancel)
         );
 
     /// <summary>After <see cref="ChangeFeed.CurrentAsync"/>.</summary>

@@ -140,7 +140,7 @@ internal static class TagEndpoints
 
     private static async Task<IResult> ListChangesAsync(string? after, int? limit, ApiCall call, TagDirectory tags)
     {
-        if (!Identity.MayModerate(call.User))
+        if (!call.User.May(Right.ChangeTags))
             return OnlyModerators();
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;

@@ -37,7 +37,7 @@ public sealed class TagListModel(TagDirectory tags, TagFollowing following, Boar
         var all = visible.All(q).OrderByDescending(tag => Followed.Contains(tag.Name.Id)).ToList();
         HasMore = all.Count > MaxShown;
         Shown = [.. all.Take(MaxShown).OrderBy(tag => tag.Name.Key, StringComparer.Ordinal)];
-        if (Identity.MayModerate(User))
+        if (User.May(Right.ChangeTags))
             Changes = [.. visible.Table.Changes.TakeLast(MaxChanges).Reverse()];
     }
 

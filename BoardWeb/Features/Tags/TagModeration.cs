@@ -52,7 +52,7 @@ public sealed class TagModeration(TagDirectory tags, DecisionWriter decisions, W
 
     private static Refusal? WhyNot(ClaimsPrincipal user, bool isFound, string? reason, string? missing = null)
     {
-        if (!Identity.MayModerate(user))
+        if (!user.May(Right.ChangeTags))
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
         return isFound ? Refusal.OfFields(("reason", PostRules.Reason(reason))) : Refusal.NotFound(missing ?? T["Tags.NotFound"]);
     }

@@ -26,7 +26,7 @@ public sealed class TagWriter(TagDirectory tags, TopicDirectory topics, ReviewPo
     /// <summary>Tags are a part of the title: the same people change them. Private conversations have none.</summary>
     public static Refusal? WhyNot(TopicView topic, ClaimsPrincipal user)
     {
-        if (!TopicEditing.MayRename(topic, user) && !Identity.MayModerate(user))
+        if (!TopicEditing.MayRename(topic, user) && !user.May(Right.TagTopic))
             return Refusal.Forbidden(T["Tags.NotYours"]);
         return topic.IsConversation ? Invalid(T["Tags.NotInConversations"]) : null;
     }

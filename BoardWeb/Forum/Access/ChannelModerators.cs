@@ -10,14 +10,7 @@ namespace Connect.BoardWeb.Forum.Access;
 /// <see cref="Viewer.Channels"/>. No cookie contains it.</summary>
 public sealed class ChannelModerators(TopicDirectory directory, ChangeFeed feed) : IChannelModerators
 {
-    /// <summary>The policy of pages for moderators of the board and of channels. The page must still check each thing.</summary>
-    public const string Policy = "moderates";
-
-    public static void Add(IServiceCollection services) =>
-        services
-            .AddSingleton<IChannelModerators, ChannelModerators>()
-            .AddAuthorizationBuilder()
-            .AddPolicy(Policy, policy => policy.RequireAuthenticatedUser().RequireAssertion(c => Viewer.Of(c.User).ModeratesAny));
+    public static void Add(IServiceCollection services) => services.AddSingleton<IChannelModerators, ChannelModerators>();
 
     /// <summary>The accounts and groups that a channel or its parent names as moderators.</summary>
     public static async Task<List<Guid>> NamedAsync(ChannelReader channels, Guid id, CancellationToken cancel)

@@ -19,7 +19,7 @@ public sealed class MoreReaders(TopicReader topics, ChannelReader channels, Read
     public const string Field = "allowMoreReaders";
 
     /// <summary>A guest, and a member whom no channel names.</summary>
-    private static readonly Viewer[] Outsiders = [Viewer.Guest, new(Guid.AllBitsSet, IsMember: true, IsModerator: false)];
+    private static readonly Viewer[] Outsiders = [Viewer.Guest, Viewer.Member(Guid.AllBitsSet)];
 
     public static Refusal? Of(ChannelAudience before, ChannelAudience after, string question) =>
         after.Exceeds(before) ? Refusal.Invalid(Field, question) : null;
@@ -29,9 +29,9 @@ public sealed class MoreReaders(TopicReader topics, ChannelReader channels, Read
     /// <param name="audience">That of the topic which has the posts afterwards.</param>
     public async Task<Refusal?> WhyNotMoveAsync(Viewer actor, TopicView from, Guid channel, Audience audience, CancellationToken cancel)
     {
-        if (actor.IsModerator)
+        if (actor.May(Right.AddReaders))
             return null;
-        if (!actor.Moderates(channel))
+        if (!actor.MayIn(Right.MovePosts, channel))
             return Refusal.Forbidden(T["ChannelModerators.OnlyOwnChannels"]);
         var before = await ReadersAsync(from.Channel, from.Audience, cancel);
         var after = await ReadersAsync(channel, audience, cancel);
@@ -41,7 +41,7 @@ public sealed class MoreReaders(TopicReader topics, ChannelReader channels, Read
     /// <summary>Why a moderator of its channel cannot restore a post; null if they can, and for everybody else.</summary>
     public async Task<Refusal?> WhyNotRestoreAsync(Viewer actor, PostView post, CancellationToken cancel)
     {
-        if (actor.IsModerator || !post.IsModeratedBy(actor) || post.State.Deleted is not { } gone)
+        if (actor.May(Right.AddReaders) || !actor.May(Right.OverruleDeletion, post) || post.State.Deleted is not { } gone)
             return null;
         if (await access.WasDeletedUnseenAsync(post, actor, cancel))
             return Refusal.Forbidden(T["ChannelModerators.DeletedUnseen"]);
@@ -50,7 +50,7 @@ public sealed class MoreReaders(TopicReader topics, ChannelReader channels, Read
 
     /// <summary>Why a moderator of the topic cannot show it, or move posts out of it; null if they can, or if it is not hidden.</summary>
     public async Task<Refusal?> WhyNotShowAsync(Viewer actor, TopicView topic, CancellationToken cancel) =>
-        !actor.IsModerator && topic is { IsHidden: true, IsMerged: false }
+        !actor.May(Right.AddReaders) && topic is { IsHidden: true, IsMerged: false }
             ? await WhyNotBringBackAsync(topic.Id, topic.State[DecisionProperty.Hidden]!.Id, cancel)
             : null;
 

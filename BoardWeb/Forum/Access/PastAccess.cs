@@ -26,7 +26,7 @@ public sealed class PastAccess(RowDates dates)
     private Func<Guid, bool>? _isShownIn;
 
     /// <summary>The reader is a moderator, and this is no conversation that is closed to moderators.</summary>
-    public bool Moderates { get; private set; }
+    public bool ReadsAll { get; private set; }
 
     public bool IsOpen => _steps is [.., { IsOpen: true }];
 
@@ -94,12 +94,12 @@ public sealed class PastAccess(RowDates dates)
             if (Ids.Of(account) == viewer.Participant)
                 _steps.Add((Ids.Of(id), present));
             else if (Ids.Of(account) == Conversations.Moderators)
-                Moderates = present && viewer.IsModerator;
+                ReadsAll = present && viewer.May(Right.ReadPast);
     }
 
     private void ReadTopic(DbConnection connection, DecisionReader decisions, GroupTable groups, Guid topic, Guid opened, Viewer viewer)
     {
-        Moderates = viewer.IsModerator;
+        ReadsAll = viewer.May(Right.ReadPast);
         // The ids under which a channel can name the reader, and since when. Only the present time in a group counts.
         var me = viewer.Account ?? Guid.Empty;
         var since = groups.Of(me).ToDictionary(g => g.Group.Id, g => g.Since);

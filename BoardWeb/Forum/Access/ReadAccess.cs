@@ -69,7 +69,7 @@ public sealed class ReadAccess(
     /// before they open a topic, so such a moderator can neither read nor restore it.</summary>
     public async Task<bool> WasDeletedUnseenAsync(PostView post, Viewer viewer, CancellationToken cancel)
     {
-        if (viewer.IsModerator || post.State.Deleted is not { } gone || !post.IsModeratedBy(viewer))
+        if (viewer.May(Right.ReadPast) || post.State.Deleted is not { } gone || !viewer.May(Right.OverruleDeletion, post))
             return false;
         var past = await database.ReadAsync(
             c => PastAccess.Read(c, decisions, groups.Known, dates, post.Topic, viewer, place => viewer.Channels.Contains(place)),

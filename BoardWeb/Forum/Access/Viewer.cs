@@ -32,6 +32,9 @@ public readonly record struct Viewer(Guid? Account, bool IsMember, bool IsModera
 
     public bool Moderates(Guid channel) => IsModerator || Channels.Contains(channel);
 
+    /// <summary>The account as a member who moderates nothing.</summary>
+    public static Viewer Member(Guid account) => new(account, IsMember: true, IsModerator: false);
+
     public static Viewer Of(ClaimsPrincipal user) =>
         new(Identity.AccountOf(user), Identity.IsMember(user), Identity.MayModerate(user))
         {

@@ -87,9 +87,6 @@ public sealed record PostView(
     public bool IsSeenBy(Viewer viewer) =>
         AccessRule.OfPost(viewer, StoredAuthor, Approval?.Value ?? Approval.Approved, IsDeleted, Channel) != Visibility.Absent;
 
-    /// <summary>For their own posts, moderators of a channel are only authors. So they cannot get around a review or a report.</summary>
-    public bool IsModeratedBy(Viewer viewer) => viewer.IsModerator || (viewer.Channels.Contains(Channel) && viewer.Account != AuthorId);
-
     /// <summary>True if both are the same post in the same state.</summary>
     public bool LooksLike(PostView other) =>
         other with { Render = Render, Details = Details } == this && Details.SequenceEqual(other.Details);

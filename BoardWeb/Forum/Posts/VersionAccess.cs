@@ -28,13 +28,13 @@ internal static class VersionAccess
 
         PostChange Filtered(Revision change, int at)
         {
-            var isOwn = past.Moderates || (isAuthor && change.ById == post.AuthorId);
+            var isOwn = past.ReadsAll || (isAuthor && change.ById == post.AuthorId);
             var next = change.Kind == RevisionKind.Edit ? changes.Skip(at + 1).FirstOrDefault(r => r.Kind == RevisionKind.Edit) : null;
             var wasOpen = past.WasOpen(change.Id, (next ?? change).Id) && !IsFromOtherTopic(changes, at);
             if (next is null)
                 return new(isOwn || wasOpen ? change : change with { Reason = "" }, false, null);
             var isHidden = at < moderated || !wasOpen || hidden.Contains(change.Id);
-            bool? choice = isAuthor || past.Moderates ? hidden.Contains(change.Id, isAuthor) : null;
+            bool? choice = isAuthor || past.ReadsAll ? hidden.Contains(change.Id, isAuthor) : null;
             return new(isOwn || !isHidden ? change : change with { Body = null, Reason = "" }, isHidden, choice);
         }
     }

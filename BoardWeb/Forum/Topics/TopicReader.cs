@@ -35,18 +35,6 @@ public sealed record TopicView(
 
     public bool IsHidden => State.Is(DecisionProperty.Hidden);
 
-    /// <summary>Moderators of a channel are only authors of their own topic while somebody else has it hidden or locked.</summary>
-    public bool IsModeratedBy(Viewer viewer)
-    {
-        return viewer.IsModerator
-            || (
-                viewer.Channels.Contains(Channel)
-                && !(viewer.Account == AuthorId && (IsByOther(DecisionProperty.Hidden) || IsByOther(DecisionProperty.Locked)))
-            );
-
-        bool IsByOther(string flag) => State.Is(flag) && State[flag]!.ById != AuthorId;
-    }
-
     /// <summary>The topic that its posts were merged into; null if there is none. It can have got posts since.</summary>
     public Guid? MergedInto => Guid.TryParse(State.Text(DecisionProperty.MergedInto), out var into) ? into : null;
 

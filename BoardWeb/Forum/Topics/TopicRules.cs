@@ -15,8 +15,8 @@ public static class TopicRules
     /// <param name="channel">The channel of the topic; null if it has not arrived on this node.</param>
     public static string? ClosedReason(TopicView topic, ChannelView? channel, ClaimsPrincipal user) =>
         topic.Approval is { IsHeld: true } held ? ClosedReason(held)
-        : topic.IsMerged && !Identity.MayModerate(user) ? T["TopicMerged"]
-        : topic.State[DecisionProperty.Locked] is { Value: DecisionProperty.Yes } locked && !topic.IsModeratedBy(user)
+        : topic.IsMerged && !user.May(Right.WriteStaffNote) ? T["TopicMerged"]
+        : topic.State[DecisionProperty.Locked] is { Value: DecisionProperty.Yes } locked && !user.May(Right.WriteWhenLocked, topic)
             ? locked.Reason.Length > 0 ? T["TopicLockedBecause", locked.Reason]
                 : T["TopicLocked"]
         : channel is null ? null
@@ -33,7 +33,7 @@ public static class TopicRules
     /// <summary>Why the user can change nothing in the channel, whatever their rights in it; null otherwise.</summary>
     public static string? WhyFrozen(ChannelView channel, ClaimsPrincipal user) =>
         channel.IsDeleted ? T["ChannelDeleted"]
-        : channel.IsArchived && !Identity.MayModerate(user) ? T["ChannelArchived"]
+        : channel.IsArchived && !user.May(Right.WriteWhenArchived) ? T["ChannelArchived"]
         : null;
 
     private static string ClosedReason(Approval held) =>

@@ -268,7 +268,9 @@ public sealed class TopicTable
         lock (_gate)
         {
             var own = ListOf(viewer.Participant);
-            return viewer.IsModerator ? [.. own.Union(ListOf(Conversations.Moderators)).Order(NewestFirst).Take(limit)] : own;
+            return viewer.May(Right.ReadMessagesToStaff)
+                ? [.. own.Union(ListOf(Conversations.Moderators)).Order(NewestFirst).Take(limit)]
+                : own;
         }
 
         List<TopicPlace> ListOf(Guid? reader) =>

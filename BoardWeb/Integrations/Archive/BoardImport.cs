@@ -125,6 +125,7 @@ public sealed class BoardImport(
         var merges = writes.AllHave(MergedAccounts.Step) ? await database.ReadAsync(c => UnusedDefaults.Merges(c, missing), cancel) : [];
         logged.AddRange(merges);
         var uploads = await contents.OfAsync(missing, cancel);
+        using var acting = (ActorScope.Current with { Job = Actor.Import }).Begin();
         var result = await writes.WriteAsync(
             new(next =>
                 [

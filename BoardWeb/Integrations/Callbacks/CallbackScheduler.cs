@@ -51,6 +51,7 @@ public sealed class CallbackScheduler(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        using var acting = Actor.OfJob("notifications").Begin();
         using var end = new CancellationTokenSource();
         var tick = Task.CompletedTask;
         while (!stoppingToken.IsCancellationRequested)

@@ -39,7 +39,7 @@ public sealed class ChannelAddresses(
     /// <param name="address">Null or empty removes it.</param>
     public async Task<Outcome> SetAsync(ClaimsPrincipal by, Guid channel, string? address, CancellationToken cancel)
     {
-        if (!Identity.MayAdminister(by) || await channels.FindAsync(channel, by, cancel) is not { } target)
+        if (!by.May(Right.ChangeChannel) || await channels.FindAsync(channel, by, cancel) is not { } target)
             return Refusal.Invalid("channel", T["ChannelNotFound"]);
         var wanted = (address ?? "").Trim().ToLowerInvariant();
         if (wanted.Length > 0 && await FaultAsync(target, wanted, cancel) is { } fault)

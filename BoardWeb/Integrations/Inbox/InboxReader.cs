@@ -29,6 +29,7 @@ public sealed class InboxReader(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        using var acting = Actor.OfJob("mailbox").Begin();
         try
         {
             while (true)

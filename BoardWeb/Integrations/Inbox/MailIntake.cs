@@ -118,9 +118,10 @@ public sealed class MailIntake(
     {
         var author = await senders.AuthorOfAsync(sender, cancel);
         var user = await senders.UserOfAsync(author, cancel);
+        using var acting = Actors.OfMail(user).Begin();
         if (await posting.FindAsync(mail, user, isTopic: false, cancel) is { } earlier)
             return earlier;
-        if (Identity.ReadOnlyReason(user) is { } why)
+        if (user.WhyBarred(Right.Post) is { } why)
             return InboxAnswers.Refusal(mail, MailResult.NotAllowed, why);
         // The secret of a merged account says nothing about bans of the remaining one.
         if (author.Id != sender.Account.Id && author.State[DecisionProperty.Banned]?.At >= Uuid7.TimeOf(answered.Secret.Subject))
@@ -136,13 +137,14 @@ public sealed class MailIntake(
     {
         var author = await senders.AuthorOfAsync(sender, cancel);
         var user = await senders.UserOfAsync(author, cancel);
+        using var acting = Actors.OfMail(user).Begin();
         if (await posting.FindAsync(mail, user, isTopic: true, cancel) is { } earlier)
             return earlier;
         // A channel that the sender cannot see gets the same answer as an unknown address.
         if (await addresses.FindAsync(to, user, cancel) is not { } channel)
             return InboxAnswers.Refusal(mail, MailResult.NoSecret, T["Inbox.NoPlace"]);
         var kind = channel.Audience == Audience.Everybody ? MailKind.PublicTopic : MailKind.Topic;
-        if ((Identity.ReadOnlyReason(user) ?? TopicRules.ClosedReason(channel, user)) is { } why)
+        if ((user.WhyBarred(Right.Post) ?? TopicRules.ClosedReason(channel, user)) is { } why)
             return InboxAnswers.Refusal(mail, MailResult.NotAllowed, why).OfKind(kind);
         if (isProven)
             return (await posting.OpenAsync(mail, user, channel, cancel)).OfKind(kind);

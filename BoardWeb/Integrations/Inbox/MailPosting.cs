@@ -50,7 +50,7 @@ public sealed class MailPosting(
             return InboxAnswers.Refusal(mail, MailResult.NotAllowed, T["TopicNotFound"]);
         if (place.WhyNot is { } cause)
             return Return(MailResult.NotAllowed, cause);
-        if (place.Post.IsForModerators && Identity.MayModerate(user))
+        if (place.Post.IsForModerators && user.May(Right.WriteStaffNote))
             return Return(MailResult.Invalid, T["PostForModeratorsNoReply"]);
         // Before files are saved. Posting checks it again.
         if (TopicRules.ClosedReason(topic, await channels.FindAsync(topic.Channel, user, cancel), user) is { } closed)

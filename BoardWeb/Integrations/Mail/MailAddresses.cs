@@ -101,6 +101,7 @@ public sealed class MailAddresses(
     /// <summary>Confirms an address; null if the account has another address now, or none, or if the address is blocked.</summary>
     public async Task<WriteResult?> ConfirmAsync(Guid account, string address, CancellationToken cancel)
     {
+        using var acting = Actors.OfProof(account).Begin();
         var choice = await OfAsync(account, cancel);
         if (choice.Address != address)
             return null;

@@ -91,6 +91,7 @@ public sealed class MailLog(WriteBatcher writes, TimeProvider time, ILogger<Mail
     /// <summary>What cannot be written now is counted again.</summary>
     private async Task WriteAsync(List<(string Kind, string Result, Guid Account, int Mails)> due)
     {
+        using var acting = Actor.OfJob("log of emails").Begin();
         try
         {
             if (writes.WhyNotWritable(CoreTables.MailLog.Step) is null)

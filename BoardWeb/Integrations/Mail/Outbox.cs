@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Threading.Channels;
+using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 
@@ -35,6 +36,7 @@ public sealed class Outbox(MailSender sender, NodeSettings settings, TimeProvide
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        using var acting = Actor.OfJob("outbox").Begin();
         try
         {
             await foreach (var make in _waiting.Reader.ReadAllAsync(stoppingToken))

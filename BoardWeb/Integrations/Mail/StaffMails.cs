@@ -64,7 +64,7 @@ public sealed class StaffMails(
     private async Task<List<(int Kind, byte[] Id)>> WaitingAsync(AccountView account, DateTimeOffset now, CancellationToken cancel)
     {
         var viewer = Viewer.Of(await moderators.AddToAsync(Identity.Of(account, "staff-mail", now), cancel));
-        if (!viewer.ModeratesAny)
+        if (!viewer.MaySomewhere(Right.ReadQueue))
             return [];
         var queue = await backlog.CurrentAsync(viewer, cancel);
         return await database.ReadAsync(c => c.QueryOnce<(int Kind, byte[] Id)>(queue.Waiting, queue.Viewer.Account), cancel);

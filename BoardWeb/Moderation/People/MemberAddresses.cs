@@ -66,13 +66,13 @@ public sealed class MemberAddresses(BoardDatabase database, DecisionWriter decis
 
     private async Task LogAsync(ClaimsPrincipal user, string property, List<Guid> subjects)
     {
-        if (!Identity.MayAdminister(user))
+        if (!user.May(Right.ReadAddresses))
             throw new InvalidOperationException("Only administrators get addresses.");
         await decisions.DecideAsync(user, null, subjects.ConvertAll(subject => new Change(subject, property, "")));
     }
 
     private async Task<MemberAddress?> OfAsync(ClaimsPrincipal user, AccountView account, CancellationToken cancel) =>
-        Identity.MayAdminister(user) && !account.IsClosed ? (await ReadAsync([account.Id], cancel)).GetValueOrDefault(account.Id) : null;
+        user.May(Right.ReadAddresses) && !account.IsClosed ? (await ReadAsync([account.Id], cancel)).GetValueOrDefault(account.Id) : null;
 
     private Task<Dictionary<Guid, MemberAddress>> ReadAsync(List<Guid> accounts, CancellationToken cancel) =>
         database.ReadAsync(

@@ -25,11 +25,11 @@ public sealed class PersonNotes(BoardDatabase database, LatestRows rows, MergedA
     private static readonly RowOrder Order = new(CoreTables.PersonNote);
 
     public static bool MayRemove(ClaimsPrincipal user, PersonNote note) =>
-        Identity.MayAdminister(user) || Identity.AccountOf(user) == note.Author;
+        user.May(Right.OverruleNotes) || Identity.AccountOf(user) == note.Author;
 
     /// <summary>Merged accounts are one person.</summary>
     public bool MayUse(ClaimsPrincipal user, AccountView person) =>
-        Identity.MayModerate(user)
+        user.May(Right.NotePerson)
         && !person.IsClosed
         && Identity.AccountOf(user) is { } me
         && merged.Resolve(me) != merged.Resolve(person.Id);
@@ -81,7 +81,7 @@ public sealed class PersonNotes(BoardDatabase database, LatestRows rows, MergedA
     /// <summary>Brings a removed note back, under the name of its author. For administrators.</summary>
     public async Task<Outcome> RestoreAsync(ClaimsPrincipal user, AccountView person, Guid id, Guid author, string body)
     {
-        if (!Identity.MayAdminister(user) || !MayUse(user, person))
+        if (!user.May(Right.OverruleNotes) || !MayUse(user, person))
             return Refusal.Forbidden(T["Panel.NoteNotAllowed"]);
         return await WriteAsync(person.Id, id, author, body);
     }

@@ -15,11 +15,11 @@ public sealed class PersonWarnings(DecisionReader reader, DecisionWriter writer,
     /// <summary>Those that were not withdrawn, the oldest first. Empty except for the person and moderators.</summary>
     public async Task<List<Decision>> OfAsync(ClaimsPrincipal user, AccountView person, CancellationToken cancel)
     {
-        var mayRead = Identity.MayModerate(user) || Identity.AccountOf(user) == person.Id;
+        var mayRead = user.May(Right.ReadRecords) || Identity.AccountOf(user) == person.Id;
         if (!mayRead || person.IsClosed)
             return [];
         List<Decision> all = [];
-        foreach (var account in merged.WithParts(person.Id, isPrivate: !Identity.MayModerate(user)))
+        foreach (var account in merged.WithParts(person.Id, isPrivate: !user.May(Right.ReadRecords)))
             if (account != person.Id || person.State[StaffProperty.Warned] is not null)
                 all.AddRange(await reader.HistoryAsync(account, StaffProperty.Warned, cancel));
         var withdrawn = all.Select(d => d.Value).ToHashSet();
@@ -49,5 +49,5 @@ public sealed class PersonWarnings(DecisionReader reader, DecisionWriter writer,
     }
 
     private static Refusal? WhyNot(ClaimsPrincipal user, AccountView person) =>
-        !person.IsClosed && DecisionWriter.MayBan(user, person) ? null : Refusal.Forbidden(T["ReadOnlyNotAllowed"]);
+        !person.IsClosed && user.May(Right.Ban, person) ? null : Refusal.Forbidden(T["ReadOnlyNotAllowed"]);
 }

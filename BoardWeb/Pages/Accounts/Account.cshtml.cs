@@ -55,7 +55,7 @@ public sealed class AccountModel(
     {
         if (!await LoadAsync(cancel))
             return NotFound();
-        if (Identity.ReadOnlyReason(User) is { } why)
+        if (User.WhyBarred(Right.EditProfile) is { } why)
             return Refused(why);
         if (remove is not null)
             return Written("/account", await avatarStorage.RemoveAsync(User, Account.Id, null));

@@ -1,7 +1,6 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Accounts;
@@ -10,7 +9,7 @@ namespace Connect.BoardWeb.Pages.Accounts;
 /// The owner of a new board creates an administrator's account of their own. The first account stays as it is, because scripts use its
 /// token, and that token must not open the owner's private conversations.
 /// </summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.GiveRole))]
 [RequiresRecentSignIn]
 public sealed class OwnerModel(Registration registration, Passwords passwords, AccountReader accounts, Sessions sessions)
     : NewAccountPage(passwords, accounts, sessions)

@@ -43,7 +43,7 @@ public sealed class PeopleModel(
     /// all nodes know.</summary>
     public async Task<IActionResult> OnPostInviteAsync(CancellationToken cancel)
     {
-        if (!Identity.MayModerate(User))
+        if (!User.May(Right.Invite))
             return Refused();
         await settings.ReadAsync(cancel); // another node may have revoked invitations just now
         var code = writes.AllHave(CoreTables.Invitation.Step)

@@ -85,7 +85,7 @@ public sealed class PersonModel(
     {
         await feed.RecentAsync(cancel); // for a picture that was just removed
         // Moderators need this page, because bans and removals stay with the account.
-        if (Person.MergedInto is { } into && !IsMe && !Identity.MayModerate(User))
+        if (Person.MergedInto is { } into && !IsMe && !User.May(Right.ReadRecords))
             return LocalRedirect($"/u/{into.Id}");
         IsLaterPage = before is not null;
         return await ProfileAsync(before, cancel);
@@ -141,7 +141,7 @@ public sealed class PersonModel(
     /// <summary>Shows the email address to an administrator, and logs this.</summary>
     public async Task<IActionResult> OnPostAddressAsync([FromServices] MemberAddresses addresses, CancellationToken cancel)
     {
-        if (Panel is not { } panel || !Identity.MayAdminister(User))
+        if (Panel is not { } panel || !User.May(Right.ReadAddresses))
             return Refused();
         Panel = panel with { Address = await addresses.ShowAsync(User, Person, cancel) };
         return await ProfileAsync(null, cancel);
@@ -183,7 +183,7 @@ public sealed class PersonModel(
     /// <summary>The posts of a closed account are anonymous, so only moderators get a list of them.</summary>
     private async Task ReadPostsAsync(Guid? before, int limit, CancellationToken cancel)
     {
-        if (!Person.IsClosed || Identity.MayModerate(User))
+        if (!Person.IsClosed || User.May(Right.ReadRecords))
             Posts = await search.WrittenByAsync(Person.Id, before, limit, User, cancel);
     }
 
@@ -211,9 +211,9 @@ public sealed class PersonModel(
         if (found is not { } person)
             return false;
         Person = person;
-        if (IsMe || Identity.MayModerate(User))
+        if (IsMe || User.May(Right.ReadRecords))
             Standing = await members.StandingOfAsync(person, cancel);
-        if (Identity.MayModerate(User) && Standing is { } standing)
+        if (User.May(Right.ReadRecords) && Standing is { } standing)
             Panel = new(User, person, standing) { Back = Back is null ? null : MemberQuery.In(Back).Address };
         return true;
     }

@@ -1,13 +1,12 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Moderation;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Accounts;
 
 /// <summary>Lifts the ban of a closed account, which frees its names and addresses. The button is on its profile.</summary>
-[Authorize(Roles = $"{Roles.Moderator},{Roles.Administrator}")]
+[Needs(nameof(Right.Ban))]
 public sealed class UnblockModel(AccountReader accounts, AccountModeration moderation) : BoardPage
 {
     private string Profile => $"/u/{RouteId}";

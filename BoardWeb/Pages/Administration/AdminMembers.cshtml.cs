@@ -5,14 +5,13 @@ using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Pages.Accounts;
 using Connect.Node.Mail;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>The list of all members, with the panel of one of them. Administrators search faster than they may post.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ListMembers))]
 [RateLimit("members", burst: 60, everySeconds: 1)]
 public sealed class AdminMembersModel(
     MemberDirectory directory,
@@ -72,7 +71,7 @@ public sealed class AdminMembersModel(
         var wanted = MemberQuery.Of(name => Request.HasFormContentType ? Request.Form[name].FirstOrDefault() : null);
         if (!wanted.Filter.Name.Contains('@', StringComparison.Ordinal))
             return LocalRedirect(wanted.Address);
-        if (Identity.ReadOnlyReason(User) is { } why)
+        if (User.WhyBarred(Right.ListMembers) is { } why)
             return Refused(why);
         Query = new(new MemberFilter());
         TypedAddress = wanted.Filter.Name;

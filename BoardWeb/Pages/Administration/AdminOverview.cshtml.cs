@@ -5,12 +5,11 @@ using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Pages.Ops;
 using Connect.BoardWeb.Reading.Activity;
 using Connect.BoardWeb.Ring;
-using Microsoft.AspNetCore.Authorization;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>How the board grows, what needs attention, and whether it works.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeSettings))]
 public sealed class AdminOverviewModel(
     BoardGrowth growth,
     MemberDirectory members,

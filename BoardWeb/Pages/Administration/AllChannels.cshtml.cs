@@ -1,13 +1,12 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Publishing;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>All channels in their order, with their readers and moderators. Administrators can change them from here.</summary>
-[Authorize(Roles = $"{Roles.Moderator},{Roles.Administrator}")]
+[Needs(nameof(Right.ReadChannelRules))]
 public sealed class AllChannelsModel(ChannelReader channels, ChannelPeople people, ChannelEditing editing) : BoardPage
 {
     /// <summary>Each with the names of its own moderators.</summary>

@@ -4,13 +4,12 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Integrations.Mailings;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>Writes, previews, sends and stops announcements.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.Announce))]
 public sealed class AnnounceModel(
     Announcements announcements,
     MailingRecipients recipients,

@@ -2,13 +2,12 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>The logos and the color of the board.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeAppearance))]
 [TakesFiles]
 public sealed class AppearanceModel(BoardSettingsReader settings, AppearanceEditing editing) : BoardPage
 {

@@ -1,13 +1,12 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Publishing;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>Gets the form for the color in the settings of a channel, and shows it again if it is refused.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeChannel))]
 public sealed class ChannelColorModel(ChannelReader channels, AppearanceEditing editing) : BoardPage
 {
     public ChannelView Channel { get; private set; } = null!;

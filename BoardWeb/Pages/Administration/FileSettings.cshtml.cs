@@ -11,13 +11,12 @@ using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Files;
 using Connect.Node.Tables;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>The sizes, types and quotas of uploads, and what uses the space. For administrators.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeSettings))]
 public sealed class FileSettingsModel(
     BoardSettingsReader settings,
     FileQuotas quotas,

@@ -2,13 +2,12 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.Node.Files;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>Sets, tests and removes the bucket for files.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.StoreFiles))]
 public sealed class FileStoreModel : GuardedPage
 {
     private BucketForm? _typed;

@@ -2,13 +2,12 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>Writes or changes a page. It takes large requests, so that a text that is too long comes back.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeAppearance))]
 [TakesFiles]
 public sealed class FreePageFormModel(AppearanceEditing editing, AppearanceTexts texts) : BoardPage
 {

@@ -1,13 +1,12 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Publishing;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>The list of the pages that administrators wrote.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeAppearance))]
 public sealed class FreePagesModel(AppearanceEditing editing) : BoardPage
 {
     public Appearance Look { get; private set; } = Appearance.Default;

@@ -3,13 +3,12 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Integrations.Inbox;
 using Connect.Node.Settings;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>Sets and removes the mailbox of the ring, and the addresses of channels.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeSettings))]
 public sealed class InboxModel(ChannelReader channels, ChannelAddresses addresses, WriteBatcher writes) : GuardedPage
 {
     public const string Address = "/admin/inbox";

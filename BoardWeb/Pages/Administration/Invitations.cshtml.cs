@@ -5,7 +5,6 @@ using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages.Frame;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.ModelBinding;
 
@@ -17,7 +16,7 @@ namespace Connect.BoardWeb.Pages.Administration;
 public sealed record ListedInvitation(Invitation Invitation, string? Link, Group? Group, IReadOnlyList<Guid> Users);
 
 /// <summary>Invitation links, for moderators: create, list and revoke.</summary>
-[Authorize(Roles = $"{Roles.Moderator},{Roles.Administrator}")]
+[Needs(nameof(Right.Invite))]
 public sealed class InvitationsModel(
     Invitations invitations,
     InvitationTable table,

@@ -2,13 +2,12 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Moderation;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>The texts of one language: search, change, put back and download them, or remove them all.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeAppearance))]
 public sealed class LanguageTextsModel(BoardLanguages languages, BoardSettingsReader settings, TextChanges changes) : LanguageAdminPage
 {
     /// <summary>The values of <see cref="Show"/>.</summary>

@@ -3,14 +3,13 @@ using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>The languages of the board: the default one, and adding one from a PO file.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeSettings))]
 [TakesFiles]
 public sealed class LanguagesModel(BoardLanguages languages, BoardSettingsReader settings, DecisionWriter decisions, TextChanges changes)
     : LanguageAdminPage

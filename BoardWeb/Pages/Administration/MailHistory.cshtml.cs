@@ -1,11 +1,10 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Integrations.Mail;
-using Microsoft.AspNetCore.Authorization;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>What the board has sent, received and refused by email, and why.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeSettings))]
 public sealed class MailHistoryModel(MailLogReader log) : BoardPage
 {
     public IReadOnlyList<MailTotal> Sent { get; private set; } = [];

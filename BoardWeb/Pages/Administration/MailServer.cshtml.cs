@@ -1,12 +1,11 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.Node.Settings;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>Sets, tests and removes the mail server of the ring.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeSettings))]
 public sealed class MailServerModel : GuardedPage
 {
     private MailServerForm? _typed;

@@ -2,13 +2,12 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>The own CSS and its earlier versions. It takes large requests, so that a text that is too long comes back.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeAppearance))]
 [TakesFiles]
 public sealed class OwnCssModel(AppearanceEditing editing, AppearanceTexts texts) : BoardPage
 {

@@ -23,9 +23,9 @@ public sealed record PersonPanel(ClaimsPrincipal Moderator, AccountView Person, 
     /// <summary>A new password reset code.</summary>
     public string? Code { get; init; }
 
-    public bool MayBan => !Person.IsClosed && DecisionWriter.MayBan(Moderator, Person);
+    public bool MayBan => !Person.IsClosed && Moderator.May(Right.Ban, Person);
 
-    public bool MayGiveRole => !Person.IsClosed && DecisionWriter.MayGiveRole(Moderator, Person);
+    public bool MayGiveRole => !Person.IsClosed && Moderator.May(Right.GiveRole, Person);
 
     /// <summary>The page that gets its forms.</summary>
     public string Action => $"/u/{Person.Id}{(Back is null ? "" : $"?back={Uri.EscapeDataString(Back)}")}";

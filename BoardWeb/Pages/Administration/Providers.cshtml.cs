@@ -1,12 +1,11 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.Node.Settings;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>Adds, changes, tests and removes the sign-in providers of the ring.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeSettings))]
 public sealed class ProvidersModel : GuardedPage
 {
     private ProviderForm? _typed;

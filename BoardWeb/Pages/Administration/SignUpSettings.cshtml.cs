@@ -7,13 +7,12 @@ using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages.Operations;
 using Connect.Node.Settings;
 using Connect.Node.Tables;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
 /// <summary>Who can sign up, what they are asked, and the limits for new members. For administrators.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeSettings))]
 public sealed class SignUpSettingsModel(BoardSettingsReader settings, DecisionWriter decisions, WriteBatcher writes, NodeSettings node)
     : SettingsPage
 {

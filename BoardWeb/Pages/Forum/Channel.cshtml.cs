@@ -29,7 +29,7 @@ public sealed class ChannelModel(ChannelReader channels, TopicReader topics, Top
 
     /// <summary>The latest post of the list, if the reader can mark its posts as read; else null.</summary>
     public Guid? ReadUpTo =>
-        Topics.Any(t => t.Unread is not null) && Identity.ReadOnlyReason(User) is null ? Topics.Max(t => t.Topic.LastPost) : null;
+        Topics.Any(t => t.Unread is not null) && User.WhyBarred(Right.MarkRead) is null ? Topics.Max(t => t.Topic.LastPost) : null;
 
     /// <param name="sort"><c>new</c> for the newest topic first; anything else for the latest activity.</param>
     public async Task<IActionResult> OnGetAsync(string slug, string? sort, Guid? before, CancellationToken cancel)
@@ -72,7 +72,7 @@ public sealed class ChannelModel(ChannelReader channels, TopicReader topics, Top
             new SequenceKey<ChannelView>([.. Channel.SubchannelsOf(viewer)]),
             Channel.Openers.Includes(viewer),
             Closed,
-            Identity.ReadOnlyReason(User) is null ? levels.LevelOf(Channel.Id) : null,
+            User.WhyBarred(Right.Follow) is null ? levels.LevelOf(Channel.Id) : null,
             ReadUpTo is null
         );
         return await ListParts.ShapeAsync(this, key, ReadUpTo is { } upTo ? $"name=\"UpTo\" value=\"{upTo}\">" : "");

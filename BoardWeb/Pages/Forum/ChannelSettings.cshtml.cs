@@ -1,13 +1,12 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Publishing;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>The settings of a channel, for administrators.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeChannel))]
 public sealed class ChannelSettingsModel(ChannelReader channels, ChannelPeople channelPeople, ChannelEditing editing)
     : ChannelFormPage(channels)
 {

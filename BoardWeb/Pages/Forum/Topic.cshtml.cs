@@ -216,7 +216,15 @@ public sealed class TopicModel(
         if (Shown.Channel is { } channel)
             More =
             [
-                .. (await topics.RecentAsync(channel.Id, User, null, Viewer.Of(User).Moderates(channel.Id) ? MaxRead : MaxMore + 1, cancel))
+                .. (
+                    await topics.RecentAsync(
+                        channel.Id,
+                        User,
+                        null,
+                        User.MayIn(Right.ReadHidden, channel.Id) ? MaxRead : MaxMore + 1,
+                        cancel
+                    )
+                )
                     .Where(t => t.Id != topic.Id && !t.IsHidden && !t.IsHeld)
                     .Take(MaxMore),
             ];

@@ -64,7 +64,7 @@ public sealed class TopicPageReader(
     )
     {
         var channel = await channels.FindAsync(topic.Channel, user, cancel);
-        var readsOnly = Identity.ReadOnlyReason(user);
+        var readsOnly = user.WhyBarred(Right.Post);
         var seen = feed.Seen;
         var me = Identity.AccountOf(user);
         var page = await pages.ReadAsync(topic.Id, from, key, user, cancel);

@@ -72,7 +72,10 @@ public sealed class TopicSettingsModel(TopicReader topics, ChannelReader channel
         if (await topics.FindAsync(RouteId, User, cancel) is not { } topic)
             return false;
         var viewer = Viewer.Of(User);
-        (Topic, Channels) = (topic, (await channels.AllAsync(viewer, cancel)).FindAll(channel => viewer.Moderates(channel.Id)));
+        (Topic, Channels) = (
+            topic,
+            (await channels.AllAsync(viewer, cancel)).FindAll(channel => viewer.MayIn(Right.ArrangeTopic, channel.Id))
+        );
         return true;
     }
 

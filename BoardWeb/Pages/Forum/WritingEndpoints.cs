@@ -43,7 +43,7 @@ internal static class WritingEndpoints
         var http = context.HttpContext;
         if (Identity.AccountOf(http.User) is null)
             return Results.StatusCode(StatusCodes.Status401Unauthorized);
-        if (Identity.ReadOnlyReason(http.User) is { } why)
+        if (http.User.WhyBarred(Right.Post) is { } why)
             return Results.Problem(why, statusCode: StatusCodes.Status403Forbidden);
         return
             HttpMethods.IsGet(http.Request.Method)

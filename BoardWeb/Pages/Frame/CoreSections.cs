@@ -19,13 +19,13 @@ internal static class CoreSections
         new(SectionGroup.Staff, 20, "/moderation", () => T["Moderation"])
         {
             Help = "/help/moderation",
-            IsFor = user => Viewer.Of(user).ModeratesAny,
+            IsFor = user => user.MaySomewhere(Right.ReadQueue),
             Count = c => c.RequestServices.GetRequiredService<ModerationCount>().OfAsync(c.User, c.RequestAborted),
         },
         new(SectionGroup.People, 10, "/admin/members", () => T["Section.Members"]) { Help = "/help/members" },
         new(SectionGroup.People, 30, "/admin/invitations", () => T["Section.Invitations"])
         {
-            IsFor = Identity.MayModerate,
+            IsFor = user => user.May(Right.Invite),
             Help = "/help/members#invitations",
         },
         new(SectionGroup.People, 35, "/admin/announcements", () => T["Announce.Title"]) { Help = "/help/setup#announcements" },
@@ -33,12 +33,15 @@ internal static class CoreSections
         new(SectionGroup.People, 50, "/admin/sign-in", () => T["Section.SignIn"]),
         new(SectionGroup.Content, 10, "/admin/channels", () => T["Channels"])
         {
-            IsFor = Identity.MayModerate,
+            IsFor = user => user.May(Right.ReadChannelRules),
             Also = ["/new-channel"],
             Help = "/help/channels",
         },
-        new(SectionGroup.Content, 20, "/moderation/select", () => T["Selection.Topics"]) { IsFor = Identity.MayModerate },
-        new(SectionGroup.Content, 30, "/moderation/words", () => T["WordList"]) { IsFor = Identity.MayModerate },
+        new(SectionGroup.Content, 20, "/moderation/select", () => T["Selection.Topics"])
+        {
+            IsFor = user => user.May(Right.SelectAcrossBoard),
+        },
+        new(SectionGroup.Content, 30, "/moderation/words", () => T["WordList"]) { IsFor = user => user.May(Right.ListWords) },
         new(SectionGroup.Content, 40, "/admin/pages", () => T["Pages"]) { Help = "/help/setup#pages" },
         new(SectionGroup.Content, 50, "/admin/files", () => T["Space.Title"]) { Help = "/help/setup#files" },
         new(SectionGroup.Board, 10, "/settings", () => T["BoardSettings"]) { Help = "/help/setup" },
@@ -47,7 +50,11 @@ internal static class CoreSections
         new(SectionGroup.Board, 40, "/admin/mail", () => T["Mail"]) { Help = "/help/setup#email" },
         new(SectionGroup.Board, 45, "/admin/inbox", () => T["Inbox.Title"]) { Help = "/help/setup#inbox" },
         new(SectionGroup.Board, 50, "/hooks", () => T["Webhooks"]),
-        new(SectionGroup.System, 10, "/moderation/log", () => T["Log"]) { IsFor = Identity.MayModerate, Help = "/help/moderation#undoing" },
+        new(SectionGroup.System, 10, "/moderation/log", () => T["Log"])
+        {
+            IsFor = user => user.May(Right.ReadLog),
+            Help = "/help/moderation#undoing",
+        },
         new(SectionGroup.System, 30, "/ops", () => T["OpsTitle"]) { LeadsAway = true },
     ];
 

@@ -21,7 +21,7 @@ public sealed record Section(SectionGroup Group, int Place, string Address, Func
 {
     /// <summary>Who gets the entry. It protects no page.</summary>
     public Func<ClaimsPrincipal, bool> IsFor { get; init; } =
-        Group == SectionGroup.Account ? user => Identity.AccountOf(user) is not null : Identity.MayAdminister;
+        Group == SectionGroup.Account ? user => Identity.AccountOf(user) is not null : user => user.May(Right.ChangeSettings);
 
     /// <summary>Further addresses that belong to it.</summary>
     public IReadOnlyList<string> Also { get; init; } = [];

@@ -1,13 +1,12 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Publishing;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Moderation;
 
 /// <summary>Shows what will be deleted with a post, and erases it.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.Erase))]
 public sealed class EraseModel(PostReader posts, PostErasure erasure) : BoardPage
 {
     public PostView Post { get; private set; } = null!;

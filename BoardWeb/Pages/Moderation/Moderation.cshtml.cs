@@ -7,14 +7,13 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Html;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Moderation;
 
 /// <summary>The moderation queue: posts that are held for review and reported posts, oldest first.</summary>
-[Authorize(Policy = ChannelModerators.Policy)]
+[Needs(nameof(Right.ReadQueue))]
 public sealed class ModerationModel(
     PostReview approvals,
     Reports reports,
@@ -76,7 +75,7 @@ public sealed class ModerationModel(
             .. Waiting.Count > 0 ? new[] { SelectionAction.Approve, SelectionAction.Reject } : [],
             .. Queue.Count > 0 ? new[] { SelectionAction.Close } : [],
             SelectionAction.Delete,
-            .. Identity.MayModerate(User) ? new[] { SelectionAction.RemoveAuthors } : [],
+            .. User.May(Right.Ban) ? new[] { SelectionAction.RemoveAuthors } : [],
         ];
         return true;
     }

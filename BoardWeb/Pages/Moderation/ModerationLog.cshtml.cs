@@ -6,7 +6,6 @@ using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Moderation;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Html;
 using Microsoft.AspNetCore.Mvc;
 
@@ -22,7 +21,7 @@ public sealed record LogText(string Property, string? Value, Func<object, IHtmlC
 }
 
 /// <summary>The moderation log, for moderators.</summary>
-[Authorize(Roles = $"{Roles.Moderator},{Roles.Administrator}")]
+[Needs(nameof(Right.ReadLog))]
 public sealed class ModerationLogModel(ModerationLog log, GroupDirectory groups, IEnumerable<LogText> texts) : SelectionPage
 {
     public IReadOnlyList<LoggedDecision> Log { get; private set; } = [];

@@ -4,13 +4,12 @@ using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Moderation;
 
 /// <summary>Moves posts of a topic to a new or an existing one, for moderators.</summary>
-[Authorize(Policy = ChannelModerators.Policy)]
+[Needs(nameof(Right.MovePosts))]
 public sealed partial class MoveModel(TopicReader topics, ChannelReader channels, PostReader posts, PostMoving moving) : BoardPage
 {
     /// <summary>The number of listed posts. Later ones are on a further page.</summary>
@@ -86,14 +85,14 @@ public sealed partial class MoveModel(TopicReader topics, ChannelReader channels
     private async Task<bool> LoadAsync(Guid id, Guid? after, Guid? at, CancellationToken cancel)
     {
         var viewer = Viewer.Of(User);
-        if (await topics.FindAsync(id, User, cancel) is not { } topic || !topic.IsModeratedBy(viewer))
+        if (await topics.FindAsync(id, User, cancel) is not { } topic || !viewer.May(Right.MovePosts, topic))
             return false;
         var all = await channels.AllAsync(User, cancel);
-        (Topic, Channels) = (topic, all.FindAll(c => !c.IsDeleted && viewer.Moderates(c.Id)));
+        (Topic, Channels) = (topic, all.FindAll(c => !c.IsDeleted && viewer.MayIn(Right.MovePosts, c.Id)));
         IsPrivate =
             topic is not { Audience: Audience.Everybody, IsHidden: false, IsHeld: false }
             || all.Find(c => c.Id == topic.Channel)?.Audience != Audience.Everybody;
-        IsPrivate &= viewer.IsModerator || topic.IsHidden;
+        IsPrivate &= viewer.May(Right.AddReaders) || topic.IsHidden;
         var page = at is null ? null : await posts.PageAsync(topic.Id, PageFrom.At, at, User, cancel);
         var found = page?.Posts ?? await posts.AfterAsync(topic.Id, after, MaxListed, User, cancel);
         Shown = [.. found.Where(PostMoving.CanMove)];

@@ -5,7 +5,6 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Reading.Search;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Moderation;
@@ -15,7 +14,7 @@ public sealed record Choice(Guid Id, string Text, string Author, DateTimeOffset 
 
 /// <summary>The latest topics of the board or of a channel, or the latest posts of a topic or a person, to act on several at
 /// once.</summary>
-[Authorize(Roles = $"{Roles.Moderator},{Roles.Administrator}")]
+[Needs(nameof(Right.SelectAcrossBoard))]
 public sealed class SelectModel(TopicReader topics, PostReader posts, ChannelReader channels, AccountReader accounts, BoardSearch search)
     : SelectionPage
 {

@@ -103,7 +103,7 @@ public abstract class SelectionPage : BoardPage
             return LocalRedirect(AddressWith(("changed", 0)));
         // Undoing a change does not always have an opposite, so only an action offers it. Moderators of channels cannot undo.
         return Written(
-            Act is null || !Identity.MayModerate(User)
+            Act is null || !User.May(Right.Undo)
                 ? AddressWith(("changed", entries.Count))
                 : AddressWith(("changed", entries.Count), ("first", first), ("last", entries[^1])),
             result

@@ -1,12 +1,11 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Moderation;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Moderation;
 
 /// <summary>The word list, for moderators.</summary>
-[Authorize(Roles = $"{Roles.Moderator},{Roles.Administrator}")]
+[Needs(nameof(Right.ListWords))]
 public sealed class WordsModel(WordList list) : BoardPage
 {
     public IReadOnlyList<ListedWord> Words { get; private set; } = [];

@@ -9,14 +9,13 @@ using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Operations;
 
 /// <summary>The settings of the board, for administrators. It also accepts the fields that other pages show now, because
 /// programs send them here.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeSettings))]
 [TakesFiles]
 public sealed class SettingsModel(
     BoardSettingsReader settings,

@@ -1,13 +1,12 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Integrations.Webhooks;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages.Operations;
 
 /// <summary>The settings and deliveries of a webhook.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeWebhooks))]
 public sealed class WebhookModel(WebhookReader hooks, WebhookEditor editor, WebhookSender deliveries) : BoardPage
 {
     public Webhook Webhook { get; private set; } = null!;

@@ -1,12 +1,11 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Integrations.Webhooks;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Operations;
 
 /// <summary>Lists all webhooks and creates new ones.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.ChangeWebhooks))]
 public sealed class WebhooksModel(WebhookReader hooks, WebhookEditor editor) : BoardPage
 {
     public IReadOnlyList<Webhook> All { get; private set; } = [];

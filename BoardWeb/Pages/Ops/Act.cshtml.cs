@@ -3,13 +3,12 @@ using Connect.BoardWeb.Pages.Accounts;
 using Connect.BoardWeb.Ring;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Ops;
 
 /// <summary>An action of the console. Opening the page shows its dry run, and sending its form runs it.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.Operate))]
 [RequiresRecentSignIn]
 public sealed class ActModel(ConsoleClient daemon, NodeSettings settings) : BoardPage
 {

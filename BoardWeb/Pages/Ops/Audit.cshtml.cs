@@ -2,13 +2,12 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Ring;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Ops;
 
 /// <summary>The audit logs of all nodes in one list.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.Operate))]
 public sealed class AuditModel(ConsoleClient daemon) : BoardPage
 {
     /// <summary>The number of shown entries. <c>connect audit</c> shows more.</summary>

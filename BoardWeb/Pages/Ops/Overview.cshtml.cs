@@ -2,7 +2,6 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Ring;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Ops;
@@ -11,7 +10,7 @@ namespace Connect.BoardWeb.Pages.Ops;
 /// The console's page for the whole ring, and its page for one node (docs/console.md). The script of an open page asks the two named
 /// handlers for new parts.
 /// </summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.Operate))]
 public sealed class OverviewModel(ConsoleClient daemon, NodeSettings settings, TimeProvider time) : BoardPage
 {
     /// <summary>The number of shown entries of the audit log.</summary>

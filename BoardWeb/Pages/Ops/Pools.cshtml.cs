@@ -3,14 +3,13 @@ using Connect.BoardWeb.Pages.Accounts;
 using Connect.BoardWeb.Ring;
 using Connect.Node.Pools;
 using Connect.Node.Ring;
-using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Ops;
 
 /// <summary>The console's page for the pools of cache nodes and board nodes (docs/pools.md). The script of an open page asks the same two
 /// handlers as on the first page.</summary>
-[Authorize(Roles = Roles.Administrator)]
+[Needs(nameof(Right.Operate))]
 public sealed class PoolsModel(ConsoleClient daemon) : BoardPage
 {
     /// <summary>The query parameter of the redirect after an action.</summary>

@@ -11,20 +11,20 @@ namespace Connect.BoardWeb.Publishing.Files;
 public static class FilePermissions
 {
     /// <summary>Only moderators can download a deleted file.</summary>
-    public static bool MaySee(StoredFile file, ClaimsPrincipal user) => !file.IsHidden || (!file.IsErased && Identity.MayModerate(user));
+    public static bool MaySee(StoredFile file, ClaimsPrincipal user) => !file.IsHidden || (!file.IsErased && user.May(Right.ReadRemoved));
 
     /// <summary>Who can see the details of a file. The owner can see them even if the file is deleted.</summary>
     public static bool MaySeeDetails(StoredFile file, ClaimsPrincipal user) =>
-        MaySee(file, user) || Identity.MayModerate(user) || file.BelongsTo(Identity.AccountOf(user));
+        MaySee(file, user) || user.May(Right.ReadRemoved) || file.BelongsTo(Identity.AccountOf(user));
 
     public static bool MayDelete(StoredFile file, ClaimsPrincipal user) =>
-        !file.IsHidden && (file.BelongsTo(Identity.AccountOf(user)) || Identity.MayModerate(user));
+        !file.IsHidden && user.May(Right.DeleteFile, isOwner: file.BelongsTo(Identity.AccountOf(user)));
 
     /// <summary>Moderators can restore all files; owners only those that they deleted themselves.</summary>
     public static bool MayRestore(StoredFile file, ClaimsPrincipal user) =>
         file is { IsHidden: true, IsErased: false, IsRemoved: false }
         && (
-            Identity.MayModerate(user)
+            user.May(Right.DeleteFile)
             || (file.BelongsTo(Identity.AccountOf(user)) && file.BelongsTo(file.State[DecisionProperty.Hidden]!.ById))
         );
 }

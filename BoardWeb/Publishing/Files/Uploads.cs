@@ -44,7 +44,7 @@ public sealed class Uploads(ClientShares shares, FileQuotas quotas)
         || context.Request.ContentLength <= RequestLimits.Bytes
         || context.GetEndpoint()?.Metadata.GetMetadata<TakesFilesAttribute>() is null
         || Identity.AccountOf(context.User) is null
-        || Identity.ReadOnlyReason(context.User) is not null
+        || context.User.WhyBarred(Right.Upload) is not null
             ? next(context)
             : ReceiveAsync(context, next);
 

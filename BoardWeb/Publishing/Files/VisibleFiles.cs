@@ -58,7 +58,7 @@ public sealed class VisibleFiles(
         var isSeen =
             (file.BelongsTo(viewer.Account) && !(wasInConversation && Identity.MayBeDelegated(user)))
             || places.Showing.Any(topic => table.IsSeenBy(viewer, topic))
-            || (viewer.IsModerator && await IsModeratedAsync(places.Ever, table, user, cancel))
+            || (viewer.May(Right.ReadRemoved) && await IsModeratedAsync(places.Ever, table, user, cancel))
             || (!viewer.Channels.IsEmpty && await IsInReviewAsync(places, viewer, cancel))
             || await displays.ToAsyncEnumerable().AnyAsync(async (d, c) => await d.ShowsAsync(file, places.Ever, user, c), cancel);
         return isSeen ? file : null;
@@ -66,7 +66,7 @@ public sealed class VisibleFiles(
 
     /// <summary>Moderators of a channel need the files of its held posts, but not those of notes and earlier versions.</summary>
     private async Task<bool> IsInReviewAsync(FilePlaces places, Viewer viewer, CancellationToken cancel) =>
-        (await posts.FindAsync(places.Unpublished, viewer, cancel)).Values.Any(post => post.IsModeratedBy(viewer));
+        (await posts.FindAsync(places.Unpublished, viewer, cancel)).Values.Any(post => viewer.May(Right.Review, post));
 
     /// <summary>A place that has not arrived on this node does not count, because it can be a conversation.</summary>
     private async Task<bool> IsModeratedAsync(

@@ -48,7 +48,7 @@ public sealed class Inbox(TopicDirectory directory, TopicReader topics, IgnoredP
 
         bool IsUnwanted(List<Participation> people)
         {
-            if (viewer.IsModerator && people.Exists(p => p.Person == Conversations.Moderators))
+            if (viewer.May(Right.ReadMessagesToStaff) && people.Exists(p => p.Person == Conversations.Moderators))
                 return false;
             // A group that the reader was in before stays, because the others in it are not ignored.
             var mine = people.Find(p => p.Person == viewer.Account);

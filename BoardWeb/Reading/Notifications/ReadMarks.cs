@@ -73,6 +73,7 @@ public sealed class ReadMarks(
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        using var acting = Actor.OfJob("read marks").Begin();
         try
         {
             while (await _queue.Reader.WaitToReadAsync(stoppingToken))

@@ -36,7 +36,7 @@ internal static class DumpEndpoints
     private static IResult? WhyNot(HttpContext context, Guid? forum, WriteBatcher writes) =>
         forum switch
         {
-            _ when !Identity.MayAdminister(context.User) => Problem(403, OnlyAdministrators),
+            _ when !context.User.May(Right.Import) => Problem(403, OnlyAdministrators),
             null => Invalid(("forum", "Name the id of the forum.")),
             _ => writes.AllHave(OldTables.Forum.Step) ? null : Problem(409, T["NeedsUpgrade"]),
         };
