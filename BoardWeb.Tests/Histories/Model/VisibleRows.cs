@@ -35,6 +35,8 @@ internal sealed partial class VisibleRows
         ("used_code wrong_password", (_, _) => null),
         ("login_key api_token external_login passkey passkey_use second_factor begun_session ended_session", Private),
         ("blocked_identity", (_, _) => null),
+        ("act", (v, row) => If(v._sight.Moderates, row)),
+        ("held_grant", (v, row) => If(v._sight.Administers, row)),
         ("invitation", (v, row) => If(v._sight.Moderates, row)),
         ("sign_up_answer", (v, row) => Private(v, row) ?? If(v._sight.Moderates, row)),
         ("attention here_choice draft bookmark account_block", Private),

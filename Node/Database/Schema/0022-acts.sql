@@ -1,0 +1,37 @@
+-- Step 22: who really wrote a row, and grants that were made with a revoked right.
+
+-- It is written with a row that gives or takes a right, or that came with a token from somebody else.
+CREATE TABLE IF NOT EXISTS act (
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  table_name VARCHAR(64) NOT NULL,
+  row_id BINARY(16) NOT NULL,
+  account_id BINARY(16) NULL,                   -- in whose name; NULL for the board itself
+  credential_id BINARY(16) NULL,                -- a token, an invitation, or the lowest id at the start of a session
+  maker_id BINARY(16) NULL,                     -- who made that token, if it was somebody else
+  source_id BINARY(16) NULL,                    -- what else the right came from
+  acted_as VARCHAR(20) NOT NULL,                -- the role that the request had
+  subject_id BINARY(16) NULL,                   -- the account or credential whose rights the row changes
+  gives BOOLEAN NOT NULL,
+  takes BOOLEAN NOT NULL,
+  turn BIGINT NOT NULL,                         -- it rises with each such write of a node; 0 if no right changes
+  seen TEXT NOT NULL,                           -- the highest turn that the node had of each origin, like "1:17 2:4"
+  KEY by_row (row_id),
+  KEY by_account (account_id, gives),
+  KEY by_credential (credential_id, gives),
+  KEY by_maker (maker_id, gives),
+  KEY by_source (source_id, gives),
+  KEY by_subject (subject_id, takes),
+  KEY by_turn (node, turn),
+  KEY by_origin (node, id)                      -- for the change feed
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
+CREATE TABLE IF NOT EXISTS held_grant (         -- of each act the latest counts
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  act_id BINARY(16) NOT NULL,
+  state VARCHAR(10) NOT NULL,                   -- held, confirmed, discarded
+  cause_id BINARY(16) NOT NULL,                 -- the act that took the right, or the held one that gave it
+  KEY by_act (act_id, id),
+  KEY by_state (state, id)
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
