@@ -105,7 +105,6 @@ public static class Board
         LateOriginalWatch.Add(services);
         services.AddArchive();
         services.AddFiles();
-        FileSettingsModel.Add(services);
         services.AddMembers();
         foreach (var feature in FeatureList.All)
             feature.AddServices(services);
@@ -113,7 +112,7 @@ public static class Board
         services.AddSingleton<SenderSelection>();
         services.AddMail();
         services.AddSingleton<LinkMails>();
-        services.AddGuardedSettings();
+        services.AddSingleton<GuardedSettings>();
         services.AddFileStoreWork();
         services.AddWebhooks();
         services.AddSingleton<AlertReceivers>().AddSingleton<AlertDelivery>().AddJobs<AlertWatch>();

@@ -90,7 +90,9 @@ public sealed partial class LanguageTests(MariaDbStage ring)
     public void Every_text_key_in_the_code_exists_and_every_existing_key_is_used()
     {
         var used = new HashSet<string>();
-        foreach (var file in Sources("*.cs").Concat(Sources("*.cshtml")).Concat(Sources("*.razor")))
+        foreach (
+            var file in Sources("*.cs").Concat(Sources("*.cs", "Node/Decisions")).Concat(Sources("*.cshtml")).Concat(Sources("*.razor"))
+        )
         {
             foreach (Match match in Asked().Matches(File.ReadAllText(file)))
             {
@@ -586,8 +588,8 @@ public sealed partial class LanguageTests(MariaDbStage ring)
             .Cast<DictionaryEntry>()
             .ToDictionary(e => (string)e.Key, e => (string)e.Value!);
 
-    private static IEnumerable<string> Sources(string pattern, [CallerFilePath] string here = "") =>
-        Directory.EnumerateFiles(Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "BoardWeb"), pattern, SearchOption.AllDirectories);
+    private static IEnumerable<string> Sources(string pattern, string folder = "BoardWeb", [CallerFilePath] string here = "") =>
+        Directory.EnumerateFiles(Path.Combine(Path.GetDirectoryName(here)!, "..", "..", folder), pattern, SearchOption.AllDirectories);
 
     [GeneratedRegex(@"\{\d+(:[^}]*)?\}")]
     private static partial Regex Placeholder();
@@ -596,7 +598,8 @@ public sealed partial class LanguageTests(MariaDbStage ring)
     private static partial Regex Tag();
 
     [GeneratedRegex(
-        """\b(?:T\[|T\.Html\(|T\.Markup\(|Texts\.In\(\w+,|Language\.InAll\(|(?<count>T\.(?:Count\w*|Forms)\())\s*"(?<key>[^"]+)"""
+        """\b(?:T\[|(?:T\.Html|T\.Markup|Line\.(?:About|Of|Word))\(|Texts\.In\(\w+,|Language\.InAll\("""
+            + """|(?<count>T\.(?:Count\w*|Forms)\())\s*"(?<key>[^"]+)"""
     )]
     private static partial Regex Asked();
 

@@ -23,7 +23,7 @@ public sealed record RemainingAccount(Guid Id, string Name, string? StaffRole)
 public sealed class MergedAccounts(BoardDatabase database, Versions versions) : IProjection
 {
     /// <summary>The schema step of the first release that knows merges. Earlier ones would let a merged account write.</summary>
-    public const int Step = 17;
+    public const int Step = Node.Decisions.AccountKinds.MergeStep;
 
     /// <summary>Its kind of <see cref="NewRestriction"/>.</summary>
     public const string Restriction = Node.Tables.RestrictionKind.Merges;

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -28,10 +29,10 @@ public sealed record StoredInvitation(
 public sealed class InvitationTable(BoardDatabase database, ChangeFeed feed)
 {
     /// <summary>Decision on an invitation: <see cref="DecisionProperty.Yes"/> when it is created; empty if it was revoked.</summary>
-    public const string Valid = "invitation";
+    public const string Valid = EntryKinds.Invitation;
 
     /// <summary>Decision on an invitation: its author has used it. The value is empty.</summary>
-    public const string Used = "invitation-used";
+    public const string Used = EntryKinds.InvitationUsed;
 
     private static readonly string Uses = $"decision u FORCE INDEX (by_subject) WHERE u.property = '{Used}' AND {ValidId.Is("u.id")}";
 

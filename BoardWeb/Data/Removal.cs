@@ -2,6 +2,7 @@ using System.Data.Common;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Data;
 
@@ -14,10 +15,10 @@ public static class Removal
 {
     /// <summary>The property of the account. Its value is the lowest id at the end of the ban; empty if it was undone. Two more
     /// ids can follow: the first and the last post that a wrong clock has put after that end.</summary>
-    public const string Property = "all-removed";
+    public const string Property = AccountKinds.AllRemoved;
 
     /// <summary>The schema step of the first release that knows it. Earlier ones would show the rows.</summary>
-    public const int Step = 15;
+    public const int Step = AccountKinds.RemovalStep;
 
     /// <summary>Its kind of <see cref="Writes.NewRestriction"/>.</summary>
     public const string Restriction = Node.Tables.RestrictionKind.Removals;

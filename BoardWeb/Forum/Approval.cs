@@ -1,6 +1,6 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
-using Connect.Node.Tables;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Forum;
 
@@ -15,28 +15,28 @@ namespace Connect.BoardWeb.Forum;
 public sealed record Approval(Guid Id, string Value, string Reason)
 {
     /// <summary>Approved: everybody can see it.</summary>
-    public const string Approved = "";
+    public const string Approved = PostKinds.Approved;
 
     /// <summary>Rejected: only the author and moderators can see it.</summary>
-    public const string Rejected = "rejected";
+    public const string Rejected = PostKinds.Rejected;
 
     /// <summary>Stands for a <see cref="Data.Removal"/> of its author, and is never stored. Only moderators can see it.</summary>
     public const string Removed = "removed";
 
     /// <summary>A note for staff.</summary>
-    public const string ForStaff = SharedDecision.ForStaff;
+    public const string ForStaff = PostKinds.ForStaff;
 
     /// <summary>Held for review because two nodes gave it different private places. Only moderators of the board can see it, because it
     /// can have an edit from either place.</summary>
-    public const string Disputed = "disputed";
+    public const string Disputed = PostKinds.Disputed;
 
     /// <summary>The prefix of values that mean "held for review". The reason follows.</summary>
-    public const string Waiting = "wait:";
+    public const string Waiting = PostKinds.Waiting;
 
     /// <summary>Held because the author is a new member.</summary>
     public const string OfNewMember = Waiting + "new";
 
-    private const string BeforeWord = Waiting + "word:";
+    private const string BeforeWord = PostKinds.BeforeWord;
 
     /// <summary>An SQL condition: the decision <c>d</c> holds its subject for review, and no later one has replaced it.</summary>
     internal static readonly string IsWaiting =

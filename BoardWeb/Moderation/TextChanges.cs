@@ -3,6 +3,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Languages;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation;
@@ -12,11 +13,11 @@ namespace Connect.BoardWeb.Moderation;
 public sealed class TextChanges(BoardLanguages languages, BoardSettingsReader settings, DecisionWriter decisions)
 {
     /// <summary>The properties of these decisions. Their value is the tag, and for one text also its key.</summary>
-    public const string Changed = "board-text",
-        Restored = "board-text-reset",
-        Uploaded = "board-texts",
-        Removed = "board-texts-reset",
-        Returned = "board-texts-earlier";
+    public const string Changed = AppearanceKinds.TextChanged,
+        Restored = AppearanceKinds.TextRestored,
+        Uploaded = AppearanceKinds.TextsUploaded,
+        Removed = AppearanceKinds.TextsRemoved,
+        Returned = AppearanceKinds.TextsReturned;
 
     /// <param name="body">From <see cref="TextRules.Check"/>; empty puts the text back.</param>
     public Task<WriteResult> ChangeAsync(ClaimsPrincipal by, string tag, OriginalText text, string body)

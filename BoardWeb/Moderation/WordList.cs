@@ -7,6 +7,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation;
@@ -15,8 +16,8 @@ namespace Connect.BoardWeb.Moderation;
 public static class WordEffect
 {
     /// <summary>The text is refused; the text is held for review.</summary>
-    public const string Refuse = "refuse",
-        Wait = "wait";
+    public const string Refuse = PostKinds.Refuse,
+        Wait = PostKinds.Wait;
 
     public static readonly IReadOnlyList<string> All = [Refuse, Wait];
 
@@ -46,7 +47,7 @@ public sealed class WordList(BoardDatabase database, DecisionReader decisions, D
     /// <summary>The prefix of the word in the value of a decision: its effect, or that it was removed.</summary>
     private const string Refused = WordEffect.Refuse + ":",
         Held = WordEffect.Wait + ":",
-        Dropped = "drop:";
+        Dropped = PostKinds.Drop + ":";
 
     private readonly Cache<int, Snapshot> _known = new(1, versions, (_, _) => versions.Of(DecisionProperty.Word, CoreTables.Decision));
 
@@ -63,9 +64,6 @@ public sealed class WordList(BoardDatabase database, DecisionReader decisions, D
         value.StartsWith(Refused, StringComparison.Ordinal) ? (value[Refused.Length..], WordEffect.Refuse)
         : value.StartsWith(Held, StringComparison.Ordinal) ? (value[Held.Length..], WordEffect.Wait)
         : (value.StartsWith(Dropped, StringComparison.Ordinal) ? value[Dropped.Length..] : value, null);
-
-    /// <summary>The value of a decision that removes a word.</summary>
-    public static string Without(string word) => Dropped + word;
 
     /// <summary>The current list in alphabetical order.</summary>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>

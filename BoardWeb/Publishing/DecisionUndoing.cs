@@ -10,7 +10,9 @@ using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Publishing;
 
@@ -33,19 +35,7 @@ public sealed class DecisionUndoing(
     /// <summary>The ids of one transaction lie within this time. 10 s.</summary>
     private static readonly TimeSpan OneWrite = TimeSpan.FromSeconds(10);
 
-    public static bool CanUndo(Decision decision) =>
-        ReviewHistory.EndsDispute(decision)
-        || (decision.Property, decision.Value)
-            is
-                (DecisionProperty.Hidden or DecisionProperty.Locked or DecisionProperty.Pinned or DecisionProperty.Channel, _)
-                or
-                (DecisionProperty.Post, RevisionKind.Delete or RevisionKind.Restore)
-                or
-                (DecisionProperty.Review, Approval.Approved or Approval.Rejected)
-                or
-                (DecisionProperty.Handled, _)
-                or
-                (DecisionProperty.Banned or Removal.Property, not "");
+    public static bool CanUndo(Decision decision) => decision.Kind?.IsUndoneInLog(ReviewHistory.ChoiceIn(decision)) == true;
 
     /// <summary>The entries of the log that the user has written in one transaction.</summary>
     /// <param name="first">The lowest id of the transaction.</param>
@@ -102,6 +92,12 @@ public sealed class DecisionUndoing(
                     return Refusal.Forbidden(T["MayNotBan", account.Name]);
                 plan.Changes.Add(new(subject, property, property == Removal.Property ? "" : before ?? ""));
             }
+            else if (decision.Kind?.Undo == Undo.Plain)
+                plan.Changes.Add(
+                    new Reversal(subject, property, before, decision.Value, null) { Entries = [decision] }
+                        .OrInitially()
+                        .ToChange()
+                );
             else if (property == DecisionProperty.Handled)
                 plan.Changes.Add(new(subject, property, decision.Value.Length == 0 ? DecisionProperty.Yes : ""));
             else if (property == DecisionProperty.Review && before is not null && TopicOf(subject) is { } place)

@@ -1,7 +1,7 @@
 using Connect.Importers.Forums;
 using Connect.Importers.Moving.Newer;
 using Connect.Importers.Transfer;
-using Connect.Node.Tables;
+using Connect.Node.Decisions;
 
 namespace Connect.Importers.Moving;
 
@@ -9,9 +9,9 @@ namespace Connect.Importers.Moving;
 /// sign out. Earlier releases gave a right only to a hidden group if one account lacked it. That stays until the operator asks.</summary>
 internal sealed class ChannelRights
 {
-    private static readonly Kind Reading = new("Readers", SharedDecision.ChannelAudience, SharedDecision.OfReaders),
-        Starting = new("Starters", SharedDecision.Openers, SharedDecision.OfOpeners),
-        Replying = new("Writers", SharedDecision.Writers, SharedDecision.OfWriters);
+    private static readonly Kind Reading = new("Readers", ChannelKinds.Audience, ChannelKinds.OfReaders),
+        Starting = new("Starters", ChannelKinds.Openers, ChannelKinds.OfOpeners),
+        Replying = new("Writers", ChannelKinds.Writers, ChannelKinds.OfWriters);
 
     private readonly IReadOnlyList<OldChannel> _channels;
     private readonly ForumIds _ids;

@@ -1,7 +1,7 @@
 using Connect.Importers.Forums;
 using Connect.Importers.Moving.Newer;
+using Connect.Node.Decisions;
 using Connect.Node.Moving;
-using Connect.Node.Tables;
 using static Connect.Node.Tables.BoardLimits;
 
 namespace Connect.Importers.Moving;
@@ -104,15 +104,15 @@ internal sealed class MovedChannels
         foreach (var channel in _channels.Values)
         {
             yield return Audience(channel);
-            var decisions = channel.Read.Names(SharedDecision.OfReaders, _ids);
+            var decisions = channel.Read.Names(ChannelKinds.OfReaders, _ids);
             if (channel.Start is { } start)
-                decisions = decisions.Append((SharedDecision.Openers, start.Audience)).Concat(start.Names(SharedDecision.OfOpeners, _ids));
+                decisions = decisions.Append((ChannelKinds.Openers, start.Audience)).Concat(start.Names(ChannelKinds.OfOpeners, _ids));
             if (channel.Reply is { } reply)
-                decisions = decisions.Append((SharedDecision.Writers, reply.Audience)).Concat(reply.Names(SharedDecision.OfWriters, _ids));
+                decisions = decisions.Append((ChannelKinds.Writers, reply.Audience)).Concat(reply.Names(ChannelKinds.OfWriters, _ids));
             if (channel.Moderators is { } moderators)
-                decisions = decisions.Concat(moderators.Names(SharedDecision.OfModerators, _ids));
+                decisions = decisions.Concat(moderators.Names(ChannelKinds.OfModerators, _ids));
             if (channel.Old.IsArchived)
-                decisions = decisions.Append((SharedDecision.Archived, "1"));
+                decisions = decisions.Append((ChannelKinds.Archived, "1"));
             foreach (var (property, value) in decisions)
                 yield return MovedObject.Decision(channel.Id, property, value, _ids.Forum);
         }
@@ -137,9 +137,9 @@ internal sealed class MovedChannels
                 Old = channel.Old,
                 Guard = Audience(channel),
             };
-            yield return MovedObject.Decision(channel.Id, SharedDecision.Place, $"{place + 1}", _ids.Forum);
+            yield return MovedObject.Decision(channel.Id, ChannelKinds.Place, $"{place + 1}", _ids.Forum);
             if (OldText.Line(channel.Old.Description, MaxValue) is { Length: > 0 } description)
-                yield return MovedObject.Decision(channel.Id, SharedDecision.Description, description, _ids.Forum);
+                yield return MovedObject.Decision(channel.Id, ChannelKinds.Description, description, _ids.Forum);
         }
     }
 
@@ -147,7 +147,7 @@ internal sealed class MovedChannels
     private MovedObject Audience(Planned channel)
     {
         var value = (_isClosed ? "moderators" : channel.Read.Audience) + (channel.Parent is { } parent ? $" in {parent.Id:N}" : "");
-        return MovedObject.Decision(channel.Id, SharedDecision.ChannelAudience, value == "everybody" ? "" : value, _ids.Forum);
+        return MovedObject.Decision(channel.Id, ChannelKinds.Audience, value == "everybody" ? "" : value, _ids.Forum);
     }
 
     /// <summary>The nearest first.</summary>

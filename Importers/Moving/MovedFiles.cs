@@ -2,8 +2,8 @@ using Connect.Importers.Forums;
 using Connect.Importers.Markup;
 using Connect.Importers.Moving.Newer;
 using Connect.Importers.Transfer;
+using Connect.Node.Decisions;
 using Connect.Node.Files;
-using Connect.Node.Tables;
 
 namespace Connect.Importers.Moving;
 
@@ -30,7 +30,7 @@ internal sealed class MovedFiles(FileQueue queue, IEnumerable<OldChannel> channe
 
     /// <summary>The decision that makes a file the avatar of an account.</summary>
     public static MovedObject Choice(Guid account, ImportedFile file) =>
-        MovedObject.Decision(account, SharedDecision.Avatar, FileAddress.To(file.Id, file.Name), account);
+        MovedObject.Decision(account, ProfileKinds.Avatar, FileAddress.To(file.Id, file.Name), account);
 
     /// <summary>Call it in the order in which the files will be converted.</summary>
     /// <param name="channel">The key of the channel whose readers could all see its post; null if there is none.</param>

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Connect.Importers.Forums;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 using static Connect.Node.Tables.BoardLimits;
 
@@ -82,14 +83,14 @@ internal sealed partial class MovedGroups
         foreach (var group in _all)
         {
             var inside = group.Visibility == "moderators" ? "moderators" : "group";
-            yield return Decision(SharedDecision.GroupVisibility, group.Visibility);
-            yield return Decision(SharedDecision.GroupMemberList, group.ListedFor ?? inside);
-            yield return Decision(SharedDecision.GroupMention, inside);
-            yield return Decision(SharedDecision.GroupName, group.Name);
+            yield return Decision(GroupKinds.Visibility, group.Visibility);
+            yield return Decision(GroupKinds.MemberList, group.ListedFor ?? inside);
+            yield return Decision(GroupKinds.Mention, inside);
+            yield return Decision(GroupKinds.Name, group.Name);
             if (group.About.Length > 0)
-                yield return Decision(SharedDecision.GroupAbout, group.About);
+                yield return Decision(GroupKinds.About, group.About);
             if (group.Title.Length > 0)
-                yield return Decision(SharedDecision.GroupTitle, group.Title);
+                yield return Decision(GroupKinds.Title, group.Title);
             foreach (var account in group.Members.Select(key => _ids.Account(key)!.Value))
                 yield return MovedObject.About(
                     group.Id,

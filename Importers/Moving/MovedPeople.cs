@@ -1,5 +1,6 @@
 using Connect.Importers.Forums;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Mail;
 using Connect.Node.Moving;
 using Connect.Node.Security;
@@ -77,7 +78,7 @@ internal sealed class MovedPeople
     public IEnumerable<MovedObject> Lowering(string key, StrayStanding standing) =>
         standing == StrayStanding.Refused
             ? Refusal(_ids.Account(key)!.Value, "The account had no more rights than a guest in the old forum.")
-            : [MovedObject.Decision(_ids.Account(key)!.Value, SharedDecision.Role, "reader", _ids.Forum)];
+            : [MovedObject.Decision(_ids.Account(key)!.Value, AccountKinds.Role, "reader", _ids.Forum)];
 
     /// <summary>The accounts, with their roles and bans. Nobody can sign in to them yet.</summary>
     /// <param name="whyNoStaff">Why a person cannot be a moderator here; null if they can.</param>
@@ -110,7 +111,7 @@ internal sealed class MovedPeople
                 var why = whyNoStaff(person);
                 _tally.Staff.Add(new(NameOf(person.Key)!, role, why is null ? role : "member", why));
                 if (why is null)
-                    yield return MovedObject.Decision(id, SharedDecision.Role, role, _ids.Forum);
+                    yield return MovedObject.Decision(id, AccountKinds.Role, role, _ids.Forum);
             }
             if (IsBanned(person) && person.Ban is { } ban)
             {
@@ -118,7 +119,7 @@ internal sealed class MovedPeople
                 _tally.Import(OldKind.Ban);
                 yield return MovedObject.Decision(
                     id,
-                    ban.MayRead ? SharedDecision.ReadOnly : SharedDecision.Banned,
+                    ban.MayRead ? AccountKinds.ReadOnly : AccountKinds.Banned,
                     until,
                     _ids.Forum,
                     OldText.Line(ban.Reason, MaxReason)
@@ -160,7 +161,7 @@ internal sealed class MovedPeople
                     badAddresses++;
             }
             if (OldText.Line(person.About, MaxValue) is { Length: > 0 } about)
-                yield return MovedObject.Decision(id, SharedDecision.About, about, id);
+                yield return MovedObject.Decision(id, ProfileKinds.About, about, id);
             foreach (var item in person.Avatar is { } avatar ? files.Avatar(id, person.Key, avatar) : [])
                 yield return item;
             if (!IsOnlyName(person) && _ids.Latest > id)
@@ -195,8 +196,8 @@ internal sealed class MovedPeople
     /// <summary>As a refused application, which a moderator can undo. Waiting ones would fill the queue of the moderators.</summary>
     private MovedObject[] Refusal(Guid account, string reason) =>
         [
-            MovedObject.Decision(account, SharedDecision.Role, "reader", account),
-            MovedObject.Decision(account, SharedDecision.Refused, "1", _ids.Forum, reason, later: 1),
+            MovedObject.Decision(account, AccountKinds.Role, "reader", account),
+            MovedObject.Decision(account, AccountKinds.Refused, "1", _ids.Forum, reason, later: 1),
         ];
 
     /// <param name="names">The names so far, by their keys.</param>

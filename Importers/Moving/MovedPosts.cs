@@ -1,7 +1,7 @@
 using Connect.Importers.Forums;
 using Connect.Importers.Markup;
 using Connect.Node;
-using Connect.Node.Tables;
+using Connect.Node.Decisions;
 
 namespace Connect.Importers.Moving;
 
@@ -37,7 +37,7 @@ internal sealed class MovedPosts(ForumIds ids, ForumLinks links, MovedFiles file
     {
         if (item.Type != "post")
             return [item];
-        var decision = MovedObject.Decision(item.Id, SharedDecision.Review, SharedDecision.ForStaff, ids.Forum);
+        var decision = MovedObject.Decision(item.Id, PostKinds.Review, PostKinds.ForStaff, ids.Forum);
         return [decision, item with { Guard = decision }];
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Connect.Importers.Forums;
+using Connect.Node.Decisions;
 using Connect.Node.Moving;
 using Connect.Node.Tables;
 using static Connect.Node.Tables.BoardLimits;
@@ -174,7 +175,7 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, F
             var key => channels.Contains(key) ? null : "in no channel",
         };
 
-    private MovedObject ForModerators(Guid topic) => MovedObject.Decision(topic, SharedDecision.TopicAudience, "moderators", ids.Forum);
+    private MovedObject ForModerators(Guid topic) => MovedObject.Decision(topic, TopicKinds.Audience, "moderators", ids.Forum);
 
     private MovedObject Topic(OldTopic topic, string key, Guid id, string title, Guid author) =>
         new(
@@ -226,9 +227,9 @@ internal sealed class MovedTopics(IReadOnlySet<string> channels, ForumIds ids, F
         if (topic.Channel is null)
             yield break;
         if (topic.IsLocked)
-            yield return MovedObject.Decision(id, SharedDecision.Locked, "1", ids.Forum);
+            yield return MovedObject.Decision(id, TopicKinds.Locked, "1", ids.Forum);
         if (topic.IsPinned)
-            yield return MovedObject.Decision(id, SharedDecision.Pinned, "1", ids.Forum);
+            yield return MovedObject.Decision(id, TopicKinds.Pinned, "1", ids.Forum);
         if (topic.Tags.Count == 0)
             yield break;
         List<string> tags = [.. topic.Tags.Select(TagOf).OfType<string>().DistinctBy(TagKey)];

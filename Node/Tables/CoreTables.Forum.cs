@@ -1,4 +1,5 @@
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
@@ -24,11 +25,11 @@ public static partial class CoreTables
         Export = new("decision") { Where = $"NOT ({ErasureSql.EndsCopyOfReport})" },
         Erasure =
         [
-            new(Erasure.Account, "id", ("value", "IF(x.property IN ('account-name', 'about'), '', x.value)"), ("reason", "''"))
+            new(Erasure.Account, "id", DecisionValue(Erasure.Account), ("reason", "''"))
             {
                 Through = "SELECT d.id FROM account a JOIN decision d ON d.subject_id = a.id WHERE a.id IN @subjects",
             },
-            new(Erasure.Title, "id", ("value", $"'{Erasure.NoTitle}'"))
+            new(Erasure.Title, "id", DecisionValue(Erasure.Title))
             {
                 Through = """
                     SELECT d.id FROM decision e JOIN decision d USING (subject_id, property)
@@ -36,16 +37,16 @@ public static partial class CoreTables
                     """,
             },
             .. Erasure.OfCopies(
-                new(Erasure.Post, "subject_id", DecisionReason, HeldWord),
+                new(Erasure.Post, "subject_id", DecisionReason, DecisionValue(Erasure.Post)),
                 new(Erasure.Post, "subject_id", DecisionReason) { Through = "SELECT r.id FROM report r WHERE r.post_id IN @subjects" },
-                new(Erasure.Post, "subject_id", DecisionReason, HeldWord)
+                new(Erasure.Post, "subject_id", DecisionReason, DecisionValue(Erasure.Post))
                 {
                     Through = ErasureSql.TopicsOfFirstPosts,
                     Where = "x.property = 'waits'",
                 },
                 new(Erasure.Post, "id", DecisionReason) { Through = ErasureSql.MovesOfPosts, Where = ErasureSql.MayBeOfMove },
                 new(Erasure.File, "subject_id", DecisionReason),
-                Erasure.Wherever(Erasure.File, ErasureSql.NamesErasedPicture, ("value", $"'{Erasure.NoTitle}'")) with
+                Erasure.Wherever(Erasure.File, ErasureSql.NamesErasedPicture, DecisionValue(Erasure.File)) with
                 {
                     Reads = "document",
                 },
@@ -59,7 +60,6 @@ public static partial class CoreTables
         ],
         Move = Move.Stays,
         Followed = ["subject_id", "property"],
-        Grants = GrantingDecisions.Condition,
     };
 
     public static readonly Table Channel = new()
@@ -264,9 +264,7 @@ public static partial class CoreTables
 
     private static (string Column, string Value) RevisionReason => ("reason", "IF(x.kind = 'erase', x.reason, '')");
 
-    /// <summary>The word for which a post was held is a part of its text.</summary>
-    private static (string Column, string Value) HeldWord =>
-        ("value", $"IF(x.property = 'waits' AND x.value LIKE 'wait:word:%', 'wait:word:{Erasure.NoTitle}', x.value)");
+    private static (string Column, string Value) DecisionValue(string erased) => ("value", DecisionKinds.ValueAfterErasing(erased));
 
     /// <summary>Of the rows that a repeated request has written, the earliest counts.</summary>
     private static string IsNoRepetition(string table) =>

@@ -1,3 +1,5 @@
+using Connect.Node.Decisions;
+
 namespace Connect.Node.Tables;
 
 /// <summary>Content that leaves the rows of a table when a decision erases a subject (docs/adr/0024).</summary>
@@ -10,23 +12,23 @@ namespace Connect.Node.Tables;
 public sealed record Erasure(string Of, string Column, params (string Column, string Value)[] Leaves)
 {
     /// <summary>The property of a decision to erase.</summary>
-    public const string Property = "erased";
+    public const string Property = ErasureKinds.Erased;
 
     /// <summary>The subject is a post; a file; the topic of a drawing; any revision of a document, whose key stays erased.</summary>
-    public const string Post = "post",
-        File = "file",
-        Drawing = "drawing",
-        Document = "document";
+    public const string Post = ErasureKinds.Post,
+        File = ErasureKinds.File,
+        Drawing = ErasureKinds.Drawing,
+        Document = ErasureKinds.Document;
 
     /// <summary>The subject is an account that is closed; a decision on a title, whose topic loses all earlier ones.</summary>
-    public const string Account = "account",
-        Title = "title";
+    public const string Account = ErasureKinds.Account,
+        Title = ErasureKinds.Title;
 
     /// <summary>The subject is a report, which loses its copy of the post.</summary>
-    public const string Report = "report";
+    public const string Report = ErasureKinds.Report;
 
     /// <summary>What remains of an erased title.</summary>
-    public const string NoTitle = "…";
+    public const string NoTitle = ErasureKinds.NoTitle;
 
     /// <summary>What remains of the name of a file. A name without an ending is not valid.</summary>
     public const string NoFileName = "erased.bin";
@@ -71,14 +73,7 @@ public sealed record Erasure(string Of, string Column, params (string Column, st
     public static IReadOnlyList<Erasure> OfCopies(params Erasure[] rules) => [.. rules.Select(rule => rule with { NeedsCopies = true })];
 
     /// <summary>The schema step that all members need before such a subject is erased. Otherwise their rows would differ.</summary>
-    public static int StepOf(string kind) =>
-        kind switch
-        {
-            Post or File => 1,
-            Account or Title => 15,
-            Report => 20,
-            _ => 13,
-        };
+    public static int StepOf(string kind) => ErasureKinds.StepOf(kind);
 
     /// <summary>What a table loses: what it declares, and its private rows when their account is closed. These rows stay, because a repair
     /// would bring them back. They become their own owners, and have no content.</summary>

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Dapper;
 
 namespace Connect.Node.Tables;
@@ -8,20 +9,20 @@ namespace Connect.Node.Tables;
 /// the words, so they must not change.</summary>
 public static class RestrictionKind
 {
-    public const string Bans = "bans",
-        ReadOnly = "read-only accounts",
-        Versions = "hidden versions of posts",
+    public const string Bans = AccountKinds.Bans,
+        ReadOnly = AccountKinds.ReadOnlyAccounts,
+        Versions = PostKinds.HiddenVersions,
         Erasures = "erased drawings, documents and accounts",
-        Names = "changed names",
-        Writers = "channels in which only some can write",
+        Names = ProfileKinds.Names,
+        Writers = ChannelKinds.SomeWriters,
         Tokens = "tokens for other people",
-        Merges = "merged accounts",
-        Removals = "removals of all posts",
-        MembersOnly = "a board for members only",
-        SignUp = "sign-up requirements and blocked names",
+        Merges = AccountKinds.Merges,
+        Removals = AccountKinds.Removals,
+        MembersOnly = EntryKinds.ClosedBoard,
+        SignUp = EntryKinds.Requirements,
         MailHost = "a mail server that was set in the browser",
         SeparateLinks = "sign-in providers with links of their own",
-        StaffNotes = "notes for staff",
+        StaffNotes = PostKinds.StaffNotes,
         ReportCopies = "erasing the copies in open reports (close these first)",
         FilesInBucket = "files in a bucket (first run: connect files move database)",
         LargeFiles = "files above 8 MiB (erase these first)",
@@ -30,7 +31,7 @@ public static class RestrictionKind
         Addresses = "a node with a name, IPv6 or NAT (first run there: connect init --address IPV4 --listen IPV4)",
         Copies = "erased copies of texts",
         Clocks = "changes with a time in the future",
-        ProgramAccess = "limits of programs and tokens";
+        ProgramAccess = CredentialKinds.ProgramAccess;
 
     /// <summary>Far more than there are, so that none is left out.</summary>
     private const int MaxKinds = 100;
@@ -66,11 +67,11 @@ public static class RestrictionKind
         kind switch
         {
             Bans or ReadOnly or Versions or Erasures or Names or Writers or Tokens or Merges or Removals or MembersOnly => 12,
-            SignUp or MailHost or SeparateLinks => 20,
-            StaffNotes or Copies or Clocks or ProgramAccess => 19,
+            MailHost or SeparateLinks => 20,
+            Copies or Clocks or ProgramAccess => 19,
             ReportCopies => 20,
             FilesInBucket or LargeFiles or DoubledParts or UncheckedFiles or Addresses => 21,
-            _ => BoardSchema.Steps.Count,
+            _ => DecisionKinds.All.FirstOrDefault(d => d.Restriction == kind && d.Step > 0)?.Step ?? BoardSchema.Steps.Count,
         };
 
     /// <summary>The end of a sentence about a release, after "does" or "may"; null if it enforces all these kinds.</summary>

@@ -47,7 +47,8 @@ public sealed class Table
     public required IReadOnlyList<string>? Followed { get; init; }
 
     /// <summary>An SQL condition: the row <c>x</c> can give somebody access or more readers. A repair that cannot know whether such a row
-    /// was deleted asks the operator. Rows that restrict must not match, because they would not count meanwhile.</summary>
+    /// was deleted asks the operator. Rows that restrict must not match, because they would not count meanwhile. Decisions are
+    /// judged by their kinds instead.</summary>
     public string Grants { get; init; } = Always;
 
     /// <summary>If rows change: the column with the time by which they are followed, instead of <c>id</c>.</summary>

@@ -1,4 +1,5 @@
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Daemon;
@@ -133,25 +134,54 @@ public sealed class DeletionEvidenceTests(TestServers servers)
         [
             ("role", "member", true),
             ("role", "administrator", true),
+            ("role", "moderator", true), // without the held promotion, it would be one itself
             ("role", "member", false),
             ("role", "reader", false),
-            ("banned", "2030", false),
+            ("banned", "2030-01-01T00:00:00.0000000Z", false),
+            ("banned", "2029-01-01T00:00:00.0000000Z", true),
+            ("banned", "2031-01-01T00:00:00.0000000Z", false),
             ("banned", "", true),
             ("audience", "members", false),
             ("audience", "people", false),
             ("audience", "members", true),
             ("audience", "moderators", false),
             ("audience", "", true),
+            ("reader-abc", "+1", true),
+            ("reader-abc", "-1", false),
+            ("board-members-only", "1", false),
+            ("board-members-only", "1", false),
+            ("board-members-only", "", true),
+            ("channel", Key(70), false),
+            ("channel", Key(71), true),
+            ("channel", Key(72), true),
             ("waits", "", true),
             ("erased", "post", false),
             ("title", "", false),
             ("reset", "", true),
             ("of-a-later-release", "1", true),
         ];
+        // The subject is also a topic in the public channel 71. Channel 70 is for members, and 72 has not arrived.
+        await server.AdminAsync(
+            $"""
+            INSERT IGNORE INTO connect.channel (id) VALUES (0x{Key(70)}), (0x{Key(71)});
+            INSERT IGNORE INTO connect.topic (id, channel_id) VALUES ('s', 0x{Key(71)});
+            INSERT INTO connect.decision (id, node, subject_id, property, value, author_id, reason)
+              VALUES (0x{Guid.CreateVersion7():N}, 1, 0x{Key(70)}, 'audience', 'members', 'a', '')
+            """
+        );
         var values = decisions.Select((d, i) => $"(0x{Key(i + 1)}, 1, 's', '{d.Property}', '{d.Value}', 'a', '')");
         await server.AdminAsync($"INSERT INTO connect.decision VALUES {string.Join(',', values)}");
         var granting = await GrantingAsync("decision", decisions.Select((_, i) => Key(i + 1)));
         Assert.Equal(decisions, decisions.Select((d, i) => (d.Property, d.Value, granting.Contains(Key(i + 1)))));
+        Assert.Empty(await GrantingAsync("decision", [Key(3)]));
+        Guid[] some =
+        [
+            Guid.Parse(Key(2)),
+            Guid.Parse(Key(3)),
+            Guid.Parse(Key(Array.FindIndex(decisions, d => d.Property == "erased") + 1)),
+        ];
+        var effects = await daemon.RunAsync(connection => DecisionEffects.Of(connection, some), Soon, Cancel);
+        Assert.Equal([Effect.Grants, Effect.Restricts, Effect.Restricts | Effect.Erases], some.Select(id => effects[id]));
 
         await server.AdminAsync(
             "INSERT INTO connect.api_token_grant VALUES "

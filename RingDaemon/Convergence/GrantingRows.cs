@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -15,6 +16,8 @@ public static class GrantingRows
     {
         if (!BoardSchema.Tables.Contains(table))
             throw new ArgumentException($"'{table}' is not a replicated table.", nameof(table));
+        if (table == CoreTables.Decision.Name)
+            return [.. DecisionEffects.Granting(connection, keys.Select(key => Guid.ParseExact(key, "N"))).Select(id => $"{id:N}")];
         var grants = CoreTables.All.FirstOrDefault(declared => declared.Name == table)?.Grants ?? Table.Always;
         return
         [

@@ -1,13 +1,11 @@
 using System.Collections;
 using System.Data.Common;
 using System.Globalization;
-using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 using Dapper;
-using static Connect.BoardWeb.Data.Decisions.DecisionProperty;
 
 namespace Connect.BoardWeb.Data.Rows;
 
@@ -113,44 +111,14 @@ public static class IgnoredRows
     private static string? KeptValue(DbConnection connection, NewRow ignored, string? shown)
     {
         var (property, value) = ((string)ignored["property"]!, (string)ignored["value"]!);
-        return property switch
-        {
-            Role => RankOfRole(value) > RankOfRole(shown) ? shown ?? Roles.Member : null,
-            ChannelAudience or TopicAudience or "openers" or "writers" => Narrows(value, shown ?? "") ? null : shown,
-            Banned or ReadOnly or Removal.Property => string.CompareOrdinal(value, shown) < 0 ? shown : null,
-            Locked or Hidden or Archived or Deleted or GroupProperty.Deleted or EntrySettings.MembersOnlyProperty => value is ""
-                ? shown
-                : null,
-            BoardChannels => value is "" ? null : shown ?? "",
-            BoardSignUp => shown is nameof(SignUpPolicy.Everybody) ? null : shown,
-            Review or Word or GroupProperty.Visibility or GroupProperty.MemberList or GroupProperty.Mention => shown,
-            Channel => shown
-                ?? connection
-                    .QueryOnce<string>("SELECT LOWER(HEX(channel_id)) FROM topic WHERE id = @me", ignored.IdIn("subject_id"))
-                    .FirstOrDefault(),
-            // The people whom a channel names.
-            _ when property.Split('-') is ["reader" or "opener" or "writer" or "mod", _] && value.StartsWith('+') => shown
-                ?? $"-{value[1..]}",
-            _ => null,
-        };
-    }
-
-    private static int RankOfRole(string? role) => Roles.All.ToList().IndexOf(string.IsNullOrEmpty(role) ? Roles.Member : role);
-
-    /// <summary>True if an audience has nobody whom the other lacks. Each can name a parent channel.</summary>
-    private static bool Narrows(string audience, string other)
-    {
-        var (parts, others) = (audience.Split(" in "), other.Split(" in "));
-        return Rank(parts[0]) >= Rank(others[0]) && (others.Length == 1 || parts[^1] == others[^1] || parts[0] is "moderators");
-
-        static int Rank(string name) =>
-            name switch
-            {
-                "" or "everybody" => 0,
-                "members" => 1,
-                "people" => 2,
-                _ => 3,
-            };
+        var values = DecisionKinds.ValuesOf(property);
+        if (!values.IsState || !values.EffectOf(shown, value).HasFlag(Effect.Grants))
+            return null;
+        if (shown is not null || property != TopicKinds.Channel)
+            return shown ?? values.Initial(value);
+        return connection
+            .QueryOnce<string>("SELECT LOWER(HEX(channel_id)) FROM topic WHERE id = @me", ignored.IdIn("subject_id"))
+            .FirstOrDefault();
     }
 
     private static bool Is(NewRow row, string flag) => Convert.ToBoolean(row[flag], CultureInfo.InvariantCulture);

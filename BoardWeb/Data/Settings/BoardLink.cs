@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Data.Settings;
 
@@ -7,7 +8,7 @@ namespace Connect.BoardWeb.Data.Settings;
 /// <param name="Position">Links are sorted by it.</param>
 public sealed partial record BoardLink(bool IsInHeader, int Position, string Address, string Text)
 {
-    public const string Prefix = "board-link-";
+    public const string Prefix = AppearanceKinds.OfLinks;
 
     /// <summary>Together they fit into the value of a decision.</summary>
     public const int MaxAddress = 340,

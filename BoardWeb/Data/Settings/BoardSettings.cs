@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Languages;
+using Connect.Node.Decisions;
 using Connect.Node.Files;
 using Connect.Node.Settings;
 
@@ -52,7 +53,7 @@ public sealed record BoardSettings(
     public const int Accents = 10;
 
     /// <summary>The property for <see cref="HasOwner"/>.</summary>
-    public const string OwnerProperty = "board-owner";
+    public const string OwnerProperty = EntryKinds.Owner;
 
     /// <summary>The colors of links and buttons in the light color scheme, as in the stylesheet. The last one is the default.</summary>
     private static readonly string[] Colors =

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Data.Settings;
 
@@ -14,18 +15,18 @@ public sealed record EntrySettings(bool MembersOnly, string Contact, string Sign
     public const int MaxText = 200;
 
     /// <summary>The first schema step whose releases enforce <see cref="MembersOnly"/>.</summary>
-    public const int Step = 15;
+    public const int Step = EntryKinds.MembersOnlyStep;
 
     /// <summary>The kind of the <see cref="Writes.NewRestriction"/> for <see cref="MembersOnly"/>.</summary>
     public const string Restriction = Node.Tables.RestrictionKind.MembersOnly;
 
-    public const string MembersOnlyProperty = "board-members-only";
+    public const string MembersOnlyProperty = EntryKinds.MembersOnly;
 
-    public const string ConfirmProperty = "board-confirm";
+    public const string ConfirmProperty = EntryKinds.Confirm;
 
-    private const string ContactProperty = "board-contact",
-        QuestionProperty = "board-question",
-        AnswersProperty = "board-answers";
+    private const string ContactProperty = EntryKinds.Contact,
+        QuestionProperty = EntryKinds.Question,
+        AnswersProperty = EntryKinds.Answers;
 
     public static readonly EntrySettings Default = Of(SubjectState.Empty);
 

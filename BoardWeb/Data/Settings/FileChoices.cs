@@ -1,5 +1,6 @@
 using System.Globalization;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Decisions;
 using Connect.Node.Files;
 
 namespace Connect.BoardWeb.Data.Settings;
@@ -19,10 +20,10 @@ public enum FileGroup
 /// <param name="Endings">Files with these endings are downloads, whatever they contain. In lower case, without dots.</param>
 public sealed record FileChoices(int? Largest, int? PerDay, int? Total, IReadOnlyList<FileGroup> Refused, IReadOnlyList<string> Endings)
 {
-    public const string LargestProperty = "board-file-size",
-        PerDayProperty = "board-file-day",
-        TotalProperty = "board-file-total",
-        EndingsProperty = "board-file-endings";
+    public const string LargestProperty = SettingKinds.FileSize,
+        PerDayProperty = SettingKinds.FilesPerDay,
+        TotalProperty = SettingKinds.FileTotal,
+        EndingsProperty = SettingKinds.FileEndings;
 
     /// <summary>In MiB: about 100 TB.</summary>
     public const int MaxSize = 100_000_000;

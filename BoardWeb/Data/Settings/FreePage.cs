@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Data.Settings;
 
@@ -18,7 +19,7 @@ public enum PageReaders
 /// <param name="Text">The id of its Markdown in <see cref="AppearanceTexts"/>.</param>
 public sealed record FreePage(string Slug, string Title, PageReaders Readers, bool IsInFooter, Guid Text)
 {
-    public const string Prefix = "board-page-",
+    public const string Prefix = AppearanceKinds.OfPages,
         Folder = "/pages/";
 
     /// <summary>The slugs of the pages that are offered.</summary>

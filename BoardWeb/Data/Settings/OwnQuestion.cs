@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Data.Settings;
 
@@ -6,7 +7,7 @@ namespace Connect.BoardWeb.Data.Settings;
 /// <param name="Key">One of <see cref="Keys"/>. They give the order.</param>
 public sealed record OwnQuestion(string Key, string Text, bool IsRequired)
 {
-    public const string PropertyPrefix = "board-question-";
+    public const string PropertyPrefix = EntryKinds.OfOwnQuestions;
 
     private const string Required = "required: ",
         Optional = "optional: ";

@@ -1,8 +1,6 @@
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Pages;
-using Connect.BoardWeb.Pages.Moderation;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Closing;
 
@@ -14,8 +12,6 @@ internal sealed class ClosingFeature : Feature
         services.AddSingleton<AccountClosing>().AddSingleton<ClosedAccounts>().AddSingleton<Remains>().AddProjection<RemainsWatch>();
         services.AddSingleton(new PagePart(PageSlot.OwnData, "/Features/Closing/_CloseRow.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.PersonForStaff, "/Features/Closing/_CloseOther.cshtml"));
-        services.AddSingleton(new LogText(Erasure.Property, Erasure.Account, about => T.Html("Log.AccountClosed", about)));
-        services.AddSingleton(new LogText(DecisionProperty.PostsErased, null, about => T.Html("Log.PostsErased", about)));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => ClosingEndpoints.Map(api);

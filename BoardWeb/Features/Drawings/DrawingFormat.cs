@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Drawings;
@@ -20,7 +21,7 @@ public sealed partial record DrawingFormat(
 )
 {
     /// <summary>The decision with the format. It is written with the topic, and never changes.</summary>
-    public const string Property = "drawing";
+    public const string Property = TopicKinds.Drawing;
 
     public const string Whiteboard = "whiteboard",
         Canvas = "canvas";

@@ -7,6 +7,7 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Drawings;
@@ -28,7 +29,7 @@ public sealed class DrawingWriter(
     public const int MaxEdits = 200;
 
     /// <summary>The property of decisions that name the edits of moderators. Only for the log.</summary>
-    public const string Logged = "drawing-edit";
+    public const string Logged = TopicKinds.DrawingEdit;
 
     /// <summary>The drawing of a topic, if the user can change it.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>

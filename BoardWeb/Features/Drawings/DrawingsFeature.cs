@@ -2,9 +2,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
-using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Publishing.Files;
-using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Drawings;
 
@@ -21,11 +19,6 @@ internal sealed class DrawingsFeature : Feature
         AddTopicField<DrawingFormat>(services, DrawingFormat.Property);
         services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Drawings/_NewDrawing.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/Drawings/_Drawing.cshtml"));
-        services.AddSingleton(new LogText(DrawingFormat.Property, null, about => T.Html("Log.Drawing", about)));
-        services.AddSingleton(new LogText(DrawingWriter.Logged, EditOp.Clear, about => T.Html("Log.DrawingCleared", about)));
-        services.AddSingleton(new LogText(DrawingWriter.Logged, EditOp.Restore, about => T.Html("Log.DrawingRestored", about)));
-        services.AddSingleton(new LogText(DrawingWriter.Logged, null, about => T.Html("Log.DrawingProtected", about)));
-        services.AddSingleton(new LogText(Erasure.Property, Erasure.Drawing, about => T.Html("Log.DrawingErased", about)));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write)

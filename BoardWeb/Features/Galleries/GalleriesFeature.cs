@@ -2,7 +2,6 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Pages;
-using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Web;
 using Connect.Node.Tables;
@@ -23,7 +22,6 @@ internal sealed class GalleriesFeature : Feature
         services.AddSingleton(new ChannelKind(Kind, "pictures", CoreTables.Document.Step));
         services.AddSingleton(new ErrorFormat(["/api/upload", "/api/list_keys", "/api/key"], GalleryEndpoints.Failure));
         services.AddSingleton(new PagePart(PageSlot.Pools, "/Features/Galleries/_DeleteLink.cshtml"));
-        services.AddSingleton(new LogText(GalleryWriter.Cleared, null, about => T.Html("Log.GalleryCleared", about)));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => app.MapGallery();

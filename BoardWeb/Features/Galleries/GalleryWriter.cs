@@ -8,6 +8,7 @@ using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
+using Connect.Node.Decisions;
 using Connect.Node.Files;
 
 namespace Connect.BoardWeb.Features.Galleries;
@@ -42,7 +43,7 @@ public sealed class GalleryWriter(
 )
 {
     /// <summary>The property of the decision to delete all pictures of a gallery. Only for the log.</summary>
-    public const string Cleared = "gallery-cleared";
+    public const string Cleared = ChannelKinds.GalleryCleared;
 
     /// <summary>The side of a thumbnail in pixels. The grid shows half of it, for screens with a high resolution.</summary>
     private const int ThumbnailSide = 400;

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Groups;
@@ -16,7 +17,7 @@ internal sealed record AuthorTitle(string Text);
 public sealed class GroupTitles(GroupDirectory groups, BoardDatabase database, DecisionReader decisions) : IProjection, IPostPart
 {
     /// <summary>Account: the group whose title it shows, as <see cref="DecisionProperty.IdText"/>; the empty id for no title.</summary>
-    public const string Property = "shown-title";
+    public const string Property = ProfileKinds.ShownTitle;
 
     private readonly Lock _gate = new();
     private Dictionary<Guid, string> _choices = [];

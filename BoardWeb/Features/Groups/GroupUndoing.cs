@@ -5,6 +5,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Groups;
 
@@ -20,8 +21,7 @@ internal sealed class GroupUndoing(
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
         var (steps, table) = (new List<UndoStep>(), await groups.CurrentAsync(cancel));
-        var ofGroups = scope.Entries.Where(entry => GroupProperty.IsOfGroup(entry.Property) || entry.Property == GroupProperty.Members);
-        foreach (var entries in ofGroups.GroupBy(entry => entry.Subject))
+        foreach (var entries in scope.With(Undo.Group).GroupBy(entry => entry.Subject))
         {
             if (table.Find(entries.Key) is not { } group)
                 continue;
@@ -30,7 +30,7 @@ internal sealed class GroupUndoing(
             var created = entries.Any(entry => entry.Id == group.Id) ? UndoScope.OfCreation(ofSettings) : [];
             if (created.Count > 0)
                 steps.Add(UndoStep.Impossible(created, T["Rewind.Not.Created"]));
-            var all = (await scope.ReverseAsync(ofSettings.Except(created), cancel)).ConvertAll(undo => undo.OrInitially(InitialOf(undo)));
+            var all = (await scope.ReverseAsync(ofSettings.Except(created), cancel)).ConvertAll(undo => undo.OrInitially());
             Func<UndoWork, Task> plan = work => PlanSettingsAsync(work, group, all.FindAll(undo => undo.State == UndoState.Possible));
             steps.AddRange(all.Select(undo => undo.ToStep(plan)));
             var (memberships, formerOwners) = await MembershipsAsync(scope, group, cancel);
@@ -45,22 +45,6 @@ internal sealed class GroupUndoing(
     }
 
     private static bool IsAboutOwner(Reversal undo) => NamedPeople.IsProperty(undo.Property, GroupProperty.OfOwners);
-
-    private static string InitialOf(Reversal undo) =>
-        undo.Property switch
-        {
-            GroupProperty.Messages => Group.NameOf(GroupWriter.Usual.Messages),
-            GroupProperty.Joining => Group.NameOf(GroupWriter.Usual.Joining),
-            _ => "",
-        };
-
-    private static bool Opens(Reversal undo) =>
-        undo.Property switch
-        {
-            GroupProperty.Deleted => undo.Before.Length == 0,
-            GroupProperty.Joining => Group.JoiningNamed(undo.Before) > Group.JoiningNamed(undo.Current),
-            _ => Group.AudienceNamed(undo.Before) < Group.AudienceNamed(undo.Current),
-        };
 
     /// <summary>The memberships that the person has changed, and those among them who were owners until then. A person who has left by
     /// themselves is not added again.</summary>
@@ -138,7 +122,7 @@ internal sealed class GroupUndoing(
             Title: Of(GroupProperty.Title),
             AllowMoreReaders: work.IsAllowed
         );
-        if (all.Exists(Opens))
+        if (all.Exists(undo => undo.Grants))
             work.AddsRights(T["Rewind.Ask.Group", group.Name]);
         work.Calls.Add(() => settings.SaveAsync(work.User, group.Id, wanted, CancellationToken.None));
         return Task.CompletedTask;

@@ -5,7 +5,6 @@ using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Administration;
 using Connect.BoardWeb.Pages.Frame;
-using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Notifications;
 
@@ -23,7 +22,6 @@ internal sealed class GroupsFeature : Feature
         services.AddSingleton<INoticeDetails, GroupNotices>().AddSingleton<IOpenWork, OpenRequests>();
         foreach (var kind in GroupNotices.Kinds)
             services.AddSingleton(kind);
-        services.AddSingleton(new LogText(GroupTitles.Property, null, _ => T.Html("Log.TitleChosen")));
         services.AddSingleton(
             new Section(SectionGroup.People, 20, "/admin/groups", () => T["Groups"])
             {

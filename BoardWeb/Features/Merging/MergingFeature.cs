@@ -3,7 +3,6 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Pages;
-using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Features.Merging;
@@ -14,17 +13,11 @@ internal sealed class MergingFeature : Feature
     public override void AddServices(IServiceCollection services)
     {
         services.AddSingleton<AccountMerging>().AddSingleton<AccountClaims>();
-        services.AddSingleton<IUndoRule>(new PlainUndo(AccountProperty.Merged) { Writer = UndoAsync });
-        services.AddSingleton<IUndoRule>(new NothingToUndo(AccountProperty.Received));
+        services.AddSingleton(new UndoWriter(AccountProperty.Merged, UndoAsync));
         services.AddSingleton(new PagePart(PageSlot.OwnData, "/Features/Merging/_ClaimRow.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Merging/_Merges.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.PersonForStaff, "/Features/Merging/_MergeRow.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.Reset, "/Features/Merging/_ClaimInstead.cshtml"));
-        services.AddSingleton(new LogText(AccountProperty.Merged, "", about => T.Html("Log.AccountUnmerged", about)));
-        services.AddSingleton(new LogText(AccountProperty.Merged, null, about => T.Html("Log.AccountMerged", about)));
-        services.AddSingleton(new LogText(AccountProperty.Received, null, about => T.Html("Log.AccountReceived", about)));
-        services.AddSingleton(new LogText(AccountProperty.Claimed, "", about => T.Html("Log.AccountClaimedByCode", about)));
-        services.AddSingleton(new LogText(AccountProperty.Claimed, null, about => T.Html("Log.AccountClaimed", about)));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => MergingEndpoints.Map(api);

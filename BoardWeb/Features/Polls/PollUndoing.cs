@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Polls;
@@ -16,7 +17,7 @@ internal sealed class PollUndoing(PostReader posts) : IUndoRule
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
         var steps = new List<UndoStep>();
-        var entries = scope.With(DecisionProperty.Post).Where(entry => entry.Value == RevisionKind.Edit).ToLookup(entry => entry.Subject);
+        var entries = scope.With(Undo.Post).Where(entry => entry.Value == RevisionKind.Edit).ToLookup(entry => entry.Subject);
         foreach (var some in entries.Select(of => of.Key).Chunk(UndoScope.ReadAtOnce))
         foreach (var post in (await posts.FindAsync(some, scope.User, cancel)).Values.Where(p => !p.IsErased && Poll.LastOf(p) is not null))
         {

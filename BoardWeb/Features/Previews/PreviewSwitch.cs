@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Previews;
@@ -9,7 +10,7 @@ namespace Connect.BoardWeb.Features.Previews;
 public sealed class PreviewSwitch(DecisionReader decisions) : IProjection
 {
     /// <summary>The board: <see cref="DecisionProperty.Yes"/> or empty.</summary>
-    public const string Property = "board-previews";
+    public const string Property = SettingKinds.Previews;
 
     /// <summary>Null while previews are off.</summary>
     private volatile Decision? _turnedOn;

@@ -2,8 +2,6 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Pages;
-using Connect.BoardWeb.Pages.Moderation;
-using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Features.Previews;
 
@@ -18,11 +16,6 @@ internal sealed class PreviewsFeature : Feature
         services.AddSingleton<PreviewWriter>().AddSingleton<PreviewWork>().AddHostedService(p => p.GetRequiredService<PreviewWork>());
         services.AddWithJobs<MissedPreviews>();
         services.AddSingleton(new PagePart(PageSlot.BoardSettings, "/Features/Previews/_PreviewSwitch.cshtml"));
-        services.AddSingleton(new LogText(PreviewSwitch.Property, "", _ => T.Html("Previews.LogOff")));
-        services.AddSingleton(new LogText(PreviewSwitch.Property, null, _ => T.Html("Previews.LogOn")));
-        services.AddSingleton<IUndoRule>(
-            new PlainUndo(PreviewSwitch.Property) { Question = undo => undo.Before.Length > 0 ? T["Previews.AskUndo"] : null }
-        );
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => PreviewPictures.Map(app);

@@ -4,7 +4,6 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Pages;
-using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Features.Profiles;
@@ -15,12 +14,11 @@ internal sealed class ProfilesFeature : Feature
     public override void AddServices(IServiceCollection services)
     {
         services.AddSingleton<ProfileWriter>();
-        services.AddSingleton<IUndoRule>(new PlainUndo(DecisionProperty.Name, DecisionProperty.About) { Writer = UndoAsync });
+        services.AddSingleton(new UndoWriter(DecisionProperty.Name, UndoAsync));
+        services.AddSingleton(new UndoWriter(DecisionProperty.About, UndoAsync));
         services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Profiles/_About.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.PersonForStaff, "/Features/Profiles/_EditOther.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.OwnProfile, "/Features/Profiles/_ProfileRow.cshtml"));
-        services.AddSingleton(new LogText(DecisionProperty.Name, null, about => T.Html("Log.Renamed", about)));
-        services.AddSingleton(new LogText(DecisionProperty.About, null, about => T.Html("Log.About", about)));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => ProfileEndpoints.Map(api);
@@ -29,7 +27,7 @@ internal sealed class ProfilesFeature : Feature
     {
         if (await work.Service<AccountReader>().FindAsync(undo.Subject, CancellationToken.None) is not { } account)
             return WriteResult.Unchanged;
-        var name = undo.Earlier is null ? account.FirstName : NameQueries.NameIn(undo.Earlier);
+        var name = undo.Before.Length == 0 ? account.FirstName : NameQueries.NameIn(undo.Before);
         ProfileChange change = undo.Property == DecisionProperty.Name ? new(name, null, work.Reason) : new(null, undo.Before, work.Reason);
         return await work.Service<ProfileWriter>().ChangeAsync(work.User, account, change, CancellationToken.None);
     }

@@ -2,7 +2,6 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
-using Connect.BoardWeb.Pages.Moderation;
 
 namespace Connect.BoardWeb.Features.Removals;
 
@@ -19,8 +18,6 @@ internal sealed class RemovalsFeature : Feature
             .AddProjection<MergedRemovalWatch>();
         services.AddSingleton(new PagePart(PageSlot.PersonForStaff, "/Features/Removals/_OfPerson.cshtml"));
         services.AddSingleton(new PagePart(PageSlot.BelowThePost, "/Features/Removals/_OfPost.cshtml"));
-        services.AddSingleton(new LogText(Removal.Property, "", about => T.Html("Log.AllRestored", about)));
-        services.AddSingleton(new LogText(Removal.Property, null, about => T.Html("Log.AllRemoved", about)));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => RemovalEndpoints.Map(api);

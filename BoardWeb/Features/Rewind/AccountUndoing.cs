@@ -1,11 +1,12 @@
-using System.Globalization;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
@@ -15,19 +16,10 @@ internal sealed class AccountUndoing(AccountReader accounts, DecisionWriter deci
     /// <summary>A <see cref="Removal"/> with three ids. The writer adds later posts to a shorter one.</summary>
     private const int FullRemoval = 96;
 
-    /// <summary>A removal must follow its ban.</summary>
-    private static readonly string[] Properties =
-    [
-        DecisionProperty.Role,
-        DecisionProperty.Banned,
-        DecisionProperty.ReadOnly,
-        Removal.Property,
-    ];
-
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
         var steps = new List<UndoStep>();
-        var found = (await scope.ReverseAsync(scope.With(Properties), cancel)).Select(Normalized).ToLookup(undo => undo.Subject);
+        var found = (await scope.ReverseAsync(scope.With(Undo.Account), cancel)).Select(Normalized).ToLookup(undo => undo.Subject);
         foreach (var some in found.Select(of => of.Key).Chunk(UndoScope.ReadAtOnce))
         foreach (var account in await accounts.FindAsync(some, cancel))
         {
@@ -50,39 +42,14 @@ internal sealed class AccountUndoing(AccountReader accounts, DecisionWriter deci
             }
             : step;
 
-    private static DateTimeOffset? EndIn(string value) =>
-        DateTimeOffset.TryParse(value, CultureInfo.InvariantCulture, out var end) ? end : null;
-
-    private static int RankOf(string role) => Roles.All.TakeWhile(other => other != role).Count();
-
     private static Task PlanAsync(UndoWork work, AccountView account, IEnumerable<Reversal> all)
     {
-        foreach (var undo in all.OrderBy(undo => Array.IndexOf(Properties, undo.Property)))
+        // A removal must follow its ban.
+        foreach (var undo in all.OrderBy(undo => undo.Property == Removal.Property))
         {
-            var restricts = undo.Property switch
-            {
-                DecisionProperty.Banned => NewRestriction.Bans,
-                DecisionProperty.ReadOnly => NewRestriction.ReadOnly,
-                Removal.Property => Removal.Restriction,
-                _ => null,
-            };
-            var question = undo.Property switch
-            {
-                DecisionProperty.Role => T["Rewind.Ask.Role", account.Name, T["Role." + undo.Before]],
-                Removal.Property => T["Rewind.Ask.Removal", account.Name],
-                _ when account.IsClosed => T["Rewind.Ask.Unblock"],
-                DecisionProperty.Banned when undo.Before.Length == 0 => T["Rewind.Ask.Ban", account.Name],
-                DecisionProperty.Banned => T["Rewind.Ask.ShorterBan", account.Name],
-                _ => T["Rewind.Ask.Restriction", account.Name],
-            };
-            // Ends are stored in a form that sorts by time.
-            var isMore =
-                undo.Property == DecisionProperty.Role
-                    ? RankOf(undo.Before) > RankOf(undo.Current)
-                    : string.CompareOrdinal(undo.Before, undo.Current) < 0;
-            if (isMore)
-                work.AddsRights(question);
-            work.Plan.Changes.Add(new(account.Id, undo.Property, undo.Before) { Restricts = undo.Before.Length > 0 ? restricts : null });
+            if (undo.Question is { } question)
+                work.AddsRights(account.IsClosed ? T["Rewind.Ask.Unblock"] : question.ToText(account.Name));
+            work.Plan.Changes.Add(undo.ToChange());
         }
         return Task.CompletedTask;
     }
@@ -98,7 +65,7 @@ internal sealed class AccountUndoing(AccountReader accounts, DecisionWriter deci
     {
         return undo switch
         {
-            { Property: DecisionProperty.Role } => undo.OrInitially(Roles.Member),
+            { Property: DecisionProperty.Role } => undo.OrInitially(),
             { Property: Removal.Property, Earlier: { Length: > 0 } end } => undo with
             {
                 Earlier = (Removal.EndedAt(end, Uuid7.TimeOf(undo.Rows.First)) ?? end).PadRight(FullRemoval, '0'),
@@ -107,6 +74,6 @@ internal sealed class AccountUndoing(AccountReader accounts, DecisionWriter deci
             _ => undo with { Earlier = IfLasting(undo.Before), Current = IfLasting(undo.Current) },
         };
 
-        string IfLasting(string value) => EndIn(value) > time.GetUtcNow() ? value : "";
+        string IfLasting(string value) => Values.TimeIn(value) > time.GetUtcNow() ? value : "";
     }
 }

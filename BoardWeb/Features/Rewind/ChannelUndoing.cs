@@ -3,9 +3,9 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
-using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Decisions;
 using Dapper;
 
 namespace Connect.BoardWeb.Features.Rewind;
@@ -16,7 +16,7 @@ internal sealed class ChannelUndoing(ChannelReader channels, ChannelEditing edit
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
         var steps = new List<UndoStep>();
-        var entries = scope.Entries.Where(entry => IsRule(entry.Property) || IsDescription(entry.Property)).ToLookup(d => d.Subject);
+        var entries = scope.With(Undo.Channel | Undo.ChannelAccess).ToLookup(d => d.Subject);
         foreach (var some in entries.Select(of => Ids.Bytes(of.Key)).Chunk(UndoScope.ReadAtOnce))
         {
             const string Sql = "SELECT id, author_id, title FROM channel WHERE id IN @ids";
@@ -31,21 +31,7 @@ internal sealed class ChannelUndoing(ChannelReader channels, ChannelEditing edit
         return steps;
     }
 
-    private static bool IsRule(string property) =>
-        property is DecisionProperty.ChannelAudience or DecisionProperty.Deleted
-        || NamedPeople.IsProperty(property)
-        || NamedPeople.IsProperty(property, NamedPeople.OfModerators)
-        || ChannelRules.IsAboutWriting(property);
-
-    private static bool IsDescription(string property) =>
-        property
-            is DecisionProperty.Title
-                or DecisionProperty.Description
-                or DecisionProperty.Place
-                or DecisionProperty.ChannelColor
-                or DecisionProperty.ChannelAddress
-                or DecisionProperty.TimeZone
-                or DecisionProperty.Archived;
+    private static bool IsRule(string property) => DecisionKinds.Of(property)?.Undo == Undo.ChannelAccess;
 
     /// <param name="title">The one that it was created with.</param>
     private async Task<IEnumerable<UndoStep>> ExamineAsync(
@@ -63,14 +49,7 @@ internal sealed class ChannelUndoing(ChannelReader channels, ChannelEditing edit
         var steps = all.Select(undo => undo.ToStep(plan, channel.IsReplaced ? T["Rewind.Not.Kind"] : null));
         return created.Count == 0 ? steps : steps.Append(UndoStep.Impossible(created, T["Rewind.Not.Created"]));
 
-        string InitialOf(Reversal undo) =>
-            undo.Property switch
-            {
-                DecisionProperty.Title => title,
-                _ when IsRule(undo.Property) && NamedPeople.AccountOf(undo.Current) is { } named =>
-                    $"{NamedPeople.Removed}{DecisionProperty.IdText(named)}",
-                _ => "",
-            };
+        string? InitialOf(Reversal undo) => undo.Property == DecisionProperty.Title ? title : null;
     }
 
     private async Task PlanAsync(UndoWork work, ChannelView channel, List<Reversal> all)
@@ -92,7 +71,7 @@ internal sealed class ChannelUndoing(ChannelReader channels, ChannelEditing edit
             var staying = channel.Rules.Moderators.Intersect(rules.Moderators).ToHashSet();
             work.FirstCalls.Add(() => SaveAsync(channel.Rules with { Read = both, Moderators = staying }));
         }
-        work.Plan.Changes.AddRange(all.Where(u => !IsRule(u.Property)).Select(u => new Change(channel.Id, u.Property, u.Before)));
+        work.Plan.Changes.AddRange(all.Where(u => !IsRule(u.Property)).Select(u => u.ToChange()));
         if (all.Exists(undo => IsRule(undo.Property)))
             work.Calls.Add(SaveAllAsync);
 

@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
@@ -9,7 +10,7 @@ internal sealed class FileUndoing(FileReader files, FileDeletion deletion) : IUn
 {
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
-        var (steps, entries) = (new List<UndoStep>(), scope.With(DecisionProperty.Hidden).ToLookup(entry => entry.Subject));
+        var (steps, entries) = (new List<UndoStep>(), scope.With(Undo.File).ToLookup(entry => entry.Subject));
         foreach (var some in entries.Select(of => of.Key).Chunk(UndoScope.ReadAtOnce))
         {
             var found = (await files.FindAsync(some, cancel)).ToDictionary(file => file.Id);

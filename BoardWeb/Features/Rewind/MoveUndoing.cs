@@ -5,6 +5,7 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
@@ -40,8 +41,7 @@ internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMovi
     }
 
     private static bool IsOfMove(Decision entry) =>
-        entry.Property is DecisionProperty.PostsMoved or DecisionProperty.SplitFrom or DecisionProperty.MergedInto
-        || (entry.Property == DecisionProperty.Hidden && IdMarks.IsDerived(entry.Id));
+        entry.Kind?.Undo == Undo.Move || (entry.Property == DecisionProperty.Hidden && IdMarks.IsDerived(entry.Id));
 
     /// <summary>A post that the person has deleted is restored in an earlier stage.</summary>
     private static (UndoState State, Guid? By) OutcomeOf(UndoScope scope, List<PostView> path)

@@ -6,6 +6,7 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
@@ -17,7 +18,7 @@ internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders
 
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
-        var entries = scope.With(DecisionProperty.Post, DecisionProperty.Version).ToLookup(entry => entry.Subject);
+        var entries = scope.With(Undo.Post).ToLookup(entry => entry.Subject);
         var paths = await PostPaths.ReadAsync(posts, [.. entries.Select(of => of.Key)], scope.User, cancel);
         var (steps, changed) = (new List<UndoStep>(), new List<(PostView Post, Reversal Undo)>());
         foreach (var some in paths.Values.GroupBy(path => path[^1].Id).Chunk(PostsAtOnce))
@@ -113,8 +114,8 @@ internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders
         {
             if (undo.Property == DecisionProperty.Version)
             {
-                work.Plan.Changes.Add(new(undo.Subject, undo.Property, undo.Before) { Restricts = NewRestriction.Versions });
-                if (undo.Before[0] == HiddenVersions.Shows)
+                work.Plan.Changes.Add(undo.ToChange());
+                if (undo.Grants)
                     work.AddsRights(T["Rewind.Ask.Text"]);
                 continue;
             }

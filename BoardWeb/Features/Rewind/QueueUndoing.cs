@@ -5,6 +5,7 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
@@ -16,8 +17,9 @@ internal sealed class QueueUndoing(DecisionUndoing undoing, Reports reports, Pos
 
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
-        var ofMoves = await OfMovesAsync(scope.With(DecisionProperty.Handled), scope, cancel);
-        var all = await scope.ReverseAsync(scope.With(DecisionProperty.Review, DecisionProperty.Handled).Except(ofMoves), cancel);
+        var entries = scope.With(Undo.Queue);
+        var ofMoves = await OfMovesAsync(entries.FindAll(entry => entry.Property == DecisionProperty.Handled), scope, cancel);
+        var all = await scope.ReverseAsync(entries.Except(ofMoves), cancel);
         // The first review of a post holds it, or makes it a note for staff. Undoing that would publish it.
         var isFirst = all.ToLookup(undo => undo is { Property: DecisionProperty.Review, Earlier: null, Current: not Approval.Approved });
         var steps = ofMoves.ConvertAll(entry => UndoStep.OfRecords([entry]));

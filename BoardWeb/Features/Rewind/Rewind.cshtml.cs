@@ -14,13 +14,7 @@ namespace Connect.BoardWeb.Features.Rewind;
 
 /// <summary>Shows all that a moderator or administrator has decided since a time, and undoes it.</summary>
 [Needs(nameof(Right.Rewind))]
-public sealed class RewindModel(
-    Rewinding rewinding,
-    RewindWriter writer,
-    AccountReader accounts,
-    GroupDirectory groups,
-    IEnumerable<LogText> texts
-) : BoardPage
+public sealed class RewindModel(Rewinding rewinding, RewindWriter writer, AccountReader accounts, GroupDirectory groups) : BoardPage
 {
     public const string Address = "/admin/rewind";
 
@@ -76,7 +70,7 @@ public sealed class RewindModel(
 
     public int CountOf(UndoState state) => Preview!.Steps.Count(step => step.State == state);
 
-    public IHtmlContent Words(Decision entry) => ModerationLogModel.Words(Preview!.Log[entry.Id], groups, texts);
+    public IHtmlContent Words(Decision entry) => LogLines.Of(Preview!.Log[entry.Id], groups.Known);
 
     public string NameOf(Guid account) => _names.GetValueOrDefault(account) ?? T["UnknownItem"];
 

@@ -8,9 +8,10 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
-using Connect.BoardWeb.Pages.Administration;
+using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Rewind;
@@ -49,7 +50,7 @@ public sealed class Rewinding(
 )
 {
     /// <summary>The property of the person that records a rewind. Its value is the chosen time. Only for the log.</summary>
-    public const string Logged = "rewind";
+    public const string Logged = StaffKinds.Rewind;
 
     /// <summary>The most entries of one rewind, which holds all of them in memory.</summary>
     public const int MaxEntries = 50_000;
@@ -100,17 +101,7 @@ public sealed class Rewinding(
         string WhyNot(Decision entry) =>
             entry switch
             {
-                { Property: DecisionProperty.Erased } => T["Rewind.Not.Erased"],
-                { Property: StaffProperty.AddressShown or StaffProperty.AddressSearched or StaffProperty.AddressesExported } => T[
-                    "Rewind.Not.Seen"
-                ],
-                { Property: GuardedSettingsLog.MailServer or GuardedSettingsLog.Provider or GuardedSettingsLog.ProviderRemoved } => T[
-                    "Rewind.Not.Guarded"
-                ],
-                { Property: GuardedSettingsLog.Mailbox } => T["Rewind.Not.Guarded"],
-                { Property: StaffProperty.Announced } => T["Rewind.Not.Kind"],
-                { Property: DecisionProperty.InvitationsRevoked } => T["Rewind.Not.Invitations"],
-                { Property: GuardedSettingsLog.FileStore } => T["Rewind.Not.Guarded"],
+                { Kind.WhyFinal: { } why } => why.ToText(),
                 _ when entry.Subject == person => T["Rewind.Not.Own"],
                 _ when closed.Contains(entry.Subject) => T["Closing.IsClosed"],
                 _ => T["Rewind.Not.Kind"],

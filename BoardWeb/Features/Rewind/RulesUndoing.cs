@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
@@ -12,7 +13,7 @@ internal sealed class RulesUndoing(BoardRules rules) : IUndoRule
 {
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
-        if (scope.With(DecisionProperty.BoardRules) is not { Count: > 0 } entries)
+        if (scope.With(Undo.Rules) is not { Count: > 0 } entries)
             return [];
         var versions = await scope.Database.ReadAsync(c => PostRevisions.OfRules(c, BoardSettings.Subject), cancel);
         var values = versions.Select(version => scope.ValueOf(Ids.Of(version.Id), Ids.Of(version.By), version.Text ?? ""));

@@ -2,6 +2,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Dapper;
 
 namespace Connect.BoardWeb.Features.Rewind;
@@ -12,7 +13,7 @@ internal sealed class TextUndoing(TextChanges texts) : IUndoRule
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
         var steps = new List<UndoStep>();
-        var logged = scope.With(TextChanges.Changed, TextChanges.Restored, TextChanges.Uploaded, TextChanges.Removed, TextChanges.Returned);
+        var logged = scope.With(Undo.Texts);
         foreach (var entries in logged.GroupBy(entry => entry.Value.Split(' ')[0]))
         {
             var all = await ReverseAsync(scope, entries.Key, cancel);

@@ -3,25 +3,16 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
 /// <summary>What <see cref="TopicEditing"/> changes. A topic returns as a whole, because channel and audience make its readers.</summary>
 internal sealed class TopicUndoing(TopicReader topics) : IUndoRule
 {
-    private static readonly string[] Properties =
-    [
-        DecisionProperty.Title,
-        DecisionProperty.Locked,
-        DecisionProperty.Pinned,
-        DecisionProperty.Hidden,
-        DecisionProperty.Channel,
-        DecisionProperty.TopicAudience,
-    ];
-
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
-        var (steps, entries) = (new List<UndoStep>(), scope.With(Properties).ToLookup(entry => entry.Subject));
+        var (steps, entries) = (new List<UndoStep>(), scope.With(Undo.Topic).ToLookup(entry => entry.Subject));
         foreach (var some in entries.Select(of => of.Key).Chunk(UndoScope.ReadAtOnce))
         {
             var found = (await topics.FindAsync(some, scope.User, cancel)).FindAll(topic => TopicEditing.MayChange(topic, scope.User));

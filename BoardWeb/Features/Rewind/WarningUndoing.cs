@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
@@ -11,7 +12,7 @@ internal sealed class WarningUndoing(AccountReader accounts, PersonWarnings warn
 {
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
-        var (steps, logged) = (new List<UndoStep>(), scope.With(StaffProperty.Warned).ToLookup(entry => entry.Subject));
+        var (steps, logged) = (new List<UndoStep>(), scope.With(Undo.Warning).ToLookup(entry => entry.Subject));
         foreach (var some in logged.Select(of => of.Key).Chunk(UndoScope.ReadAtOnce))
         foreach (var person in await accounts.FindAsync(some, cancel))
         {

@@ -2,7 +2,6 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
-using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Tables;
 
@@ -23,7 +22,6 @@ internal sealed class RidesFeature : Feature
         services.AddSingleton<INoticeDetails, RideNoticeDetails>();
         foreach (var kind in RideNotice.Kinds)
             services.AddSingleton(kind);
-        services.AddSingleton(new LogText(Erasure.Property, Erasure.Document, _ => T.Html("Log.RideErased")));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write)

@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Dapper;
 
 namespace Connect.BoardWeb.Features.Tags;
@@ -12,11 +13,11 @@ namespace Connect.BoardWeb.Features.Tags;
 internal static class TagQueries
 {
     /// <summary>The subject is the id of the old name. The value is that name, and after a space the new one.</summary>
-    public const string Renamed = "tag-renamed",
-        Removed = "tag-removed";
+    public const string Renamed = TopicKinds.TagRenamed,
+        Removed = TopicKinds.TagRemoved;
 
     /// <summary>The subject is the decision that is undone, and the value its old name.</summary>
-    public const string Undone = "tag-undone";
+    public const string Undone = TopicKinds.TagUndone;
 
     /// <summary>The number of rows in one query for all of them, so that each query meets its deadline.</summary>
     public const int RowsAtOnce = 20_000;

@@ -6,6 +6,7 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Tags;
@@ -20,7 +21,7 @@ internal sealed class TagUndoing(TagDirectory tags, TagModeration moderation, Ta
     private async Task<List<UndoStep>> OfChangesAsync(UndoScope scope, CancellationToken cancel)
     {
         string[] properties = [TagQueries.Renamed, TagQueries.Removed, TagQueries.Undone];
-        if (scope.With(properties) is not { Count: > 0 } entries)
+        if (scope.With(Undo.Tag) is not { Count: > 0 } entries)
             return [];
         var all = await scope.Database.ReadAsync(c => scope.Decisions.All(c, properties), cancel);
         var (own, byId) = (entries.Select(entry => entry.Id).ToHashSet(), all.ToDictionary(d => d.Id));

@@ -2,11 +2,9 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
-using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Reading.Search;
-using Microsoft.AspNetCore.Html;
 
 namespace Connect.BoardWeb.Features.Tags;
 
@@ -33,15 +31,7 @@ internal sealed class TagsFeature : Feature
                 Shape = (p, user) => p.GetRequiredService<TagDirectory>().KnownTo(user).HasAny,
             }
         );
-        AddLogText(services, TagQueries.Renamed, names => T.Html("Log.TagRenamed", names));
-        AddLogText(services, TagQueries.Removed, names => T.Html("Log.TagRemoved", names));
-        AddLogText(services, TagQueries.Undone, names => T.Html("Log.TagUndone", names));
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => TagEndpoints.Map(api);
-
-    private static void AddLogText(IServiceCollection services, string property, Func<object, IHtmlContent> words) =>
-        services.AddSingleton(
-            new LogText(property, null, words) { About = decision => decision.Value.Replace(" ", " → ", StringComparison.Ordinal) }
-        );
 }

@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.Node.Tables;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Forum.Access;
 
@@ -21,12 +21,12 @@ public sealed record ChannelRight(Audience Audience, IReadOnlySet<Guid> Named)
 public sealed record ChannelRules(ChannelRight Read, ChannelRight Start, ChannelRight Reply, Guid? Parent, bool IsDeleted)
 {
     /// <summary>The properties with the audiences of <see cref="Start"/> and <see cref="Reply"/>.</summary>
-    public const string Openers = SharedDecision.Openers,
-        Writers = SharedDecision.Writers;
+    public const string Openers = ChannelKinds.Openers,
+        Writers = ChannelKinds.Writers;
 
     /// <summary>Stands between the audience of a subchannel and the id of its parent. Both are one value, so none arrives without the
     /// other, and releases without subchannels show the channel only to moderators.</summary>
-    public const string In = " in ";
+    public const string In = AudienceValues.In;
 
     public static readonly ChannelRules Open = new(ChannelRight.Everybody, ChannelRight.Everybody, ChannelRight.Everybody, null, false);
 

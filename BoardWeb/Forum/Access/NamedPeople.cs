@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Forum.Access;
@@ -16,10 +17,10 @@ public static class NamedPeople
     public const int Max = BoardLimits.MaxNamedPeople;
 
     /// <summary>The beginnings of the properties: of those who can read, start topics, reply, and moderate.</summary>
-    public const string Prefix = SharedDecision.OfReaders,
-        OfOpeners = SharedDecision.OfOpeners,
-        OfWriters = SharedDecision.OfWriters,
-        OfModerators = SharedDecision.OfModerators;
+    public const string Prefix = ChannelKinds.OfReaders,
+        OfOpeners = ChannelKinds.OfOpeners,
+        OfWriters = ChannelKinds.OfWriters,
+        OfModerators = ChannelKinds.OfModerators;
 
     /// <summary>The first character of a value. The id of the account follows.</summary>
     public const char Added = '+',

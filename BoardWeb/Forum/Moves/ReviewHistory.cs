@@ -19,6 +19,10 @@ internal sealed class ReviewHistory(List<Decision> rows)
 
     public static bool EndsDispute(Decision review) => IdMarks.Of(review.Id) == EndMark;
 
+    /// <summary>The value that the author of a decision chose. The end of a dispute is an approval, whatever it stores.</summary>
+    public static string ChoiceIn(Decision decision) =>
+        decision.Property == DecisionProperty.Review && EndsDispute(decision) ? Approval.Approved : decision.Value;
+
     /// <summary>The latest row about this post itself.</summary>
     public Decision? OwnOf(Guid post) => rows.FindLast(d => d.Subject == post);
 

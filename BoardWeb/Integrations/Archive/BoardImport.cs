@@ -10,6 +10,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Publishing;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Files;
 using Connect.Node.Tables;
 using Dapper;
@@ -108,11 +109,7 @@ public sealed class BoardImport(
                     refused.Add(new(rows[(row.Table, row.Id)].Line, why));
             }
         }
-        // Refusing only this line would publish the post, which follows its decision.
-        if (
-            !writes.AllHave(RestrictionKind.StepOf(NewRestriction.StaffNotes))
-            && missing.Exists(r => RestrictionOf(r) == NewRestriction.StaffNotes)
-        )
+        if (missing.Exists(row => !writes.AllHave(StepOf(row))))
             throw new FormatException(T["NeedsUpgrade"]);
         refused.Sort((a, b) => a.Line - b.Line);
         if (missing.Count == 0 || onlyChecks)
@@ -142,35 +139,14 @@ public sealed class BoardImport(
         return new(missing.Count, known, refused, result);
     }
 
-    private static string? PropertyOf(NewRow row) => row.Table == CoreTables.Decision ? (string?)row["property"] : null;
+    private static DecisionKind? KindOf(NewRow row) => row.Table == CoreTables.Decision ? DecisionKinds.Of((string)row["property"]!) : null;
 
     /// <summary>What an earlier release would ignore in the row; null if nothing.</summary>
-    private static string? RestrictionOf(NewRow row) =>
-        PropertyOf(row) switch
-        {
-            null => null,
-            DecisionProperty.Version => NewRestriction.Versions,
-            DecisionProperty.Banned when row["value"] is not "" => NewRestriction.Bans,
-            DecisionProperty.ReadOnly when row["value"] is not "" => NewRestriction.ReadOnly,
-            DecisionProperty.Review
-                when new Approval(row.Id, (string)row["value"]!, "") is { IsForModerators: true } or { IsDisputed: true } =>
-                NewRestriction.StaffNotes,
-            Data.Settings.EntrySettings.ConfirmProperty when row["value"] is not "" => RestrictionKind.SignUp,
-            AccountProperty.Merged => MergedAccounts.Restriction,
-            var property => ChannelAccess.RestrictionOf(property, (string)row["value"]!),
-        };
+    private static string? RestrictionOf(NewRow row) => KindOf(row)?.RestrictionOf((string)row["value"]!);
 
     /// <summary>Members without this schema step would show what the row hides.</summary>
     private static int StepOf(NewRow row) =>
-        PropertyOf(row) switch
-        {
-            DecisionProperty.Version => CoreTables.Restriction.Step,
-            DecisionProperty.ChannelAudience or DecisionProperty.TopicAudience => BoardSchema.PrivatePlacesStep,
-            ChannelRules.Openers or ChannelRules.Writers => CoreTables.GroupMember.Step,
-            AccountProperty.Merged => MergedAccounts.Step,
-            _ when IsLaterFile(row) => CoreTables.ContentPlace.Step,
-            _ => row.SchemaStep,
-        };
+        IsLaterFile(row) ? CoreTables.ContentPlace.Step : Math.Max(row.SchemaStep, KindOf(row)?.StepOf((string)row["value"]!) ?? 0);
 
     /// <summary>A file or a part that earlier releases cannot serve.</summary>
     private static bool IsLaterFile(NewRow row) =>
@@ -193,7 +169,9 @@ public sealed class BoardImport(
         try
         {
             var row = ArchivedObject.Read(table, id, item);
-            return writes.AllHave(StepOf(row)) ? row : throw new RefusedException(T["NeedsUpgrade"]);
+            return writes.AllHave(StepOf(row)) || KindOf(row) is { StopsImport: true }
+                ? row
+                : throw new RefusedException(T["NeedsUpgrade"]);
         }
         catch (FormatException e)
         {

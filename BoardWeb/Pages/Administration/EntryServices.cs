@@ -1,8 +1,6 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Moderation;
-using Connect.BoardWeb.Pages.Moderation;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
@@ -16,10 +14,5 @@ internal static class EntryServices
         services.AddSingleton<InvitationGroups>().AddSingleton<IInvitationGroups>(p => p.GetRequiredService<InvitationGroups>());
         services.AddSingleton<Admission>().AddSingleton<SignUpAnswers>().AddSingleton<BlockedIdentities>();
         services.AddSingleton(new PagePart(PageSlot.PersonForStaff, "/Pages/Accounts/_SignUpFacts.cshtml"));
-        services.AddSingleton(new LogText(InvitationTable.Valid, "", _ => T.Html("Log.InvitationRevoked")));
-        services.AddSingleton(new LogText(InvitationTable.Valid, null, _ => T.Html("Log.InvitationCreated")));
-        services.AddSingleton(new LogText(InvitationTable.Used, null, _ => T.Html("Log.InvitationUsed")));
-        services.AddSingleton(new LogText(AccountProperty.Unconfirmed, "", _ => T.Html("Log.AddressAwaitedNoMore")));
-        services.AddSingleton(new LogText(AccountProperty.Unconfirmed, null, _ => T.Html("Log.AddressAwaited")));
     }
 }

@@ -6,7 +6,6 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Pages.Frame;
-using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Files;
@@ -51,31 +50,6 @@ public sealed class FileSettingsModel(
 
     /// <summary>Why <see cref="Value"/> was refused; null if it was not.</summary>
     public string? Fault { get; private set; }
-
-    public static void Add(IServiceCollection services)
-    {
-        (string Property, Func<string> Title)[] values =
-        [
-            (FileChoices.LargestProperty, () => T["Space.Largest"]),
-            (FileChoices.PerDayProperty, () => T["Space.PerDay"]),
-            (FileChoices.TotalProperty, () => T["Space.Total"]),
-            (FileChoices.EndingsProperty, () => T["Space.Endings"]),
-        ];
-        foreach (var (property, title) in values)
-        {
-            var unit = property == FileChoices.EndingsProperty ? "" : " MB";
-            services.AddSingleton(new LogText(property, "", _ => T.Html("Log.FileDefault", title())));
-            services.AddSingleton(
-                new LogText(property, null, value => T.Html("Log.FileSetting", title(), value)) { About = entry => entry.Value + unit }
-            );
-        }
-        foreach (var group in Enum.GetValues<FileGroup>())
-        {
-            var property = FileChoices.PropertyOf(group);
-            services.AddSingleton(new LogText(property, DecisionProperty.Yes, _ => T.Html("Log.FilesRefused", TitleOf(group))));
-            services.AddSingleton(new LogText(property, null, _ => T.Html("Log.FilesAllowed", TitleOf(group))));
-        }
-    }
 
     public static string TitleOf(FileGroup? group) =>
         group switch

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Decisions;
 using Connect.Node.Files;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
@@ -37,7 +38,7 @@ public sealed class FileStoreModel : GuardedPage
         foreach (var fault in typed.Faults(Stored))
             AddError(nameof(Fields), fault);
         SkipTest = false; // only the test shows that the bucket is private
-        var logged = (GuardedSettingsLog.FileStore, typed.Place());
+        var logged = (SettingKinds.FileStore, typed.Place());
         return ChangeAsync(RingSettings.Files, new(typed.Values()), logged, Confirmation.SettingsSaved, cancel);
     }
 
@@ -49,7 +50,7 @@ public sealed class FileStoreModel : GuardedPage
     }
 
     public Task<IActionResult> OnPostRemoveAsync(CancellationToken cancel) =>
-        RemoveAsync(RingSettings.Files, (GuardedSettingsLog.FileStore, ""), cancel);
+        RemoveAsync(RingSettings.Files, (SettingKinds.FileStore, ""), cancel);
 
     protected override IEnumerable<string> WarningsIn(SettingsReport report) =>
         report.Checked.Contains(Bucket.VersionsStay) ? [T["Bucket.VersionsStay"]] : [];

@@ -2,6 +2,7 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Integrations.Inbox;
+using Connect.Node.Decisions;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Mvc;
 
@@ -36,12 +37,12 @@ public sealed class InboxModel(ChannelReader channels, ChannelAddresses addresse
         AddError(nameof(Fields), writes.WhyNotWritable(InboxReader.Step));
         foreach (var fault in typed.Faults(Shared.ValuesOf(RingSettings.Inbox)))
             AddError(nameof(Fields), fault);
-        var logged = (GuardedSettingsLog.Mailbox, $"{typed.Address} ({typed.Host})");
+        var logged = (SettingKinds.Mailbox, $"{typed.Address} ({typed.Host})");
         return ChangeAsync(RingSettings.Inbox, new(typed.Values()), logged, Confirmation.SettingsSaved, cancel);
     }
 
     public Task<IActionResult> OnPostRemoveAsync(CancellationToken cancel) =>
-        RemoveAsync(RingSettings.Inbox, (GuardedSettingsLog.Mailbox, ""), cancel);
+        RemoveAsync(RingSettings.Inbox, (SettingKinds.Mailbox, ""), cancel);
 
     public async Task<IActionResult> OnPostAddressAsync(Guid channel, string? channelAddress, CancellationToken cancel)
     {

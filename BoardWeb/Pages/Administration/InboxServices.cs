@@ -1,7 +1,5 @@
-using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Integrations.Inbox;
 using Connect.BoardWeb.Integrations.Mail;
-using Connect.BoardWeb.Pages.Moderation;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
@@ -15,7 +13,6 @@ internal static class InboxServices
         services.AddSingleton<ReplyPlaces>().AddSingleton<AttachedFiles>().AddSingleton<MailPosting>().AddSingleton<MailIntake>();
         services.AddSingleton<InboxAnswers>().AddSingleton<InboxRound>().AddHostedService<InboxReader>();
         services.AddSingleton<InboxHealth>().AddSingleton<IOpenWork, OpenMailbox>();
-        services.AddSingleton(new LogText(DecisionProperty.ChannelAddress, null, channel => T.Html("Log.ChannelAddress", channel)));
         services.AddSingleton<IOpenWork, WaitingMails>();
     }
 

@@ -1,7 +1,5 @@
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Moderation;
-using Connect.BoardWeb.Pages.Moderation;
-using Microsoft.AspNetCore.Html;
 
 namespace Connect.BoardWeb.Pages.Administration;
 
@@ -35,13 +33,5 @@ public abstract class LanguageAdminPage : BoardPage
     {
         services.AddSingleton<TextChanges>();
         services.AddSingleton(new PagePart(PageSlot.OwnProfile, "/Pages/Accounts/_OwnLanguage.cshtml"));
-        Log(TextChanges.Changed, text => T.Html("Log.TextChanged", text));
-        Log(TextChanges.Restored, text => T.Html("Log.TextRestored", text));
-        Log(TextChanges.Uploaded, tag => T.Html("Log.TextsUploaded", tag));
-        Log(TextChanges.Removed, tag => T.Html("Log.TextsRemoved", tag));
-        Log(TextChanges.Returned, tag => T.Html("Log.TextsReturned", tag));
-
-        void Log(string property, Func<object, IHtmlContent> words) =>
-            services.AddSingleton(new LogText(property, null, words) { About = decision => decision.Value });
     }
 }

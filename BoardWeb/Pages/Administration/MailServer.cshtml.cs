@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Decisions;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Mvc;
 
@@ -35,7 +36,7 @@ public sealed class MailServerModel : GuardedPage
         return ChangeAsync(
             RingSettings.Mail,
             new(typed.Values(Settings.Web.LinksBegin), null, typed.TestTo),
-            (GuardedSettingsLog.MailServer, $"{typed.Host}:{typed.Port} ({typed.BoardUrl ?? Settings.Web.LinksBegin})"),
+            (SettingKinds.MailServer, $"{typed.Host}:{typed.Port} ({typed.BoardUrl ?? Settings.Web.LinksBegin})"),
             SkipTest ? Confirmation.SettingsSaved : Confirmation.MailServerSet,
             cancel
         );
@@ -50,7 +51,7 @@ public sealed class MailServerModel : GuardedPage
     }
 
     public Task<IActionResult> OnPostRemoveAsync(CancellationToken cancel) =>
-        RemoveAsync(RingSettings.Mail, (GuardedSettingsLog.MailServer, ""), cancel);
+        RemoveAsync(RingSettings.Mail, (SettingKinds.MailServer, ""), cancel);
 
     private MailServerForm StoredForm()
     {

@@ -1,10 +1,8 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
-using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Integrations.Mailings;
 using Connect.BoardWeb.Moderation.People;
-using Connect.BoardWeb.Pages.Moderation;
 using Connect.BoardWeb.Reading.Activity;
 
 namespace Connect.BoardWeb.Pages.Administration;
@@ -20,12 +18,5 @@ internal static class MemberServices
         services.AddSingleton<MemberAddresses>().AddSingleton<PersonNotes>().AddSingleton<PersonWarnings>();
         services.AddSingleton<IMemberActions, StandingActions>();
         services.AddSingleton<Contributions>().AddSingleton<BoardGrowth>().AddSingleton<ChannelFiles>().AddSingleton<OpenWork>();
-        services.AddSingleton(new LogText(StaffProperty.Warned, "", about => T.Html("Log.Warned", about)));
-        services.AddSingleton(new LogText(StaffProperty.Warned, null, about => T.Html("Log.WarningWithdrawn", about)));
-        services.AddSingleton(new LogText(StaffProperty.AddressShown, null, about => T.Html("Log.AddressShown", about)));
-        services.AddSingleton(new LogText(StaffProperty.AddressSearched, null, _ => T.Html("Log.AddressSearched")));
-        services.AddSingleton(new LogText(StaffProperty.AddressesExported, null, _ => T.Html("Log.AddressesExported")));
-        services.AddSingleton(new LogText(StaffProperty.Announced, AnnouncementState.Begun, _ => T.Html("Log.Announced")));
-        services.AddSingleton(new LogText(StaffProperty.Announced, null, _ => T.Html("Log.AnnouncementStopped")));
     }
 }

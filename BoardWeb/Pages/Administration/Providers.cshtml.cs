@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Decisions;
 using Connect.Node.Settings;
 using Microsoft.AspNetCore.Mvc;
 
@@ -54,7 +55,7 @@ public sealed class ProvidersModel : GuardedPage
     }
 
     public Task<IActionResult> OnPostRemoveAsync(string? name, CancellationToken cancel) =>
-        RemoveAsync(ProviderForm.GroupOf(name), (GuardedSettingsLog.ProviderRemoved, $"{name} ({Stored(name)?.Site()})"), cancel);
+        RemoveAsync(ProviderForm.GroupOf(name), (SettingKinds.ProviderRemoved, $"{name} ({Stored(name)?.Site()})"), cancel);
 
     private Task<IActionResult> SetAsync(ProviderForm typed, SignInSettings? stored, CancellationToken cancel)
     {
@@ -64,7 +65,7 @@ public sealed class ProvidersModel : GuardedPage
         return ChangeAsync(
             ProviderForm.GroupOf(typed.Name),
             new(typed.Values()),
-            (GuardedSettingsLog.Provider, $"{typed.Name} ({typed.Site()})"),
+            (SettingKinds.Provider, $"{typed.Name} ({typed.Site()})"),
             Confirmation.ProviderSet,
             cancel
         );

@@ -1,4 +1,6 @@
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Moderation;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Publishing.Undoing;
 
@@ -19,6 +21,12 @@ public sealed record Reversal(Guid Subject, string Property, string? Earlier, st
     public string Before => Earlier ?? "";
 
     public string Target => $"{Subject} {Property} {Before}";
+
+    /// <summary>For a kind of decision: the earlier value allows something that the current one does not.</summary>
+    public bool Grants => DecisionKinds.EffectOf(Property, Current, Before).HasFlag(Effect.Grants);
+
+    /// <summary>What its kind asks first; null if nothing.</summary>
+    public Line? Question => Grants ? DecisionKinds.Of(Property)?.Question?.Invoke(Before) : null;
 
     public UndoState State =>
         this switch
@@ -43,8 +51,14 @@ public sealed record Reversal(Guid Subject, string Property, string? Earlier, st
         };
     }
 
-    /// <param name="initial">The value without any decision.</param>
-    public Reversal OrInitially(string initial) => this with { Earlier = Earlier ?? initial };
+    /// <param name="initial">The value without any decision; null for the one that its kind declares.</param>
+    public Reversal OrInitially(string? initial = null) =>
+        this with
+        {
+            Earlier = Earlier ?? initial ?? DecisionKinds.ValuesOf(Property).Initial(Entries[0].Value),
+        };
+
+    public Change ToChange() => new(Subject, Property, Before) { Restricts = DecisionKinds.Of(Property)?.RestrictionOf(Before) };
 
     /// <param name="plan">It is used only if the step is possible.</param>
     /// <param name="whyNot">Why the value cannot be changed; null if it can.</param>

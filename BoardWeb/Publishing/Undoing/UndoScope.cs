@@ -2,6 +2,7 @@ using System.Security.Claims;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Publishing.Undoing;
 
@@ -37,7 +38,8 @@ public sealed record UndoScope(
 
     public PastValue ValueOf(Guid row, Guid by, string value) => new(row, by, value, by == Person && row >= First && row <= Last);
 
-    public List<Decision> With(params string[] properties) => [.. Entries.Where(entry => properties.Contains(entry.Property))];
+    /// <summary>The entries whose kinds declare one of these ways.</summary>
+    public List<Decision> With(Undo ways) => [.. Entries.Where(entry => entry.Kind is { } kind && (kind.Undo & ways) != 0)];
 
     /// <summary>One for each subject and property of these entries. What merges and corrections derive is no choice of anybody.</summary>
     public async Task<List<Reversal>> ReverseAsync(IEnumerable<Decision> entries, CancellationToken cancel)

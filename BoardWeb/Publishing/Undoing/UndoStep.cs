@@ -3,7 +3,7 @@ using Connect.BoardWeb.Data.Decisions;
 namespace Connect.BoardWeb.Publishing.Undoing;
 
 /// <summary>How a rewind treats one kind of decision. The core and features register them as services. An entry of the log that no rule
-/// puts into a step is named as one that cannot be undone. For most properties, a <see cref="PlainUndo"/> is enough.</summary>
+/// puts into a step is named as one that cannot be undone. Most kinds need none but <see cref="PlainUndo"/>.</summary>
 public interface IUndoRule
 {
     /// <summary>It only reads, and finds the same things when the same rewind is repeated.</summary>

@@ -1,5 +1,5 @@
+using Connect.Node.Decisions;
 using Connect.Node.Moving;
-using Connect.Node.Tables;
 
 namespace Connect.Importers.Moving.Newer;
 
@@ -51,7 +51,7 @@ internal sealed class ChangeCounts
             (_, "audience" or "reader" or "topic") => "rights to read",
             (_, "openers" or "opener" or "writers" or "writer" or "archived") => "rights to write",
             (_, "mod") => "moderators of channels",
-            (_, SharedDecision.Review) => "notes for staff",
+            (_, PostKinds.Review) => "notes for staff",
             (_, "locked") => "locks",
             (_, "pinned") => "pins",
             (_, "about" or "avatar") => "profiles",

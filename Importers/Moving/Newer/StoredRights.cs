@@ -1,14 +1,14 @@
 using Connect.Importers.Forums;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Moving;
-using Connect.Node.Tables;
 
 namespace Connect.Importers.Moving.Newer;
 
 /// <summary>What earlier imports have decided about readers.</summary>
 internal sealed class StoredRights(EarlierImports earlier, ForumLedger ledger)
 {
-    private readonly HashSet<Guid> _notes = [.. earlier.Facts.Values.Where(f => f.Name == SharedDecision.Review).Select(f => f.Subject)];
+    private readonly HashSet<Guid> _notes = [.. earlier.Facts.Values.Where(f => f.Name == PostKinds.Review).Select(f => f.Subject)];
     private readonly HashSet<string> _kept = [];
 
     /// <inheritdoc cref="ForumLedger.IsStored"/>

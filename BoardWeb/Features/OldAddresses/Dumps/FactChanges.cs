@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Moving;
 using Connect.Node.Tables;
 using Dapper;
@@ -73,16 +74,30 @@ internal sealed class FactChanges(ChangeContext context)
     private JsonObject Undone(JsonObject decision)
     {
         var (property, value) = (decision.TextIn("property"), decision.TextIn("value"));
-        return context.Decision(
-            decision.IdIn("subject"),
-            property,
-            property switch
-            {
-                DecisionProperty.Role => Roles.Member,
-                _ when DecisionRank.IsNaming(property) => NamedPeople.Removed + value.TrimStart(NamedPeople.Added),
-                _ => "",
-            }
-        );
+        return context.Decision(decision.IdIn("subject"), property, DecisionKinds.ValuesOf(property).Initial(value));
+    }
+
+    private static bool IsModerating(string property) => NamedPeople.IsProperty(property, NamedPeople.OfModerators);
+
+    /// <summary>As <see cref="Choose"/> takes it, without regard to the parent of a channel.</summary>
+    private long? GainOf(string property, JsonObject item, JsonObject? current)
+    {
+        var values = DecisionKinds.ValuesOf(property);
+        return values.EffectOf(current is null ? null : Meant(current), Meant(item), context.Now) switch
+        {
+            _ when !values.IsState => null,
+            Effect.None => 0,
+            Effect.Restricts => -1,
+            _ => 1,
+        };
+
+        string Meant(JsonObject decision)
+        {
+            var value = decision.TextIn("value");
+            if (property == DecisionProperty.ChannelAudience)
+                return AudienceValues.Parse(value).Audience;
+            return decision.IdIn("author") == decision.IdIn("subject") ? values.IfOwn(value) : value;
+        }
     }
 
     private ChangePlan Decide(FactKind kind, JsonObject item, long? digest, DateTimeOffset? time)
@@ -117,13 +132,13 @@ internal sealed class FactChanges(ChangeContext context)
     private ChangePlan DecideOn(JsonObject item, JsonObject? current, bool isLocal, ChangePlan apply)
     {
         var (subject, property) = (item.IdIn("subject"), item.TextIn("property"));
-        var gain = DecisionRank.Of(property, item, context.Now) - DecisionRank.Of(property, current, context.Now);
+        var gain = GainOf(property, item, current);
         if (subject == context.By && (gain < 0 || property == DecisionProperty.Refused))
             return ChangePlan.Kept("it would lock out the account that imports");
         // A name adds nothing to an audience of all members. It comes before the decision that narrows the audience to the names.
-        if (gain > 0 && !isLocal && DecisionRank.RightOf(property) is { } right && AudienceOf(subject, right) < Audience.People)
+        if (gain > 0 && !isLocal && DecisionKinds.Of(property)?.NamesFor is { } right && AudienceOf(subject, right) < Audience.People)
             return apply;
-        if (gain > 0 && DecisionRank.IsModerating(property))
+        if (gain > 0 && IsModerating(property))
             return ChooseModerator(subject, item.TextIn("value"), isFirst: current is null, apply);
         if (property == DecisionProperty.ChannelAudience && ChannelRules.Parse(current?.TextIn("value")).Parent is { } parent)
         {
@@ -143,9 +158,7 @@ internal sealed class FactChanges(ChangeContext context)
     /// <summary>A first naming needs no newer dump, because earlier releases imported no moderators of channels. It opens none.</summary>
     private ChangePlan ChooseModerator(Guid channel, string value, bool isFirst, ChangePlan apply)
     {
-        var isLocal = context
-            .Decisions.History(context.Connection, [channel])
-            .Exists(d => !d.IsImported && DecisionRank.IsModerating(d.Property));
+        var isLocal = context.Decisions.History(context.Connection, [channel]).Exists(d => !d.IsImported && IsModerating(d.Property));
         if (NamedPeople.AccountOf(value) is { } named && HasOthers(named))
             return ChangePlan.Kept("on this board, the group has further people or is open to join");
         return isFirst && !isLocal ? apply : Choose(1, isLocal, apply);

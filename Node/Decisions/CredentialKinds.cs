@@ -1,0 +1,43 @@
+using Connect.Node.Database;
+
+namespace Connect.Node.Decisions;
+
+/// <summary>Decisions on the sessions, tokens and passwords of an account.</summary>
+public static class CredentialKinds
+{
+    public const string SignedOut = "signed-out",
+        Reset = "reset",
+        Token = "token",
+        ProgramToken = "program-token",
+        AccessEnded = "access-ended",
+        ImportedSignIn = "imported-sign-in";
+
+    /// <summary>For <see cref="DecisionKind.Restriction"/>.</summary>
+    public const string ProgramAccess = "limits of programs and tokens";
+
+    internal static IEnumerable<DecisionKind> All =>
+        [
+            new(SignedOut, Right.EndSessions, Values.Ending) { Log = _ => Line.About("Log.SignedOut"), Undo = Undo.Never },
+            new(Reset, Right.GiveAccess, Values.Opening) { Log = _ => Line.About("Log.Reset"), Undo = Undo.Never },
+            // Recording the creator of a token limits it.
+            new(Token, Right.GiveAccess, Values.Ending) { Log = _ => Line.About("Log.Token"), Undo = Undo.Never },
+            new(ProgramToken, Right.GiveAccess, Values.Ending) { Log = _ => Line.About("Log.Token"), Undo = Undo.Never },
+            new(UnconfirmedTokens.Confirmation, Right.KeepAccount, Values.Opening)
+            {
+                Log = _ => Line.About("Log.TokenConfirmed"),
+                Undo = Undo.Never,
+            },
+            new(AccessEnded, Right.GiveRole, Values.Ending)
+            {
+                Log = _ => Line.About("Log.AccessEnded"),
+                Undo = Undo.Needless,
+                Restriction = ProgramAccess,
+                NeedsRelease = _ => true,
+            },
+            new(ImportedSignIn, Right.Import, Values.Text)
+            {
+                Log = d => d.Subject == d.Author ? Line.Of("Log.ImportedSignIns") : Line.About("Log.ImportedSignIn"),
+                Undo = Undo.Never,
+            },
+        ];
+}

@@ -1,0 +1,92 @@
+namespace Connect.Node.Decisions;
+
+/// <summary>Decisions on who can read and join the board.</summary>
+public static class EntryKinds
+{
+    public const string MembersOnly = "board-members-only",
+        SignUp = "board-sign-up",
+        Confirm = "board-confirm",
+        Question = "board-question",
+        Answers = "board-answers",
+        OfOwnQuestions = "board-question-",
+        NewMembers = "board-new-members",
+        Contact = "board-contact",
+        Owner = "board-owner",
+        Invitation = "invitation",
+        InvitationUsed = "invitation-used",
+        InvitationsRevoked = "board-invitations";
+
+    /// <summary>For <see cref="DecisionKind.Restriction"/>.</summary>
+    public const string ClosedBoard = "a board for members only",
+        Requirements = "sign-up requirements and blocked names";
+
+    public const int MembersOnlyStep = 15;
+
+    internal static IEnumerable<DecisionKind> All =>
+        [
+            new(MembersOnly, Right.ChangeSettings, Values.AnyProhibits)
+            {
+                Log = SettingKinds.Changed,
+                Undo = Undo.Plain,
+                Question = _ => Line.Of("Rewind.Ask.Board"),
+                Step = MembersOnlyStep,
+                Restriction = ClosedBoard,
+                StopsImport = true,
+            },
+            new(SignUp, Right.ChangeSettings, Values.OneOf("Everybody", "Invitation", "Approval", "Everybody"))
+            {
+                Log = SettingKinds.Changed,
+                Undo = Undo.Plain,
+                Question = _ => Line.Of("Rewind.Ask.SignUp"),
+            },
+            new(Confirm, Right.ChangeSettings, Values.Prohibition)
+            {
+                Log = SettingKinds.Changed,
+                Undo = Undo.Plain,
+                Question = _ => Line.Of("Rewind.Ask.SignUp"),
+                Step = 20,
+                Restriction = Requirements,
+            },
+            new(Question, Right.ChangeSettings, Values.Requirement)
+            {
+                Log = SettingKinds.Changed,
+                Undo = Undo.Plain,
+                Question = _ => Line.Of("Rewind.Ask.SignUp"),
+            },
+            new(Answers, Right.ChangeSettings, Values.Requirement)
+            {
+                Log = SettingKinds.Changed,
+                Undo = Undo.Plain,
+                Question = _ => Line.Of("Rewind.Ask.SignUp"),
+            },
+            new(OfOwnQuestions, Right.ChangeSettings, Values.Requirement)
+            {
+                Log = SettingKinds.Changed,
+                Undo = Undo.Plain,
+                Question = _ => Line.Of("Rewind.Ask.SignUp"),
+                Step = 20,
+                Restriction = Requirements,
+            },
+            new(NewMembers, Right.ChangeSettings, Values.Unordered)
+            {
+                Log = SettingKinds.Changed,
+                Undo = Undo.Plain,
+                Question = _ => Line.Of("Rewind.Ask.SignUp"),
+            },
+            new(Contact, Right.ChangeSettings, Values.Text) { Log = SettingKinds.Changed, Undo = Undo.Plain },
+            new(Owner, Right.ChangeSettings, Values.Opening) { Log = SettingKinds.Changed, Undo = Undo.Never },
+            new(Invitation, Right.Invite, Values.Permission)
+            {
+                Log = d => d.IsEmpty ? Line.Of("Log.InvitationRevoked") : Line.Of("Log.InvitationCreated"),
+                Undo = Undo.Plain,
+                Question = _ => Line.Of("Rewind.Ask.Invitation"),
+            },
+            new(InvitationUsed, Right.UseInvitation, Values.Ending) { Log = _ => Line.Of("Log.InvitationUsed"), Undo = Undo.Never },
+            new(InvitationsRevoked, Right.Invite, Values.Ending)
+            {
+                Log = _ => Line.Of("Log.InvitationsRevoked"),
+                Undo = Undo.Never,
+                WhyFinal = Line.Of("Rewind.Not.Invitations"),
+            },
+        ];
+}

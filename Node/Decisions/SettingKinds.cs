@@ -1,0 +1,76 @@
+namespace Connect.Node.Decisions;
+
+/// <summary>Decisions on the other settings of the board.</summary>
+public static class SettingKinds
+{
+    public const string Channels = "board-channels",
+        Started = "board-started",
+        Previews = "board-previews",
+        FileSize = "board-file-size",
+        FilesPerDay = "board-file-day",
+        FileTotal = "board-file-total",
+        FileEndings = "board-file-endings",
+        MailServer = "mail-server",
+        Mailbox = "mailbox",
+        FileStore = "file-store",
+        Provider = "sign-in-provider",
+        ProviderRemoved = "sign-in-removed";
+
+    internal static IEnumerable<DecisionKind> All =>
+        [
+            new(Channels, Right.ChangeSettings, Values.Permission)
+            {
+                Log = Changed,
+                Undo = Undo.Plain,
+                Question = _ => Line.Of("Rewind.Ask.Channels"),
+            },
+            new(Started, Right.ChangeSettings, Values.Text) { Log = Changed, Undo = Undo.Needless },
+            new(Previews, Right.ChangeSettings, Values.Permission)
+            {
+                Log = d => d.IsEmpty ? Line.Of("Previews.LogOff") : Line.Of("Previews.LogOn"),
+                Undo = Undo.Plain,
+                Question = _ => Line.Of("Previews.AskUndo"),
+            },
+            FileLimit(FileSize, Line.Word("Space.Largest"), " MB"),
+            FileLimit(FilesPerDay, Line.Word("Space.PerDay"), " MB"),
+            FileLimit(FileTotal, Line.Word("Space.Total"), " MB"),
+            FileLimit(FileEndings, Line.Word("Space.Endings"), ""),
+            FileType("board-no-pictures", Line.Word("Space.Pictures")),
+            FileType("board-no-video", Line.Word("Space.Video")),
+            FileType("board-no-sound", Line.Word("Space.Sound")),
+            FileType("board-no-documents", Line.Word("Space.Documents")),
+            Guarded(MailServer, d => d.IsEmpty ? Line.Of("Log.MailOff") : Line.Of("Log.MailServer", d.Value)),
+            Guarded(Mailbox, d => d.IsEmpty ? Line.Of("Log.MailboxOff") : Line.Of("Log.Mailbox", d.Value)),
+            Guarded(FileStore, d => d.IsEmpty ? Line.Of("Log.BucketOff") : Line.Of("Log.Bucket", d.Value)),
+            Guarded(Provider, d => Line.Of("Log.Provider", d.Value)),
+            Guarded(ProviderRemoved, d => Line.Of("Log.ProviderRemoved", d.Value)),
+        ];
+
+    /// <summary>The line for a setting that has no sentence of its own.</summary>
+    internal static Line Changed(Decided decision) => Line.About("Log.Settings", decision.Property["board-".Length..], decision.Value);
+
+    private static DecisionKind FileLimit(string name, Term title, string unit) =>
+        new(name, Right.ChangeSettings, Values.Text)
+        {
+            Log = d => d.IsEmpty ? Line.Of("Log.FileDefault", title) : Line.Of("Log.FileSetting", title, d.Value + unit),
+            Undo = Undo.Plain,
+            Step = 21,
+        };
+
+    private static DecisionKind FileType(string name, Term title) =>
+        new(name, Right.ChangeSettings, Values.Prohibition)
+        {
+            Log = d => d.IsYes ? Line.Of("Log.FilesRefused", title) : Line.Of("Log.FilesAllowed", title),
+            Undo = Undo.Plain,
+            Step = 21,
+        };
+
+    /// <summary>It only records a change of the settings of the ring.</summary>
+    private static DecisionKind Guarded(string name, Func<Decided, Line?> log) =>
+        new(name, Right.ChangeSettings, Values.Text)
+        {
+            Log = log,
+            Undo = Undo.Never,
+            WhyFinal = Line.Of("Rewind.Not.Guarded"),
+        };
+}
