@@ -178,7 +178,7 @@ public sealed class RewindTests(MariaDbStage ring)
     [Fact, Trait("Run", "all")]
     public async Task A_board_that_an_administrator_has_defaced_in_every_way_returns()
     {
-        await using var stage = new MariaDbStage();
+        await using var stage = new OwnStage(Node.Settings.Engine.MariaDB);
         await stage.InitializeAsync();
         var node = stage.A;
         using var ada = await TestAccount.NewAsync(stage, node, "administrator");

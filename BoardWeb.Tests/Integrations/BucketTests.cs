@@ -342,9 +342,9 @@ public sealed class BucketTests
         }
     }
 
-    private static async Task<MariaDbStage> StartAsync(TestBucket bucket)
+    private static async Task<OwnStage> StartAsync(TestBucket bucket)
     {
-        var stage = new MariaDbStage();
+        var stage = new OwnStage(Node.Settings.Engine.MariaDB);
         await stage.InitializeAsync();
         stage.A.Settings.Files = bucket.Settings;
         stage.B.Settings.Files = bucket.Settings;

@@ -159,7 +159,7 @@ public sealed class PieceUploadTests(MariaDbStage stage)
     public async Task Pieces_go_into_the_bucket_and_neither_they_nor_a_typed_text_are_lost_while_it_is_down()
     {
         await using var bucket = await TestBucket.StartAsync();
-        await using var own = new MariaDbStage();
+        await using var own = new OwnStage(Node.Settings.Engine.MariaDB);
         await own.InitializeAsync();
         (own.A.Settings.Files, own.B.Settings.Files) = (bucket.Settings, bucket.Settings);
         using HttpClient a = own.A.Client(own.Token, retries: false),
@@ -194,7 +194,7 @@ public sealed class PieceUploadTests(MariaDbStage stage)
     [Fact, Trait("Run", "all")]
     public async Task Files_that_earlier_releases_cannot_send_prevent_going_back_until_they_are_erased()
     {
-        await using var own = new MariaDbStage();
+        await using var own = new OwnStage(Node.Settings.Engine.MariaDB);
         await own.InitializeAsync();
         using var admin = own.A.Client(own.Token);
         var small = await UploadAsync(Video(1000));

@@ -27,13 +27,13 @@ public sealed class FakeIssuer : IAsyncDisposable
     private static readonly JsonSerializerOptions WithoutNulls = new() { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
 
     private readonly WebApplication _app;
-    private readonly RSA _key = NewKey();
+    private readonly RSA _key;
     private readonly ConcurrentDictionary<string, (string Challenge, string Nonce, string Redirect, string Subject, string Name)> _codes =
         new();
 
     private readonly ConcurrentDictionary<string, IFormCollection> _pushed = new();
 
-    private FakeIssuer(WebApplication app, string url) => (_app, Url) = (app, url);
+    private FakeIssuer(WebApplication app, string url, RSA key) => (_app, Url, _key) = (app, url, key);
 
     public string Url { get; }
 
@@ -85,10 +85,10 @@ public sealed class FakeIssuer : IAsyncDisposable
     /// <summary>The number of codes that were redeemed.</summary>
     public int Redeemed { get; private set; }
 
-    public static async Task<FakeIssuer> StartAsync()
+    public static async Task<FakeIssuer> StartAsync(RSA? key = null)
     {
         var (app, url) = LocalApp.Make();
-        var issuer = new FakeIssuer(app, url);
+        var issuer = new FakeIssuer(app, url, key ?? NewKey());
         app.Use(
             async (context, next) =>
             {
@@ -165,7 +165,6 @@ public sealed class FakeIssuer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await LocalApp.EndAsync(_app);
-        _key.Dispose();
     }
 
     private IResult Authorize(HttpRequest request)

@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using System.Security.Cryptography;
 using System.Text.Json;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Tests.Stage;
@@ -15,44 +16,63 @@ namespace Connect.BoardWeb.Tests.Stage;
 /// replication.</summary>
 public abstract class StageOn(Engine engine) : IAsyncLifetime
 {
-    public Server Server { get; private set; } = null!;
+    /// <summary>Generating a key for each stage would be slow.</summary>
+    private static readonly RSA IssuerKey = FakeIssuer.NewKey();
 
-    public BoardNode A { get; private set; } = null!;
+    private readonly Lock _lock = new();
+    private Task<Parts>? _start;
 
-    public BoardNode B { get; private set; } = null!;
+    public Server Server => Running.Server;
+
+    public BoardNode A => Running.A;
+
+    public BoardNode B => Running.B;
 
     /// <summary>Another site with which people can sign in on both boards.</summary>
-    public FakeIssuer Issuer { get; private set; } = null!;
+    public FakeIssuer Issuer => Running.Issuer;
 
     /// <summary>Another site that never responds.</summary>
-    public FakeIssuer Asleep { get; private set; } = null!;
+    public FakeIssuer Asleep => Running.Asleep;
 
-    public FakeFacebook Facebook { get; private set; } = null!;
+    public FakeFacebook Facebook => Running.Facebook;
 
     /// <summary>The administrator's token.</summary>
-    public string Token { get; private set; } = "";
+    public string Token => Running.Token;
 
     public string TokenFile => Path.Combine(Server.Folder, "token");
 
-    public virtual async ValueTask InitializeAsync() => await StartAsync();
+    private Parts Running => StartOnceAsync().GetAwaiter().GetResult();
 
-    protected async Task StartAsync()
+    public virtual async ValueTask InitializeAsync() => await StartOnceAsync();
+
+    private Task<Parts> StartOnceAsync()
     {
-        Server = await Server.StartAsync(engine);
-        (Issuer, Asleep, Facebook) = (await FakeIssuer.StartAsync(), await FakeIssuer.StartAsync(), await FakeFacebook.StartAsync());
-        Asleep.Sleeps = true;
-        Token = await BoardNode.CreateRingAsync(Server);
-        A = await BoardNode.StartAsync(Server, "n1", s => s.Web.SignIn = SignIn());
-        B = await BoardNode.StartAsync(Server, "n2", s => s.Web.SignIn = SignIn());
-        A.Daemon.Meet((B.Settings.Name, B.Daemon.Url));
-        B.Daemon.Meet((A.Settings.Name, A.Daemon.Url));
-        await A.ReadyAsync();
-        await B.ReadyAsync();
+        lock (_lock)
+            if (_start is null)
+                using (ExecutionContext.SuppressFlow()) // the boards outlive the test that starts them
+                    _start = Task.Run(StartAsync);
+        return _start;
+    }
+
+    private async Task<Parts> StartAsync()
+    {
+        var server = await Server.StartAsync(engine);
+        var (issuer, asleep) = (await FakeIssuer.StartAsync(IssuerKey), await FakeIssuer.StartAsync(IssuerKey));
+        var facebook = await FakeFacebook.StartAsync();
+        asleep.Sleeps = true;
+        var token = await BoardNode.CreateRingAsync(server);
+        var a = await BoardNode.StartAsync(server, "n1", s => s.Web.SignIn = SignIn(issuer, asleep, facebook));
+        var b = await BoardNode.StartAsync(server, "n2", s => s.Web.SignIn = SignIn(issuer, asleep, facebook));
+        a.Daemon.Meet((b.Settings.Name, b.Daemon.Url));
+        b.Daemon.Meet((a.Settings.Name, a.Daemon.Url));
+        await a.ReadyAsync();
+        await b.ReadyAsync();
+        return new(server, a, b, issuer, asleep, facebook, token);
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (Server is null)
+        if (_start is not { IsCompletedSuccessfully: true })
             return;
         await A.DisposeAsync();
         await B.DisposeAsync();
@@ -67,13 +87,13 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
     public static StageOn Of(string engine, MariaDbStage mariaDb, MySqlStage mysql) =>
         engine == nameof(Engine.MariaDB) ? mariaDb : mysql.Started();
 
-    private SignInSettings[] SignIn() =>
+    private static SignInSettings[] SignIn(FakeIssuer issuer, FakeIssuer asleep, FakeFacebook facebook) =>
         [
             new()
             {
                 Name = "example",
                 Title = "Example",
-                Authority = Issuer.Url,
+                Authority = issuer.Url,
                 ClientId = FakeIssuer.Client,
                 ClientSecret = FakeIssuer.Secret,
             },
@@ -81,7 +101,7 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
             {
                 Name = "asleep",
                 Title = "Sleepers",
-                Authority = Asleep.Url,
+                Authority = asleep.Url,
                 ClientId = FakeIssuer.Client,
                 ClientSecret = FakeIssuer.Secret,
             },
@@ -90,7 +110,7 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
                 Name = "facebook",
                 Title = "Facebook",
                 Kind = SignInSettings.Facebook,
-                Authority = Facebook.Url,
+                Authority = facebook.Url,
                 ClientId = FakeFacebook.Client,
                 ClientSecret = FakeFacebook.Secret,
             },
@@ -163,26 +183,35 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
         );
         return await database.RunAsync(query, TimeSpan.FromSeconds(60));
     }
-}
 
-public sealed class MariaDbStage() : StageOn(Engine.MariaDB);
+    private sealed record Parts(
+        Server Server,
+        BoardNode A,
+        BoardNode B,
+        FakeIssuer Issuer,
+        FakeIssuer Asleep,
+        FakeFacebook Facebook,
+        string Token
+    );
+}
 
 /// <summary>Boards for one test.</summary>
 public sealed class OwnStage(Engine engine) : StageOn(engine);
 
-/// <summary>It starts when the first test needs it, because idle boards and servers also use processor time.</summary>
-public sealed class MySqlStage() : StageOn(Engine.MySQL)
+/// <summary>Boards for all tests. They start at their first use, because idle boards and servers also use processor time.</summary>
+public abstract class SharedStage(Engine engine) : StageOn(engine), IStartsLate
 {
-    private Task? _start;
-
     public override ValueTask InitializeAsync() => ValueTask.CompletedTask;
+}
 
-    /// <summary>Returns the running stage. Skips the test if the machine has no MySQL.</summary>
+public sealed class MariaDbStage() : SharedStage(Engine.MariaDB);
+
+public sealed class MySqlStage() : SharedStage(Engine.MySQL)
+{
+    /// <summary>Returns this stage. Skips the test if the machine has no MySQL.</summary>
     public StageOn Started()
     {
         Assert.SkipWhen(Server.MySqlPrefix is null, "There is no MySQL: scripts/get-mysql fetches one, or set CONNECT_MYSQL_PREFIX.");
-        // The tests of this assembly run one after the other.
-        (_start ??= Task.Run(StartAsync)).GetAwaiter().GetResult();
         return this;
     }
 }

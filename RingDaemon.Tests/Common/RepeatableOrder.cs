@@ -10,6 +10,9 @@ using Xunit.v3;
 
 namespace Connect.Tests;
 
+/// <summary>A fixture that starts at its first use. Classes that take it run last, so that it does not idle beside the others.</summary>
+public interface IStartsLate;
+
 /// <summary>
 /// Shuffles tests by their names and <c>CONNECT_TEST_ORDER</c>. Tests share boards and rings, and xUnit's own order differs between
 /// checkouts, so a test that depends on another one would fail in one checkout only.
@@ -18,12 +21,18 @@ public sealed class RepeatableOrder : ITestCollectionOrderer, ITestCaseOrderer
 {
     private static readonly string Seed = Environment.GetEnvironmentVariable("CONNECT_TEST_ORDER") ?? "";
 
-    // The name of a collection ends with an id that depends on the path of the program.
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)
-        where T : ITestCollection => Shuffle(testCollections, c => c.TestCollectionDisplayName.Split(" (id:")[0]);
+        where T : ITestCollection => [.. Shuffle(testCollections, c => NameOf(c)).OrderBy(c => RunsLast(c))];
 
     public IReadOnlyCollection<T> OrderTestCases<T>(IReadOnlyCollection<T> testCases)
         where T : notnull, ITestCase => Shuffle(testCases, t => t.TestCaseDisplayName);
+
+    // The name of a collection ends with an id that depends on the path of the program.
+    private static string NameOf(ITestCollection collection) => collection.TestCollectionDisplayName.Split(" (id:")[0];
+
+    private static bool RunsLast(ITestCollection collection) =>
+        Type.GetType(NameOf(collection).Split(' ')[^1]) is { } tests
+        && tests.GetConstructors().SelectMany(c => c.GetParameters()).Any(p => p.ParameterType.IsAssignableTo(typeof(IStartsLate)));
 
     private static List<T> Shuffle<T>(IEnumerable<T> items, Func<T, string> nameOf) =>
         [.. items.OrderBy(i => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(Seed + nameOf(i)))), StringComparer.Ordinal)];
