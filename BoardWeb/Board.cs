@@ -28,6 +28,7 @@ using Connect.BoardWeb.Reading.Live;
 using Connect.BoardWeb.Ring;
 using Connect.BoardWeb.Web;
 using Connect.BoardWeb.Web.Fragments;
+using Connect.BoardWeb.Web.Overload;
 using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Security;
@@ -69,6 +70,8 @@ public static class Board
     private static void Configure(WebApplicationBuilder builder, NodeSettings settings)
     {
         builder.WebHost.UseUrls(settings.BoardListensAt());
+        // The kernel drops connections beyond this, also those of health checks. The default is 512.
+        builder.WebHost.UseSockets(sockets => sockets.Backlog = Room.MaxWaiting);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
@@ -124,7 +127,7 @@ public static class Board
         Pages.Administration.EntryServices.Add(services);
         Pages.Administration.InboxServices.Add(services);
         services.AddRateLimits(settings);
-        RequestAdmission.Add(services);
+        services.AddAdmission();
         services.AddLanguages(settings);
         LanguageAdminPage.Add(services);
         GuestPageCache.Add(services);
@@ -188,7 +191,7 @@ public static class Board
         app.UseOwnRingOnly();
         app.UseLanguages();
         app.UseErrorResponses();
-        RequestAdmission.Use(app);
+        app.UseRefusals(settings);
         StaticFiles.UseCompressed(app);
         app.UseResponseCompression();
         StaticFiles.Use(app);
@@ -202,6 +205,7 @@ public static class Board
         app.UseBearerBeforeLimits();
         foreach (var feature in FeatureList.All)
             feature.Use(app);
+        app.UseAdmission();
         app.UseRateLimiter();
         app.UseAuthorization();
         ClosedBoard.Use(app);

@@ -1,4 +1,6 @@
 using Connect.BoardWeb;
+using Connect.BoardWeb.Data.Changes;
+using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Mail;
 using Connect.Node.Settings;
@@ -14,10 +16,12 @@ try
     {
         case ["--settings", var file]:
             ThreadPool.SetMinThreads(Math.Max(MinThreads, Environment.ProcessorCount), 1);
+            MemoryBudget.LimitHeap();
             MailCharset.Register();
             var settings = NodeSettings.Load(file);
             OwnAddress.Require(settings);
-            await Board.Build(settings).RunAsync();
+            using (new IdleMemory())
+                await Board.Build(settings).RunAsync();
             return 0;
         case ["found", "--settings", var file, "--token-file", var token]:
             Console.WriteLine(await RingCreator.CreateAsync(NodeSettings.Load(file), Path.GetFullPath(token)));

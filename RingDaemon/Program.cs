@@ -1,3 +1,4 @@
+using Connect.Node;
 using Connect.Node.Settings;
 using Connect.RingDaemon;
 
@@ -8,6 +9,7 @@ if (options is not ["--settings", var settings])
     Console.Error.WriteLine("usage: RingDaemon --settings FILE    (config/node.sample.json explains the settings)");
     return 2;
 }
+using var memory = new IdleMemory();
 try
 {
     OwnAddress.Require(NodeSettings.Load(settings));

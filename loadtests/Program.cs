@@ -27,6 +27,8 @@ var root = new RootCommand(
     AbuseVerb.CreateAttacker(),
     NemesisVerb.Create(),
     IdleVerb.Create(),
+    IdleVerb.CreateMemory(),
+    CrowdVerb.Create(),
     ChecksumVerb.Create(),
     BackupVerb.Create(),
     ImportVerb.Create(),

@@ -248,6 +248,8 @@ public sealed class MemberListTests(MariaDbStage ring, MySqlStage mysql)
         Assert.NotNull(page.QuerySelector("#ring .dot.good"));
         Assert.NotNull(page.QuerySelector(".backup-row .dot.warning"));
         Assert.Equal("The last backup of n1 failed.3 h ago: no space", Text(page, ".backup-row").Trim());
+        node.Daemon.Ring = node.Daemon.Ring with { Warnings = [new("n1", ProblemKind.TurnsGuestsAway, "it refused 7", "")] };
+        Assert.Equal("n1 turns some guests and crawlers awayit refused 7", Text(await admin.GoAsync("/admin"), ".load-row").Trim());
         node.Daemon.Ring = node.Daemon.Ring with { Healthy = false, Problems = [new("n1", RingProblem.CannotWrite, "read_only", "")] };
         page = await admin.GoAsync("/admin");
         Assert.NotNull(page.QuerySelector("#ring .dot.bad"));

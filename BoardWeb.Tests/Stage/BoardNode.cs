@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Previews;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Web;
+using Connect.BoardWeb.Web.Overload;
 using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Security;
@@ -96,6 +97,8 @@ public sealed class BoardNode : IAsyncDisposable
         {
             s.Configure<PasswordHasherOptions>(o => o.IterationCount = 1)
                 .AddSingleton(new WorkBudget(TimeProvider.System) { OthersCountFor = TimeSpan.Zero });
+            // It would also decide whether the guests of a test are a crowd.
+            s.AddSingleton(p => new RequestAdmission(p.GetRequiredService<OverloadMeter>(), TimeProvider.System, crowd: int.MaxValue));
             // No notification leaves a board unless its test asks for that.
             s.AddSingleton(new CallbackDelays(CallbackRules.MaxAge, CallbackRules.MaxAge));
             // The same for visits, whose rows would arrive between any two lines of a test.

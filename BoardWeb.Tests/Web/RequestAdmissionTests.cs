@@ -1,92 +1,174 @@
 using System.Net;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Web;
+using Connect.BoardWeb.Web.Overload;
+using Connect.Node.Ring;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Web;
 
-/// <summary>The thread pool of these tests has a backlog until they end it.</summary>
-public sealed class RequestAdmissionTests : IDisposable
+/// <summary>The rules, in virtual time. <see cref="CrowdTests"/> has a real board.</summary>
+public sealed class RequestAdmissionTests
 {
-    private static readonly int Turns = Environment.ProcessorCount;
-
     private readonly FakeTimeProvider _time = new();
     private readonly TaskCompletionSource _backlog = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly RequestAdmission _queue;
+    private readonly OverloadMeter _meter;
+    private readonly RequestAdmission _admission;
+    private readonly Room _room;
+    private bool _isBusy;
+    private int _addresses;
 
-    public RequestAdmissionTests() => _queue = new(() => !_backlog.Task.IsCompleted, () => _backlog.Task, _time);
-
-    public void Dispose() => _queue.Dispose();
-
-    [Fact]
-    public async Task During_an_overload_requests_wait_and_health_checks_do_not()
+    public RequestAdmissionTests()
     {
-        var requests = Send(1000);
-        Assert.True(SendAsync("/health/ready").IsCompletedSuccessfully);
-        Assert.DoesNotContain(requests, request => request.IsCompleted);
-        _backlog.SetResult();
-        await Task.WhenAll(requests);
-        Assert.True(SendAsync("/").IsCompletedSuccessfully);
+        _meter = new(new(), _time);
+        _admission = new(_meter, _time) { IsBusy = () => _isBusy, BacklogBegun = () => _backlog.Task };
+        _room = new(() => 1, RequestAdmission.Crowd, _time);
     }
 
     [Fact]
-    public async Task Requests_that_never_end_do_not_delay_the_others()
+    public async Task A_crowd_waits_for_a_second_and_its_surplus_is_refused_at_once()
     {
-        for (var i = 0; i < 2 * Turns; i++)
-            _ = _queue.RunAsync(new DefaultHttpContext(), _ => new TaskCompletionSource().Task);
-        var later = SendAsync("/");
-        _backlog.SetResult();
-        await later.WaitAsync(TimeSpan.FromMinutes(1));
+        var crowd = Enumerable.Range(0, 1 + Room.MaxWaitingInCrowd).Select(i => Enter($"{i}")).ToList();
+        Assert.Equal(Room.MaxWaitingInCrowd, _room.Waiting);
+        Assert.Null(await Enter("further"));
+        _time.Advance(Room.MaxWaitInCrowd);
+        Assert.Equal(RequestAdmission.Crowd, _room.Waiting);
+        Assert.All(await Task.WhenAll(crowd[2..^RequestAdmission.Crowd]), Assert.Null);
     }
 
     [Fact]
-    public async Task The_next_free_turn_goes_to_another_address_before_the_rest_of_a_flood()
+    public async Task A_few_guests_wait_for_a_slow_node_and_no_request_keeps_its_turn_for_long()
     {
-        var turns = 0;
-        using var queue = new RequestAdmission(() => true, BacklogOfNextTurn, _time);
-        var flood = Enumerable.Range(0, Turns + 100).Select(_ => SendFromAsync("192.0.2.1")).ToList();
-        var other = SendFromAsync("192.0.2.2");
-        Assert.False(other.IsCompleted);
-        _backlog.SetResult();
-        await Task.WhenAll(flood[0], other).WaitAsync(TimeSpan.FromMinutes(1));
-        _ = Assert.Single(flood, request => request.IsCompleted);
-
-        // Only the first turn ends, and the one that takes its place.
-        Task BacklogOfNextTurn() =>
-            Interlocked.Increment(ref turns) is var turn && (turn == 1 || turn == Turns + 1)
-                ? _backlog.Task
-                : new TaskCompletionSource().Task;
-
-        Task SendFromAsync(string address) =>
-            queue.RunAsync(new DefaultHttpContext { Connection = { RemoteIpAddress = IPAddress.Parse(address) } }, _ => Task.CompletedTask);
+        var guests = Enumerable.Range(0, 20).Select(i => Enter($"{i}")).ToList();
+        foreach (var guest in guests)
+        {
+            Assert.NotNull(await guest);
+            _time.Advance(Room.LongestTurn);
+        }
     }
 
     [Fact]
-    public async Task A_request_is_refused_if_the_queue_is_full()
+    public async Task One_client_can_neither_fill_the_queue_nor_delay_another_one()
     {
-        var requests = Send(RequestAdmission.MaxWaiting);
-        await Assert.ThrowsAsync<NodeBusyException>(() => SendAsync("/"));
-        _backlog.SetResult();
-        await Task.WhenAll(requests);
+        var flood = Enumerable.Range(0, 1 + Room.MaxWaitingOfClient).Select(_ => Enter("greedy")).ToList();
+        Assert.Null(await Enter("greedy"));
+        var other = Enter("other");
+        (await flood[0])!.Dispose();
+        (await flood[1])!.Dispose();
+        Assert.NotNull(await other);
+        _time.Advance(Room.MaxWait);
+        Assert.Null(await flood[^1]);
     }
 
     [Fact]
-    public async Task A_request_leaves_the_queue_with_its_client_or_after_the_longest_wait()
+    public async Task A_declared_crawler_gives_way_to_a_later_guest()
     {
-        _ = Send(Turns);
+        var (running, crawler, guest) = (await Enter("a", givesWay: true), Enter("b", givesWay: true), Enter("c"));
+        var last = Enter("d");
+        running!.Dispose();
+        Assert.NotNull(await guest);
+        _time.Advance(Room.MaxWaitInCrowd);
+        Assert.NotNull(await last);
+        Assert.Null(await crawler);
+    }
+
+    [Fact]
+    public async Task A_request_leaves_the_queue_with_its_client()
+    {
         using var client = new CancellationTokenSource();
-        var left = _queue.RunAsync(new DefaultHttpContext { RequestAborted = client.Token }, _ => Task.CompletedTask);
-        var patient = SendAsync("/");
+        await Enter("a");
+        var left = _room.EnterAsync("b", givesWay: false, client.Token).AsTask();
         await client.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => left);
-        _time.Advance(RequestAdmission.MaxWait);
-        await Assert.ThrowsAsync<NodeBusyException>(() => patient);
-        Assert.Equal(Turns, _queue.Waiting);
+        Assert.Equal(0, _room.Waiting);
     }
 
-    private Task[] Send(int requests) => [.. Enumerable.Range(0, requests).Select(_ => SendAsync("/"))];
+    [Fact]
+    public async Task Members_wait_only_for_the_backlog_and_status_learns_of_a_long_wait_or_a_refusal()
+    {
+        _isBusy = true;
+        var account = Guid.NewGuid();
+        var requests = Enumerable.Range(0, Environment.ProcessorCount + Room.MaxWaitingOfClient).Select(_ => Arrive(account)).ToList();
+        requests.Add(Arrive(Guid.NewGuid()));
+        Assert.DoesNotContain(requests, request => request.IsCompleted);
+        Assert.Null(_meter.Report);
+        Assert.False(await Arrive(account));
+        _time.Advance(TimeSpan.FromSeconds(5));
+        _backlog.SetResult();
+        Assert.All(await Task.WhenAll(requests), Assert.True);
+        Assert.Equal(new OverloadReport { Members = 1, MemberWaitSeconds = 5 }, _meter.Report);
+        _time.Advance(TimeSpan.FromSeconds(OverloadReport.Seconds));
+        Assert.Null(_meter.Report);
 
-    private Task SendAsync(string path) => _queue.RunAsync(new DefaultHttpContext { Request = { Path = path } }, _ => Task.CompletedTask);
+        Task<bool> Arrive(Guid member) => _admission.ArriveAsync(Request(member)).AsTask();
+    }
+
+    [Fact]
+    public async Task The_time_that_a_crowd_takes_does_not_use_up_the_budget_of_members()
+    {
+        var (budget, member) = (new WorkBudget(_time), Request(Guid.NewGuid()));
+        using var shares = new ClientShares(_ => new LimitedClient("school", "pupil"), budget, new(), _admission);
+        budget.MustRunAlone("crawler");
+        for (var i = 0; i < Room.MaxWaitingInCrowd; i++)
+            _ = _admission.BeginWorkAsync(Request()).AsTask();
+        await _admission.ArriveAsync(member);
+        using (await shares.EnterAsync(SharedResource.Pages, member))
+        using (await shares.EnterAsync(SharedResource.Pages, member))
+            _time.Advance(TimeSpan.FromSeconds(3));
+        Assert.False(budget.IsExceeded("school"));
+    }
+
+    [Fact]
+    public async Task Guests_leave_downloads_to_members()
+    {
+        using var shares = new ClientShares(_ => null, new(_time), new(), _admission);
+        for (var i = 0; i < ClientShares.LimitOf(SharedResource.Downloads).ForGuests; i++)
+            await shares.EnterAsync(SharedResource.Downloads, Request());
+        await Assert.ThrowsAsync<NodeBusyException>(() => shares.EnterAsync(SharedResource.Downloads, Request()).AsTask());
+        var member = Request(Guid.NewGuid());
+        await _admission.ArriveAsync(member);
+        await shares.EnterAsync(SharedResource.Downloads, member);
+    }
+
+    [Fact]
+    public void An_address_that_opens_sign_in_pages_and_sends_no_form_becomes_a_guest()
+    {
+        var (ranking, context) = (new Ranking(_time), Request());
+        context.Request.Path = "/signin";
+        Rank[] expected = [.. Enumerable.Repeat(Rank.SigningIn, Ranking.PagesWithoutForm), Rank.Guest];
+        Assert.Equal(expected, Array.ConvertAll(expected, _ => Of("GET")));
+        Assert.Equal(Rank.SigningIn, Of("POST"));
+        Assert.Equal(expected, Array.ConvertAll(expected, _ => Of("GET")));
+        _time.Advance(Ranking.Memory);
+        Assert.Equal(Rank.SigningIn, Of("GET"));
+
+        Rank Of(string method)
+        {
+            context.Request.Method = method;
+            return ranking.Of(context);
+        }
+    }
+
+    [Theory]
+    [InlineData("Mozilla/5.0 (compatible; Googlebot/2.1)", true)]
+    [InlineData("Mozilla/5.0 (Linux; Android 5.0) Mobile Safari/537.36 (compatible; Bytespider)", true)]
+    [InlineData("Unheard/1.0 (+https://example.org/about)", true)]
+    [InlineData("meta-externalagent/1.1", true)]
+    [InlineData("Mozilla/5.0 (Linux; Android 10; CUBOT X30) Chrome/120.0 Mobile Safari/537.36", false)]
+    [InlineData("Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0", false)]
+    [InlineData("", false)]
+    public void Crawlers_are_recognized_by_what_they_call_themselves(string userAgent, bool isCrawler) =>
+        Assert.Equal(isCrawler, DeclaredCrawler.IsNamedBy(userAgent));
+
+    private Task<IDisposable?> Enter(string client, bool givesWay = false) =>
+        _room.EnterAsync(client, givesWay, CancellationToken.None).AsTask().WaitAsync(TimeSpan.FromMinutes(2));
+
+    private DefaultHttpContext Request(Guid? account = null) =>
+        new()
+        {
+            Connection = { RemoteIpAddress = new IPAddress(++_addresses) },
+            User = account is null ? new() : ClientShareTests.User(account.Value),
+        };
 }

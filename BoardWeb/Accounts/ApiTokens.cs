@@ -44,7 +44,11 @@ public sealed record TokenOwner(AccountView Account, bool Unlimited, TokenScopes
 
 /// <summary>Where the request with a token comes from.</summary>
 /// <param name="TurnAsync">Waits for the turn of the address. It lasts until the result is disposed.</param>
-public sealed record TokenSender(string Address, Func<ValueTask<IDisposable>> TurnAsync);
+public sealed record TokenSender(string Address, Func<ValueTask<IDisposable>> TurnAsync)
+{
+    /// <summary>The same for an address without many wrong tokens. It goes before guests.</summary>
+    public Func<ValueTask<IDisposable>>? EarlyTurnAsync { get; init; }
+}
 
 /// <summary>API tokens: 256 random bits. The board stores only their SHA-256 hash.</summary>
 public sealed class ApiTokens(AccountReader accounts, ChangeFeed feed, TimeProvider time)
@@ -111,13 +115,15 @@ public sealed class ApiTokens(AccountReader accounts, ChangeFeed feed, TimeProvi
         if (token.Length > 100)
             return null;
         var key = Convert.ToHexString(HashOf(token));
+        var wasRight = _known.Last(key) is not null;
         if (!feed.IsRecent)
             _known.Remove(key);
         if (_known.TryGet(key, out var known))
             return known;
         var wasWrong = _unknown.TryGet(key, out _);
         // A wrong token is refused before the limits for pages apply, so its queries need a turn of their own.
-        var limited = sender is not null && (wasWrong || _wrong.WaitFor(sender.Address, 1) is not null) ? sender : null;
+        var limited = sender is not null && !wasRight && (wasWrong || _wrong.WaitFor(sender.Address, 1) is not null) ? sender : null;
+        var turnAsync = wasRight ? null : limited?.TurnAsync ?? sender?.EarlyTurnAsync;
         var owner = await LookUpAsync();
         if (owner is null && !wasWrong && token.StartsWith(Prefix, StringComparison.Ordinal))
             owner = limited is null ? await WaitAsync(token, cancel) : await LookUpLaterAsync();
@@ -129,7 +135,7 @@ public sealed class ApiTokens(AccountReader accounts, ChangeFeed feed, TimeProvi
 
         async Task<TokenOwner?> LookUpAsync()
         {
-            using var turn = limited is null ? null : await limited.TurnAsync();
+            using var turn = turnAsync is null ? null : await turnAsync();
             return await _known.GetAsync(key, LoadAsync, cancel);
         }
 

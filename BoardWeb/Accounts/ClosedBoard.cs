@@ -82,8 +82,10 @@ public sealed class ClosedBoard(BoardSettingsReader settings, ChangeFeed feed, S
         || settings.Current.Look.IsPublic(path.Value);
 
     /// <summary>Programs read files and feeds with a token, although these are not part of the API.</summary>
+    internal static bool TakesToken(HttpContext context) => context.Request.Path.StartsWithSegments("/f") || IsFeed(context);
+
     private static async Task<bool> HasMembersTokenAsync(HttpContext context) =>
-        (context.Request.Path.StartsWithSegments("/f") || IsFeed(context))
+        TakesToken(context)
         && (await context.AuthenticateAsync(Identity.Bearer)).Principal is { } program
         && Identity.IsMember(program)
         && TokenScopes.WhyLacking(program, TokenScopes.Reading) is null;

@@ -9,6 +9,7 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Web;
+using Connect.BoardWeb.Web.Overload;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Identity;
@@ -253,6 +254,11 @@ public static class Identity
                     }
                     context.User = who.Principal ?? new ClaimsPrincipal(new ClaimsIdentity());
                 }
+                else if (TokenOf(context.Request) is not null && ClosedBoard.TakesToken(context))
+                {
+                    if ((await context.AuthenticateAsync(Bearer)).Succeeded)
+                        Ranking.NoteToken(context);
+                }
                 await next(context);
             }
         );
@@ -277,6 +283,7 @@ public static class Identity
         UrlEncoder encoder,
         ApiTokens tokens,
         ClientShares shares,
+        RequestAdmission admission,
         IChannelModerators moderators
     ) : AuthenticationHandler<AuthenticationSchemeOptions>(options, log, encoder)
     {
@@ -285,7 +292,10 @@ public static class Identity
             if (TokenOf(Request) is not { } token || token.StartsWith(CollectionTokenPrefix, StringComparison.Ordinal))
                 return AuthenticateResult.NoResult();
             var address = LimitedClient.AddressOf(Context.Connection.RemoteIpAddress);
-            var sender = new TokenSender(address, () => shares.EnterAsync(SharedResource.Pages, Context));
+            var sender = new TokenSender(address, () => shares.EnterAsync(SharedResource.Pages, Context))
+            {
+                EarlyTurnAsync = () => admission.BeginLookUpAsync(Context),
+            };
             var owner = await tokens.FindAsync(token, sender, Context.RequestAborted);
             var now = TimeProvider.GetUtcNow();
             if (owner?.IsValidAt(now) == true)

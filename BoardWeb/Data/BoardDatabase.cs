@@ -7,7 +7,7 @@ namespace Connect.BoardWeb.Data;
 
 /// <summary>
 /// The connections to this node's database server. Page reads, the writer, the health check, the heartbeats and
-/// temporary rows have separate connections, so that none of them can block another.
+/// temporary rows have separate connections, so that none of them can block another. Guests get only a part of those for pages.
 /// </summary>
 public sealed class BoardDatabase : IDisposable
 {
@@ -25,6 +25,8 @@ public sealed class BoardDatabase : IDisposable
 
     private readonly Database _reads;
     private readonly AsyncLocal<bool> _goesFirst = new();
+    private readonly AsyncLocal<bool> _isForGuest = new();
+    private readonly SemaphoreSlim _ofGuests;
     private RowsVersion _rows = new();
 
     /// <param name="writeTimeout">As <see cref="WriteTimeout"/>, in whole seconds; 2 s if null.</param>
@@ -41,6 +43,7 @@ public sealed class BoardDatabase : IDisposable
             // The server goes on after the driver has given up. A slow query that is repeated would take all of its connections.
             SessionSql = Engine == Engine.MariaDB ? "SET SESSION max_statement_time = 4" : "SET SESSION max_execution_time = 4000",
         };
+        _ofGuests = new(Math.Max(1, readers * 2 / 3));
         Writer = Open(1, (int)WriteTimeout.TotalSeconds);
         Watch = Open(1, 1);
         Heartbeat = Open(1, 2);
@@ -104,10 +107,15 @@ public sealed class BoardDatabase : IDisposable
     /// <summary>Runs a query for a page, within <see cref="PageDeadline"/>, or later if the server is busy with others.</summary>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public Task<T> ReadAsync<T>(Func<DbConnection, T> query, CancellationToken cancel = default) =>
-        _reads.RunAsync(query, PageDeadline, _goesFirst.Value, cancel);
+        _isForGuest.Value && !_goesFirst.Value
+            ? ReadForGuestAsync(query, cancel)
+            : _reads.RunAsync(query, PageDeadline, _goesFirst.Value, cancel);
 
     /// <summary>The reads of the calling method, and of those that it calls, get the next free connection.</summary>
     public void GoFirst() => _goesFirst.Value = true;
+
+    /// <summary>The reads of the calling method, and of those that it calls, leave a third of the connections to members.</summary>
+    public void ReadForGuest() => _isForGuest.Value = true;
 
     public void Dispose()
     {
@@ -117,5 +125,27 @@ public sealed class BoardDatabase : IDisposable
         Heartbeat.Dispose();
         TemporaryRows.Dispose();
         LongReads.Dispose();
+        _ofGuests.Dispose();
+    }
+
+    private async Task<T> ReadForGuestAsync<T>(Func<DbConnection, T> query, CancellationToken cancel)
+    {
+        var hasWaited = !await _ofGuests.WaitAsync(0, cancel);
+        if (hasWaited && !await WaitAsync(_ofGuests, cancel))
+            throw Silent();
+        try
+        {
+            // A silent server must not cost the deadline twice.
+            if (hasWaited && _reads.Silence >= PageDeadline)
+                throw Silent();
+            // The query keeps its connection also if the guest leaves.
+            return await _reads.RunAsync(query, PageDeadline, CancellationToken.None);
+        }
+        finally
+        {
+            _ofGuests.Release();
+        }
+
+        DatabaseUnavailableException Silent() => new($"{Server} does not answer.");
     }
 }

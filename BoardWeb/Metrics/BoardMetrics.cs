@@ -27,6 +27,14 @@ public sealed class BoardMetrics
         Arrivals = Count("connect_board_arrivals_total", "New posts seen while readers had live connections.");
         EventsDropped = Count("connect_board_live_dropped_total", "Live events dropped because a reader was too slow.");
         RateLimited = Count("connect_board_rate_limited_total", "Requests rejected by a rate limit.");
+        TurnedAway = _create.CreateCounter("connect_board_turned_away_total", "Requests refused because of overload, by sender.", "who");
+        TurnedAwayAtBalancer = Count("connect_board_balancer_turned_away_total", "Requests of guests that HAProxy refused for overload.");
+        AdmissionWait = _create.CreateHistogram(
+            "connect_board_admission_seconds",
+            "Time until a request that needs a turn gets it, by sender.",
+            ["who"],
+            new HistogramConfiguration { Buckets = Latencies }
+        );
         ReadMarksDropped = Count("connect_board_read_marks_dropped_total", "Read marks that could not be saved.");
         MailsSent = Count("connect_board_mails_sent_total", "Emails accepted by the mail server.");
         MailsFailed = Count("connect_board_mails_failed_total", "Attempts to send an email that failed or whose result is unknown.");
@@ -65,6 +73,12 @@ public sealed class BoardMetrics
     public Counter EventsDropped { get; }
 
     public Counter RateLimited { get; }
+
+    public Counter TurnedAway { get; }
+
+    public Counter TurnedAwayAtBalancer { get; }
+
+    public Histogram AdmissionWait { get; }
 
     public Counter ReadMarksDropped { get; }
 

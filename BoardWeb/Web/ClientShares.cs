@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Threading.RateLimiting;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Metrics;
+using Connect.BoardWeb.Web.Overload;
 
 namespace Connect.BoardWeb.Web;
 
@@ -10,7 +11,10 @@ namespace Connect.BoardWeb.Web;
 public sealed record ShareLimit(int PerClient, int Waiting, int PerNode = int.MaxValue)
 {
     /// <summary>How long a request waits for its turn. By default, as long as the earlier ones can take on an overloaded node.</summary>
-    public TimeSpan MaxWait { get; init; } = RequestAdmission.MaxWait;
+    public TimeSpan MaxWait { get; init; } = Room.MaxWait;
+
+    /// <summary>The limit for all guests of a node together. The rest is for members.</summary>
+    public int ForGuests { get; init; } = int.MaxValue;
 }
 
 /// <summary>
@@ -18,7 +22,13 @@ public sealed record ShareLimit(int PerClient, int Waiting, int PerNode = int.Ma
 /// requests wait for its earlier ones, and never for those from other addresses.
 /// </summary>
 /// <param name="clientOf">Null if only the limits of the node apply to a request.</param>
-public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, WorkBudget budget, BoardMetrics metrics) : IDisposable
+/// <param name="admission">Has the node's limit for pages and searches; null for none.</param>
+public sealed class ClientShares(
+    Func<HttpContext, LimitedClient?> clientOf,
+    WorkBudget budget,
+    BoardMetrics metrics,
+    RequestAdmission? admission = null
+) : IDisposable
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
@@ -36,6 +46,7 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
 
         /// <summary>An address while others use the node (<see cref="WorkBudget"/>).</summary>
         AddressAmongOthers,
+        Guests,
         Node,
     }
 
@@ -47,8 +58,8 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
             SharedResource.Searches => new(PerClient: 1, Waiting: 100), // the index runs three at a time
             // A whole class can send the form to sign up in the same second.
             SharedResource.Passwords => new(PerClient: 1, Waiting: 100),
-            SharedResource.Streams => new(PerClient: 500, Waiting: 0), // ArrivalWatch has the limit of the node
-            SharedResource.Downloads => new(PerClient: 16, Waiting: 500, PerNode: 128), // 512 KiB of memory each
+            SharedResource.Streams => new(PerClient: 500, Waiting: 0) { ForGuests = 8000 }, // ArrivalWatch has the limit of the node
+            SharedResource.Downloads => new(PerClient: 16, Waiting: 500, PerNode: 128) { ForGuests = 96 }, // 512 KiB of memory each
             SharedResource.Uploads => new(PerClient: 2, Waiting: 0, PerNode: 8), // 201 MiB on disk and 50 MiB of memory each
             SharedResource.LargeUploads => new(PerClient: 1, Waiting: 0, PerNode: 2), // 2 GiB on disk each
             SharedResource.Pieces => new(PerClient: 2, Waiting: 20, PerNode: 32), // 1.5 MiB of memory each
@@ -72,20 +83,42 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
     /// <exception cref="NodeBusyException">Other clients use all of the resource.</exception>
     public async Task RunAsync(SharedResource resource, HttpContext context, RequestDelegate next)
     {
-        using (await EnterAsync(resource, context))
+        using var turn = await TryEnterAsync(resource, context, maxWait: null);
+        if (turn is null)
+            context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable; // an exception would cost more than the answer
+        else
             await next(context);
     }
 
     /// <summary>Waits for the turn of a request, or of a part of it. The turn lasts until the result is disposed.</summary>
     /// <param name="maxWait">Null for <see cref="ShareLimit.MaxWait"/>.</param>
     /// <inheritdoc cref="RunAsync" path="/exception"/>
-    public async ValueTask<IDisposable> EnterAsync(SharedResource resource, HttpContext context, TimeSpan? maxWait = null)
+    public async ValueTask<IDisposable> EnterAsync(SharedResource resource, HttpContext context, TimeSpan? maxWait = null) =>
+        await TryEnterAsync(resource, context, maxWait) ?? throw RequestAdmission.Refusal();
+
+    public void Dispose() => _running.Dispose();
+
+    /// <summary>The duration of other requests depends on the speed of the client, and says nothing about work.</summary>
+    private static bool IsWork(SharedResource resource) => resource is SharedResource.Pages or SharedResource.Searches;
+
+    /// <returns>Null if the node turns this guest away.</returns>
+    private async ValueTask<Turn?> TryEnterAsync(SharedResource resource, HttpContext context, TimeSpan? maxWait)
     {
-        var turn = new Turn(maxWait);
+        if (IsWork(resource) && admission?.TurnsAway(context) == true)
+            return null;
+        var (turn, client) = (new Turn(maxWait), clientOf(context));
+        var isMemberInCrowd = client?.Account is not null && admission?.HasCrowd == true;
         try
         {
-            if (clientOf(context) is { } client)
-                await WaitForSharesAsync(turn, resource, client, context.RequestAborted);
+            if (client is not null)
+                await WaitForSharesAsync(turn, resource, client.Value, isMemberInCrowd, context.RequestAborted);
+            if (!await IsAdmittedAsync(turn, resource, context))
+            {
+                turn.Dispose();
+                return null;
+            }
+            if (client is not null && IsWork(resource))
+                turn.Add(budget.Measure(client.Value.Address, isMemberInCrowd));
             if (!turn.TryAdd(_running.AttemptAcquire(new(resource, Holder.Node, ""))))
                 throw new NodeBusyException(
                     resource switch
@@ -104,7 +137,22 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
         }
     }
 
-    public void Dispose() => _running.Dispose();
+    private async ValueTask<bool> IsAdmittedAsync(Turn turn, SharedResource resource, HttpContext context)
+    {
+        if (admission is null)
+            return true;
+        if (IsWork(resource))
+        {
+            if (await admission.BeginWorkAsync(context, turn.Age) is not { } work)
+                return false;
+            turn.Add(work);
+            return true;
+        }
+        if (Ticket.Of(context).Rank == Rank.Member || turn.TryAdd(_running.AttemptAcquire(new(resource, Holder.Guests, ""))))
+            return true;
+        admission.TurnAway(Ticket.Of(context));
+        return false;
+    }
 
     private static SharedResource ResourceOf(HttpContext context) =>
         context.GetEndpoint()?.Metadata.GetMetadata<UsesAttribute>()?.Resource
@@ -122,25 +170,31 @@ public sealed class ClientShares(Func<HttpContext, LimitedClient?> clientOf, Wor
             Holder.Client => (limit.PerClient, limit.Waiting),
             Holder.Address => (limit.PerClient * LimitedClient.SharesOfAddress, limit.Waiting * LimitedClient.SharesOfAddress),
             Holder.AddressAmongOthers => (1, limit.Waiting),
+            Holder.Guests => (limit.ForGuests, 0),
             _ => (limit.PerNode, 0),
         };
         return new() { PermitLimit = running, QueueLimit = waiting };
     }
 
-    private async ValueTask WaitForSharesAsync(Turn turn, SharedResource resource, LimitedClient client, CancellationToken cancel)
+    private async ValueTask WaitForSharesAsync(
+        Turn turn,
+        SharedResource resource,
+        LimitedClient client,
+        bool isMemberInCrowd,
+        CancellationToken cancel
+    )
     {
         await WaitAsync(turn, new(resource, Holder.Client, client.Name), cancel);
         if (client.Account is not null)
             await WaitAsync(turn, new(resource, Holder.Address, client.Address), cancel);
-        // The duration of other requests depends on the speed of the client, and says nothing about work.
-        if (resource is not (SharedResource.Pages or SharedResource.Searches))
+        // Members at one address do not queue up for the sake of a crowd.
+        if (isMemberInCrowd && !budget.IsExceeded(client.Address))
             return;
-        if (budget.MustRunAlone(client.Address))
+        if (IsWork(resource) && budget.MustRunAlone(client.Address))
         {
             await WaitAsync(turn, new(SharedResource.Pages, Holder.AddressAmongOthers, client.Address), cancel);
             await Task.Delay(budget.PauseOf(client.Address), cancel);
         }
-        turn.Add(budget.Measure(client.Address));
     }
 
     private async ValueTask WaitAsync(Turn turn, Share share, CancellationToken cancel)

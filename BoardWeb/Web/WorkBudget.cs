@@ -53,10 +53,11 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
             : TimeSpan.Zero;
 
     /// <summary>Counts the time until the result is disposed.</summary>
-    public IDisposable Measure(string address)
+    /// <param name="isMemberInCrowd">Most of the time is then the work of the crowd.</param>
+    public IDisposable Measure(string address, bool isMemberInCrowd = false)
     {
         _readers.Begin(address);
-        return new Work(this, address, time.GetTimestamp());
+        return new Work(this, address, time.GetTimestamp(), isMemberInCrowd);
     }
 
     /// <summary>Counts work that is done for an address.</summary>
@@ -80,15 +81,15 @@ public sealed class WorkBudget(TimeProvider time, TimeSpan? burst = null)
         return duration - ordinary + (ordinary / slowness);
     }
 
-    private void End(string address, long began)
+    private void End(string address, long began, bool isMemberInCrowd)
     {
         var duration = time.GetElapsedTime(began);
         _readers.End(address, duration);
-        Add(address, WorkOf(duration, _readers.UsualDuration(address, OthersCountFor)));
+        Add(address, isMemberInCrowd ? duration / MaxSlowness : WorkOf(duration, _readers.UsualDuration(address, OthersCountFor)));
     }
 
-    private sealed class Work(WorkBudget budget, string address, long began) : IDisposable
+    private sealed class Work(WorkBudget budget, string address, long began, bool isMemberInCrowd) : IDisposable
     {
-        public void Dispose() => budget.End(address, began);
+        public void Dispose() => budget.End(address, began, isMemberInCrowd);
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Connect.Node;
 using Connect.RingDaemon.Replication;
 
 namespace Connect.Cli.Local;
@@ -22,7 +23,7 @@ public static class BufferPool
     public static int OfLocalNode(long memoryMiB, int nodes, string? own)
     {
         if (string.IsNullOrWhiteSpace(own))
-            return Math.Max(BufferPoolSize.ChunkMiB, BufferPoolSize.Share(memoryMiB / Math.Max(nodes, MinNodes)));
+            return Math.Max(BufferPoolSize.ChunkMiB, new NodeMemory(memoryMiB / Math.Max(nodes, MinNodes)).BufferPoolMiB);
         return int.TryParse(own, NumberStyles.Integer, CultureInfo.InvariantCulture, out var size) && size is >= MinOwnMiB and <= MaxOwnMiB
             ? size
             : throw new LocalRingException($"{Variable} is '{own}'. It must be a number of MiB from {MinOwnMiB} to {MaxOwnMiB}.");

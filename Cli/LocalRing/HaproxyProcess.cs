@@ -1,3 +1,4 @@
+using Connect.Node;
 using Connect.Node.Security;
 using Connect.Node.Settings;
 using Connect.RingDaemon.LoadBalancing;
@@ -9,6 +10,9 @@ internal sealed class HaproxyProcess(RingFolder folder, RingDescription ring)
 {
     /// <summary>The backend for the boards in config/haproxy.cfg.</summary>
     public const string Backend = "boards";
+
+    /// <summary>The line of the limit that depends on the memory.</summary>
+    internal const string OpenRequests = "presetenv CONNECT_MAX_OPEN_REQUESTS";
 
     private static readonly TimeSpan ToAnswer = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
@@ -120,6 +124,11 @@ internal sealed class HaproxyProcess(RingFolder folder, RingDescription ring)
             .Replace("%SOCKET%", Quoted(socket), StringComparison.Ordinal)
             .Replace("%STATE_FILE%", Quoted(HaproxyStateFile.Beside(socket)), StringComparison.Ordinal)
             .Replace("%ONCE_SOCKET%", Quoted($"unix@{Path.Combine(Path.GetDirectoryName(socket)!, "once.sock")}"), StringComparison.Ordinal)
+            .Replace(
+                $"{OpenRequests} {NodeMemory.FullOpenRequests}",
+                $"{OpenRequests} {NodeMemory.Here.OpenRequests}",
+                StringComparison.Ordinal
+            )
             .Replace("%BIND%", bind, StringComparison.Ordinal)
             .Replace("%COOKIE_KEY%", cookieKey, StringComparison.Ordinal)
             .Replace("%ERROR_PAGE%", Quoted(ErrorPage().Replace("%", "%%", StringComparison.Ordinal)), StringComparison.Ordinal)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Connect.Node;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Replication;
 
@@ -36,7 +37,7 @@ internal static class NodeFiles
         {
             LogFile = place.Log(NodePart.Mysql),
             BufferPoolMiB = BufferPool.OfLocalNode(
-                BufferPoolSize.MemoryMiB,
+                NodeMemory.Here.MiB,
                 ring.Nodes.Count,
                 Environment.GetEnvironmentVariable(BufferPool.Variable)
             ),

@@ -1,4 +1,5 @@
 using Connect.Cli.Local;
+using Connect.Node;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Replication;
@@ -93,14 +94,14 @@ internal static class MachineDatabase
                 $"!includedir {OwnOptions}",
             ],
             BufferPoolMiB = FirstBufferPool(),
-            MaxBufferPoolMiB = BufferPoolSize.Share(BufferPoolSize.MemoryMiB),
+            MaxBufferPoolMiB = NodeMemory.Here.BufferPoolMiB,
         };
 
     /// <summary>The daemon enlarges the pool of a server that runs. A larger size in its file would only cause a restart.</summary>
     private static int FirstBufferPool()
     {
         var data = BufferPoolSize.DataMiB(Installation.DataFolder, new DatabaseSettings().Schema);
-        var wanted = BufferPoolSize.For(data, BufferPoolSize.Share(BufferPoolSize.MemoryMiB));
+        var wanted = BufferPoolSize.For(data, NodeMemory.Here.BufferPoolMiB);
         var runs = File.Exists(Path.Combine(Installation.DataFolder, OptionFile.ProcessFile));
         var written = runs ? OptionFile.BufferPoolMiBIn(Options) : null;
         return written >= BufferPoolSize.ChunkMiB ? Math.Min(written.Value, wanted) : wanted;

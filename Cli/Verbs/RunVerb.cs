@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Runtime.InteropServices;
 using Connect.Cli.Machines;
 using Connect.Cli.Output;
+using Connect.Node;
 using Connect.Node.Settings;
 
 namespace Connect.Cli.Verbs;
@@ -45,6 +46,7 @@ internal static class RunVerb
                 var run = new ForegroundRun(request, peers, TextWriter.Synchronized(output));
                 foreach (var warning in ForegroundOptions.Misspelled(Environment.GetEnvironmentVariables().Keys.Cast<string>()))
                     run.Doing(warning);
+                using var memory = new IdleMemory();
                 await run.RunAsync(stop.Token);
                 return ExitCodes.Done;
             }

@@ -24,6 +24,10 @@ public sealed record HeartbeatReport(HeartbeatFault? CannotRead, HeartbeatFault?
     /// <summary>The board's jobs that keep failing; null from an earlier release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<FailingJob>? FailingJobs { get; init; }
+
+    /// <summary>Null while the board serves everybody, and from an earlier release.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public OverloadReport? Overload { get; init; }
 }
 
 /// <summary>A query of the board that fails.</summary>

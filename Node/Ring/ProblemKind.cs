@@ -85,6 +85,8 @@ public sealed class ProblemKind
         SkipsRow = Add("skips row …", "skipped-rows"),
         SkipsMoreRows = Add("skips … more rows", "skipped-rows"),
         JobFails = Add("its job … keeps failing", "jobs"),
+        TurnsGuestsAway = Add("turns guests away", "overload"),
+        Overloaded = Add("is overloaded", "overload"),
         PoolLacksWorkers = Add("the pool of … nodes cannot reach its size", "pools"),
         RunsWithout = Add("runs without …", "unknown-settings"),
         UnknownSettings = Add("has unknown settings", "unknown-settings");

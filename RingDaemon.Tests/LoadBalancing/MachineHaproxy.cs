@@ -52,6 +52,8 @@ internal sealed class MachineHaproxy : IAsyncDisposable
             .Configuration(_folder.At("admin.sock"), bind, "a-test", [], next: 1)
             .Replace(Installation.SettingsFolder, _folder.Path, StringComparison.Ordinal)
             .Replace("timeout connect 250ms", "timeout connect 10s", StringComparison.Ordinal)
+            .Replace("expire 5s", "expire 5m", StringComparison.Ordinal)
+            .Replace("timeout check 2s", "timeout check 10s", StringComparison.Ordinal)
             .Replace("timeout check 400ms", "timeout check 10s", StringComparison.Ordinal);
         await File.WriteAllTextAsync(
             _folder.At("haproxy.cfg"),
@@ -66,7 +68,7 @@ internal sealed class MachineHaproxy : IAsyncDisposable
         var environment = new Dictionary<string, string>
         {
             ["CONNECT_MAX_CONNECTIONS"] = "200",
-            ["CONNECT_MAX_CONNECTIONS_WITH_MEMBERS"] = "400",
+            ["CONNECT_MAX_CONNECTIONS_WITH_MEMBERS"] = "600",
             ["CONNECT_MEMBERS"] = $"127.0.0.1:{members}",
             ["CONNECT_BOARD"] = $"127.0.0.1:{_board.Port}",
             ["CONNECT_DAEMON"] = $"127.0.0.1:{daemon}",

@@ -20,6 +20,9 @@ public abstract class MachineHaproxyTests : IAsyncDisposable
     private const string Visitor = "127.0.0.3";
     private const string Challenge = "/.well-known/acme-challenge/";
 
+    /// <summary>With fewer open requests, HAProxy turns nobody away.</summary>
+    private const int Busy = 64;
+
     private static readonly string[] Proxies = ["10.0.0.11", Proxy, "10.9.0.0/16", "2001:db8:ffff::/48", "fe80::1%2"];
 
     private readonly MachineHaproxy _haproxy = new();
@@ -68,6 +71,46 @@ public abstract class MachineHaproxyTests : IAsyncDisposable
             var answer = await _haproxy.GetAsync(Proxy, Https, $"X-Forwarded-For: {header}");
             Assert.Equal((header, $"{user} https"), (header, MachineHaproxy.Seen(answer)));
         }
+    }
+
+    [Fact]
+    public async Task Guests_get_no_room_beyond_the_open_requests_and_members_and_the_sign_in_do()
+    {
+        await _haproxy.StartAsync(await ProgramAsync(), [], ("CONNECT_MAX_OPEN_REQUESTS", $"{Busy}"));
+        await HoldAsync(Busy);
+        var refused = await _haproxy.GetAsync(Visitor, Https);
+        Assert.Equal((HttpStatusCode.ServiceUnavailable, 5), (refused.StatusCode, refused.Headers.RetryAfter?.Delta?.Seconds));
+        Assert.Contains("href=\"/signin\"", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        var call = await _haproxy.GetAsync(Visitor, Https + "/api/v1/topics");
+        Assert.Equal("application/problem+json", call.Content.Headers.ContentType?.MediaType);
+        var signIn = await _haproxy.GetAsync(Visitor, Https + "/signin", "X-Connect-Turned-Away: 99");
+        Assert.Equal(["2"], signIn.Headers.GetValues("Seen-X-Connect-Turned-Away"));
+        Assert.True(await PassesAsync(Visitor, "Cookie: connect=valid", "Answer-X-Connect-Admission: member"));
+        Assert.True(await PassesAsync(Visitor, "Authorization: Bearer valid", "Answer-X-Connect-Admission: member"));
+        await _haproxy.GetAsync(Visitor, Https + "/signin", "Answer-Set-Cookie: connect=new");
+
+        await HoldAsync(Busy / 2, "Cookie: connect=valid");
+        Assert.False(await PassesAsync(Visitor, "Cookie: connect=forged"));
+        foreach (var known in (string[])["Cookie: a=b; connect=valid", "Authorization: Bearer valid", "Cookie: connect=new"])
+            Assert.True(await PassesAsync(Visitor, known), known);
+        _haproxy.Board.Release();
+        await Eventually.IsTrueAsync(() => PassesAsync(Visitor));
+    }
+
+    [Fact]
+    public async Task A_guest_whom_a_board_turned_away_stays_out_while_many_requests_are_open_and_streams_do_not_count()
+    {
+        await _haproxy.StartAsync(await ProgramAsync(), []);
+        for (var i = 0; i < Busy; i++)
+            await _haproxy.GetAsync("127.0.0.1", Https + "/stream");
+        await PassesAsync(Proxy, "Answer-X-Connect-Admission: turned-away");
+        await PassesAsync(Visitor, "Cookie: connect=forged", "Answer-X-Connect-Admission: turned-away");
+        Assert.True(await PassesAsync(Visitor));
+        await HoldAsync(Busy);
+        Assert.False(await PassesAsync(Proxy));
+        Assert.False(await PassesAsync(Visitor, "Cookie: connect=another"));
+        Assert.True(await PassesAsync(Proxy, "Cookie: connect=unknown"));
+        Assert.True(await PassesAsync("127.0.0.4"));
     }
 
     [Fact]
@@ -173,4 +216,16 @@ public abstract class MachineHaproxyTests : IAsyncDisposable
 
     private async Task<HttpStatusCode> StatusAsync(string user, string path, string proxy = Proxy) =>
         (await _haproxy.GetAsync(proxy, Http + path, $"X-Forwarded-For: {user}")).StatusCode;
+
+    private async Task<bool> PassesAsync(string from, params string[] headers) =>
+        (await _haproxy.GetAsync(from, Https, headers)).IsSuccessStatusCode;
+
+    /// <summary>Sends requests that the board does not answer before its release.</summary>
+    private Task HoldAsync(int requests, params string[] headers)
+    {
+        var (client, all) = (_haproxy.Client("127.0.0.1", headers), _haproxy.Board.Bodies.Count + requests);
+        for (var i = 0; i < requests; i++)
+            _ = client.GetAsync(Https + "/held");
+        return Eventually.IsTrueAsync(() => _haproxy.Board.Bodies.Count == all);
+    }
 }

@@ -17,7 +17,7 @@ public enum TinyFault
 
 /// <summary>A web server that answers with its name. <c>/stream</c> never ends, and <c>/held</c> waits for <see cref="Release"/>. Disposing
 /// the server simulates a crash: every connection is reset. It repeats the headers <c>X-*</c> as <c>Seen-X-*</c>.
-/// </summary>
+/// A header <c>Answer-NAME</c> comes back as <c>NAME</c>.</summary>
 internal sealed class TinyBoard : IDisposable
 {
     /// <summary>The answer of <c>/socket</c> to the sample key of RFC 6455.</summary>
@@ -119,6 +119,8 @@ internal sealed class TinyBoard : IDisposable
                 {
                     if (header.StartsWith("X-", StringComparison.OrdinalIgnoreCase))
                         seen += $"Seen-{header}\r\n";
+                    else if (header.StartsWith("Answer-", StringComparison.OrdinalIgnoreCase))
+                        seen += $"{header["Answer-".Length..]}\r\n";
                     else if (header.StartsWith("Content-Length:", StringComparison.OrdinalIgnoreCase))
                         length = int.Parse(header.Split(':')[1], CultureInfo.InvariantCulture);
                     else if (header.StartsWith("Transfer-Encoding:", StringComparison.OrdinalIgnoreCase))

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Connect.Cli.Local;
+using Connect.Node;
 using Connect.RingDaemon.Replication;
 
 namespace Connect.RingDaemon.Tests.Local;
@@ -14,7 +15,8 @@ public sealed class BufferPoolTests
     [InlineData(7900, 2048)]
     [InlineData(16_384, 7168)]
     [InlineData(262_144, 130_048)]
-    public void The_share_of_a_machine_grows_with_its_memory(long memory, int size) => Assert.Equal(size, BufferPoolSize.Share(memory));
+    public void The_share_of_a_machine_grows_with_its_memory(long memory, int size) =>
+        Assert.Equal(size, new NodeMemory(memory).BufferPoolMiB);
 
     [Theory]
     [InlineData(0, 10_240, 128)]

@@ -1,4 +1,5 @@
 using Connect.Cli.Local;
+using Connect.Node;
 using Xunit;
 
 namespace Connect.RingDaemon.Tests.Local;
@@ -25,6 +26,7 @@ public sealed class HaproxyProcessTests
         var lines = File.ReadAllLines(Programs.Configuration("haproxy.cfg"));
         Assert.Contains($"  presetenv CONNECT_MAX_CONNECTIONS {HaproxyLimits.Connections}", lines);
         Assert.Contains($"  presetenv CONNECT_MAX_CONNECTIONS_PER_ADDRESS {HaproxyLimits.ConnectionsPerAddress}", lines);
+        Assert.Contains($"  {HaproxyProcess.OpenRequests} {NodeMemory.FullOpenRequests}", lines);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
+using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Replication;
@@ -23,7 +24,7 @@ public sealed class BufferPoolGrowth(NodeSettings settings, Database server) : I
         if (settings.Database.DataFolder is not { } folder || BufferPoolSize.IsSetIn(OwnOptions))
             return CheckResult.Passed;
         var data = BufferPoolSize.DataMiB(settings.Resolve(folder), settings.Database.Schema);
-        var wanted = BufferPoolSize.For(data, BufferPoolSize.Share(BufferPoolSize.MemoryMiB));
+        var wanted = BufferPoolSize.For(data, NodeMemory.Here.BufferPoolMiB);
         if (wanted > BufferPoolSize.ChunkMiB) // every server starts with that much, or with its whole share
             await server.RunAsync(connection => Grow(connection, wanted), Deadline, cancel);
         return CheckResult.Passed;

@@ -213,6 +213,9 @@ public static class OptionFile
             plan.Binaries.Engine == Engine.MariaDB ? "innodb_log_file_size" : "innodb_redo_log_capacity",
             plan.Binaries.Engine == Engine.MariaDB ? "48M" : "64M"
         );
+        Line("innodb_log_buffer_size", "2M", "each commit empties it, and the server has two of them", mariaDb: true);
+        Line("key_buffer_size", "1M", "no table uses MyISAM", mariaDb: true);
+        Line("aria_pagecache_buffer_size", "16M", "only for system tables and large temporary ones", mariaDb: true);
         Line("performance_schema", plan.PerformanceSchema ? "ON" : "OFF");
         Line("character_set_server", "utf8mb4");
         Line("collation_server", "utf8mb4_bin", "names are compared by their folded key, not by a collation that differs between engines");

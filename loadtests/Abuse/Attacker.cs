@@ -74,7 +74,11 @@ internal sealed class Attacker : IDisposable
     /// <summary>Opens connections and sends nothing.</summary>
     public Task IdleAsync(int connections) => EachAsync(connections, OpenEvery, ReopenAfter, async _ =>
         {
-            using var socket = await SourceAddress.ConnectAsync(_from, new(_http.BaseAddress!.Host, _http.BaseAddress.Port), _stop);
+            using var socket = await SourceAddress.ConnectAsync(
+                _from,
+                new DnsEndPoint(_http.BaseAddress!.Host, _http.BaseAddress.Port),
+                _stop
+            );
             await socket.ReceiveAsync(new byte[1], _stop);
             Count(Closed);
         });

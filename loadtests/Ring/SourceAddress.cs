@@ -25,7 +25,7 @@ public static class SourceAddress
     }
 
     /// <exception cref="SocketException">This machine does not have the address, or the connection failed.</exception>
-    public static async Task<Socket> ConnectAsync(IPAddress from, DnsEndPoint to, CancellationToken cancel)
+    public static async Task<Socket> ConnectAsync(IPAddress from, EndPoint to, CancellationToken cancel)
     {
         var socket = new Socket(from.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try

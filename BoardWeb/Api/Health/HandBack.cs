@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Web.Overload;
 
 namespace Connect.BoardWeb.Api.Health;
 
@@ -74,8 +75,8 @@ public sealed class HandBack(RequestDelegate next, Readiness readiness, Database
 
     private async Task BeforeResponseAsync(HttpContext context, Attempt attempt)
     {
-        var looks = context.Response.StatusCode == StatusCodes.Status503ServiceUnavailable ? LooksBeforeRefusal : 0;
-        for (; looks > 0 && attempt.IsOpen; looks--)
+        var hasFailed = context.Response.StatusCode == StatusCodes.Status503ServiceUnavailable && !Ticket.Of(context).IsTurnedAway;
+        for (var looks = hasFailed ? LooksBeforeRefusal : 0; looks > 0 && attempt.IsOpen; looks--)
         {
             await Task.Delay(Pace);
             if (MayBeRepeated(attempt) || (attempt.NeedsReady ? readiness.Reasons() : readiness.WhyUnreadable()).Count > 0)

@@ -7,6 +7,7 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Web;
+using Connect.BoardWeb.Web.Overload;
 using Connect.Node;
 using Prometheus;
 
@@ -131,6 +132,8 @@ public static class HealthEndpoints
         var skipped = app.Services.GetRequiredService<SkippedRows>();
         var restarter = app.Services.GetRequiredService<ServiceRestarter>();
         var jobs = app.Services.GetRequiredService<JobFailures>();
+        var admission = app.Services.GetRequiredService<RequestAdmission>();
+        metrics.AddGauge("connect_board_requests_waiting", "Requests that wait for their turn on a busy node.", () => admission.Waiting);
         metrics.AddGauge("connect_board_ready", "1 if this node should get traffic.", () => readiness.Reasons().Count == 0 ? 1 : 0);
         metrics.AddGauge("connect_board_writes_queued", "Writes waiting in the queue.", () => writes.Queued);
         metrics.AddGauge("connect_board_rows_skipped", "Invalid rows that are skipped. Run connect status to see them.", () =>

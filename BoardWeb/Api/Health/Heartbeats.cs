@@ -6,6 +6,7 @@ using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Ring;
+using Connect.BoardWeb.Web.Overload;
 using Connect.Node;
 using Connect.Node.Database;
 using Connect.Node.Ring;
@@ -25,6 +26,7 @@ public sealed class Heartbeats(
     IRingDaemonClient daemon,
     BoardMetrics metrics,
     JobFailures jobs,
+    OverloadMeter overload,
     Uuid7 ids,
     NodeSettings settings,
     TimeProvider time
@@ -71,8 +73,9 @@ public sealed class Heartbeats(
             _worked = await BeatAsync(stoppingToken);
             // Without the feed, no permission can be checked, so posts fail too.
             var stuck = _worked && feed.Fault is { } fault ? new HeartbeatFault($"New rows cannot be read: {fault}", 0) : null;
+            var report = Report with { CannotWrite = Report.CannotWrite ?? stuck, FailingJobs = jobs.Lasting, Overload = overload.Report };
             if (_sending.IsCompleted)
-                _sending = SendAsync(Report with { CannotWrite = Report.CannotWrite ?? stuck, FailingJobs = jobs.Lasting }, stoppingToken);
+                _sending = SendAsync(report, stoppingToken);
             await (_worked ? time.NextTickAsync(HeartbeatReport.Every, stoppingToken) : Task.Delay(EveryWhileFailing, time, stoppingToken));
         }
     }

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Web.Overload;
 
 namespace Connect.BoardWeb.Features.Documents;
 
@@ -60,8 +61,9 @@ public sealed class CollectionTokens(DocumentStore store, AccountCache accounts,
 
     private async Task WithTokenAsync(string token, HttpContext context, RequestDelegate next)
     {
-        foreach (var collection in await CollectionsOfAsync(context))
-            context.User = await UserAsync(collection, token, context.RequestAborted) ?? context.User;
+        using (await context.RequestServices.GetRequiredService<RequestAdmission>().BeginLookUpAsync(context))
+            foreach (var collection in await CollectionsOfAsync(context))
+                context.User = await UserAsync(collection, token, context.RequestAborted) ?? context.User;
         await next(context);
     }
 
