@@ -16,6 +16,7 @@ using Connect.BoardWeb.Integrations;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Moves;
+using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Live;
 using Connect.BoardWeb.Reading.Search;
@@ -88,7 +89,8 @@ internal static class CoreServices
             .AddSingleton<ChannelAccess>()
             .AddSingleton<ChannelEditing>()
             .AddSingleton<GroupMentions>()
-            .AddSingleton<PostDeletion>();
+            .AddSingleton<PostDeletion>()
+            .AddSingleton<Withdrawals>();
         services.AddNotifications();
         services.AddSingleton<LiveStreams>().AddSingleton<StreamPositions>();
         services.AddProjection<ArrivalWatch>().AddProjection<AccessWatch>();

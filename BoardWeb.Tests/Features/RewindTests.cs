@@ -10,6 +10,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Tests.Accounts;
+using Connect.BoardWeb.Tests.Applications;
 using Connect.BoardWeb.Tests.Moderation;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
@@ -107,6 +108,85 @@ public sealed class RewindTests(MariaDbStage ring)
         Assert.DoesNotContain("For staff", (await guest.GoAsync($"/t/{topic}")).Body!.TextContent);
         await guest.GoAsync($"/c/{slug}");
         Assert.NotEqual(HttpStatusCode.OK, guest.Status);
+    }
+
+    [Theory]
+    [InlineData("refused", "member")]
+    [InlineData("applicant", "member", Traits = ["Run", "all"])]
+    [InlineData("refused", "reader", Traits = ["Run", "all"])]
+    public async Task Somebody_whose_admission_is_rewound_is_no_member(string standing, string role)
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var sam = await TestAccount.NewAsync(ring, ring.A);
+        var slug = await RemovalTests.ChannelAsync(ada, "members");
+        await WriteAsync(next => [new NewDecision(next(), sam.Id, "role", "reader", sam.Id, "")]);
+        if (standing == "refused")
+            await ada.CallAsync($"PUT accounts/{sam.Id}/admission", new { approved = false, reason = "Not known here" });
+        await mona.CallAsync($"PUT accounts/{sam.Id}/admission", new { approved = true });
+        await mona.CallAsync($"PUT accounts/{sam.Id}/role", new { role });
+        Assert.True(await ReadsAsync());
+
+        await PreviewAsync(ada, mona);
+        Assert.Null((await ada.Browser.SendAsync("#rewind")).QuerySelector("#rewind, [role=alert]"));
+        Assert.Equal(standing, $"{(await ada.CallAsync($"GET accounts/{sam.Id}"))["standing"]}");
+        Assert.False(await ReadsAsync());
+
+        await PreviewAsync(mona, ada);
+        await mona.Browser.SendAsync("#rewind", Allowed);
+        Assert.True(await ReadsAsync());
+
+        async Task<bool> ReadsAsync() => (await sam.Api.GetAsync($"/api/v1/channels/{slug}/topics")).IsSuccessStatusCode;
+    }
+
+    [Fact]
+    public async Task What_its_owner_has_deleted_after_a_moderator_stays_deleted()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        using var sam = await TestAccount.NewAsync(ring, ring.A);
+        var file = await TestChannel.JsonAsync(sam.Api.PostAsync("/api/v1/files?name=a.txt", new StringContent("Regret")), 201);
+        var (topic, _) = await sam.TopicAsync("general", "Tea");
+        var (own, other) = (await sam.ReplyAsync(topic, $"[Regret](/f/{file["id"]}/a.txt)"), await sam.ReplyAsync(topic, "Fine"));
+        await mona.CallAsync($"DELETE files/{file["id"]}");
+        var deletion = await mona.CallAsync("POST decisions", new { action = "delete", ids = new[] { own } });
+        await mona.CallAsync($"DELETE posts/{other}");
+        foreach (var thing in (string[])[$"files/{file["id"]}", $"posts/{own}"])
+        {
+            await sam.CallAsync($"DELETE {thing}");
+            await sam.RefusedAsync(403, $"POST {thing}/restore");
+        }
+
+        await mona.CallAsync("POST decisions/undo", new { decisions = deletion["decisions"] });
+        Assert.Equal(2, (await PreviewAsync(ada, mona)).QuerySelectorAll("#replaced li").Length);
+        await ada.Browser.SendAsync("#rewind", Allowed);
+        Assert.Equal(["About Tea", "", "Fine"], await BodiesAsync(sam, topic));
+    }
+
+    [Theory, Trait("Run", "all")]
+    [InlineData(null, "disputed")]
+    [InlineData("ada", "waiting")]
+    [InlineData("mona", "disputed")]
+    public async Task An_approval_is_rewound_although_a_dispute_has_followed(string? endedBy, string state)
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        var post = await ada.ReplyAsync((await ada.TopicAsync("general", "Tea")).Topic, "Spam");
+        await WriteAsync(next => [new NewDecision(next(), post, "waits", "wait:new", ada.Id, "")]);
+        await mona.CallAsync($"POST waiting/{post}/approve", new { });
+        await WriteAsync(next => [new NewDecision(next(), post, "waits", "disputed", ada.Id, "")]);
+        if (endedBy is not null)
+            await (endedBy == "ada" ? ada : mona).CallAsync($"POST waiting/{post}/approve", new { });
+
+        await PreviewAsync(ada, mona);
+        Assert.Null((await ada.Browser.SendAsync("#rewind")).QuerySelector("#rewind, [role=alert]"));
+        Assert.Equal(state, await StateAsync());
+        if (state == "disputed")
+            await ada.CallAsync($"POST waiting/{post}/approve", new { });
+        Assert.Equal("waiting", await StateAsync());
+        await ada.CallAsync($"POST waiting/{post}/reject", new { });
+
+        async Task<string?> StateAsync() => (string?)(await ada.CallAsync($"GET posts/{post}"))["held"]?["state"];
     }
 
     [Fact, Trait("Run", "all")]

@@ -130,7 +130,7 @@ public sealed class DisputedPostTests(MariaDbStage mariaDb, SharedSides shared) 
     }
 
     [Fact, Trait("Run", "all")]
-    public async Task A_rejected_post_stays_rejected_when_its_place_is_approved()
+    public async Task A_rejected_post_stays_rejected_when_its_place_is_approved_twice()
     {
         await A.CallAsync($"POST posts/{_post}/erase", new { reason = "another post takes its word" });
         _post = await A.ReplyAsync(_from, $"{_word} {Sides.ListedWord}");
@@ -138,9 +138,13 @@ public sealed class DisputedPostTests(MariaDbStage mariaDb, SharedSides shared) 
         await _sides.HealAsync();
         await DisputeAsync();
         await B.CallAsync($"POST waiting/{_post}/approve", new { });
+        Assert.Empty((await B.CallAsync($"POST waiting/{_post}/approve", new { }))["decided"]!.AsArray());
         await _sides.HealAsync();
         Assert.Empty(await A.FindAsync(_word, _sides.Member, _from, _staff));
         Assert.Equal("rude", (string?)(await A.CallAsync($"GET posts/{_post}", who: _sides.Author))["held"]!["reason"]);
+
+        await A.CallAsync($"POST waiting/{_post}/approve?overrule=true", new { });
+        Assert.Equal([_from], await A.FindAsync(_word, _sides.Member, _from, _staff));
     }
 
     [Fact, Trait("Run", "all")]

@@ -105,9 +105,9 @@ public static class Standings
         };
 
     /// <summary>An application is stored as the role of a reader who chose it.</summary>
-    private static bool IsApplication(Decision? role) => role is { Value: Roles.Reader } && role.ById == role.Subject;
+    internal static bool IsApplication(Decision? role) => role is { Value: Roles.Reader } && role.ById == role.Subject;
 
-    private static Decision? RefusalOf(AccountView account)
+    internal static Decision? RefusalOf(AccountView account)
     {
         var role = account.State[DecisionProperty.Role];
         if (account.State[DecisionProperty.Refused] is { } refusal && !RowOrder.IsAfter(role?.Id ?? Guid.Empty, refusal.Id))

@@ -64,8 +64,8 @@ internal static class ApprovalEndpoints
         return Listed(held.Select(w => HeldPostItem.Of(w with { Post = titled(w.Post) }, call.Names)));
     }
 
-    private static async Task<IResult> ApproveAsync(Guid id, ReasonBody body, ApiCall call, PostReview queue) =>
-        call.Decided(await queue.DecideAsync(id, approve: true, call.User, body.Reason, call.Cancel));
+    private static async Task<IResult> ApproveAsync(Guid id, ReasonBody body, bool? overrule, ApiCall call, PostReview queue) =>
+        call.Decided(await queue.DecideAsync(id, approve: true, call.User, body.Reason, call.Cancel, overrule == true));
 
     private static async Task<IResult> RejectAsync(Guid id, ReasonBody body, ApiCall call, PostReview queue) =>
         call.Decided(await queue.DecideAsync(id, approve: false, call.User, body.Reason, call.Cancel));

@@ -26,5 +26,8 @@ public static class IdMarks
 
     /// <summary><see cref="IsDerived(Guid)"/> in SQL.</summary>
     /// <param name="column">A constant, never input.</param>
-    public static string IsDerived(string column) => $"(RIGHT({column}, 4) = X'{Convert.ToHexString(Tag)}{DerivedMark:X2}')";
+    public static string IsDerived(string column) => Has(column, DerivedMark);
+
+    /// <summary>An SQL condition: the id in this column has the mark.</summary>
+    public static string Has(string column, byte mark) => $"(RIGHT({column}, 4) = X'{Convert.ToHexString(Tag)}{mark:X2}')";
 }

@@ -26,12 +26,13 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
         $"x.reason = '{DecisionReader.UnusedFile}' AND "
         + Folding.Ever("x.subject_id", Erasure.Property, $"d.value = '{Erasure.File}' AND d.reason = x.reason");
 
-    /// <summary>The decision <c>x</c> is no private matter, no repeated review and no part of a large erasure.</summary>
+    /// <summary>The decision <c>x</c> is no private matter, no repetition and no part of a large erasure.</summary>
     private static readonly string IsListed = $"""
         {ValidId.Is("x.id")} AND NOT {Conversations.Is("x.subject_id")} AND NOT ({IsAboutUnusedFile})
           AND NOT ({ErasureSql.EndsCopyOfReport})
           AND NOT (x.property = '{DecisionProperty.Version}' AND {Conversations.Contain("x.subject_id")})
-          AND NOT (x.property = '{DecisionProperty.Review}' AND {IdMarks.IsDerived("x.id")})
+          AND NOT ({IdMarks.IsDerived("x.id")} AND (x.property IN ('{DecisionProperty.Review}', '{DecisionProperty.Refused}')
+            OR x.property = '{DecisionProperty.Role}' AND x.value = '{Roles.Reader}'))
           AND (x.reason <> '{DecisionProperty.AccountClosed}' OR {NameQueries.IsOpen("x.author_id")})
         """;
 

@@ -50,7 +50,6 @@ public sealed class AccountModeration(DecisionWriter decisions, SignUpRules sign
         var change = DecisionWriter.Ban(account, until) with
         {
             Property = DecisionProperty.ReadOnly,
-            Restricts = until is null ? null : NewRestriction.ReadOnly,
         };
         return Invalid("until", fault, reason)
             ?? (user.May(Right.Ban, account) ? null : Refusal.Forbidden(T["ReadOnlyNotAllowed"]))

@@ -9,6 +9,7 @@ using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation;
@@ -17,8 +18,10 @@ namespace Connect.BoardWeb.Moderation;
 /// <param name="Tells">The author of the subject, a topic, who is notified; null if nobody is.</param>
 public sealed record Change(Guid Subject, string Property, string Value, Guid? Tells = null)
 {
-    /// <summary>The kind of <see cref="NewRestriction"/> that follows from the change; null if none does.</summary>
+    /// <summary>A kind of <see cref="NewRestriction"/> besides the one that the property declares; null for none.</summary>
     public string? Restricts { get; init; }
+
+    internal string?[] Restrictions => [DecisionKinds.Of(Property)?.RestrictionOf(Value), Restricts];
 
     /// <summary>It takes a channel away from members, so the authors of its topics are told.</summary>
     public bool Closes { get; init; }
@@ -50,10 +53,7 @@ public sealed class DecisionWriter(
 
     /// <summary>The change that bans an account until this time, or lifts the ban if it is null.</summary>
     public static Change Ban(AccountView account, DateTimeOffset? until) =>
-        new(account.Id, DecisionProperty.Banned, until?.UtcDateTime.ToString("O") ?? "")
-        {
-            Restricts = until is null ? null : NewRestriction.Bans,
-        };
+        new(account.Id, DecisionProperty.Banned, until?.UtcDateTime.ToString("O") ?? "");
 
     /// <summary>The changes that ban an account and remove everything that it has written. Their order matters. There are none
     /// while the ban of an earlier removal lasts.</summary>
@@ -62,7 +62,7 @@ public sealed class DecisionWriter(
         && account.State[Removal.Property] is { Value.Length: > 0 } earlier
         && RowOrder.IsAfter(earlier.Id, account.Ban!.Id)
             ? []
-            : [Ban(account, until), new(account.Id, Removal.Property, Removal.ValueOf(until)) { Restricts = Removal.Restriction }];
+            : [Ban(account, until), new(account.Id, Removal.Property, Removal.ValueOf(until))];
 
     /// <summary>Why the user cannot ban the account; null if they can.</summary>
     public async Task<string?> WhyNotBanAsync(ClaimsPrincipal user, AccountView account, CancellationToken cancel)
@@ -105,13 +105,9 @@ public sealed class DecisionWriter(
         var author = Identity.AccountOf(by)!.Value;
         if (!writes.HidesPrivatePlaces && changes.Any(c => c is { Property: var p, Value.Length: > 0 } && IsAudience(p)))
             throw new NodeBusyException(T["PrivateNotYet"]);
-        if (
-            changes.Any(c => c.Property is DecisionProperty.ReadOnly or DecisionProperty.Version)
-            && writes.WhyNotWritable(CoreTables.Restriction.Step) is { } why
-        )
+        var step = changes.Max(c => DecisionKinds.Of(c.Property)?.StepOf(c.Value)) ?? 0;
+        if (step > 0 && writes.WhyNotWritable(step) is { } why)
             throw new NodeBusyException(why);
-        if (changes.Any(c => c.Property == Removal.Property) && writes.WhyNotWritable(Removal.Step) is { } notYet)
-            throw new NodeBusyException(notYet);
         // This reason marks a channel that an import has replaced. Typed, it is only a text.
         if (reason?.TrimEnd() == DecisionProperty.ReplacedByImport)
             reason = $"{DecisionProperty.ReplacedByImport}.";
@@ -128,7 +124,7 @@ public sealed class DecisionWriter(
                     .. changes.SelectMany(c => Rows(next, c, author, reason ?? "", told[c], limits[c])),
                     .. with?.Invoke(next) ?? [],
                     .. ended.Select(report => ReportCopies.End(next(), report)),
-                    .. changes.Select(c => c.Restricts).Distinct().SelectMany(kind => NewRestriction.Of(writes, next, kind)),
+                    .. changes.SelectMany(c => c.Restrictions).Distinct().SelectMany(kind => NewRestriction.Of(writes, next, kind)),
                 ]
             )
             {
@@ -177,7 +173,7 @@ public sealed class DecisionWriter(
                 ends.Add(new(program, DecisionProperty.SignedOut, ""));
             var losesRights = isBan || (property == DecisionProperty.Role && value != Roles.Administrator);
             if (losesRights && await people.FindAsync(account, CancellationToken.None) is { Role: Roles.Administrator })
-                ends.Add(new(account, AccountProperty.AccessEnded, "") { Restricts = NewRestriction.ProgramAccess });
+                ends.Add(new(account, AccountProperty.AccessEnded, ""));
         }
         return ends;
     }

@@ -5,16 +5,20 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>Deletes and restores posts. Each is a row of its own, so the text is kept.</summary>
-public sealed class PostDeletion(WriteBatcher writes, MoreReaders readers, TopicLocks locks, Reports reports)
+public sealed class PostDeletion(WriteBatcher writes, MoreReaders readers, TopicLocks locks, Reports reports, Withdrawals withdrawals)
 {
     public async Task<Outcome> DeleteAsync(ClaimsPrincipal user, PostView post, string? reason)
     {
         if (Refusal.OfFields(("reason", PostRules.Reason(reason))) is { } invalid)
             return invalid;
+        var isOwn = Identity.AccountOf(user) == post.AuthorId;
+        if (isOwn && post is { IsErased: false, State.Deleted: { IsMoveAway: false } earlier } && earlier.ById != post.AuthorId)
+            return await withdrawals.RecordAsync(user, post.Id, earlier.Id);
         if (post.IsDeleted)
             return await writes.WriteAsync(Write.Nothing);
         return PostPermissions.MayDelete(post, user)

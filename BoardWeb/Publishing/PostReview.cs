@@ -45,9 +45,13 @@ public sealed class PostReview(
     RecipientFinder recipientFinder,
     PostMoving moving,
     TopicRestrictions restrictions,
-    WriteBatcher writes
+    WriteBatcher writes,
+    TimeProvider time
 )
 {
+    /// <summary>For so long after the place of a rejected post was approved, another approval counts as a second click. 1 minute.</summary>
+    private static readonly TimeSpan SecondClick = TimeSpan.FromMinutes(1);
+
     /// <summary>The held posts, oldest first, at most <see cref="ModerationCount.MaxCounted"/>.</summary>
     public async Task<List<HeldPost>> ListAsync(ClaimsPrincipal moderator, CancellationToken cancel)
     {
@@ -84,13 +88,14 @@ public sealed class PostReview(
     /// mentioned people. For a new topic, its first post gets an approval row too, because live updates look for rows about posts.
     /// </summary>
     /// <param name="id">The id of the post, or of the topic if it is the first post.</param>
-    public async Task<Outcome> DecideAsync(Guid id, bool approve, ClaimsPrincipal by, string? reason, CancellationToken cancel)
+    /// <param name="overrules">The user knows that the post is rejected.</param>
+    public async Task<Outcome> DecideAsync(Guid id, bool approve, ClaimsPrincipal by, string? reason, CancellationToken cancel, bool overrules = false)
     {
         if (Refusal.OfFields(("reason", PostRules.Reason(reason))) is { } invalid)
             return invalid;
         if (!by.MaySomewhere(Right.Review))
             return Refusal.Forbidden(T["Selection.OnlyModerators"]);
-        return await PlanAsync(id, approve, by, reason, cancel) switch
+        return await PlanAsync(id, approve, by, reason, cancel, overrules) switch
         {
             ({ } refusal, _) => refusal,
             (_, null) => await writes.WriteAsync(Write.Nothing),
@@ -108,7 +113,8 @@ public sealed class PostReview(
         bool approve,
         ClaimsPrincipal by,
         string? reason,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool overrules = false
     )
     {
         var opening = await database.ReadAsync(c => FirstPost.Of(c, id), cancel) ?? await moving.FollowAsync(by, id, cancel);
@@ -127,7 +133,8 @@ public sealed class PostReview(
         if (before is null or { Value: Approval.Disputed } || new Approval(before.Id, before.Value, "").IsForModerators)
             return (Refusal.NotFound(T["NoHeldPost"]), null);
         var value = approve ? Approval.Approved : Approval.Rejected;
-        if (before.Value == value)
+        var isSecondClick = before.Value == Approval.Rejected && ReviewHistory.EndsDispute(before) && time.GetUtcNow() - before.At < SecondClick;
+        if (before.Value == value || (isSecondClick && !overrules))
             return (null, null);
         var limit = await restrictions.OfAsync(subject, DecisionProperty.Review, value, cancel);
         var to = approve ? await recipientFinder.OfPostAsync(post.Topic, post.AuthorId, post.Body, post.RepliesTo?.Post, cancel) : null;

@@ -4,6 +4,7 @@ namespace Connect.Node.Decisions;
 public static class PostKinds
 {
     public const string Revised = "post",
+        Withdrawn = "withdrawn",
         Version = "version",
         Review = "waits",
         Handled = "handled",
@@ -42,6 +43,8 @@ public static class PostKinds
                 Undo = Undo.Post,
                 IsUndoneInLog = value => value is "delete" or "restore",
             },
+            // The owner of a post or file has deleted it after a moderator did.
+            new(Withdrawn, Right.DeletePost, Values.Ending) { Log = _ => Line.About("Log.Deleted"), Undo = Undo.Never },
             // Each names one version, so it does not replace the decision before it.
             new(Version, Right.HideVersion, Values.Events(value => value.StartsWith(Values.Removed) ? Effect.Restricts : Effect.Grants))
             {

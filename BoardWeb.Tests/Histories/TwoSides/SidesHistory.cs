@@ -107,7 +107,8 @@ internal sealed class SidesHistory(Sides sides, int seed)
                 break;
             case < 12 when review is not (null or "disputed") && _random.Next(2) == 0:
                 var approves = review == "rejected" || _random.Next(2) == 0;
-                if (await TryAsync(side, $"POST waiting/{id}/{(approves ? "approve" : "reject")}", new { reason = "checked" }) is not null)
+                var verdict = approves ? "approve?overrule=true" : "reject";
+                if (await TryAsync(side, $"POST waiting/{id}/{verdict}", new { reason = "checked" }) is not null)
                     post.IsHeld = !approves;
                 break;
             case < 5:

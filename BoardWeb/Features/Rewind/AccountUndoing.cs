@@ -25,22 +25,35 @@ internal sealed class AccountUndoing(AccountReader accounts, DecisionWriter deci
         {
             var whyNot = await WhyNotAsync(scope, account, cancel);
             // The role on its own, so that a demotion does not wait for the stage in which a ban is lifted.
-            foreach (var together in found[account.Id].GroupBy(undo => undo.Property == DecisionProperty.Role))
-            {
-                Func<UndoWork, Task> plan = work => PlanAsync(work, account, together.Where(undo => undo.State == UndoState.Possible));
-                steps.AddRange(together.Select(undo => WithNote(undo.ToStep(plan, whyNot), undo)));
-            }
+            var isRole = found[account.Id].ToLookup(undo => undo.Property == DecisionProperty.Role);
+            foreach (var role in isRole[true])
+                steps.Add(await OfRoleAsync(scope, account, role, whyNot, cancel));
+            Func<UndoWork, Task> plan = work => PlanAsync(work, account, isRole[false].Where(undo => undo.State == UndoState.Possible));
+            steps.AddRange(isRole[false].Select(undo => undo.ToStep(plan, whyNot)));
         }
         return steps;
     }
 
-    private static UndoStep WithNote(UndoStep step, Reversal undo) =>
-        step.State == UndoState.Possible && undo is { Property: DecisionProperty.Role, Before: Roles.Reader }
-            ? step with
-            {
-                Note = T["Rewind.Reader"],
-            }
-            : step;
+    private static async Task<UndoStep> OfRoleAsync(UndoScope scope, AccountView account, Reversal undo, string? whyNot, CancellationToken cancel)
+    {
+        var history = await scope.Database.ReadAsync(
+            c => scope.Decisions.History(c, [account.Id], DecisionProperty.Role, DecisionProperty.Refused),
+            cancel
+        );
+        if (Application.After(account, history) is not null)
+            undo = undo with { Current = AccountKinds.Applicant };
+        if (Application.After(account, history.TakeWhile(d => d.Id != undo.Rows.First)) is not { } application)
+            return undo.ToStep(work => PlanAsync(work, account, [undo]), whyNot);
+        var step = (undo with { Earlier = AccountKinds.Applicant }).ToStep(RestoreAsync, whyNot);
+        var note = application.Refusal is null ? T["Rewind.Applicant"] : T["Rewind.Refused"];
+        return step.State == UndoState.Possible ? step with { Note = note } : step;
+
+        Task RestoreAsync(UndoWork work)
+        {
+            application.Restore(work);
+            return Task.CompletedTask;
+        }
+    }
 
     private static Task PlanAsync(UndoWork work, AccountView account, IEnumerable<Reversal> all)
     {

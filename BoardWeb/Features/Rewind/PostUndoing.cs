@@ -29,7 +29,7 @@ internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders
                     (
                         PostRevisions.Every(c, ids),
                         PostRevisions.Originals(c, ids),
-                        scope.Decisions.History(c, ids, DecisionProperty.Version)
+                        scope.Decisions.History(c, ids, DecisionProperty.Version, PostKinds.Withdrawn)
                     ),
                 cancel
             );
@@ -45,7 +45,8 @@ internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders
                 var history = new History(
                     own,
                     revisions.FindAll(revision => family.Contains(revision.Post)),
-                    choices.FindAll(choice => family.Contains(choice.Subject))
+                    choices.FindAll(choice => family.Contains(choice.Subject) && choice.Property == DecisionProperty.Version),
+                    choices.FindAll(choice => family.Contains(choice.Subject) && choice.Property == PostKinds.Withdrawn)
                 );
                 Reversal?[] all = [OfText(scope, post, history, originals[own[0].Subject]), OfDeletion(scope, post, history)];
                 changed.AddRange(all.Concat(OfVersions(scope, post, history)).OfType<Reversal>().Select(undo => (post, undo)));
@@ -79,7 +80,9 @@ internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders
         var entries = history.Entries.FindAll(entry => entry is { Property: DecisionProperty.Post, Value: not RevisionKind.Edit });
         var values = history
             .Revisions.Where(revision => revision is { Kind: RevisionKind.Delete or RevisionKind.Restore, IsMoveAway: false })
-            .Select(revision => scope.ValueOf(revision.Id, revision.ById, FlagOf(revision.Kind == RevisionKind.Delete)));
+            .Select(revision => scope.ValueOf(revision.Id, revision.ById, FlagOf(revision.Kind == RevisionKind.Delete)))
+            .Concat(history.Withdrawals.Select(d => new PastValue(d.Id, d.ById, d.Value, IsRewound: false)))
+            .OrderBy(value => value.Row);
         return entries.Count > 0 && Reversal.Of(entries[0].Subject, RevisionKind.Delete, values) is { } undo
             ? undo with
             {
@@ -137,5 +140,5 @@ internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders
     /// <summary>The rows about a post and its copies, oldest first.</summary>
     /// <param name="Entries">Those of the person.</param>
     /// <param name="Choices">All decisions on its versions.</param>
-    private sealed record History(List<Decision> Entries, List<Revision> Revisions, List<Decision> Choices);
+    private sealed record History(List<Decision> Entries, List<Revision> Revisions, List<Decision> Choices, List<Decision> Withdrawals);
 }

@@ -19,10 +19,11 @@ internal sealed class QueueUndoing(DecisionUndoing undoing, Reports reports, Pos
     {
         var entries = scope.With(Undo.Queue);
         var ofMoves = await OfMovesAsync(entries.FindAll(entry => entry.Property == DecisionProperty.Handled), scope, cancel);
-        var all = await scope.ReverseAsync(entries.Except(ofMoves), cancel);
+        var steps = await DisputedReviews.ExamineAsync(scope, entries.Where(entry => entry.Property == DecisionProperty.Review), cancel);
+        steps.AddRange(ofMoves.Select(entry => UndoStep.OfRecords([entry])));
+        var all = await scope.ReverseAsync(entries.Except(steps.SelectMany(step => step.Entries)), cancel);
         // The first review of a post holds it, or makes it a note for staff. Undoing that would publish it.
         var isFirst = all.ToLookup(undo => undo is { Property: DecisionProperty.Review, Earlier: null, Current: not Approval.Approved });
-        var steps = ofMoves.ConvertAll(entry => UndoStep.OfRecords([entry]));
         foreach (var undo in isFirst[true])
             steps.Add(UndoStep.Impossible(undo.Entries, T["Rewind.Not.Created"]) with { Target = undo.Target });
         foreach (var some in isFirst[false].Chunk(AtOnce))

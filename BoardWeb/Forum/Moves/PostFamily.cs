@@ -105,6 +105,9 @@ public sealed class PostFamily
     /// <summary>The latest review in any place, or the one that follows from <see cref="Overruled"/>.</summary>
     public Decision? Review { get; }
 
+    /// <summary>The reviews in all places, oldest first.</summary>
+    public IReadOnlyList<Decision> Reviews => _reviews.Rows;
+
     private Revision? Erasure => _revisions.Find(r => r.Kind == RevisionKind.Erase) ?? BlankedMove();
 
     private StoredPost Own => Posts.First(post => post.Id == Id);

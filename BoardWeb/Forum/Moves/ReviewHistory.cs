@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Forum.Moves;
 internal sealed class ReviewHistory(List<Decision> rows)
 {
     /// <summary>In the id of the review that ends a dispute. It is no <see cref="ReadersMark"/>.</summary>
-    private const byte EndMark = 9;
+    public const byte EndMark = 9;
 
     private readonly List<Decision> _decided = rows.FindAll(d => !IdMarks.IsDerived(d.Id));
 

@@ -1,6 +1,8 @@
 using System.Data.Common;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Topics;
 using Dapper;
 
@@ -68,6 +70,21 @@ internal sealed record EventQuery(string Event, string Post, string Rows, string
                 + $"ORDER BY id LIMIT 1 OFFSET {MaxChecked}",
             range
         );
+
+    /// <summary>The rows that can announce a post whose dispute has ended since then, or its topic.</summary>
+    /// <returns>Each with the id of that end.</returns>
+    public static List<(Guid End, long Origin, Guid Row)> AfterDisputes(DbConnection connection, Guid since)
+    {
+        var sql = $"""
+            SELECT d.id, COALESCE(a.node, p.node), COALESCE(a.id, p.id)
+            FROM decision d FORCE INDEX (by_value) STRAIGHT_JOIN post p ON p.id = d.subject_id
+              LEFT JOIN decision a ON a.subject_id IN (p.id, p.topic_id) AND (a.subject_id = p.id OR {FirstPost.Is("p")})
+                AND NOT {IdMarks.Has("a.id", ReviewHistory.EndMark)} AND {Approval.IsFirst("a")}
+            WHERE d.property = '{DecisionProperty.Review}' AND d.value = '{Approval.Approved}' AND d.id > 0x{since:N}
+              AND {IdMarks.Has("d.id", ReviewHistory.EndMark)}
+            """;
+        return connection.QueryOnce<(byte[] End, long Origin, byte[] Row)>(sql).ConvertAll(r => (Ids.Of(r.End), r.Origin, Ids.Of(r.Row)));
+    }
 
     /// <summary>The first events between <c>@after</c> and <c>@last</c> whose posts guests get, or would get if their topics were not
     /// hidden.</summary>

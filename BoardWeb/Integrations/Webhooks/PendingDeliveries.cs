@@ -36,7 +36,7 @@ public sealed class PendingDeliveries
     /// <summary>The number of rows of one origin in a query.</summary>
     private const int AtOnce = 50;
 
-    /// <summary>Older reports are not delivered. 7 days.</summary>
+    /// <summary>Older reports and ends of disputes are not delivered. 7 days.</summary>
     private static readonly TimeSpan LatestReport = TimeSpan.FromDays(7);
 
     /// <summary>The highest event that was tried can have been two minutes ahead of the clock. A new sender begins before that.</summary>
@@ -47,6 +47,12 @@ public sealed class PendingDeliveries
 
     /// <summary>For each origin, the id up to which all events were read. It never passes <see cref="ChangeFeed.Settled"/>.</summary>
     private readonly Dictionary<long, Guid> _marks = [];
+
+    /// <summary>Those of <see cref="EventQuery.AfterDisputes"/> that were read again.</summary>
+    private readonly HashSet<(Guid End, long Origin, Guid Row)> _reread = [];
+
+    /// <summary>When decisions had last changed, if all of those were read.</summary>
+    private long? _reviews;
 
     /// <summary>The state of the feed for which all events were read.</summary>
     private (long, int)? _filled;
@@ -160,6 +166,7 @@ public sealed class PendingDeliveries
     public bool Fill(DbConnection connection, ChangeFeed feed, TopicSql topics, DateTimeOffset now)
     {
         var (state, settled, isAll) = (StateOf(feed), feed.Settled, true);
+        var reviews = feed.Versions.Of(CoreTables.Decision);
         var rewinds = feed.Rewinds;
         foreach (var to in rewinds.Skip(_rewinds ?? rewinds.Count))
         foreach (var (origin, mark) in _marks.ToList())
@@ -173,6 +180,9 @@ public sealed class PendingDeliveries
         }
         // Deliveries of reports have no origin. There are few, so all of the last days are checked.
         isAll &= Add(connection, topics, 0, Uuid7.LowestAt(now - LatestReport), now) == Guid.AllBitsSet;
+        if (_reviews != reviews && AddAfterDisputes(connection, topics, now))
+            _reviews = reviews;
+        isAll &= _reviews == reviews;
         _filled = isAll ? state : null;
         return isAll;
     }
@@ -211,8 +221,41 @@ public sealed class PendingDeliveries
         return found.Count == AtOnce ? found[^1].Id : Ids.OrNull(end) ?? Guid.AllBitsSet;
     }
 
-    private static string IsUntried(string id) =>
-        $"(SELECT 1 FROM hook_delivery h WHERE h.hook_id = @hook AND h.origin = @origin AND h.event_id = {id} LIMIT 1) IS NULL";
+    /// <summary>Adds the events that were passed or skipped while their posts were disputed. They keep their ids.</summary>
+    /// <returns>True if none is left.</returns>
+    private bool AddAfterDisputes(DbConnection connection, TopicSql topics, DateTimeOffset now)
+    {
+        var queries = EventQuery.OfOrigin.Where(query => query.Event != EventQuery.PostChanged && Webhook.Events.Contains(query.Event));
+        var sql = string.Join(" UNION ALL ", queries.Select(query => query.Sql(topics, IsOwed(query.Id), 1)));
+        var ended = sql.Length == 0 ? [] : EventQuery.AfterDisputes(connection, Uuid7.LowestAt(now - LatestReport));
+        _reread.IntersectWith(ended);
+        foreach (var each in ended.FindAll(each => !_reread.Contains(each) && _marks.ContainsKey(each.Origin)))
+        {
+            if (!HasRoom)
+                return false;
+            var of = new
+            {
+                hook = Ids.Bytes(Webhook.Id),
+                origin = each.Origin,
+                after = Ids.Bytes(Webhook.Since),
+                last = Ids.Bytes(each.Row),
+                mark = Ids.Bytes(_marks[each.Origin]),
+            };
+            foreach (var row in connection.QueryOnce<(byte[] Id, byte[] Post, string Event)>(sql, of))
+                Waiting.TryAdd(Ids.Of(row.Id), new(Ids.Of(row.Id), Ids.Of(row.Post), each.Origin, row.Event, 0, null, now));
+            _reread.Add(each);
+        }
+        return true;
+
+        // An event after the mark waits for its turn, because the next sender begins at the highest one that was tried.
+        static string IsOwed(string id) =>
+            $"e.id = @last AND (e.id <= @mark OR NOT ({IsUntried(id)})) AND "
+            + IsUntried(id, $"h.outcome IN ('{WebhookOutcome.Delivered}', '{WebhookOutcome.GivenUp}')");
+    }
+
+    /// <param name="counts">An SQL condition for the attempts <c>h</c>.</param>
+    private static string IsUntried(string id, string counts = "TRUE") =>
+        $"(SELECT 1 FROM hook_delivery h WHERE h.hook_id = @hook AND h.origin = @origin AND h.event_id = {id} AND {counts} LIMIT 1) IS NULL";
 
     private static (long, int) StateOf(ChangeFeed feed) => (feed.Versions.Of(Tables), feed.Seen.Origins.Count());
 

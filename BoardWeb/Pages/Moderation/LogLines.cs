@@ -13,11 +13,13 @@ public static class LogLines
     public static IHtmlContent Of(LoggedDecision entry, GroupTable groups)
     {
         var decision = entry.Decision;
-        var decided = new Decided(decision.Subject, decision.Property, ReviewHistory.ChoiceIn(decision), decision.ById)
+        var decided = new Decided(decision.Subject, decision.Property, decision.Value, decision.ById)
         {
             Group = Values.IdIn(decision.Value) is { } id && groups.Find(id) is { } group ? (group.Address, group.Name) : null,
         };
         var line = decision.Kind?.Log(decided) ?? Line.About("Log.Other", decision.Property, decision.Value);
+        if (ReviewHistory.ChoiceIn(decision) != decision.Value)
+            line = Line.About("Log.PlaceApproved");
         return line.ToHtml(
             entry switch
             {

@@ -81,9 +81,9 @@ public sealed class ModerationModel(
     }
 
     /// <summary>Approves or rejects a post, with its topic if it is the first post.</summary>
-    public async Task<IActionResult> OnPostApproveAsync(string? act, CancellationToken cancel) =>
+    public async Task<IActionResult> OnPostApproveAsync(string? act, bool overrule, CancellationToken cancel) =>
         act is "approve" or "reject"
-            ? WrittenOrErrorPage("/moderation", await approvals.DecideAsync(Post, act == "approve", User, Reason, cancel))
+            ? WrittenOrErrorPage("/moderation", await approvals.DecideAsync(Post, act == "approve", User, Reason, cancel, overrule))
             : BadRequest();
 
     /// <summary>Closes the reports of a post, and deletes the post if requested.</summary>

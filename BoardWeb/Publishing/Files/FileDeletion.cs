@@ -1,15 +1,24 @@
 using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Publishing.Files;
 
 /// <summary>Deletes and restores files that the user can see.</summary>
-public sealed class FileDeletion(DecisionWriter decisions, KnownFiles known, TopicLocks locks)
+public sealed class FileDeletion(DecisionWriter decisions, KnownFiles known, TopicLocks locks, Withdrawals withdrawals)
 {
     public async Task<Outcome> SetAsync(ClaimsPrincipal user, StoredFile file, bool deleted, string? reason)
     {
+        if (deleted && !file.IsErased && file.BelongsTo(Identity.AccountOf(user)))
+        {
+            if (file.State[DecisionProperty.Hidden] is { Value: DecisionProperty.Yes } earlier && !file.BelongsTo(earlier.ById))
+                return await withdrawals.RecordAsync(user, file.Id, earlier.Id);
+            // A removal of all that they wrote can be undone too.
+            file = file with { IsRemoved = false };
+        }
         if (file.IsHidden == deleted)
             return await decisions.SaveAsync(user, reason, []);
         foreach (var place in deleted ? [] : (await known.PlacesAsync(file, again: false, CancellationToken.None)).Ever)

@@ -58,7 +58,7 @@ public sealed record Reversal(Guid Subject, string Property, string? Earlier, st
             Earlier = Earlier ?? initial ?? DecisionKinds.ValuesOf(Property).Initial(Entries[0].Value),
         };
 
-    public Change ToChange() => new(Subject, Property, Before) { Restricts = DecisionKinds.Of(Property)?.RestrictionOf(Before) };
+    public Change ToChange() => new(Subject, Property, Before);
 
     /// <param name="plan">It is used only if the step is possible.</param>
     /// <param name="whyNot">Why the value cannot be changed; null if it can.</param>

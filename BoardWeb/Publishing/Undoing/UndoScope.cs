@@ -41,17 +41,18 @@ public sealed record UndoScope(
     /// <summary>The entries whose kinds declare one of these ways.</summary>
     public List<Decision> With(Undo ways) => [.. Entries.Where(entry => entry.Kind is { } kind && (kind.Undo & ways) != 0)];
 
-    /// <summary>One for each subject and property of these entries. What merges and corrections derive is no choice of anybody.</summary>
+    /// <summary>One for each subject and property of these entries. What merges and corrections derive is no choice of anybody.
+    /// A withdrawal of a file counts as its deletion.</summary>
     public async Task<List<Reversal>> ReverseAsync(IEnumerable<Decision> entries, CancellationToken cancel)
     {
         var found = new List<Reversal>();
         foreach (var things in entries.GroupBy(d => (d.Subject, d.Property)).Chunk(ReadAtOnce))
         {
             var subjects = things.Select(thing => thing.Key.Subject).Distinct();
-            string[] properties = [.. things.Select(thing => thing.Key.Property).Distinct()];
+            string[] properties = [.. things.Select(thing => thing.Key.Property).Distinct(), PostKinds.Withdrawn];
             var all = (await Database.ReadAsync(c => Decisions.History(c, subjects, properties), cancel))
-                .Where(d => !(d.Property == DecisionProperty.Hidden && IdMarks.IsDerived(d.Id)))
-                .ToLookup(d => (d.Subject, d.Property));
+                .Where(d => !(d.Property is DecisionProperty.Hidden or DecisionProperty.Role && IdMarks.IsDerived(d.Id)))
+                .ToLookup(d => (d.Subject, d.Property == PostKinds.Withdrawn ? DecisionProperty.Hidden : d.Property));
             foreach (var thing in things)
             {
                 var own = thing.Select(d => d.Id).ToHashSet();
