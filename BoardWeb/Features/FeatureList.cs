@@ -20,6 +20,7 @@ internal static class FeatureList
         new Rides.RidesFeature(),
         new Groups.GroupsFeature(),
         new Tags.TagsFeature(),
+        new SlowMode.SlowModeFeature(),
         new Profiles.ProfilesFeature(),
         new Removals.RemovalsFeature(),
         new Rewind.RewindFeature(),

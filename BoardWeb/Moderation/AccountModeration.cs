@@ -47,10 +47,7 @@ public sealed class AccountModeration(DecisionWriter decisions, SignUpRules sign
     public async Task<Outcome> MakeReadOnlyAsync(ClaimsPrincipal user, AccountView account, DateTimeOffset? until, string? reason)
     {
         var fault = DecisionWriter.BanFault(until, time.GetUtcNow()) is null ? null : "The end must be within the next ten years.";
-        var change = DecisionWriter.Ban(account, until) with
-        {
-            Property = DecisionProperty.ReadOnly,
-        };
+        var change = DecisionWriter.Ban(account, until) with { Property = DecisionProperty.ReadOnly };
         return Invalid("until", fault, reason)
             ?? (user.May(Right.Ban, account) ? null : Refusal.Forbidden(T["ReadOnlyNotAllowed"]))
             ?? await decisions.SaveAsync(user, reason, until == account.ReadOnlyUntil ? [] : [change]);

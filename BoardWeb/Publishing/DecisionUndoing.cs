@@ -130,7 +130,11 @@ public sealed class DecisionUndoing(
         var all =
             possible.Count == 0
                 ? []
-                : decisions.History(connection, possible.Select(d => d.Subject), [.. possible.Select(d => d.Property).Distinct(), PostKinds.Withdrawn]);
+                : decisions.History(
+                    connection,
+                    possible.Select(d => d.Subject),
+                    [.. possible.Select(d => d.Property).Distinct(), PostKinds.Withdrawn]
+                );
         var current = all.GroupBy(d => (d.Subject, d.Property == PostKinds.Withdrawn ? DecisionProperty.Post : d.Property))
             .Select(history => (Decision: history.Last(), Before: history.SkipLast(1).LastOrDefault()?.Value))
             .Where(latest => found.ContainsKey(latest.Decision.Id) && CanUndo(latest.Decision));

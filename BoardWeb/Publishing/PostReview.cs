@@ -89,7 +89,14 @@ public sealed class PostReview(
     /// </summary>
     /// <param name="id">The id of the post, or of the topic if it is the first post.</param>
     /// <param name="overrules">The user knows that the post is rejected.</param>
-    public async Task<Outcome> DecideAsync(Guid id, bool approve, ClaimsPrincipal by, string? reason, CancellationToken cancel, bool overrules = false)
+    public async Task<Outcome> DecideAsync(
+        Guid id,
+        bool approve,
+        ClaimsPrincipal by,
+        string? reason,
+        CancellationToken cancel,
+        bool overrules = false
+    )
     {
         if (Refusal.OfFields(("reason", PostRules.Reason(reason))) is { } invalid)
             return invalid;
@@ -133,7 +140,8 @@ public sealed class PostReview(
         if (before is null or { Value: Approval.Disputed } || new Approval(before.Id, before.Value, "").IsForModerators)
             return (Refusal.NotFound(T["NoHeldPost"]), null);
         var value = approve ? Approval.Approved : Approval.Rejected;
-        var isSecondClick = before.Value == Approval.Rejected && ReviewHistory.EndsDispute(before) && time.GetUtcNow() - before.At < SecondClick;
+        var isSecondClick =
+            before.Value == Approval.Rejected && ReviewHistory.EndsDispute(before) && time.GetUtcNow() - before.At < SecondClick;
         if (before.Value == value || (isSecondClick && !overrules))
             return (null, null);
         var limit = await restrictions.OfAsync(subject, DecisionProperty.Review, value, cancel);

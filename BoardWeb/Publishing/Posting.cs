@@ -33,7 +33,8 @@ public sealed class Posting(
     RecipientFinder recipientFinder,
     RepeatedForms repeated,
     Participants participants,
-    IEnumerable<ITopicField> topicFields
+    IEnumerable<ITopicField> topicFields,
+    IReplyPace? pace = null
 )
 {
     /// <summary>As <see cref="CreateTopicAsync"/>, for a form that people can send again (<see cref="RepeatedForms"/>).</summary>
@@ -207,6 +208,13 @@ public sealed class Posting(
             return Refusal.Invalid("inReplyTo", T["PostForModeratorsNoReply"]);
         if (inReplyTo is not null && (answered is not { IsHeld: false } || answered.Topic != target.Id))
             return new Refusal(StatusCodes.Status422UnprocessableEntity, [("inReplyTo", T["NoSuchPostInTopic"])]);
+        using var turn = pace is null ? default : await pace.TakeTurnAsync(user, target, cancel);
+        // A repeated request must get the answer of the first one.
+        if (
+            turn.Refusal is { } early
+            && (string.IsNullOrEmpty(key) || (await FindRepeatedAsync(user, key, isTopic: false)).Existing is null)
+        )
+            return early;
         var reviewed = await review.ReviewPostAsync(user, null, body!, cancel);
         if (target.IsConversation)
         {

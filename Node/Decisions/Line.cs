@@ -2,7 +2,7 @@ namespace Connect.Node.Decisions;
 
 /// <summary>A sentence, which the board shows in the language of its reader.</summary>
 /// <param name="Key">Of a text of the board.</param>
-/// <param name="Parts">For its placeholders: texts, ids, times, durations, lines, terms, or <see cref="Subject"/>.</param>
+/// <param name="Parts">For its placeholders: texts, ids, numbers, times, lines, terms, or <see cref="Subject"/>.</param>
 public sealed record Line(string Key, IReadOnlyList<object> Parts)
 {
     /// <summary>Stands for the subject of the decision.</summary>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Connect.Node.Database;
 
 namespace Connect.Node.Decisions;
@@ -7,6 +8,7 @@ public static class TopicKinds
 {
     public const string Title = "title",
         Locked = "locked",
+        SlowMode = "slow-mode",
         Pinned = "pinned",
         Hidden = "hidden",
         Channel = "channel",
@@ -19,6 +21,11 @@ public static class TopicKinds
         TagRenamed = "tag-renamed",
         TagRemoved = "tag-removed",
         TagUndone = "tag-undone";
+
+    /// <summary>The longest pause of <see cref="SlowMode"/>: a week. For more, a topic can be locked.</summary>
+    public const int MaxSlowSeconds = 7 * 24 * 3600;
+
+    public static readonly Right SlowDown = new("set the slow mode of a topic, and post in spite of it", Holders.InChannel);
 
     internal static IEnumerable<DecisionKind> All =>
         [
@@ -33,6 +40,14 @@ public static class TopicKinds
                 Log = d => d.IsYes ? Line.About("Log.Locked") : Line.About("Log.Unlocked"),
                 Undo = Undo.Topic,
                 IsUndoneInLog = _ => true,
+            },
+            new(SlowMode, SlowDown, Values.Ranked(value => -SecondsIn(value), strictest: $"{MaxSlowSeconds}"))
+            {
+                Log = d => d.IsEmpty ? Line.About("Log.SlowModeOff") : Line.About("Log.SlowMode", Duration(SecondsIn(d.Value))),
+                Undo = Undo.Plain,
+                IsUndoneInLog = _ => true,
+                Step = 22,
+                Restriction = "slow mode",
             },
             new(Pinned, Right.ArrangeTopic, Values.Text)
             {
@@ -89,4 +104,18 @@ public static class TopicKinds
             new(TagRemoved, Right.ChangeTags, Values.Ending) { Log = d => Line.Of("Log.TagRemoved", d.Value), Undo = Undo.Tag },
             new(TagUndone, Right.ChangeTags, Values.Opening) { Log = d => Line.Of("Log.TagUndone", d.Value), Undo = Undo.Tag },
         ];
+
+    /// <summary>The pause in a value of <see cref="SlowMode"/>; 0 for none.</summary>
+    public static int SecondsIn(string? value) =>
+        int.TryParse(value, CultureInfo.InvariantCulture, out var seconds) ? Math.Clamp(seconds, 0, MaxSlowSeconds) : 0;
+
+    /// <summary>From two minutes on, it is rounded up to whole minutes.</summary>
+    public static Line Duration(int seconds) =>
+        Math.DivRem((seconds + 59) / 60, 60) switch
+        {
+            _ when seconds is < 120 and not 60 => Line.Of("Duration.Seconds", seconds),
+            (0, var minutes) => Line.Of("Duration.Minutes", minutes),
+            (var hours, 0) => Line.Of("Duration.Hours", hours),
+            var (hours, minutes) => Line.Of("Duration.HoursAndMinutes", hours, minutes),
+        };
 }

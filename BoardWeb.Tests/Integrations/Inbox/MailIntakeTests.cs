@@ -32,6 +32,19 @@ public sealed class MailIntakeTests(MariaDbStage ring)
     };
 
     [Fact]
+    public async Task A_reply_that_is_too_early_for_slow_mode_comes_back_with_its_text_and_the_time_to_wait()
+    {
+        var ann = await PersonAsync();
+        var (topic, _, notification) = await NotifyAsync(ann);
+        await CallAsync(HttpMethod.Put, $"topics/{topic}/slow-mode", new { seconds = 3600 });
+        Assert.Equal(MailResult.Posted, (await TakeAsync(ann.Reply(notification, "Tea, please."))).Outcome);
+        var early = await TakeAsync(ann.Reply(notification, "And cake."), ring.B);
+        Assert.Equal((MailResult.Limit, false), (early.Outcome, early.MustWait));
+        Assert.Contains("You can post again in", early.Answer!.Lead);
+        Assert.Contains("And cake.", $"{early.Answer.Items[^1]}");
+    }
+
+    [Fact]
     public async Task A_reply_answers_its_post_once_on_any_node_and_only_from_its_recipient()
     {
         var (ann, ben) = (await PersonAsync(), await PersonAsync());

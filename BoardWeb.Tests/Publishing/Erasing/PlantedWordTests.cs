@@ -121,6 +121,7 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
             new { title = $"{OfTopic("TopicChangesBody.title")}!", reason = OfTopic("TopicChangesBody.reason") }
         );
         await ModerateAsync(person, first);
+        await SendAsync(Admin, $"PUT topics/{topic}/slow-mode", new { seconds = 60, reason = OfTopic("SlowModeBody.reason") });
         await SendAsync(Admin, $"PATCH topics/{topic}", new { locked = true, reason = OfTopic("TopicChangesBody.reason") });
 
         var other = await Stage.TopicAsync();

@@ -34,7 +34,13 @@ internal sealed class AccountUndoing(AccountReader accounts, DecisionWriter deci
         return steps;
     }
 
-    private static async Task<UndoStep> OfRoleAsync(UndoScope scope, AccountView account, Reversal undo, string? whyNot, CancellationToken cancel)
+    private static async Task<UndoStep> OfRoleAsync(
+        UndoScope scope,
+        AccountView account,
+        Reversal undo,
+        string? whyNot,
+        CancellationToken cancel
+    )
     {
         var history = await scope.Database.ReadAsync(
             c => scope.Decisions.History(c, [account.Id], DecisionProperty.Role, DecisionProperty.Refused),

@@ -113,7 +113,11 @@ public sealed class MailPosting(
             throw new NodeBusyException(busy.Reason);
         // Another node can have saved it meanwhile, with other ids of files.
         if (result.Refusal is { } refusal)
-            return await FindAsync(mail, user, isTopic, cancel) ?? InboxAnswers.Refusal(mail, OutcomeOf(refusal), refusal.Reason, faults);
+        {
+            var forLater = refusal.RetryAfter is null ? "" : $"{body}\n\n{cut}".TrimEnd();
+            return await FindAsync(mail, user, isTopic, cancel)
+                ?? InboxAnswers.Return(mail, OutcomeOf(refusal), refusal.Reason, forLater, faults);
+        }
         var (post, topic) = (result.Posted.Post, result.Posted.Topic);
         var isHeld = (await posts.UncheckedAsync([post], cancel)).GetValueOrDefault(post) is { IsHeld: true };
         return new(isHeld ? MailResult.Held : MailResult.Posted)

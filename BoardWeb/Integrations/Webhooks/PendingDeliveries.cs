@@ -255,7 +255,8 @@ public sealed class PendingDeliveries
 
     /// <param name="counts">An SQL condition for the attempts <c>h</c>.</param>
     private static string IsUntried(string id, string counts = "TRUE") =>
-        $"(SELECT 1 FROM hook_delivery h WHERE h.hook_id = @hook AND h.origin = @origin AND h.event_id = {id} AND {counts} LIMIT 1) IS NULL";
+        $"(SELECT 1 FROM hook_delivery h WHERE h.hook_id = @hook AND h.origin = @origin AND h.event_id = {id} "
+        + $"AND {counts} LIMIT 1) IS NULL";
 
     private static (long, int) StateOf(ChangeFeed feed) => (feed.Versions.Of(Tables), feed.Seen.Origins.Count());
 

@@ -1,0 +1,19 @@
+using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Publishing;
+
+namespace Connect.BoardWeb.Features.SlowMode;
+
+/// <summary>Members wait between their posts in a topic (docs/moderation.md). The right, the log, undoing, repair, export and upgrades
+/// follow from the declaration of <see cref="Node.Decisions.TopicKinds.SlowMode"/>.</summary>
+internal sealed class SlowModeFeature : Feature
+{
+    public override void AddServices(IServiceCollection services)
+    {
+        services.AddSingleton<SlowModeWriter>().AddSingleton<IReplyPace, SlowPace>();
+        services.AddSingleton(new PagePart(PageSlot.TopicSettings, "/Features/SlowMode/_SlowModeRow.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/SlowMode/_SlowModeNotice.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.Composer, "/Features/SlowMode/_SlowModeHint.cshtml"));
+    }
+
+    public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => SlowModeEndpoints.Map(api);
+}
