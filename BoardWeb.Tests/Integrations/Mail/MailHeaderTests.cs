@@ -36,8 +36,11 @@ public sealed class MailHeaderTests(AccessBoards boards)
 
         var address = $"{PageTests.Unique()}@reader.example";
         using var message = await board.Node.Service<MailComposer>().MakeAsync(new(text, "Hello"), text, address);
+        message.AddListId(text, "a.connect.example");
         Assert.Equal(MailOutcome.Sent, await board.Node.Service<MailSender>().SendAsync(message, MailKind.Alert, null, default));
         var arrived = await board.Mails.WaitAsync(address);
         Assert.Equal((text, text), (arrived.Subject, Assert.Single(arrived.To).Name));
+        var list = arrived.Headers[arrived.Headers.IndexOf(HeaderId.ListId)].RawValue;
+        Assert.Equal(text, MailboxAddress.Parse(list).Name);
     }
 }

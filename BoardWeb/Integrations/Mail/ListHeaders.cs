@@ -1,10 +1,8 @@
-using System.Text;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.Node.Mail;
 using Connect.Node.Settings;
 using MimeKit;
-using MimeKit.Utils;
 
 namespace Connect.BoardWeb.Integrations.Mail;
 
@@ -19,8 +17,7 @@ public static class ListHeaders
     {
         message.From.Clear();
         message.SetMailbox(HeaderId.From, from, settings.Mail.From);
-        var title = Encoding.ASCII.GetString(Rfc2047.EncodePhrase(Encoding.UTF8, UserText.Cut(UserText.OneLine(channel.Title), MaxTitle)));
-        message.Headers.Add("List-Id", $"{title} <{channel.Slug}.{MailDomain.Of(settings)}>");
+        message.AddListId(UserText.Cut(UserText.OneLine(channel.Title), MaxTitle), $"{channel.Slug}.{MailDomain.Of(settings)}");
         message.Headers.Add("List-Archive", $"<{settings.MailLinksBegin()}/c/{channel.Slug}>");
         message.Headers["Precedence"] = "list";
     }

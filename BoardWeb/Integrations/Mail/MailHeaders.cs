@@ -2,6 +2,7 @@ using System.Text;
 using Connect.BoardWeb.Data;
 using Connect.Node.Mail;
 using MimeKit;
+using MimeKit.Utils;
 
 namespace Connect.BoardWeb.Integrations.Mail;
 
@@ -30,6 +31,14 @@ public static class MailHeaders
         // One word, because some parsers keep the space between the words of a name.
         if (LooksEncoded(name))
             SetRaw(message, header, $"{Encoded(mailbox.Name!)}\r\n <{mailbox.GetAddress(idnEncode: true)}>");
+    }
+
+    /// <param name="id">In ASCII, without angle brackets.</param>
+    public static void AddListId(this MimeMessage message, string title, string id)
+    {
+        var phrase = LooksEncoded(title) ? Encoded(title) : Encoding.ASCII.GetString(Rfc2047.EncodePhrase(Encoding.UTF8, title));
+        message.Headers.Add(HeaderId.ListId, "");
+        SetRaw(message, HeaderId.ListId, $"{phrase} <{id}>");
     }
 
     /// <summary>Copies the present Message-ID into a header that relays keep. MimeKit would fold a long id in the middle.</summary>
