@@ -181,8 +181,12 @@ public sealed class AppearanceTests : IAsyncLifetime
             }
         );
         var conversation = (await sent.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("id").GetGuid();
-        Assert.Null((await SeenAsync(_member, $"/t/{conversation}")).QuerySelector(OwnSheet));
-        Assert.Equal(HttpStatusCode.OK, _member.Status);
+        foreach (var page in $"/t/{conversation} /search?topic={conversation} /search?q=Hello+in:messages /bookmarks /files".Split(' '))
+        {
+            Assert.Null((await SeenAsync(_member, page)).QuerySelector(OwnSheet));
+            Assert.Equal(HttpStatusCode.OK, _member.Status);
+        }
+        Assert.NotNull((await _member.GoAsync("/search?q=Hello")).QuerySelector(OwnSheet));
 
         Assert.Null((await _admin.GoAsync("/admin/appearance/css")).QuerySelector(OwnSheet));
         await _admin.SendAsync("#versions form:not(#css-off)");

@@ -60,10 +60,16 @@ public sealed class PageLook(BoardSettings board, ChannelColors colors, TopicDir
         "/new-message",
         "/notifications",
         "/drafts",
+        "/bookmarks",
+        "/files",
+        "/f",
         "/p",
     ];
 
     private ShownLook? _shown;
+
+    /// <summary>A page that only sometimes has words of conversations sets this before it is rendered.</summary>
+    public bool ShowsConversations { get; set; }
 
     public ShownLook Of(HttpContext context) => _shown ??= Choose(context);
 
@@ -79,7 +85,7 @@ public sealed class PageLook(BoardSettings board, ChannelColors colors, TopicDir
     private bool TakesCss(HttpContext context)
     {
         var path = context.Request.Path;
-        if (Array.Exists(Unstyled, path.StartsWithSegments) || SectionMenu.Of(context, sections) is not null)
+        if (ShowsConversations || Array.Exists(Unstyled, path.StartsWithSegments) || SectionMenu.Of(context, sections) is not null)
             return false;
         if (!path.StartsWithSegments("/t") || !Guid.TryParse(context.GetRouteValue("id") as string, out var topic))
             return true;

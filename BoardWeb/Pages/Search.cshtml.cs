@@ -9,7 +9,7 @@ namespace Connect.BoardWeb.Pages;
 
 /// <summary>Searches the whole board or one topic, with filters for channel, author and date.</summary>
 [Uses(SharedResource.Searches)]
-public sealed class SearchModel(BoardSearch search, RankedSearch ranked, ItemSearch items, TopicReader topics, ChannelReader channels)
+public sealed class SearchModel(BoardSearch search, RankedSearch ranked, ItemSearch items, TopicReader topics, ChannelReader channels, PageLook look)
     : BoardPage
 {
     public string? Q { get; private set; }
@@ -95,6 +95,7 @@ public sealed class SearchModel(BoardSearch search, RankedSearch ranked, ItemSea
         (Q, Channel, Author, Since, Until, Kind, Order) = (q, channel, author, since, until, kind, order);
         if (topic is { } id && (Topic = await topics.FindAsync(id, User, cancel)) is null)
             return NotFound();
+        look.ShowsConversations = Topic is { IsConversation: true };
         Channels = await channels.AllAsync(User, cancel);
         var (filters, invalid) = SearchFilters.Of(Channel, Author, Since, Until);
         Fault = invalid?.Fault ?? items.KindFault(kind) ?? RankedSearch.OrderFault(order) ?? RankedSearch.CursorFault(after);
@@ -106,6 +107,7 @@ public sealed class SearchModel(BoardSearch search, RankedSearch ranked, ItemSea
         (var scope, Fault) = await search.ScopeAsync(query.Filters, Topic?.Id, User, cancel);
         if (scope is null)
             return FormWithErrors();
+        look.ShowsConversations |= scope.Conversations is not null;
         var hasPosts = string.IsNullOrEmpty(kind);
         (Query, Result) = (query, SearchResult.Empty);
         IsRanked = HasOrders && order != RankedSearch.Newest && before is null;
