@@ -60,6 +60,8 @@ internal static class CoreServices
             .AddSingleton<ReportCopies>()
             .AddSingleton<ReportedContent>()
             .AddJobs<ReportCopyWatch>()
+            .AddSingleton<EarlierReaders>()
+            .AddSingleton<IPostPart, DeletionReasons>()
             .AddProjection<ModerationBacklog>()
             .AddSingleton<ModerationLog>()
             .AddSingleton<BoardRules>()

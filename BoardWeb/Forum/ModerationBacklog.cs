@@ -26,6 +26,11 @@ public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, Undecide
     /// <summary>The accounts that were merged into the reader's. Their posts are the reader's own.</summary>
     public IReadOnlyList<Guid> OwnParts { get; init; } = [];
 
+    /// <summary>The open reports that were written while their topic was closed to the reader.</summary>
+    public IReadOnlyList<Guid> ForOthers { get; init; } = [];
+
+    private string ReportsForOthers => string.Join(',', ForOthers.Append(Guid.Empty).Select(id => $"0x{id:N}"));
+
     private string OwnAccounts => string.Join(',', OwnParts.Select(id => $"0x{id:N}").Prepend("@me"));
 
     /// <summary>
@@ -77,7 +82,7 @@ public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, Undecide
         Viewer.IsModerator
             ? "TRUE"
             : $"""
-                ({Topics.Shows(new(Viewer, PostFacts.Absence & ~PostFacts.Duplicate), post)}
+                ({Topics.Shows(new(Viewer, PostFacts.Absence & ~PostFacts.Duplicate), post)} AND {row} NOT IN ({ReportsForOthers})
                   AND (SELECT 1 FROM post theirs WHERE theirs.id = {post} AND theirs.author_id NOT IN ({OwnAccounts})
                     AND {TopicSql.Handles(Viewer.Channels, "theirs.topic_id", row)}) IS NOT NULL)
                 """;
@@ -104,7 +109,7 @@ public sealed record UndecidedIds(ImmutableHashSet<Guid> All)
 /// Knows what is <see cref="Undecided"/>. Rows never change, so no index separates it from all that was ever decided. The feed only notes
 /// which subjects have new rows, and the next moderator's request reads them (docs/adr/0064).
 /// </summary>
-public sealed class ModerationBacklog(BoardDatabase database, ChangeFeed feed, ReadAccess access, MergedAccounts merged) : IProjection
+public sealed class ModerationBacklog(BoardDatabase database, ChangeFeed feed, ReadAccess access, EarlierReaders earlier, MergedAccounts merged) : IProjection
 {
     /// <summary>With more new rows, everything is read again.</summary>
     private const int MaxChanged = 1000;
@@ -128,6 +133,7 @@ public sealed class ModerationBacklog(BoardDatabase database, ChangeFeed feed, R
         {
             Viewer = viewer,
             OwnParts = merged.PartsOf(viewer.Account ?? Guid.Empty),
+            ForOthers = await ForOthersAsync(all.Reports, viewer, cancel),
         };
     }
 
@@ -174,6 +180,23 @@ public sealed class ModerationBacklog(BoardDatabase database, ChangeFeed feed, R
             UNION ALL SELECT 1, r.id FROM report r WHERE {among("r.id")} AND {Folding.Decided("r.id", DecisionProperty.Handled)} = ''
             UNION ALL SELECT 2, d.subject_id FROM decision d WHERE {among("d.subject_id")} AND {DecisionReader.IsReaderByChoice}
             """;
+
+    /// <summary>A moved report keeps its time, and its copy names the topic in which it was written.</summary>
+    private async Task<List<Guid>> ForOthersAsync(UndecidedIds reports, Viewer viewer, CancellationToken cancel)
+    {
+        List<Guid> found = [];
+        if (reports.All.IsEmpty || viewer.Channels.IsEmpty)
+            return found;
+        var ofCopy = feed.Has(CoreTables.ReportCopy) ? "(SELECT c.topic_id FROM report_copy c WHERE c.report_id = r.id LIMIT 1)" : "NULL";
+        var sql = $"""
+            SELECT r.id, COALESCE({ofCopy}, p.topic_id) AS topic FROM report r JOIN post p ON p.id = r.post_id
+            WHERE {reports.MayInclude("r.id")} AND {OpenReports.Condition} AND {TopicSql.Handles(viewer.Channels, "p.topic_id", "r.id")}
+            """;
+        foreach (var (report, topic) in await database.ReadAsync(c => c.QueryOnce<(byte[], byte[])>(sql), cancel))
+            if (!await earlier.IncludeAsync(viewer, Ids.Of(topic), Ids.Of(report), seesHidden: true, cancel))
+                found.Add(Ids.Of(report));
+        return found;
+    }
 
     /// <summary>The cache runs one load at a time.</summary>
     private async Task<State> LoadAsync()

@@ -72,6 +72,9 @@ public sealed record PostView(
 
     public bool IsDeleted => State.Deleted is not null;
 
+    /// <summary>The reason on its placeholder; empty if there is none for the reader of its <see cref="Details"/>.</summary>
+    public string DeletionReason => Details.Contains(new WithheldReason()) ? "" : State.Deleted?.Reason ?? "";
+
     public bool IsErased => State.Erasure is not null;
 
     /// <summary>The post is not public (<see cref="Approval.IsHeld"/>).</summary>

@@ -31,6 +31,9 @@ public sealed record TopicView(
 {
     public bool IsLocked => State.Is(DecisionProperty.Locked);
 
+    /// <summary>Why it is locked. Empty in lists, and unless the reader is one of the <see cref="EarlierReaders"/>.</summary>
+    public string LockReason { get; init; } = "";
+
     public bool IsPinned => State.Is(DecisionProperty.Pinned);
 
     public bool IsHidden => State.Is(DecisionProperty.Hidden);
@@ -91,6 +94,7 @@ public sealed class TopicReader(
     BoardDatabase database,
     TopicDirectory directory,
     ReadAccess access,
+    EarlierReaders earlier,
     DecisionReader decisions,
     MergedAccounts merged,
     Uuid7 ids,
@@ -198,12 +202,12 @@ public sealed class TopicReader(
     {
         // Duplicates and topics without posts are in no list.
         if (feed.IsInPage && await FindAsync([id], viewer, cancel) is [var listed])
-            return listed;
+            return await WithLockReasonAsync(listed, viewer, cancel);
         return
             await FindAsync(id, cancel) is { } topic
             && IsSeenBy(topic, viewer)
             && await access.OfAsync(topic.Id, viewer, cancel) == Visibility.Shown
-            ? topic
+            ? await WithLockReasonAsync(topic, viewer, cancel)
             : null;
     }
 
@@ -217,12 +221,18 @@ public sealed class TopicReader(
         if (table.Places([id], viewer) is not [var place])
             return await FindAsync(id, viewer, cancel);
         var topic = await _toWrite.GetAsync(id, () => database.ReadAsync(c => Views(c, [place]).GetValueOrDefault(place)), cancel);
-        return topic is not null && IsSeenBy(topic, viewer) ? topic : null;
+        return topic is not null && IsSeenBy(topic, viewer) ? await WithLockReasonAsync(topic, viewer, cancel) : null;
     }
 
     /// <summary>The topics with these ids that exist on this node and that the user can see.</summary>
     public Task<List<TopicView>> FindAsync(IReadOnlyCollection<Guid> wanted, Viewer viewer, CancellationToken cancel) =>
         ViewsAsync(t => t.Places(wanted, viewer), viewer, cancel);
+
+    private async ValueTask<TopicView> WithLockReasonAsync(TopicView topic, Viewer viewer, CancellationToken cancel) =>
+        topic.State[DecisionProperty.Locked] is { Value: DecisionProperty.Yes, Reason.Length: > 0 } locked
+        && await earlier.IncludeAsync(viewer, topic.Id, locked.Id, viewer.MayIn(Right.ReadHidden, topic.Channel), cancel)
+            ? topic with { LockReason = locked.Reason }
+            : topic;
 
     private Task<TopicView?> FindAsync(Guid id, CancellationToken cancel) =>
         database.ReadAsync(

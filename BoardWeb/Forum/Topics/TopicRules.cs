@@ -1,6 +1,5 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Channels;
 
 namespace Connect.BoardWeb.Forum.Topics;
@@ -16,8 +15,8 @@ public static class TopicRules
     public static string? ClosedReason(TopicView topic, ChannelView? channel, ClaimsPrincipal user) =>
         topic.Approval is { IsHeld: true } held ? ClosedReason(held)
         : topic.IsMerged && !user.May(Right.WriteStaffNote) ? T["TopicMerged"]
-        : topic.State[DecisionProperty.Locked] is { Value: DecisionProperty.Yes } locked && !user.May(Right.WriteWhenLocked, topic)
-            ? locked.Reason.Length > 0 ? T["TopicLockedBecause", locked.Reason]
+        : topic.IsLocked && !user.May(Right.WriteWhenLocked, topic)
+            ? topic.LockReason.Length > 0 ? T["TopicLockedBecause", topic.LockReason]
                 : T["TopicLocked"]
         : channel is null ? null
         : WhyNoReplies(channel, user);

@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
@@ -35,6 +36,7 @@ public sealed class NotificationReader(
     DecisionReader decisions,
     AccountReader accounts,
     ReadAccess access,
+    EarlierReaders earlier,
     TopicDirectory directory,
     RowDates dates,
     Versions versions
@@ -217,6 +219,12 @@ public sealed class NotificationReader(
                     && !(await access.PastAsync(topic.Id, user, cancel)).WasOpen(decision.Id, present.Id)
                 )
                     decision = decision with { Property = "", Value = "", Reason = "" };
+                if (
+                    decision.Reason.Length > 0
+                    && !found.IsClosing
+                    && !await earlier.IncludeAsync(scope.Viewer, found.Topic, decision.Id, seesHidden: true, cancel)
+                )
+                    decision = decision with { Reason = "" };
                 items.Add(
                     new(found.Id, found.Kind, found.Topic, title, found.Post, decision.By, 1, !found.Seen, decision, topic is not null)
                 );
