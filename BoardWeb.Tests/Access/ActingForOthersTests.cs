@@ -183,7 +183,7 @@ public sealed class ActingForOthersTests(AccessBoards boards)
             $"tag{PageTests.Unique()}",
             await TokenAsync(board, new { account = ann.Name })
         );
-        var (topic, post) = await board.TopicAsync(slug, "Hello", ben.Token);
+        var (topic, post) = await board.TopicAsync(slug, $"Hello @\"{ann.Name}\"", ben.Token);
         await board.CallAsync($"PUT topics/{topic}/tags", new { tags = new[] { tag } });
         string[] lists =
         [
@@ -193,6 +193,11 @@ public sealed class ActingForOthersTests(AccessBoards boards)
             $"tags/{tag}/topics",
             $"channels/{slug}/topics",
             $"topics/{topic}/posts",
+            $"topics/{topic}/attention",
+            $"channels/{slug}/attention",
+            $"channels/{slug}/unread",
+            "notifications",
+            "account/here",
         ];
         var before = await Task.WhenAll(lists.Select(list => board.TextAsync($"GET {list}", by: given)));
         Assert.NotEqual(before[0], await board.TextAsync($"GET {lists[0]}", by: ann.Token));
@@ -208,11 +213,6 @@ public sealed class ActingForOthersTests(AccessBoards boards)
             ("PUT notifications/seen", new { upTo = post }),
             ("PUT account/here", new { shown = false }),
             ($"PUT blocks/{ben.Id}", null),
-            ($"GET topics/{topic}/attention", null),
-            ($"GET channels/{slug}/attention", null),
-            ($"GET channels/{slug}/unread", null),
-            ("GET notifications", null),
-            ("GET account/here", null),
             ("GET blocks", null),
         ];
         foreach (var (call, body) in calls)

@@ -22,7 +22,16 @@ public sealed class EarlierReasonTests(AccessBoards boards)
         await board.CallAsync($"DELETE posts/{posts[0]}?reason=for-all");
         await board.CallAsync($"PATCH topics/{topic}", new { audience = "moderators" });
         await board.CallAsync($"DELETE posts/{posts[1]}?reason=hush-deleted");
-        var split = await board.CallAsync($"POST topics/{topic}/move", new { posts = posts[2..], title = "Split", channel = "general", reason = "hush-split" });
+        var split = await board.CallAsync(
+            $"POST topics/{topic}/move",
+            new
+            {
+                posts = posts[2..],
+                title = "Split",
+                channel = "general",
+                reason = "hush-split",
+            }
+        );
         await board.CallAsync($"PATCH topics/{topic}", new { locked = true, reason = "hush-locked" });
         foreach (var id in new[] { topic, (Guid)split["topic"]! })
             await board.CallAsync($"PATCH topics/{id}", new { audience = "everybody" });

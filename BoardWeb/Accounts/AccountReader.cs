@@ -139,7 +139,7 @@ public sealed class AccountReader(
     public async Task<IReadOnlyList<AccountView>> NamedAsync(string name, CancellationToken cancel) =>
         await NamedAsync(name, MaxSharing, cancel);
 
-    /// <summary>The group that has this name, so that no account can get it; null if there is none.</summary>
+    /// <summary>The group that has or had this name, so that no account can get it; null if there is none.</summary>
     public async Task<Guid?> GroupNamedAsync(string name, CancellationToken cancel) =>
         (await database.ReadAsync(GroupNames.ByKey, cancel))[AccountName.KeyOf(name)].Select(id => (Guid?)id).FirstOrDefault();
 
@@ -293,7 +293,7 @@ public sealed class AccountReader(
     private TokenOwner? OwnerOf(
         DbConnection connection,
         TokenRow token,
-        Dictionary<Guid, (Guid Giver, bool IsDelegated)> gifts,
+        Dictionary<Guid, TokenGift> gifts,
         Dictionary<Guid, AccountView> accounts
     )
     {
@@ -318,6 +318,7 @@ public sealed class AccountReader(
             Sources = Find(connection, sources),
             Subjects = [.. owner.Subjects, giver.Id, .. sources],
             IsDelegated = gift.IsDelegated,
+            IsTrusted = gift.IsConfirmed,
         };
     }
 

@@ -42,15 +42,15 @@ public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, Write
             cancel
         );
 
-    /// <summary>Those of a person's tokens that an administrator has created (<see cref="Delegation"/>).</summary>
-    public Task<HashSet<Guid>> DelegatedAsync(Guid account, IEnumerable<Guid> tokens, CancellationToken cancel) =>
+    /// <summary>Those of a person's tokens that an administrator has created (<see cref="Delegation"/>), and whether the person has
+    /// confirmed each.</summary>
+    public Task<Dictionary<Guid, bool>> DelegatedAsync(Guid account, IEnumerable<Guid> tokens, CancellationToken cancel) =>
         database.ReadAsync(
             c =>
                 Delegation
                     .Of(feed, c, [.. tokens])
                     .Where(token => token.Value.IsDelegated && token.Value.Giver != account)
-                    .Select(token => token.Key)
-                    .ToHashSet(),
+                    .ToDictionary(token => token.Key, token => token.Value.IsConfirmed),
             cancel
         );
 
@@ -75,9 +75,10 @@ public sealed class AccountTokens(BoardDatabase database, ChangeFeed feed, Write
         );
     }
 
-    /// <summary>Makes a token the person's own. Null if the account does not have it, or if it needs no confirmation.</summary>
+    /// <summary>Opens conversations to a token. Null if the account does not have it, or if it needs no confirmation.</summary>
     public async Task<WriteResult?> ConfirmAsync(Guid account, Guid token, CancellationToken cancel) =>
-        await FindAsync(account, token, cancel) is { IsUnconfirmed: true }
+        await FindAsync(account, token, cancel) is { } found
+        && (found.IsUnconfirmed || (await DelegatedAsync(account, [token], cancel)).ContainsValue(false))
             ? await writes.WriteAsync(
                 new(next => [new NewDecision(next(), account, UnconfirmedTokens.Confirmation, DecisionProperty.IdText(token), account, "")])
             )

@@ -27,6 +27,9 @@ public sealed record TokenOwner(AccountView Account, bool Unlimited, TokenScopes
     /// <summary>See <see cref="Connect.Node.Database.UnconfirmedTokens"/>. Without scopes, such a token is also delegated.</summary>
     public bool IsUnconfirmed { get; init; }
 
+    /// <summary>The person has opened their conversations and what they read to this delegated token.</summary>
+    public bool IsTrusted { get; init; }
+
     /// <summary>The ids of the token and of all accounts on which it depends, also of those that have not arrived.</summary>
     internal IReadOnlyList<Guid> Subjects { get; init; } = [];
 

@@ -43,6 +43,9 @@ public static class Identity
         Unconfirmed = "unconfirmed",
         Giver = "giver";
 
+    /// <summary>The claim for <see cref="TokenOwner.IsTrusted"/>.</summary>
+    private const string Trusted = "trusted";
+
     /// <summary>The claim for each of <see cref="TokenOwner.Sources"/>.</summary>
     private const string Source = "source";
 
@@ -80,12 +83,16 @@ public static class Identity
     /// <inheritdoc cref="TokenOwner.IsUnconfirmed"/>
     public static bool IsUnconfirmed(ClaimsPrincipal user) => user is not Person { IsSession: true } && user.HasClaim(Unconfirmed, "1");
 
-    /// <summary>The request has a token of a person that somebody else has or may have created. It opens no conversation.</summary>
-    public static bool MayBeDelegated(ClaimsPrincipal user) => IsDelegated(user) || IsUnconfirmed(user);
+    /// <summary>The request has a token that an administrator is known to have created, and that the person has not confirmed.</summary>
+    public static bool IsLimited(ClaimsPrincipal user) => IsDelegated(user) && !IsUnconfirmed(user) && !user.HasClaim(Trusted, "1");
 
-    /// <summary>The account whose read marks, levels and blocks the request uses; null for guests and delegated tokens. Unconfirmed tokens
+    /// <summary>The request has a token of a person that somebody else has or may have created. It opens no conversation until the person
+    /// confirms it.</summary>
+    public static bool MayBeDelegated(ClaimsPrincipal user) => IsLimited(user) || IsUnconfirmed(user);
+
+    /// <summary>The account whose read marks, levels and blocks the request uses; null for guests and limited tokens. Unconfirmed tokens
     /// keep them, because people's own programs have such tokens.</summary>
-    public static Guid? ReaderOf(ClaimsPrincipal user) => IsDelegated(user) && !IsUnconfirmed(user) ? null : AccountOf(user);
+    public static Guid? ReaderOf(ClaimsPrincipal user) => IsLimited(user) ? null : AccountOf(user);
 
     /// <summary>The id of the request's token; null if it has none.</summary>
     public static Guid? TokenIdOf(ClaimsPrincipal user) => Guid.TryParse(user.FindFirstValue(TokenId), out var id) ? id : null;
@@ -154,6 +161,8 @@ public static class Identity
         identity.AddClaim(new(TokenId, owner.Token.ToString("N")));
         if (owner.IsDelegated)
             identity.AddClaim(new(Delegated, "1"));
+        if (owner.IsTrusted)
+            identity.AddClaim(new(Trusted, "1"));
         if (owner.IsUnconfirmed)
             identity.AddClaim(new(Unconfirmed, "1"));
         if (owner.Giver is { } giver)

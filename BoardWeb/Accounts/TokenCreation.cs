@@ -30,7 +30,7 @@ public sealed class TokenCreation(AccountReader accounts, WriteBatcher writes)
     /// <summary>Creates a token for an existing account. A token from an administrator passes its origin on to those it creates.</summary>
     public async Task<CreatedToken> CreateAsync(ClaimsPrincipal user, Guid account, TokenRequest wanted, CancellationToken cancel)
     {
-        var isOwner = Identity.AccountOf(user) == account && !Identity.MayBeDelegated(user);
+        var isOwner = Identity.AccountOf(user) == account && !Identity.IsDelegated(user) && !Identity.IsUnconfirmed(user);
         var token = isOwner
             ? new Token(wanted, await GiverOfAsync(user, account, cancel), DecisionProperty.ProgramToken)
             {

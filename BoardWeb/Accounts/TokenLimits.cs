@@ -9,7 +9,7 @@ internal static class TokenLimits
     /// <summary>For endpoints that change how a person signs in, or that have their private things.</summary>
     public static RouteHandlerBuilder NotDelegated(this RouteHandlerBuilder endpoint) => endpoint.ClosedIf(Identity.IsDelegated);
 
-    /// <summary>For endpoints about what a person reads, follows and mutes.</summary>
+    /// <summary>For endpoints that change what a person reads, follows and mutes.</summary>
     public static TBuilder NeedsReader<TBuilder>(this TBuilder endpoints)
         where TBuilder : IEndpointConventionBuilder => endpoints.ClosedIf(user => Identity.ReaderOf(user) is null);
 
@@ -31,6 +31,9 @@ internal static class TokenLimits
             return detail is not null && (detail == T["TopicNotFound"] || detail == T["PostNotFound"]) ? Refused(user) : result;
         }
     }
+
+    /// <summary>The field <c>limited</c> of an answer that leaves out what the person reads and has chosen. Others lack it.</summary>
+    public static bool? Mark(ClaimsPrincipal user) => Identity.IsLimited(user) ? true : null;
 
     public static string Reason(ClaimsPrincipal user) => Identity.IsUnconfirmed(user) ? T["TokenNeedsConfirming"] : T["NeedsOwnToken"];
 

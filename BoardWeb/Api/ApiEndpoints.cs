@@ -36,7 +36,7 @@ public static class ApiEndpoints
         api.MapErasure();
         api.MapWords();
         api.MapApprovals();
-        api.MapGroup("").NeedsReader().MapNotifications();
+        api.MapNotifications();
         api.MapPresence();
         api.MapFiles();
         api.MapArchive();

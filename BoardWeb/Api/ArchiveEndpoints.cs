@@ -52,6 +52,7 @@ public static class ArchiveEndpoints
             .AddSingleton<ExportedContents>()
             .AddSingleton<BoardImport>()
             .AddSingleton<ExportGate>()
+            .AddSingleton<UnsentFiles>()
             .AddSingleton<IExportPart, ExportedHomonyms>()
             .AddSingleton<BoardExport>()
             .AddSingleton<ChannelMbox>();
@@ -112,7 +113,13 @@ public static class ArchiveEndpoints
             return Problem(403, "Only administrators can export the whole board. To export your own data, use /api/v1/account/export.");
         // Only now, so that refused requests do not occupy the only place.
         await shares.RunAsync(SharedResource.BoardExports, context, async _ =>
-            await WriteAsync(context, JsonLines, "board.jsonl", (output, begin, end) => export.WriteAsync(output, null, begin, end), cancel)
+            await WriteAsync(
+                context,
+                JsonLines,
+                "board.jsonl",
+                (output, begin, end) => export.WriteAsync(output, null, begin, end, reader: context.User),
+                cancel
+            )
         );
         return Results.Empty;
     }

@@ -6,6 +6,7 @@ using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Integrations.Mailings;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Moderation.People;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Notifications;
 using static Connect.BoardWeb.Api.ApiResponses;
@@ -119,6 +120,7 @@ internal static class MailEndpoints
         MailChoices choices,
         MailSubscriptions subscriptions,
         PausedAddresses paused,
+        AddressReads reads,
         RequestedMails requestedMails
     )
     {
@@ -131,6 +133,8 @@ internal static class MailEndpoints
             kinds.ContainsKey(Subscription.Announcements)
         );
         var address = choice.Address.Length > 0 ? choice.Address : null;
+        if (address is not null)
+            await reads.LogAsync(call.User, call.Cancel);
         var isPaused = await paused.IsPausedAsync(call.Me, call.Cancel);
         return Results.Ok(new MailItem(address, choice.Confirmed, choice.Digest, requestedMails.IsSetUp, each, subscribed, isPaused));
     }

@@ -23,10 +23,10 @@ public sealed record ReadBody(Guid? UpTo);
 /// <param name="ReadUpTo">The id up to which the topic was read. At least the account's own id, because older posts are not counted as
 /// unread.</param>
 /// <param name="FirstUnread">The first unread post of another user; null if there is none, or if the topic is muted.</param>
-public sealed record TopicStatusItem(Guid Topic, string Level, Guid ReadUpTo, Guid? FirstUnread);
+public sealed record TopicStatusItem(Guid Topic, string Level, Guid ReadUpTo, Guid? FirstUnread) : LimitedItem;
 
 /// <param name="Level"><c>follow</c>, <c>normal</c> or <c>mute</c>. It applies to the topics that have no level of their own.</param>
-public sealed record ChannelLevelItem(Guid Channel, string Level);
+public sealed record ChannelLevelItem(Guid Channel, string Level) : LimitedItem;
 
 /// <summary>The result of a change.</summary>
 public sealed record NotificationsChanged(Guid Id, string Node, int Copies);
@@ -62,6 +62,14 @@ public sealed record NotificationItem(
         new(n.Id, n.Kind, n.Topic, n.Title, n.Post, n.By, n.At, n.Posts, n.IsNew, n.Text, n.Item);
 }
 
+/// <summary>A page of topics with unread posts. Generated clients know it by this name.</summary>
+/// <param name="Next">The cursor of the next page; null at the end.</param>
+public sealed record ListingOfUnreadItem(IReadOnlyList<UnreadItem> Items, string? Next) : LimitedItem;
+
+/// <summary>A page of notifications. Generated clients know it by this name.</summary>
+/// <param name="Next">The cursor of the next page; null at the end.</param>
+public sealed record ListingOfNotificationItem(IReadOnlyList<NotificationItem> Items, string? Next) : LimitedItem;
+
 /// <summary>API endpoints for unread posts, notifications and notification levels. They always refer to the user's own account.</summary>
 internal static class NotificationEndpoints
 {
@@ -75,6 +83,7 @@ internal static class NotificationEndpoints
             .AddSingleton<Unread>()
             .AddSingleton<TopicNews>()
             .AddSingleton<NotificationReader>()
+            .AddSingleton<PublicNotifications>()
             .AddSingleton<NotificationCount>()
             .AddSingleton<ModerationCount>();
         services
@@ -90,33 +99,34 @@ internal static class NotificationEndpoints
 
     public static void MapNotifications(this RouteGroupBuilder api)
     {
+        var own = api.MapGroup("").NeedsReader();
         api.MapGet("/topics/{id:guid}/attention", GetTopicStatus)
             .Returns<TopicStatusItem>(404)
             .WithSummary("Get your notification level for a topic, and how far you have read it");
-        api.MapPut("/topics/{id:guid}/attention", Choose)
+        own.MapPut("/topics/{id:guid}/attention", Choose)
             .Changes<NotificationsChanged>(404, 422)
             .WithSummary("Set your notification level for a topic: follow, normal or mute");
-        api.MapPut("/topics/{id:guid}/read", MarkTopic)
+        own.MapPut("/topics/{id:guid}/read", MarkTopic)
             .Changes<NotificationsChanged>(404, 422)
             .WithSummary("Mark a topic as read up to a post; it cannot be marked as unread again");
         api.MapGet("/channels/{slug}/attention", GetChannelLevel)
             .Returns<ChannelLevelItem>(404)
             .WithSummary("Get your notification level for a channel");
-        api.MapPut("/channels/{slug}/attention", ChooseForChannel)
+        own.MapPut("/channels/{slug}/attention", ChooseForChannel)
             .Changes<NotificationsChanged>(404, 422)
             .WithSummary("Set your notification level for a channel: follow, normal or mute; a topic's own level wins");
         api.MapGet("/channels/{slug}/unread", ListUnread)
-            .Returns<Listing<UnreadItem>>(404)
+            .Returns<ListingOfUnreadItem>(404)
             .WithSummary("List a channel's topics with unread posts, latest activity first");
-        api.MapPut("/channels/{slug}/read", MarkChannel)
+        own.MapPut("/channels/{slug}/read", MarkChannel)
             .Changes<NotificationsChanged>(404, 422)
             .WithSummary("Mark everything in a channel as read, up to a post");
         api.MapGet("/notifications", ListNotifications)
-            .Produces<Listing<NotificationItem>>()
+            .Produces<ListingOfNotificationItem>()
             .WithSummary(
                 "List your notifications, latest first: replies, mentions, reactions, new posts in followed topics, moderators' decisions"
             );
-        api.MapPut("/notifications/seen", MarkSeen)
+        own.MapPut("/notifications/seen", MarkSeen)
             .Changes<NotificationsChanged>(403, 422)
             .WithSummary("Mark notifications as seen, up to this one");
     }
@@ -126,6 +136,8 @@ internal static class NotificationEndpoints
         if (await topics.FindAsync(id, call.User, call.Cancel) is not { } topic)
             return NoTopic();
         var me = call.Me;
+        if (Identity.IsLimited(call.User))
+            return Results.Ok(new TopicStatusItem(topic.Id, NotificationLevel.Normal, me, null) { Limited = true });
         var (mark, level) = await unread.StateAsync(me, topic, call.Cancel);
         var posts = await unread.OfAsync(me, [topic], call.Cancel);
         return Results.Ok(new TopicStatusItem(topic.Id, level, mark, posts.TryGetValue(topic.Id, out var found) ? found.First : null));
@@ -145,7 +157,10 @@ internal static class NotificationEndpoints
     private static async Task<IResult> GetChannelLevel(string slug, ApiCall call, ChannelReader channels, ChannelLevels levels) =>
         await channels.FindAsync(slug, call.User, call.Cancel) is { } channel
             ? Results.Ok(
-                new ChannelLevelItem(channel.Id, (await levels.OfAsync(Identity.AccountOf(call.User), call.Cancel)).LevelOf(channel.Id))
+                new ChannelLevelItem(channel.Id, (await levels.OfAsync(Identity.ReaderOf(call.User), call.Cancel)).LevelOf(channel.Id))
+                {
+                    Limited = TokenLimits.Mark(call.User),
+                }
             )
             : NoChannel();
 
@@ -190,13 +205,17 @@ internal static class NotificationEndpoints
             return invalid;
         if (await channels.FindAsync(slug, call.User, call.Cancel) is not { } channel)
             return NoChannel();
+        if (Identity.IsLimited(call.User))
+            return Results.Ok(new ListingOfUnreadItem([], null) { Limited = true });
         var pinned = cursor is null ? await topics.PinnedAsync(channel.Id, call.User, call.Cancel, withSubchannels: true) : [];
         var found = await topics.RecentAsync(channel.Id, call.User, cursor, count + 1, call.Cancel, withSubchannels: true);
         var looked = pinned.Concat(found.Take(count)).ToList();
         var posts = await unread.OfAsync(call.Me, looked, call.Cancel);
-        return Listed(
-            looked.Where(t => posts.ContainsKey(t.Id)).Select(t => new UnreadItem(t.Id, t.Title, posts[t.Id].First)),
-            Next(found, count, topic => topic.LastPost)
+        return Results.Ok(
+            new ListingOfUnreadItem(
+                [.. looked.Where(t => posts.ContainsKey(t.Id)).Select(t => new UnreadItem(t.Id, t.Title, posts[t.Id].First))],
+                Next(found, count, topic => topic.LastPost)
+            )
         );
     }
 
@@ -205,12 +224,25 @@ internal static class NotificationEndpoints
             ? Changed(channel.Id, call, await marks.MarkAsync(call.Me, channel.IdsWithSubchannels(call.User), body.UpTo, call.Cancel))
             : NoChannel();
 
-    private static async Task<IResult> ListNotifications(string? after, int? limit, ApiCall call, NotificationReader notifications)
+    private static async Task<IResult> ListNotifications(
+        string? after,
+        int? limit,
+        ApiCall call,
+        NotificationReader notifications,
+        PublicNotifications shared
+    )
     {
         if (Page(after, limit, out var cursor, out var count) is { } invalid)
             return invalid;
-        var page = await notifications.PageAsync(call.User, cursor, count, call.Cancel);
-        return Listed(page.Items.Select(NotificationItem.Of), page.Next?.ToString());
+        var page = Identity.IsLimited(call.User)
+            ? await shared.PageAsync(call.User, cursor, count, call.Cancel)
+            : await notifications.PageAsync(call.User, cursor, count, call.Cancel);
+        return Results.Ok(
+            new ListingOfNotificationItem([.. page.Items.Select(NotificationItem.Of)], page.Next?.ToString())
+            {
+                Limited = TokenLimits.Mark(call.User),
+            }
+        );
     }
 
     private static async Task<IResult> MarkSeen(ReadBody body, NotificationReader notifications, Uuid7 ids, ApiCall call, ReadMarks marks)

@@ -17,7 +17,7 @@ public sealed record TopicReadersItem(Guid Topic, IReadOnlyList<PresentPerson> P
 public sealed record PresenceVisibilityBody(bool? Shown);
 
 /// <param name="Shown">Whether other users can see which topics the account has open.</param>
-public sealed record PresenceVisibilityItem(bool Shown);
+public sealed record PresenceVisibilityItem(bool Shown) : LimitedItem;
 
 /// <summary>The result of a change.</summary>
 public sealed record PresenceVisibilityChanged(Guid Account, string Node, int Copies);
@@ -32,7 +32,6 @@ internal static class PresenceEndpoints
     {
         api.MapGet("/topics/{id:guid}/here", Get).Returns<TopicReadersItem>(404).WithSummary("List who has a topic open now, on all nodes");
         api.MapGet("/account/here", GetChoice)
-            .NeedsReader()
             .Produces<PresenceVisibilityItem>()
             .WithSummary("Get whether others can see which topics you have open");
         api.MapPut("/account/here", Choose)
@@ -52,7 +51,11 @@ internal static class PresenceEndpoints
     }
 
     private static async Task<IResult> GetChoice(ClaimsPrincipal user, PresenceVisibility visibility, CancellationToken cancel) =>
-        Results.Ok(new PresenceVisibilityItem(await visibility.IsShownAsync(Identity.AccountOf(user)!.Value, cancel)));
+        Results.Ok(
+            Identity.ReaderOf(user) is { } me
+                ? new PresenceVisibilityItem(await visibility.IsShownAsync(me, cancel))
+                : new(Shown: true) { Limited = true }
+        );
 
     private static async Task<IResult> Choose(PresenceVisibilityBody body, ApiCall call, PresenceVisibility visibility)
     {

@@ -1,6 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Data.Rows;
+using Connect.Node.Database;
 using Dapper;
 
 namespace Connect.BoardWeb.Data;
@@ -9,11 +9,12 @@ namespace Connect.BoardWeb.Data;
 public static class GroupNames
 {
     private static readonly string Sql = $"""
-        SELECT g.subject_id, g.value FROM decision g WHERE g.property = '{GroupProperty.Name}' AND {RowOrder.Decisions.IsLatest("g")}
+        SELECT g.subject_id, g.value FROM decision g WHERE g.property = '{GroupProperty.Name}' AND {ValidId.Is("g.id")}
           AND {Folding.Decided("g.subject_id", GroupProperty.Deleted)} <> '{DecisionProperty.Yes}'
         """;
 
-    /// <summary>All groups that are not deleted, by <see cref="AccountName.KeyOf"/>.</summary>
+    /// <summary>All groups that are not deleted, by <see cref="AccountName.KeyOf"/> of each name that they have or had. People still
+    /// write to an earlier name.</summary>
     public static ILookup<string, Guid> ByKey(DbConnection connection) =>
         connection.Query<(byte[] Group, string Name)>(Sql).ToLookup(row => AccountName.KeyOf(row.Name), row => Ids.Of(row.Group));
 }

@@ -8,6 +8,7 @@ using Dapper;
 namespace Connect.BoardWeb.Data;
 
 /// <summary>A row of <c>invitation</c>, with what was decided about it.</summary>
+/// <param name="Label">Empty once an account that used it is closed, because it can have the name of that person.</param>
 /// <param name="ExpiresAt">Null for no end.</param>
 /// <param name="MaxUses">Null for no limit.</param>
 /// <param name="Uses">The number of people who have used it.</param>
@@ -37,7 +38,8 @@ public sealed class InvitationTable(BoardDatabase database, ChangeFeed feed)
     private static readonly string Uses = $"decision u FORCE INDEX (by_subject) WHERE u.property = '{Used}' AND {ValidId.Is("u.id")}";
 
     private static readonly string Select = $"""
-        SELECT x.id, x.author_id, x.sealed_code, x.label, x.expires_at, x.max_uses, x.group_id, x.revocation_id,
+        SELECT x.id, x.author_id, x.sealed_code, x.expires_at, x.max_uses, x.group_id, x.revocation_id,
+          IF(EXISTS (SELECT 1 FROM {Uses} AND u.subject_id = x.id AND NOT {NameQueries.IsOpen("u.author_id")}), '', x.label) AS label,
           {Folding.Decided("x.id", Valid)} AS valid, (SELECT COUNT(DISTINCT u.author_id) FROM {Uses} AND u.subject_id = x.id) AS uses
         FROM invitation x WHERE {ValidId.Is("x.id")}
         """;

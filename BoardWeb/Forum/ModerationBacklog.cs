@@ -109,7 +109,13 @@ public sealed record UndecidedIds(ImmutableHashSet<Guid> All)
 /// Knows what is <see cref="Undecided"/>. Rows never change, so no index separates it from all that was ever decided. The feed only notes
 /// which subjects have new rows, and the next moderator's request reads them (docs/adr/0064).
 /// </summary>
-public sealed class ModerationBacklog(BoardDatabase database, ChangeFeed feed, ReadAccess access, EarlierReaders earlier, MergedAccounts merged) : IProjection
+public sealed class ModerationBacklog(
+    BoardDatabase database,
+    ChangeFeed feed,
+    ReadAccess access,
+    EarlierReaders earlier,
+    MergedAccounts merged
+) : IProjection
 {
     /// <summary>With more new rows, everything is read again.</summary>
     private const int MaxChanged = 1000;

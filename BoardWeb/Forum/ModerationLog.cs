@@ -122,7 +122,7 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
     }
 
     /// <summary>If the decision <c>x</c> is about a post, a report or a file, the reader can open one of its places. It is also private
-    /// that the owner deletes or restores a file from a conversation.</summary>
+    /// that the owner deletes or restores a file from a conversation, or one that is not sent yet.</summary>
     private string IsOpen(TopicSql topics)
     {
         const string Post = "COALESCE((SELECT r.post_id FROM report r WHERE r.id = x.subject_id), x.subject_id)";
@@ -132,8 +132,13 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
             FROM file o JOIN file_use u ON u.file_id = o.id AND u.author_id = o.author_id
             WHERE o.id = x.subject_id AND u.topic_id <> 0x{Guid.Empty:N}
             """;
+        var ofUnsent = $"""
+            SELECT FALSE FROM file o JOIN file_use u ON u.file_id = o.id WHERE o.id = x.subject_id AND o.author_id = x.author_id
+              AND x.property = '{DecisionProperty.Hidden}' AND x.author_id <> @me LIMIT 1
+            """;
+        var ofFiles = feed.Has(CoreTables.FileUse) ? $"({ofFile}), ({ofUnsent})" : "NULL";
         var ofPost = $"SELECT {MayRead("p.topic_id")} FROM post p WHERE p.id = {Post}";
-        return $"COALESCE(({ofPost}), ({(feed.Has(CoreTables.FileUse) ? ofFile : "NULL")}), TRUE)";
+        return $"COALESCE(({ofPost}), {ofFiles}, TRUE)";
 
         // Moderators read all channels, and a place can be a gallery.
         string MayRead(string place) => $"IF({Conversations.Is(place)}, {topics.Is(Visibility.Shown, place)}, TRUE)";

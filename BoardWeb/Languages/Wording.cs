@@ -61,6 +61,7 @@ public sealed class Wording : CultureInfo
         Edition = $"{tag} {Interlocked.Increment(ref _editions)}";
         Rule = PluralRule.Parse(stored.GetValueOrDefault(RuleName)) ?? (basis.Tag == tag ? basis.Rule : PluralRule.English);
         IsModelTranslated = basis.IsModelTranslated;
+        OfRelease = basis.OfRelease;
         _texts = new(basis.Source._texts);
         _counted = new(basis.Source._counted);
         foreach (var (key, body) in stored)
@@ -102,6 +103,13 @@ public sealed class Wording : CultureInfo
 
     /// <summary>The number of stored texts that are used.</summary>
     public int OwnCount => _own.Count;
+
+    /// <summary>The language without the texts of the board; English for an added one.</summary>
+    internal Wording OfRelease
+    {
+        get => field ?? this;
+        private init;
+    }
 
     private Wording Source => _bundled?.Value ?? this;
 

@@ -9,8 +9,14 @@ namespace Connect.BoardWeb.Pages;
 
 /// <summary>Searches the whole board or one topic, with filters for channel, author and date.</summary>
 [Uses(SharedResource.Searches)]
-public sealed class SearchModel(BoardSearch search, RankedSearch ranked, ItemSearch items, TopicReader topics, ChannelReader channels, PageLook look)
-    : BoardPage
+public sealed class SearchModel(
+    BoardSearch search,
+    RankedSearch ranked,
+    ItemSearch items,
+    TopicReader topics,
+    ChannelReader channels,
+    PageLook look
+) : BoardPage
 {
     public string? Q { get; private set; }
 

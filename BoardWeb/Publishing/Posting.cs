@@ -33,6 +33,7 @@ public sealed class Posting(
     RecipientFinder recipientFinder,
     RepeatedForms repeated,
     Participants participants,
+    VisibleFiles files,
     IEnumerable<ITopicField> topicFields,
     IReplyPace? pace = null
 )
@@ -116,6 +117,7 @@ public sealed class Posting(
                 return new Refusal(StatusCodes.Status503ServiceUnavailable, why);
             additions.Add(addition);
         }
+        body = await files.WithoutNewReadersAsync(body!, user, cancel);
         var reviewed = await review.ReviewPostAsync(user, string.Join('\n', additions.Select(a => a.Text).Prepend(title)), body!, cancel);
         var author = AuthorOf(user);
         if (readers != Audience.Everybody)
@@ -215,6 +217,7 @@ public sealed class Posting(
             && (string.IsNullOrEmpty(key) || (await FindRepeatedAsync(user, key, isTopic: false)).Existing is null)
         )
             return early;
+        body = await files.WithoutNewReadersAsync(body!, user, cancel);
         var reviewed = await review.ReviewPostAsync(user, null, body!, cancel);
         if (target.IsConversation)
         {
@@ -244,9 +247,13 @@ public sealed class Posting(
         string? body,
         string? key,
         CancellationToken cancel
-    ) =>
-        Check(user, body, (KeyField, PostRules.Key(key)))
-        ?? await SavePostAsync(topic, AuthorOf(user), body!, null, RequestKey(AuthorOf(user), key, 0xFF), ForStaff, cancel);
+    )
+    {
+        if (Check(user, body, (KeyField, PostRules.Key(key))) is { } refusal)
+            return refusal;
+        body = await files.WithoutNewReadersAsync(body!, user, cancel);
+        return await SavePostAsync(topic, AuthorOf(user), body, null, RequestKey(AuthorOf(user), key, 0xFF), ForStaff, cancel);
+    }
 
     /// <summary>Replaces the text of a post. If it has this text already, nothing is written.</summary>
     /// <param name="reason">Shown in the history of the post; may be empty.</param>
@@ -267,6 +274,7 @@ public sealed class Posting(
             return new Refusal(StatusCodes.Status404NotFound, T["PostNotFound"]);
         if ((PostPermissions.WhyNotEdit(post, user) ?? await locks.WhyLockedAsync(post.Topic, user, cancel)) is { } why)
             return new Refusal(StatusCodes.Status403Forbidden, why);
+        body = await files.WithoutNewReadersAsync(body!, user, cancel);
         // Browsers send other line endings than they were given.
         if (body!.ReplaceLineEndings() == post.Body.ReplaceLineEndings())
             return new Posted(post.Id, post.Topic, post.Version, await writes.WriteAsync(Write.Nothing));

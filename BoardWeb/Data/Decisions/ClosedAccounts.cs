@@ -17,12 +17,13 @@ public sealed class ClosedAccounts(BoardDatabase database, ChangeFeed feed)
     /// <summary>An SQL condition: the post or file <c>x</c> is not erased.</summary>
     public static readonly string IsLeft = NameQueries.IsOpen("x.id");
 
-    /// <summary>An SQL condition for the topic <c>x</c>. A discussion keeps its title, because it belongs to the others too. A title or
-    /// tag from the other side of a partition can be later than the erasure.</summary>
+    /// <summary>An SQL condition for the topic <c>x</c>. A discussion keeps its title, because it belongs to the others too. Notes and
+    /// held posts make no discussion. A title or tag from the other side of a partition can be later than the erasure.</summary>
     public string HasOwnTitle =>
         $"""
             EXISTS (SELECT 1 FROM post p WHERE p.topic_id = x.id)
-            AND NOT EXISTS (SELECT 1 FROM post p WHERE p.topic_id = x.id AND p.author_id NOT IN @authors)
+            AND NOT EXISTS (SELECT 1 FROM post p WHERE p.topic_id = x.id AND p.author_id NOT IN @authors
+              AND {Folding.Decided("p.id", DecisionProperty.Review)} = '')
             AND NOT EXISTS (SELECT 1 FROM decision t JOIN decision e ON e.subject_id = t.id AND e.property = '{DecisionProperty.Erased}'
               WHERE t.subject_id = x.id AND t.property = '{DecisionProperty.Title}'
                 AND {HasNoLater(

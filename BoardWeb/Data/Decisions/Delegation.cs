@@ -13,6 +13,10 @@ namespace Connect.BoardWeb.Data.Decisions;
 /// <param name="IsDirect">They gave the account a token themselves.</param>
 public readonly record struct AccessSource(Guid Id, bool IsDirect);
 
+/// <summary>Where a token comes from.</summary>
+/// <param name="IsConfirmed">The owner of its account has confirmed it.</param>
+internal readonly record struct TokenGift(Guid Giver, bool IsDelegated, bool IsConfirmed);
+
 /// <summary>
 /// Tells the accounts of people from those of programs. A token that an administrator created for a person is delegated: it acts for the
 /// person, but opens no private conversation and no way to sign in. Administrators write imported rows, so these can only restrict tokens.
@@ -46,20 +50,22 @@ internal static class Delegation
         """;
 
     /// <summary>Who created each token, and whether it is delegated. A token is left out until its log entry has arrived.</summary>
-    public static Dictionary<Guid, (Guid Giver, bool IsDelegated)> Of(ChangeFeed feed, DbConnection connection, List<Guid> tokens)
+    public static Dictionary<Guid, TokenGift> Of(ChangeFeed feed, DbConnection connection, List<Guid> tokens)
     {
         if (tokens.Count == 0)
             return [];
         var sql = $"""
-            SELECT t.id, d.author_id, {IsPerson(feed, $"AND d.property = '{DecisionProperty.Token}' AND s.id < t.id")} AS is_delegated
+            SELECT t.id, d.author_id, {IsPerson(feed, $"AND d.property = '{DecisionProperty.Token}' AND s.id < t.id")} AS is_delegated,
+              EXISTS (SELECT 1 FROM decision c WHERE c.subject_id = a.id AND c.property = '{Confirmation}' AND c.value = d.value
+                AND c.author_id = a.id AND c.node <> {ImportedRow.Origin}) AS is_confirmed
             FROM api_token t JOIN account a ON a.id = t.account_id
               STRAIGHT_JOIN decision d FORCE INDEX (by_subject) ON d.subject_id = t.account_id
             WHERE t.id IN @tokens AND {IsAboutToken} AND d.value = LOWER(HEX(t.id)) AND {ValidId.Is("d.id")} ORDER BY d.id
             """;
         return connection
-            .Query<(byte[] Token, byte[] Giver, bool IsDelegated)>(sql, new { tokens = tokens.Select(Ids.Bytes) })
+            .Query<(byte[] Token, byte[] Giver, bool IsDelegated, bool IsConfirmed)>(sql, new { tokens = tokens.Select(Ids.Bytes) })
             .DistinctBy(row => Ids.Of(row.Token))
-            .ToDictionary(row => Ids.Of(row.Token), row => (Ids.Of(row.Giver), row.IsDelegated));
+            .ToDictionary(row => Ids.Of(row.Token), row => new TokenGift(Ids.Of(row.Giver), row.IsDelegated, row.IsConfirmed));
     }
 
     /// <summary>The administrators whose tokens an account without another way in can have used at an id, their own sources, and so on.

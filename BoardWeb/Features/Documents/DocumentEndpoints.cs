@@ -4,6 +4,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Web;
 using static Connect.BoardWeb.Api.ApiResponses;
 
@@ -121,13 +122,22 @@ internal static class DocumentEndpoints
         return Listed(found, count, document => document.Revision, DocumentItem.Of);
     }
 
-    private static async Task<IResult> PutAsync(string collection, string key, ApiCall call, DocumentRequests requests, TextQuota quota)
+    private static async Task<IResult> PutAsync(
+        string collection,
+        string key,
+        ApiCall call,
+        DocumentRequests requests,
+        TextQuota quota,
+        VisibleFiles files
+    )
     {
         var bytes = await FileEndpoints.ReadAsync(call.Http.Request.Body, call.Cancel);
         if (DocumentText.Read(bytes, out var body, out var stored) is { } fault)
             return call.Refused(fault);
         if (CollectionTokens.ScopeOf(call.User) is null && quota.Add(call.User, stored) is { } tooMuch)
             return call.Refused(tooMuch);
+        if (await files.WithoutNewReadersAsync(stored, call.User, call.Cancel) is var allowed && allowed != stored)
+            body = JsonElement.Parse(allowed);
         var (result, before) = await requests.WriteAsync(new(collection, key, call.Me, body), call.Http);
         if (result is null)
             return Unexpected(before);

@@ -20,6 +20,7 @@ public sealed class DrawingWriter(
     TopicReader topics,
     ChannelReader channels,
     FileReader files,
+    VisibleFiles visibleFiles,
     WordList words,
     NewMembers members,
     TextQuota quota
@@ -140,6 +141,7 @@ public sealed class DrawingWriter(
         var pictures = edits.Select(edit => edit.File).OfType<Guid>().ToHashSet();
         var found = pictures.Count == 0 ? [] : await files.FindAsync(pictures, cancel);
         var others = found.Where(file => file.AuthorId != Identity.AccountOf(user)).Select(file => file.Id).ToHashSet();
+        others.UnionWith(await visibleFiles.ClosedToTokenAsync(pictures, user, cancel));
         if (
             found.Count(file => file is { IsPicture: true, IsHidden: false }) < pictures.Count
             || (others.Count > 0 && !drawing.Read(d => d is Whiteboard board && others.IsSubsetOf(board.Pictures())))

@@ -66,13 +66,11 @@ public sealed class MemberWriter(GroupDirectory groups, PeopleList people, MoreR
             : (null, refusal);
     }
 
-    /// <summary>Null if the user cannot see the group, and is not in it.</summary>
+    /// <summary>Null if the user cannot see the group, also if they are in it.</summary>
     public async Task<MembersWritten?> LeaveAsync(ClaimsPrincipal user, Guid id, CancellationToken cancel)
     {
         var (table, me) = (await groups.CurrentAsync(cancel), Identity.AccountOf(user)!.Value);
-        return table.Find(id) is { } group && (table.MaySee(user, group) || table.MembershipOf(id, me).IsPresent)
-            ? await WriteAsync(id, [], [me], me, null)
-            : null;
+        return table.Find(id) is { } group && table.MaySee(user, group) ? await WriteAsync(id, [], [me], me, null) : null;
     }
 
     /// <summary>Closed accounts leave all groups.</summary>

@@ -231,7 +231,10 @@ public sealed class TopicReader(
     private async ValueTask<TopicView> WithLockReasonAsync(TopicView topic, Viewer viewer, CancellationToken cancel) =>
         topic.State[DecisionProperty.Locked] is { Value: DecisionProperty.Yes, Reason.Length: > 0 } locked
         && await earlier.IncludeAsync(viewer, topic.Id, locked.Id, viewer.MayIn(Right.ReadHidden, topic.Channel), cancel)
-            ? topic with { LockReason = locked.Reason }
+            ? topic with
+            {
+                LockReason = locked.Reason,
+            }
             : topic;
 
     private Task<TopicView?> FindAsync(Guid id, CancellationToken cancel) =>

@@ -24,6 +24,7 @@ public sealed class BoardExport(
     BoardDatabase database,
     BoardImport boardImport,
     ExportGate gate,
+    UnsentFiles unsent,
     ExportedContents contents,
     ChangeFeed feed,
     MergedAccounts merged,
@@ -65,7 +66,7 @@ public sealed class BoardExport(
     /// <param name="author">Exports only the data of this account; null exports everything.</param>
     /// <param name="begin">Called after the first query succeeded and before the first output.</param>
     /// <param name="onlyShared">Leaves out private rows and conversations also for one account.</param>
-    /// <param name="reader">What that account can read; by default what guests can.</param>
+    /// <param name="reader">Who asks for it; by default a guest.</param>
     /// <exception cref="DatabaseUnavailableException">The server did not answer after several attempts.</exception>
     public async Task WriteAsync(
         Stream output,
@@ -122,6 +123,8 @@ public sealed class BoardExport(
         {
             var page = await ExportRetry.ReadAsync(() => database.ReadAsync(read, cancel), cancel);
             var rows = await ExportRetry.ReadAsync(() => gate.FilterAsync([.. page.Rows], owner, cancel), cancel);
+            if (author is null || onlyShared)
+                rows = await ExportRetry.ReadAsync(() => unsent.FilterAsync(rows, reader.Participant, cancel), cancel);
             if (rows is [var first, ..] && first.Table == CoreTables.File)
                 foreach (var file in rows)
                     await FileAsync(file);

@@ -8,14 +8,19 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Integrations.Archive;
 
-/// <summary>Leaves out the rows about posts that an export must not contain (docs/archive.md). An account's name on a row does not prove
-/// that it wrote the words: moves copy them, and edits repeat them.</summary>
-public sealed class ExportGate(BoardDatabase database, PostReader posts, DecisionReader decisions)
+/// <summary>Leaves out the rows about posts and groups that an export must not contain (docs/archive.md). An account's name on a row
+/// does not prove that it wrote the words: moves copy them, and edits repeat them.</summary>
+public sealed class ExportGate(BoardDatabase database, PostReader posts, DecisionReader decisions, GroupDirectory groups)
 {
     /// <param name="rows">Rows of one table.</param>
     /// <param name="owner">The reader of an export of own data; null for that of the board.</param>
     public async Task<List<NewRow>> FilterAsync(List<NewRow> rows, Viewer? owner, CancellationToken cancel)
     {
+        if (owner is { } member)
+        {
+            var known = await groups.CurrentAsync(cancel);
+            rows = rows.FindAll(row => GroupOf(row) is not { } id || known.Find(id) is not { } group || known.MaySee(member, group));
+        }
         if (rows is not [{ Table: var table }, ..] || PostColumnOf(table) is not { } column)
             return rows;
         List<Guid> ids = [.. rows.Select(row => row.IdIn(column)).Distinct()];
@@ -38,6 +43,16 @@ public sealed class ExportGate(BoardDatabase database, PostReader posts, Decisio
                 && IsOwn(row, stored.GetValueOrDefault(id));
         });
     }
+
+    /// <summary>The id that names a group if the row tells of a membership. Null for other rows.</summary>
+    private static Guid? GroupOf(NewRow row) =>
+        row.Table switch
+        {
+            var table when table == CoreTables.GroupMember => row.IdIn("group_id"),
+            var table when table == CoreTables.Mention => row.IdIn("topic_id"),
+            var table when table == CoreTables.Decision && row["property"] is GroupProperty.Members => row.IdIn("subject_id"),
+            _ => null,
+        };
 
     private static string? PostColumnOf(Table table) =>
         table switch

@@ -13,6 +13,12 @@ internal static class ExportQuery
     /// <summary>The rules of the board are revisions without a post.</summary>
     private static readonly string OrRules = $" OR x.post_id = 0x{BoardSettings.Subject:N} AND x.kind = '{RevisionKind.Rules}'";
 
+    /// <summary>The decision is about a report in a conversation, or about a decision on one, as when its title is erased.</summary>
+    private static readonly string IsAboutPrivateRow = $"""
+        COALESCE((SELECT {Conversations.Contain("r.post_id")} FROM report r WHERE r.id = x.subject_id),
+          (SELECT {Conversations.Is("e.subject_id")} FROM decision e WHERE e.id = x.subject_id), FALSE)
+        """;
+
     /// <param name="has">Whether the server has a table.</param>
     public static string Select(Table table, Func<Table, bool> has) =>
         $"SELECT x.id{string.Concat(table.Columns.Select(c => $", {Value(table, c, has)} AS {c.Name}"))} FROM {table} x";
@@ -24,7 +30,8 @@ internal static class ExportQuery
         + (table.Export.OmitsErased ? string.Concat(table.Erasure.Select(e => $" AND NOT ({ErasedContent.Covers(e)})")) : "")
         + (onlyOwn ? $" AND x.{table.Owner} = @owner AND ({table.Export.WhereOwn})" : "")
         + (onlyShared ? $" AND ({IsShared(table.Place)}{(table == CoreTables.PostRevision ? OrRules : "")})" : "")
-        + (onlyShared && table == CoreTables.FileUse ? $" AND {IsShared(Place.File("file_id"))}" : "");
+        + (onlyShared && table == CoreTables.FileUse ? $" AND {IsShared(Place.File("file_id"))}" : "")
+        + (onlyShared && table == CoreTables.Decision ? $" AND {IsShared(Place.File("subject_id"))} AND NOT {IsAboutPrivateRow}" : "");
 
     /// <summary>The rows of these accounts.</summary>
     /// <param name="onlyShared">As in <see cref="Where"/>.</param>

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.Node.Database;
 
@@ -38,7 +39,8 @@ public sealed class AccessMails(
 
     private static Letter LetterOf(string property, string by)
     {
-        var what = AccountNotices.TextOf(property, by);
-        return new(what, T["Letter.Access", what]) { Action = new(T["YourAccount"], "/account") };
+        return new(FixedText.Of(What), FixedText.Of(() => T["Letter.Access", What()])) { Action = new(T["YourAccount"], "/account") };
+
+        string What() => AccountNotices.TextOf(property, by);
     }
 }

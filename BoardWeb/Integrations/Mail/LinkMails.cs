@@ -1,5 +1,6 @@
 using System.Globalization;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Languages;
 using MimeKit;
 
 namespace Connect.BoardWeb.Integrations.Mail;
@@ -34,7 +35,7 @@ public sealed class LinkMails(MailComposer mail, MailTokens tokens)
                 new(T["ResetMailSubject"], T["ResetLinkMail", account.Name, mail.BoardName])
                 {
                     Action = new(T["Letter.NewPassword"], $"/reset?code={code}"),
-                    Because = T["ResetLinkMailEnd"],
+                    Because = FixedText.Of(() => T["ResetLinkMailEnd"]),
                 },
             cancel
         );

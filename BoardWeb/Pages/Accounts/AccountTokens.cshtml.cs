@@ -21,8 +21,8 @@ public sealed class AccountTokensModel(
 
     public IReadOnlyList<TokenView> Tokens { get; private set; } = [];
 
-    /// <summary>The ids of the tokens that an administrator has created.</summary>
-    public HashSet<Guid> Delegated { get; private set; } = [];
+    /// <summary>The ids of the tokens that an administrator has created, and whether each is confirmed.</summary>
+    public Dictionary<Guid, bool> Delegated { get; private set; } = [];
 
     /// <summary>The new token.</summary>
     public string? NewToken { get; private set; }

@@ -15,7 +15,7 @@ internal static class MemberServices
         services.AddSingleton(new VisitDelay(TimeSpan.FromSeconds(1)));
         services.AddSingleton<LastVisits>().AddHostedService(p => p.GetRequiredService<LastVisits>());
         services.AddProjection<MemberDirectory>().AddSingleton<MemberListing>().AddSingleton<MemberExport>();
-        services.AddSingleton<MemberAddresses>().AddSingleton<PersonNotes>().AddSingleton<PersonWarnings>();
+        services.AddSingleton<MemberAddresses>().AddSingleton<AddressReads>().AddSingleton<PersonNotes>().AddSingleton<PersonWarnings>();
         services.AddSingleton<IMemberActions, StandingActions>();
         services.AddSingleton<Contributions>().AddSingleton<BoardGrowth>().AddSingleton<ChannelFiles>().AddSingleton<OpenWork>();
     }

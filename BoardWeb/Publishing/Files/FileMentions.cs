@@ -69,6 +69,13 @@ public sealed class FileMentions(BoardDatabase database, ChangeFeed feed) : IPro
         }
     }
 
+    /// <summary>As <see cref="UpdateAsync"/>, but waits until all texts are read. Each of its queries has a deadline.</summary>
+    public async Task CompleteAsync(CancellationToken cancel)
+    {
+        await feed.CurrentAsync(cancel);
+        await _current.GetAsync(true, SearchAsync, cancel);
+    }
+
     private void MarkUnread(Guid after)
     {
         lock (_gate)

@@ -22,7 +22,7 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
     private static readonly string Fields = $"""
         f.id, f.node, f.author_id, f.name, f.type, f.content_id, f.size, f.width, f.height,
           f.shown_id, f.shown_size, f.shown_width, f.shown_height, {Removal.Spares("f")} AS spared,
-          {NameQueries.Shown("a")} AS author
+          {NameQueries.Shown("a")} AS author, {TokenUploads.Include} AS from_token
         """;
 
     private static readonly string WasInConversation =
@@ -32,6 +32,18 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
     internal static readonly string HasPrivateUse = $"""
         EXISTS (SELECT 1 FROM file_use u WHERE u.file_id = f.id AND u.author_id = f.author_id AND u.topic_id <> 0x{Guid.Empty:N}
           AND {Conversations.MayBe("u.topic_id")} AND NOT EXISTS (SELECT 1 FROM channel c WHERE c.id = u.topic_id))
+        """;
+
+    /// <summary>A condition: no place is recorded for the file <c>f</c>. Earlier releases recorded no use for a new file.</summary>
+    internal static readonly string IsUnused = $"""
+        COALESCE((SELECT MAX(n.topic_id) = 0x{Guid.Empty:N} FROM file_use n WHERE n.file_id = f.id AND n.author_id = f.author_id), FALSE)
+        """;
+
+    /// <summary>A condition: the owner has uploaded the unused file <c>f</c>, so it can be meant for a conversation. Those of earlier
+    /// releases do not count: their exports had them, and a token can have uploaded them.</summary>
+    internal static readonly string IsUnsent = $"""
+        ({IsUnused} AND NOT ({TokenUploads.Include})
+          AND EXISTS (SELECT 1 FROM file_use WHERE file_id = f.id AND {NewFileUse.IsOfKnownUploader}))
         """;
 
     /// <summary>Two nodes can finish the same upload. Their files share one content, so the erasure of one counts for both.</summary>
@@ -76,7 +88,7 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
                     c.Query(
                         $"{Columns} WHERE f.author_id IN @all AND (f.author_id IN @proven OR NOT {IsPrivate}) "
                             + (before is null ? "" : "AND f.id < @before ")
-                            + (Identity.MayBeDelegated(user) && feed.Has(CoreTables.FileUse) ? $"AND NOT {WasInConversation} " : "")
+                            + $"AND {IsListedFor(user)} "
                             + $"ORDER BY f.id DESC LIMIT {limit}",
                         new
                         {
@@ -88,6 +100,14 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
                 ),
             cancel
         );
+
+    /// <summary>True if <see cref="IsUnsent"/> holds for the file.</summary>
+    public async Task<bool> IsUnsentAsync(Guid file, CancellationToken cancel)
+    {
+        var sql = $"SELECT COUNT(*) FROM file f WHERE f.id = @id AND {IsUnsent}";
+        return feed.Has(CoreTables.FileUse)
+            && await database.ReadAsync(c => c.ExecuteScalar<bool>(sql, new { id = Ids.Bytes(file) }), cancel);
+    }
 
     /// <summary>An earlier upload of the same file with the same name by the same account.</summary>
     public Task<StoredFile?> SameAsync(Guid author, string name, byte[] hash, CancellationToken cancel) =>
@@ -124,6 +144,14 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
                 },
                 cancel
             );
+
+    /// <summary>A condition for the files <c>f</c> of the user's account.</summary>
+    private string IsListedFor(ClaimsPrincipal user)
+    {
+        if (!Identity.MayBeDelegated(user) || !feed.Has(CoreTables.FileUse))
+            return "TRUE";
+        return $"({TokenUploads.Include} OR NOT {WasInConversation} AND NOT {(Identity.IsLimited(user) ? IsUnsent : "FALSE")})";
+    }
 
     /// <summary>Files whose parts have not all arrived are left out.</summary>
     private List<StoredFile> Views(DbConnection connection, IEnumerable<dynamic> found)
@@ -172,6 +200,7 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
         )
         {
             OwnerId = remaining?.Id ?? author,
+            IsFromToken = Convert.ToInt64(row.from_token, CultureInfo.InvariantCulture) == 1,
             IsRemoved = Convert.ToInt64(row.spared, CultureInfo.InvariantCulture) == 0,
         };
     }

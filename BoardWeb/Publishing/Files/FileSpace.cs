@@ -23,8 +23,8 @@ public sealed record SpaceOfPerson(Guid Id, string Name, SpaceUse Use);
 /// <param name="Name">Null if the file is not used yet. It can be meant for a conversation.</param>
 public sealed record LargeFile(Guid Id, Guid Content, string? Name, string Type, long Bytes, Guid AuthorId, string Author);
 
-/// <summary>Says what uses the space for files. Deleted files count until they are erased. Files of conversations are only in sums.
-/// </summary>
+/// <summary>Says what uses the space for files. Deleted files count until they are erased. Files of conversations are only in the
+/// sums of the board.</summary>
 public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvider time)
 {
     /// <summary>The length of the lists of people and of files.</summary>
@@ -36,14 +36,9 @@ public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvi
 
     private static readonly string IsKept = $"NOT {Folding.Ever("f.id", Erasure.Property)}";
 
-    /// <summary>Earlier releases recorded no use for a new file.</summary>
-    private static readonly string IsUnused = $"""
-        COALESCE((SELECT MAX(n.topic_id) = 0x{Guid.Empty:N} FROM file_use n WHERE n.file_id = f.id AND n.author_id = f.author_id), FALSE)
-        """;
-
     /// <summary>Of the files from one upload, an unused one is listed only if it is the first and no other is used.</summary>
     private static readonly string IsListed = $"""
-        {IsKept} AND NOT {FileReader.HasPrivateUse} AND NOT ({IsUnused}
+        {IsKept} AND NOT {FileReader.HasPrivateUse} AND NOT ({FileReader.IsUnused}
           AND EXISTS (SELECT 1 FROM file t WHERE {FileReader.IsTwin}
             AND (t.id < f.id OR EXISTS (SELECT 1 FROM file_use o WHERE o.file_id = t.id AND o.topic_id <> 0x{Guid.Empty:N}))))
         """;
@@ -86,12 +81,13 @@ public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvi
         );
     }
 
-    /// <summary>The people who use the most.</summary>
+    /// <summary>The people who use the most, without their files in conversations.</summary>
     public Task<List<SpaceOfPerson>> ByPersonAsync(CancellationToken cancel)
     {
+        var isPrivate = feed.Has(CoreTables.FileUse) ? FileReader.HasPrivateUse : "FALSE";
         var sql = $"""
             SELECT s.author_id, {NameQueries.Shown("a")} AS author, s.files, s.bytes FROM (
-              SELECT f.author_id, COUNT(*) AS files, {Bytes} AS bytes FROM file f WHERE {IsKept}
+              SELECT f.author_id, COUNT(*) AS files, {Bytes} AS bytes FROM file f WHERE {IsKept} AND NOT {isPrivate}
               GROUP BY f.author_id ORDER BY bytes DESC, f.author_id LIMIT {Listed}
             ) s LEFT JOIN account a ON a.id = s.author_id ORDER BY s.bytes DESC, s.author_id
             """;
@@ -130,7 +126,7 @@ public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvi
             SELECT s.id, s.content_id, IF(s.is_unused, NULL, s.name) AS name, s.type, s.bytes, s.author_id,
               {NameQueries.Shown("a")} AS author FROM (
               SELECT f.id, f.content_id, f.name, f.type, f.author_id, CAST(f.size + f.shown_size AS SIGNED) AS bytes,
-                {IsUnused} AS is_unused
+                {FileReader.IsUnused} AS is_unused
               FROM file f WHERE {which} AND {IsListed} ORDER BY f.size DESC, f.id DESC LIMIT {Listed}
             ) s LEFT JOIN account a ON a.id = s.author_id ORDER BY s.bytes DESC, s.id
             """;

@@ -148,7 +148,7 @@ public sealed class FileStorage(
         CancellationToken cancel
     )
     {
-        var (clean, hash) = (FileRules.Name(name, kind), await SHA256.HashDataAsync(file, cancel));
+        var (clean, hash) = (FileRules.Name(name, kind), TokenUploads.HashFor(user, await SHA256.HashDataAsync(file, cancel)));
         if (await uploads.SameAsync(Identity.AccountOf(user)!.Value, clean, hash, cancel) is { } same)
             return same;
         var (upload, refusal) = await uploads.BeginAsync(user, file.Length, cancel);
@@ -178,7 +178,7 @@ public sealed class FileStorage(
         CancellationToken cancel
     )
     {
-        var (author, hash) = (Identity.AccountOf(user)!.Value, HashOf(bytes, purpose));
+        var (author, hash) = (Identity.AccountOf(user)!.Value, TokenUploads.HashFor(user, HashOf(bytes, purpose)));
         // Check the quotas before converting an image. The size after the conversion is not known yet.
         var full = await quotas.WhyNotAsync(quotas.Limits, user, kind.IsPicture ? 1 : bytes.Length, isBegun: false, cancel);
         if (full is not null && kind.IsPicture)

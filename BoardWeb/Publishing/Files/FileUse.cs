@@ -15,10 +15,13 @@ public sealed record NewFileUse(Guid Id, Guid File, Guid Topic, Guid Author) : N
     /// <summary>An SQL condition: the row comes from <see cref="OfUpload"/>.</summary>
     internal const string IsOfUpload = "RIGHT(id, 6) = RIGHT(file_id, 6)";
 
+    /// <summary>The same, and its release tells <see cref="TokenUploads"/> from others. Earlier ones copied only six bytes.</summary>
+    internal const string IsOfKnownUploader = "RIGHT(id, 8) = RIGHT(file_id, 8)";
+
     /// <summary>The row for a new file. Its id ends like that of the file, which tells it from the rows of releases that showed an unused
     /// file to everybody.</summary>
     public static NewFileUse OfUpload(Guid id, Guid file, Guid author) =>
-        new(Uuid7.FromBytes([.. Uuid7.ToBytes(id)[..^6], .. Uuid7.ToBytes(file)[^6..]]), file, Guid.Empty, author);
+        new(Uuid7.FromBytes([.. Uuid7.ToBytes(id)[..^8], .. Uuid7.ToBytes(file)[^8..]]), file, Guid.Empty, author);
 
     /// <summary>The rows for the files in a text.</summary>
     public static IEnumerable<NewRow> In(string text, Guid topic, Guid author, Func<Guid> next) =>

@@ -118,7 +118,8 @@ public sealed class PieceUploads(
     private async Task<UploadStep> FinishAsync(ClaimsPrincipal user, State state, FileKind kind, bool hasEnded, CancellationToken cancel)
     {
         var (upload, content, name) = (state.Upload, state.Upload.Content, FileRules.Name(state.Name, kind));
-        if (await uploads.SameAsync(upload.Author, name, state.Hash, cancel) is { } same)
+        var hash = TokenUploads.HashFor(user, state.Hash);
+        if (await uploads.SameAsync(upload.Author, name, hash, cancel) is { } same)
             return await EndAsync(upload, same);
         if (hasEnded)
             return NoTicket;
@@ -127,7 +128,7 @@ public sealed class PieceUploads(
             return new UploadStep.MissingPiece(missing);
         if (await quotas.WhyNotAsync(quotas.LimitsIn(store), user, content.Size, isBegun: true, cancel) is { } full)
             return await EndAsync(upload, await uploads.FinishedAsync(upload, cancel) ?? full);
-        return new UploadStep.Ended(await uploads.FinishAsync(upload, name, kind, state.Hash));
+        return new UploadStep.Ended(await uploads.FinishAsync(upload, name, kind, hash));
     }
 
     private async Task<UploadResult?> WhyNotAsync(

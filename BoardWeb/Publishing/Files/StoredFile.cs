@@ -40,6 +40,9 @@ public sealed record StoredFile(
     /// <summary>Guests can download it, and browsers can keep it for a while.</summary>
     public bool IsForEverybody { get; init; }
 
+    /// <summary>It is one of the <see cref="TokenUploads"/>.</summary>
+    public bool IsFromToken { get; init; }
+
     public bool IsPicture => Whole.Width > 0;
 
     /// <summary>It was removed with all posts of its owner.</summary>

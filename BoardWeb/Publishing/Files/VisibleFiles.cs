@@ -5,6 +5,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.Node.Files;
 
 namespace Connect.BoardWeb.Publishing.Files;
 
@@ -19,6 +20,7 @@ public interface IFileDisplay
 /// that was used only in conversations of others. <see cref="FilePermissions"/> adds the rules for deleted files.</summary>
 public sealed class VisibleFiles(
     KnownFiles known,
+    FileReader files,
     FileMentions mentions,
     TopicDirectory directory,
     ChannelReader channels,
@@ -48,6 +50,27 @@ public sealed class VisibleFiles(
         return found;
     }
 
+    /// <summary>Those of these files that belong to the user's account, but that their token cannot see. It must not give them
+    /// readers.</summary>
+    public async Task<List<Guid>> ClosedToTokenAsync(IReadOnlyCollection<Guid> among, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        List<Guid> closed = [];
+        foreach (var file in Identity.MayBeDelegated(user) ? await files.FindAsync(among, cancel) : [])
+            if (file.BelongsTo(Identity.AccountOf(user)) && await FindAsync(file.Id, user, cancel) is null)
+                closed.Add(file.Id);
+        return closed;
+    }
+
+    /// <summary>The text to store for a user. Files that are <see cref="ClosedToTokenAsync"/> get the address <c>/F/</c>. It works for
+    /// their readers, but no release counts it as a place of the file, also not after a move, a later edit or an import.</summary>
+    public async ValueTask<string> WithoutNewReadersAsync(string text, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        if (Identity.MayBeDelegated(user))
+            foreach (var file in await ClosedToTokenAsync(FileAddress.In(text, int.MaxValue), user, cancel))
+                text = text.Replace($"/f/{file}", $"/F/{file}", StringComparison.Ordinal);
+        return text;
+    }
+
     private async Task<StoredFile?> IfSeenAsync(StoredFile file, FilePlaces places, ClaimsPrincipal user, CancellationToken cancel)
     {
         await directory.DecidedAsync(cancel);
@@ -55,8 +78,11 @@ public sealed class VisibleFiles(
         if (places.IsOfBoard || places.Showing.Any(topic => table.IsSeenBy(Viewer.Guest, topic)))
             return file with { IsForEverybody = true };
         var wasInConversation = places.Ever.Any(place => table.ChannelOf(place) == Conversations.Channel);
+        var isPrivate =
+            (wasInConversation && Identity.MayBeDelegated(user))
+            || (Identity.IsLimited(user) && await files.IsUnsentAsync(file.Id, cancel));
         var isSeen =
-            (file.BelongsTo(viewer.Account) && !(wasInConversation && Identity.MayBeDelegated(user)))
+            (file.BelongsTo(viewer.Account) && (file.IsFromToken || !isPrivate))
             || places.Showing.Any(topic => table.IsSeenBy(viewer, topic))
             || (viewer.May(Right.ReadRemoved) && await IsModeratedAsync(places.Ever, table, user, cancel))
             || (!viewer.Channels.IsEmpty && await IsInReviewAsync(places, viewer, cancel))

@@ -2,6 +2,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Languages;
 using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Reading.Notifications;
@@ -100,7 +101,7 @@ public sealed record Notification(
         Kind switch
         {
             NotificationKind.Reply => T["NotifiedReply", By],
-            NotificationKind.Account => OfAccount,
+            NotificationKind.Account => FixedText.Of(() => OfAccount),
             _ when Notice is not null => Details ?? Notice.Text(),
             NotificationKind.Mention when MentionedGroup is not null => T["NotifiedGroupMention", By, MentionedGroup],
             NotificationKind.Mention => T["NotifiedMention", By],
