@@ -80,6 +80,22 @@ public sealed class PrivateTraceTests(AccessBoards boards)
     }
 
     [Fact]
+    public async Task A_note_does_not_make_the_moderator_of_a_channel_confirm_showing_its_topic()
+    {
+        var board = await boards.OnAsync();
+        var (mona, slug) = await EarlierReasonTests.ModeratedAsync(board);
+        var (topic, _) = await board.TopicAsync(slug, "Hello");
+        await board.CallAsync($"PATCH topics/{topic}", new { hidden = true });
+        var note = await board.CallAsync($"POST topics/{topic}/notes", new { body = "A note" });
+        await board.CallAsync($"PUT posts/{note["id"]}", new { body = "A better note" });
+
+        Assert.Equal(
+            HttpStatusCode.OK,
+            await board.StatusAsync("POST decisions", new { action = "show", ids = new[] { topic } }, mona.Token)
+        );
+    }
+
+    [Fact]
     public async Task Neither_a_note_nor_an_invitation_keeps_the_words_and_the_name_of_a_closed_account()
     {
         var board = await boards.OnAsync();
