@@ -153,6 +153,17 @@ public sealed class CacheTests
     }
 
     [Fact]
+    public void Values_that_are_used_once_do_not_push_out_those_that_were_used_again()
+    {
+        var (cache, regular) = (new Cache<int, int>(100), Enumerable.Range(0, 50).ToList());
+        regular.ForEach(key => cache.Put(key, 0));
+        regular.ForEach(key => cache.TryGet(key, out _));
+        for (var key = 100; key < 10_000; key++)
+            cache.Put(key, 0);
+        Assert.All([.. regular, 9990], key => Assert.True(cache.TryGet(key, out _)));
+    }
+
+    [Fact]
     public void A_flood_of_clients_does_not_renew_the_quota_of_an_active_one()
     {
         var buckets = new LeakyBuckets<int>(1, TimeSpan.FromDays(1), TimeProvider.System);

@@ -24,7 +24,7 @@ public sealed class LongPostTests(MariaDbStage ring)
         for (var i = 0; i < 2 * PerPage; i++)
             replies.Add(await PostAsync(admin, topic, body));
         using var reader = new PlainBrowser(ring.A.Url);
-        foreach (var (first, link) in new[] { ($"/t/{topic}", "a[rel=next]"), ($"/t/{topic}?end=1", "a[rel=prev]") })
+        foreach (var (first, link) in new[] { ($"/t/{topic}", "a[rel=next]"), ($"/t/{topic}?end=1", "a[rel~=prev]") })
         {
             List<IHtmlDocument> pages = [await reader.GoAsync(first)];
             while (pages[^1].QuerySelector(link) is not null && pages.Count < replies.Count)

@@ -174,7 +174,7 @@ public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
         var post = (await ring.A.Service<PostReader>().FindAsync(topic.LastPost, Identity.Staff, default))!;
         var row = (await ring.A.Service<TopicRows>().OfAsync([topic], Identity.Staff, default))[0];
         Assert.Same(await cards.RenderAsync(post, null, "", default), await cards.RenderAsync(post with { }, null, "", default));
-        Assert.Same(await rows.RenderAsync(row), await rows.RenderAsync(row with { }));
+        Assert.Same(rows.Render(row), rows.Render(row with { }));
 
         Assert.Contains("Renamed", await cards.RenderAsync(post with { Author = "Renamed" }, null, "", default), StringComparison.Ordinal);
         foreach (
@@ -195,8 +195,8 @@ public sealed class MemberPageTests(MariaDbStage ring, MySqlStage mysql)
             }
         )
         {
-            Assert.DoesNotContain("Renamed", await rows.RenderAsync(row), StringComparison.Ordinal);
-            Assert.Contains("Renamed", await rows.RenderAsync(changed), StringComparison.Ordinal);
+            Assert.DoesNotContain("Renamed", rows.Render(row), StringComparison.Ordinal);
+            Assert.Contains("Renamed", rows.Render(changed), StringComparison.Ordinal);
         }
     }
 

@@ -301,8 +301,8 @@ public sealed class PageTests(MariaDbStage ring)
         Assert.Equal((50, 50, 22), (first.Count, second.Count, third.Count));
         Assert.Equal(120, first.Concat(second).Concat(third).Distinct().Count());
         Assert.Equal((first[^1], second[^1]), (second[0], third[0])); // the reader does not lose the context
-        Assert.Equal(second, Ids(await reader.FollowAsync("nav.pages a[rel=prev]")));
-        Assert.Equal(first, Ids(await reader.FollowAsync("nav.pages a[rel=prev]")));
+        Assert.Equal(second, Ids(await reader.FollowAsync("nav.pages a[rel~=prev]")));
+        Assert.Equal(first, Ids(await reader.FollowAsync("nav.pages a[rel~=prev]")));
         Assert.Equal(50, Ids(await reader.GoAsync($"/t/{topic}?end=1")).Count);
         var page = await reader.GoAsync($"/t/{topic}?at={third[1][2..]}#{third[1]}");
         Assert.Contains(third[1], Ids(page)[1..]);

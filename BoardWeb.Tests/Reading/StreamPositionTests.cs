@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Reading.Live;
@@ -23,6 +24,16 @@ public sealed class StreamPositionTests
         var text = positions.TextOf(Watermarks.None.With(1, row));
         Assert.Equal(isPlain, text.Contains($"{row:N}", StringComparison.Ordinal));
         Assert.Equal(row, positions.Parse(text)![1]);
+    }
+
+    [Fact]
+    public void A_page_gets_no_position_that_was_taken_after_it_began_or_for_other_posts()
+    {
+        var positions = new StreamPositions(new EphemeralDataProtectionProvider(), new Gate(19, 19));
+        var (post, edit, began) = (Guid.NewGuid(), Guid.NewGuid(), Stopwatch.GetTimestamp());
+        positions.TextOfPage(Watermarks.None.With(1, edit), post, began);
+        Assert.Equal(post, positions.Parse(positions.TextOfPage(Watermarks.None.With(1, post), post, began))![1]);
+        Assert.Equal(post, positions.Parse(positions.TextOfPage(Watermarks.None.With(1, post), Guid.NewGuid(), long.MaxValue))![1]);
     }
 
     private sealed record Gate(int SchemaStep, int LastSchemaStep) : IWriteGate

@@ -43,6 +43,14 @@ public sealed class FragmentTests
     }
 
     [Fact]
+    public void Values_in_built_HTML_stay_text()
+    {
+        const string Typed = "\"><b>&";
+        var html = new HtmlBuilder().Add($"<p").AddAttribute("title", Typed).AddAttribute("id", null).Add($">{Typed}</p>");
+        Assert.Equal("<p title=\"&quot;&gt;&lt;b&gt;&amp;\">&quot;&gt;&lt;b&gt;&amp;</p>", html.Take());
+    }
+
+    [Fact]
     public void Rows_can_be_joined_in_any_order_and_are_smaller_after_a_similar_one()
     {
         var (random, compressed) = (new Random(1), new CompressedFragments());

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
@@ -78,7 +79,7 @@ internal static class NotificationEndpoints
         services
             .AddSingleton<NotificationLevels>()
             .AddSingleton<RecipientFinder>()
-            .AddSingleton<ReaderTopics>()
+            .AddProjection<ReaderTopics>()
             .AddSingleton<PostRanges>()
             .AddSingleton<Unread>()
             .AddSingleton<TopicNews>()

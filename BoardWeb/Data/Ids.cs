@@ -14,4 +14,12 @@ public static class Ids
     public static Guid? OrNull(byte[]? bytes) => bytes is null ? null : Uuid7.FromBytes(bytes);
 
     public static byte[] Bytes(Guid id) => Uuid7.ToBytes(id);
+
+    public static Guid Highest(params ReadOnlySpan<Guid> ids)
+    {
+        var highest = Guid.Empty;
+        foreach (var id in ids)
+            highest = id > highest ? id : highest;
+        return highest;
+    }
 }

@@ -63,9 +63,9 @@ public static class Removal
             """;
 
     /// <summary>An SQL condition: the author of the row ever had a removal. Else <see cref="Join"/> finds none.</summary>
-    public static string MayCover(string row) =>
+    public static string MayCover(string row, string author = "author_id") =>
         "(SELECT 1 FROM decision rm FORCE INDEX (by_subject) "
-        + $"WHERE rm.subject_id = {row}.author_id AND rm.property = '{Property}' LIMIT 1) IS NOT NULL";
+        + $"WHERE rm.subject_id = {row}.{author} AND rm.property = '{Property}' LIMIT 1) IS NOT NULL";
 
     /// <summary>A query for the accounts with a removal, each with the lowest id that <see cref="Covers"/> spares.</summary>
     public static string Ends =>

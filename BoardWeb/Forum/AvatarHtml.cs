@@ -1,25 +1,23 @@
 using Connect.BoardWeb.Accounts;
-using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Web.Fragments;
 
 namespace Connect.BoardWeb.Forum;
 
-/// <summary>Renders the avatar in the header of a member's pages once.</summary>
-public sealed class AvatarHtml(ComponentHtml components, Avatars avatars)
+public static class AvatarHtml
 {
-    /// <summary>The maximum number of avatars, about 500 bytes each.</summary>
-    private const int MaxKnown = 10_000;
+    /// <summary>The letters are added by the stylesheet, so that they are neither read aloud nor copied with the name beside
+    /// them.</summary>
+    /// <param name="picture">As <see cref="Avatars.AddressOf"/>.</param>
+    /// <param name="title">As <see cref="Avatar.Title"/>.</param>
+    public static HtmlBuilder AddAvatar(this HtmlBuilder html, Guid account, string name, string? picture, string? title = null) =>
+        picture is null
+            ? html.Add($"<span class=\"avatar\" data-hue=\"{Avatar.HueOf(account)}\" data-letter=\"{Avatar.LettersOf(name)}\"")
+                .AddAttribute("title", title)
+                .Add($" aria-hidden=\"true\"></span>")
+            : html.Add($"<img class=\"avatar\" src=\"{picture}\" width=\"{Avatars.Side}\" height=\"{Avatars.Side}\" alt=\"\"")
+                .AddAttribute("title", title)
+                .Add($" loading=\"lazy\" />");
 
-    private readonly Cache<(Guid Account, string Name, string? Picture), string> _known = new(MaxKnown);
-
-    public async ValueTask<string> RenderAsync(Guid account, string name)
-    {
-        var key = (account, name, avatars.AddressOf(account));
-        if (_known.TryGet(key, out var known))
-            return known;
-        var html = await components.RenderAsync<Avatar>((nameof(Avatar.Id), account), (nameof(Avatar.Name), name));
-        // The component reads the picture itself, and it may just have changed.
-        if (key == (account, name, avatars.AddressOf(account)))
-            _known.Put(key, html);
-        return html;
-    }
+    public static string HtmlOf(this Avatars avatars, Guid account, string name, string? title = null) =>
+        new HtmlBuilder().AddAvatar(account, name, avatars.AddressOf(account), title).Take();
 }

@@ -8,11 +8,13 @@ namespace Connect.BoardWeb.Forum;
 public sealed class ComponentHtml(IServiceProvider services, ILoggerFactory log)
 {
     /// <summary>The HTML of a component, in the current language.</summary>
-    public async Task<string> RenderAsync<TComponent>(params (string Name, object? Value)[] parameters)
-        where TComponent : IComponent
+    public Task<string> RenderAsync<TComponent>(params (string Name, object? Value)[] parameters)
+        where TComponent : IComponent => RenderAsync(typeof(TComponent), parameters);
+
+    public async Task<string> RenderAsync(Type component, params (string Name, object? Value)[] parameters)
     {
         var values = ParameterView.FromDictionary(parameters.ToDictionary(p => p.Name, p => p.Value));
         await using var renderer = new HtmlRenderer(services, log);
-        return await renderer.Dispatcher.InvokeAsync(async () => (await renderer.RenderComponentAsync<TComponent>(values)).ToHtmlString());
+        return await renderer.Dispatcher.InvokeAsync(async () => (await renderer.RenderComponentAsync(component, values)).ToHtmlString());
     }
 }

@@ -45,6 +45,13 @@ public sealed class Texts
     /// <summary>As <see cref="Html"/>, for a Razor component.</summary>
     public MarkupString Markup(string key, params object?[] values) => MarkupOf(this[key], values);
 
+    /// <summary>The same for one text, which each post needs several times.</summary>
+    public MarkupString Markup(string key, string? value)
+    {
+        var html = HtmlEncoder.Default.Encode(Isolated([value])[0] as string ?? "");
+        return new(string.Format(CultureInfo.InvariantCulture, Language.InUse.AsHtml(this[key]), html));
+    }
+
     /// <summary>A counted text with markup, for a Razor component.</summary>
     /// <param name="shown">The number as readers see it.</param>
     public MarkupString CountMarkup(string key, int number, string shown) => MarkupOf(FormOf(key, number), [shown]);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Encodings.Web;
 using Microsoft.AspNetCore.Html;
 
 namespace Connect.BoardWeb.Languages;
@@ -54,6 +55,15 @@ public static class Times
     public static string? RecentFormat(DateTimeOffset time, DateTimeOffset now) =>
         (now - time).TotalDays < RecentDays ? null : T["Format.Date"];
 
+    /// <summary><see cref="Recent"/> as an element. The script of the page updates it, and shows the exact time when the mouse is over
+    /// it.</summary>
+    public static string RecentHtml(DateTimeOffset time, DateTimeOffset now)
+    {
+        var (title, text) = (HtmlEncoder.Default.Encode(Format(time)), HtmlEncoder.Default.Encode(Recent(time, now)));
+        var format = RecentFormat(time, now) is { } date ? $" data-format=\"{HtmlEncoder.Default.Encode(date)}\"" : "";
+        return $"<time class=\"ago\" datetime=\"{Iso(time)}\" title=\"{title}\"{format}>{text}</time>";
+    }
+
     /// <summary>A <c>time</c> element that shows only the day, for use in a sentence.</summary>
     public static IHtmlContent DateElement(DateTimeOffset time) =>
         new HtmlFormattableString("<time datetime=\"{0}\" data-format=\"{1}\">{2}</time>", Iso(time), T["Format.Date"], Date(time));
@@ -67,7 +77,7 @@ public static class Times
     public static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     /// <summary>For a <c>datetime</c> attribute.</summary>
-    public static string Iso(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffZ", CultureInfo.InvariantCulture);
+    public static string Iso(DateTimeOffset time) => $"{time.UtcDateTime:s}.{time.Millisecond:D3}Z";
 
     /// <summary>A <c>time</c> element for use in a sentence.</summary>
     public static IHtmlContent Element(DateTimeOffset time) =>

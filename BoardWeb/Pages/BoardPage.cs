@@ -54,7 +54,7 @@ public abstract class BoardPage : PageModel
         {
             var wroteElsewhere = LastWrite.PositionElsewhere(HttpContext) is not null;
             ViewData["Behind"] = wroteElsewhere && !await LastWrite.HasArrivedAsync(HttpContext);
-            Feed.BeginPage(wroteElsewhere ? null : RequestArrival.StepOf(HttpContext));
+            Feed.BeginPage(wroteElsewhere ? null : RequestArrival.StepOf(HttpContext, Feed));
             // Also for the layout, which uses only what is in memory.
             if (wroteElsewhere)
                 await Feed.CurrentAsync(HttpContext.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

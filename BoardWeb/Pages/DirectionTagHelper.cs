@@ -4,7 +4,8 @@ namespace Connect.BoardWeb.Pages;
 
 /// <summary>
 /// Adds <c>dir="auto"</c> to the elements that show names and texts by users, so that Hebrew and Arabic texts run from right to left. Razor
-/// components have the attribute in their markup. On pages from right to left, <c>rtl.css</c> keeps these elements aligned.
+/// components, and the views of a topic, which must be fast, have the attribute in their markup. On pages from right to left,
+/// <c>rtl.css</c> keeps these elements aligned.
 /// </summary>
 [HtmlTargetElement("h1")]
 [HtmlTargetElement("h2")]

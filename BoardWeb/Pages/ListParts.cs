@@ -24,6 +24,9 @@ public static class ListParts
     /// <param name="own">As <see cref="PageShape.Own"/>; empty if the page has no such text.</param>
     public static async ValueTask<PageShape?> ShapeAsync(TopicListPage page, object key, string own = "")
     {
+        // Cursors change with each post, so few members ask for the same later page.
+        if (page.IsLaterPage)
+            return null;
         var (overview, rows) = (page.Overview, page.Topics);
         var cursor = page.Next is { } next ? $"before={next}\" class=\"older\">" : "";
         var services = page.HttpContext.RequestServices;
@@ -48,7 +51,7 @@ public static class ListParts
             ? shape with
             {
                 Private = page.Next is null ? null : $"before={page.Next}",
-                Rows = await services.GetRequiredService<TopicRowHtml>().RenderAllAsync(rows),
+                Rows = services.GetRequiredService<TopicRowHtml>().RenderAll(rows),
                 CountOf = subject => CountOf(overview, subject),
             }
             : null;

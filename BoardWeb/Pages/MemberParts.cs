@@ -13,7 +13,7 @@ namespace Connect.BoardWeb.Pages;
 
 /// <summary>What the layout shows of the signed-in reader. Its texts stay the same during a request.</summary>
 public sealed class MemberParts(
-    AvatarHtml avatars,
+    Avatars avatars,
     IAntiforgery antiforgery,
     NotificationCount notifications,
     ModerationCount waiting,
@@ -34,8 +34,8 @@ public sealed class MemberParts(
         + $"{HtmlEncoder.Default.Encode(context.User.Identity!.Name!)}</a>";
 
     /// <summary>The reader's avatar, as HTML.</summary>
-    public async ValueTask<string> AvatarAsync(HttpContext context) =>
-        _avatar ??= await avatars.RenderAsync(Identity.AccountOf(context.User)!.Value, context.User.Identity!.Name!);
+    public string AvatarOf(HttpContext context) =>
+        _avatar ??= avatars.HtmlOf(Identity.AccountOf(context.User)!.Value, context.User.Identity!.Name!);
 
     /// <summary>The number of the reader's new notifications, as HTML.</summary>
     public async ValueTask<string> BellAsync(HttpContext context) =>
@@ -66,7 +66,7 @@ public sealed class MemberParts(
             ),
             [
                 .. own,
-                await AvatarAsync(context),
+                AvatarOf(context),
                 await BellAsync(context),
                 LinkOf(context),
                 page.FormKey!,

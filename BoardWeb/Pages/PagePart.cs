@@ -1,6 +1,7 @@
 using System.Security.Claims;
 using Microsoft.AspNetCore.Html;
 using Microsoft.AspNetCore.Mvc.Rendering;
+using Microsoft.AspNetCore.Mvc.ViewFeatures;
 
 namespace Connect.BoardWeb.Pages;
 
@@ -59,6 +60,9 @@ public sealed record PagePart(PageSlot Slot, string View)
 {
     /// <summary>For <see cref="PageSlot.Tabs"/>: all that the view reads about a reader, as a value that compares by content.</summary>
     public Func<IServiceProvider, ClaimsPrincipal, object>? Shape { get; init; }
+
+    /// <summary>False for a model and a reader for which the view writes nothing. Even an empty view takes time.</summary>
+    public Func<object?, ClaimsPrincipal, bool> Applies { get; init; } = (_, _) => true;
 }
 
 /// <summary>A link in the menu of all members, registered as a service.</summary>
@@ -71,7 +75,12 @@ public static class PageParts
     {
         var content = new HtmlContentBuilder();
         foreach (var part in html.ViewContext.HttpContext.RequestServices.GetServices<PagePart>().Where(p => p.Slot == slot))
-            content.AppendHtml(await html.PartialAsync(part.View, model));
+            if (part.Applies(model, html.ViewContext.HttpContext.User))
+                content.AppendHtml(await html.PartialAsync(part.View, model));
         return content;
     }
+
+    /// <summary>The address of a script or stylesheet, as with <c>asp-append-version</c>, which is much slower.</summary>
+    public static string Versioned(this HttpContext context, string path) =>
+        context.RequestServices.GetRequiredService<IFileVersionProvider>().AddFileVersionToPath(context.Request.PathBase, path);
 }

@@ -17,14 +17,18 @@ public static class RequestArrival
         app.Use(
             (HttpContext context, RequestDelegate next) =>
             {
-                // The page of a guest also goes to guests who arrive later.
-                if (HttpMethods.IsGet(context.Request.Method) && context.User.Identity is { IsAuthenticated: true })
+                if (HttpMethods.IsGet(context.Request.Method))
                     context.Items[Key] = feed.Value.NextStep;
                 return next(context);
             }
         );
     }
 
-    /// <summary><see cref="ChangeFeed.NextStep"/> when the request arrived; null for guests and forms.</summary>
-    public static long? StepOf(HttpContext context) => context.Items.TryGetValue(Key, out var step) ? (long?)step : null;
+    /// <summary><see cref="ChangeFeed.NextStep"/> when the request arrived; null for forms.</summary>
+    public static long? StepOf(HttpContext context, ChangeFeed feed)
+    {
+        // The page of a guest also goes to guests who have arrived since. They must see what was written through this node.
+        var isEnough = context.User.Identity is { IsAuthenticated: true } || (feed.IsRecent && feed.HasOwnRows);
+        return isEnough && context.Items.TryGetValue(Key, out var step) ? (long?)step : null;
+    }
 }

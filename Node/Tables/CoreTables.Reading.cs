@@ -18,7 +18,7 @@ public static partial class CoreTables
         Export = null,
         Erasure = [],
         Move = Move.Stays,
-        Followed = ["account_id", "subject_id"],
+        Followed = ["account_id", "subject_id", "up_to"],
         Grants = Table.Never,
     };
 

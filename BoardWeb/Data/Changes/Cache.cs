@@ -5,7 +5,8 @@ namespace Connect.BoardWeb.Data.Changes;
 
 /// <summary>
 /// Keeps values until their rows change. Callers that need a missing value at the same time share one load. When the cache is full, the
-/// least recently used values leave it. Thread-safe.
+/// least recently used values leave it. Values that are used only once, as by a crawler, do not push out those that were used again.
+/// Thread-safe.
 /// </summary>
 /// <param name="capacity">The maximum number of values, or the maximum sum of <see cref="SizeOf"/>. <see cref="MemoryBudget"/>
 /// reduces it on a small machine.</param>
@@ -16,6 +17,9 @@ public sealed class Cache<TKey, TValue>(long capacity, Versions? versions = null
 {
     /// <summary>The share of the values that leave a full cache. Each time, all values are sorted by their last use.</summary>
     private const double Evicted = 0.2;
+
+    /// <summary>The share of the capacity in which values that were used again are safe from new ones.</summary>
+    private const double Protected = 0.6;
 
     private readonly long _capacity = MemoryBudget.Of(capacity);
     private readonly ConcurrentDictionary<TKey, Entry> _entries = new();
@@ -77,11 +81,22 @@ public sealed class Cache<TKey, TValue>(long capacity, Versions? versions = null
                 return;
             }
             if (_entries.TryGetValue(key, out var replaced))
+            {
                 _size -= replaced.Size;
+                entry.Used++;
+            }
             _entries[key] = entry;
             if ((_size += entry.Size) > _capacity)
                 MakeRoomFor(entry);
         }
+    }
+
+    /// <summary>Asks <see cref="SizeOf"/> again for a value that has grown.</summary>
+    public void Resize(TKey key)
+    {
+        lock (_storing)
+            if (_entries.TryGetValue(key, out var entry))
+                Put(key, entry.Value, entry.Since);
     }
 
     public void Remove(TKey key)
@@ -106,7 +121,13 @@ public sealed class Cache<TKey, TValue>(long capacity, Versions? versions = null
     private void MakeRoomFor(Entry added)
     {
         var entries = _entries.ToArray();
-        Array.Sort(Array.ConvertAll(entries, each => each.Value.Used), entries);
+        var uses = Array.ConvertAll(entries, each => each.Value.Used);
+        Array.Sort(uses, entries);
+        var room = _capacity * Protected;
+        for (var i = entries.Length - 1; i >= 0; i--)
+            if (long.IsOddInteger(uses[i]) && (room -= entries[i].Value.Size) >= 0)
+                uses[i] += _stored;
+        Array.Sort(uses, entries);
         for (var i = 0; i < entries.Length && (i < entries.Length * Evicted || _size > _capacity); i++)
             if (entries[i].Value != added)
                 Drop(entries[i].Key);
@@ -194,6 +215,7 @@ public sealed class Cache<TKey, TValue>(long capacity, Versions? versions = null
 
         public long Size => size;
 
+        /// <summary>Even until the value is used again.</summary>
         public long Used { get; set; }
     }
 

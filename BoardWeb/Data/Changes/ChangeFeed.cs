@@ -182,6 +182,8 @@ public sealed class ChangeFeed : IDisposable
 
     internal void AddOwn(IEnumerable<NewRow> rows)
     {
+        foreach (var projection in Started.IsCompleted ? _projections.Value : [])
+            projection.AddOwn(rows);
         foreach (var row in rows.Where(r => r.Table.Followed is not null))
         {
             object?[] subjects = [row.Id, .. row.Table.Followed!.Select(column => row[column])];

@@ -29,10 +29,6 @@ public sealed class ChangeQueries(BoardDatabase database)
     /// <summary>ER_KEY_DOES_NOT_EXITS.</summary>
     private const int NoSuchIndex = 1176;
 
-    /// <summary>ER_MAX_PREPARED_STMT_COUNT_REACHED and ER_NEED_REPREPARE.</summary>
-    private const int TooManyPrepared = 1461,
-        NotPrepared = 1615;
-
     /// <summary>Seconds. The horizon in the statement for the position is rounded down to these, so that its text stays the same. It still
     /// lies beyond <see cref="Uuid7.MaxDrift"/>.</summary>
     private const int PreparedFor = 30;
@@ -141,7 +137,7 @@ public sealed class ChangeQueries(BoardDatabase database)
             }
             return connection.QueryOnce<string>("EXECUTE feed_position").FirstOrDefault();
         }
-        catch (DbException e) when (Database.ErrorNumber(e) is TooManyPrepared or NotPrepared)
+        catch (DbException e) when (PreparedSql.IsRefusal(e))
         {
             return connection.QueryOnce<string>(Sql()).FirstOrDefault();
         }

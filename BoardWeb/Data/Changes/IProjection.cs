@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data.Jobs;
+using Connect.BoardWeb.Data.Writes;
 
 namespace Connect.BoardWeb.Data.Changes;
 
@@ -14,6 +15,9 @@ public interface IProjection
 
     /// <summary>Any row can be new, different or gone: at the start, and when a <see cref="RowsVersion"/> has ended.</summary>
     Task ResetAsync(CancellationToken cancel);
+
+    /// <summary>Gets the commits of this node at once, on the writer's thread, beside other calls. They come again with a step.</summary>
+    void AddOwn(IEnumerable<NewRow> rows) { }
 }
 
 public static class Projections

@@ -6,6 +6,7 @@ using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Code;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Web.Fragments;
 
 namespace Connect.BoardWeb.Features.Answers;
 
@@ -48,9 +49,21 @@ internal sealed class AnswerMarks(
         directory.VersionOf(key.Topic)
     );
 
-    public Type Component => typeof(AnswerLink);
+    public Type? BelowOf(PostView post) => post.DetailOf<AnswerPreview>() is null ? null : typeof(AnswerBox);
 
-    public Type Below => typeof(AnswerBox);
+    /// <summary>board.js posts to the address in data-send, and shows the changed post. Without scripts, the link leads to a
+    /// form.</summary>
+    public void AddToFoot(HtmlBuilder html, PostView post)
+    {
+        var isAnswer = post.DetailOf<IsAnswer>() is not null;
+        if (isAnswer)
+            html.Add($"<span class=\"badge answered\">{T["Answers.Accepted"]}</span>");
+        if (post.DetailOf<MayAccept>() is null)
+            return;
+        var (action, label) = isAnswer ? ("remove", T["Answers.TakeBack"]) : ("accept", T["Answers.Accept"]);
+        html.Add($"<a class=\"{action}-answer\" href=\"/p/{post.Id}#answer\" ");
+        html.Add($"data-send=\"/p/{post.Id}/answer?handler={action}\">{label}</a>");
+    }
 
     public async ValueTask<IEnumerable<(Guid Post, object Detail)>> ReadShownAsync(
         ClaimsPrincipal? reader,

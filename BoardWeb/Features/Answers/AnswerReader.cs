@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Live;
+using Connect.BoardWeb.Web.Fragments;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Answers;
@@ -11,7 +12,8 @@ namespace Connect.BoardWeb.Features.Answers;
 /// <summary>The detail of a topic whose accepted answer is shown.</summary>
 public sealed record Answered(Guid Topic, Guid Post) : TopicDetail
 {
-    public override Type Component => typeof(AnsweredBadge);
+    public override void AddTo(HtmlBuilder html) =>
+        html.Add($"<a class=\"badge answered\" rel=\"nofollow\" href=\"/t/{Topic}?at={Post}#p-{Post}\">{T["Answers.Answered"]}</a>");
 }
 
 /// <summary>Reads the answers of topics. It knows from memory which topics ever had one, so all others cost no query.</summary>

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Web.Fragments;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Bookmarks;
@@ -21,7 +22,18 @@ public sealed class BookmarkMarks(BookmarkTable table, ChangeFeed feed) : IPostP
         SizeOf = posts => 300 + (32 * posts.Count),
     };
 
-    public Type Component => typeof(BookmarkLink);
+    /// <summary>board.js posts to the address in data-send, and shows the changed post. Without scripts, the link leads to a
+    /// form.</summary>
+    public void AddToFoot(HtmlBuilder html, PostView post)
+    {
+        if (post.IsHeld)
+            return;
+        var (action, label) = post.DetailOf<Bookmarked>() is null ? ("add", T["Bookmarks.Add"]) : ("remove", T["Bookmarks.Remove"]);
+        html.Add($"<a class=\"bookmark {action}\" rel=\"nofollow\" href=\"/p/{post.Id}#bookmark\" title=\"{label}\" ");
+        html.Add($"aria-label=\"{label}\" data-send=\"/bookmarks?handler={action}&amp;post={post.Id}");
+        html.Add($"&amp;back={Uri.EscapeDataString(post.Address)}\"><svg viewBox=\"0 0 24 24\" width=\"18\" height=\"18\" ");
+        html.Add($"aria-hidden=\"true\"><path d=\"M6 3.5h12v17l-6-4.5-6 4.5z\"></path></svg></a>");
+    }
 
     public async ValueTask<IEnumerable<(Guid Post, object Detail)>> ReadOwnAsync(
         Guid reader,
@@ -30,7 +42,7 @@ public sealed class BookmarkMarks(BookmarkTable table, ChangeFeed feed) : IPostP
     )
     {
         var saved = await PostsAsync(reader, cancel);
-        return posts.Where(saved.Contains).Select(post => (post, (object)new Bookmarked()));
+        return saved.Count == 0 ? [] : posts.Where(saved.Contains).Select(post => (post, (object)new Bookmarked()));
     }
 
     /// <summary>The bookmarked posts, as of the last step of the feed. Writes of this node count at once.</summary>

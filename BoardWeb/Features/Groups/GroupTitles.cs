@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Web.Fragments;
 using Connect.Node.Decisions;
 using Connect.Node.Tables;
 
@@ -22,7 +23,11 @@ public sealed class GroupTitles(GroupDirectory groups, BoardDatabase database, D
     private readonly Lock _gate = new();
     private Dictionary<Guid, string> _choices = [];
 
-    public Type BesideName => typeof(TitleBadge);
+    public void AddBesideName(HtmlBuilder html, PostView post)
+    {
+        if (post.DetailOf<AuthorTitle>() is { } title)
+            html.Add($"<span class=\"badge group-title\" dir=\"auto\">{title.Text}</span>");
+    }
 
     /// <summary>The groups with a title that the reader may know the account to be in, the oldest first.</summary>
     public List<Group> ChoicesOf(Guid account, Viewer viewer) =>

@@ -30,7 +30,7 @@ internal sealed class PollReader(BoardDatabase database, ChangeFeed feed, Merged
         SizeOf = choices => 350 + (sizeof(char) * choices.Length),
     };
 
-    public Type Below => typeof(PollCard);
+    public Type? BelowOf(PostView post) => Poll.Of(post) is null ? null : typeof(PollCard);
 
     public string Condition => feed.Has(CoreTables.SecretVote) ? "EXISTS (SELECT 1 FROM poll WHERE poll.post_id = p.id)" : "FALSE";
 

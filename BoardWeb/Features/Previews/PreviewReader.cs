@@ -35,7 +35,7 @@ public sealed class PreviewReader(
     /// <summary>A text is parsed once while a cache has its post.</summary>
     private readonly ConditionalWeakTable<string, PreviewAddress[]> _parsed = [];
 
-    public Type Below => typeof(PreviewCards);
+    public Type? BelowOf(PostView post) => post.DetailOf<ShownPreview>() is null ? null : typeof(PreviewCards);
 
     public string Condition =>
         feed.Has(CoreTables.LinkPreview) ? "EXISTS (SELECT 1 FROM link_preview WHERE link_preview.post_id = p.id)" : "FALSE";

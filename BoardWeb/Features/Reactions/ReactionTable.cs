@@ -3,6 +3,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Web.Fragments;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -51,26 +52,27 @@ public sealed class ReactionTable(MergedAccounts merged) : IPostPart
     /// <summary>An SQL condition: the reaction <c>r</c> is given and not removed.</summary>
     internal static readonly string IsGiven = $"r.given AND {Removal.Spares("r")}";
 
-    public Type Component => typeof(ReactionLinks);
+    public void AddToFoot(HtmlBuilder html, PostView post) => ReactionLinks.AddTo(html, post);
 
     public string Condition => "(SELECT 1 FROM reaction r WHERE r.post_id = p.id LIMIT 1) IS NOT NULL";
 
     /// <summary>The counts in the order of <see cref="ReactionKind.All"/>. Unknown kinds of later versions are left out.</summary>
     public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
     {
-        var rows = connection.Query<(byte[] Post, string Kind, int People, byte[] Latest, byte[]? Part)>(
+        var rows = connection.QueryAmong(
             $"""
             SELECT r.post_id, r.kind, CAST(SUM({IsGiven}) AS SIGNED), {RowOrder.Latest("r.id")},
               IF({merged.MayInclude("r.author_id")}, r.author_id, NULL) AS part
-            FROM reaction r WHERE r.post_id IN @posts AND {IsLatest} GROUP BY r.post_id, r.kind, part
+            FROM reaction r WHERE r.post_id IN {PreparedSql.List} AND {IsLatest} GROUP BY r.post_id, r.kind, part
             """,
-            new { posts = posts.Select(Ids.Bytes) }
+            posts,
+            row => (Post: row.IdAt(0), Kind: row.GetString(1), People: row.GetInt32(2), Latest: row.IdAt(3), Part: row.IdOrNullAt(4))
         );
         var counts = RowOrder
-            .LatestFirst(rows, r => Ids.Of(r.Latest))
-            .DistinctBy(r => (Ids.Of(r.Post), r.Kind, r.Part is null ? (Guid?)null : merged.Resolve(Ids.Of(r.Part))))
+            .LatestFirst(rows, r => r.Latest)
+            .DistinctBy(r => (r.Post, r.Kind, r.Part is { } part ? merged.Resolve(part) : r.Part))
             .Where(r => r.People > 0)
-            .ToLookup(r => (Post: Ids.Of(r.Post), r.Kind), r => r.People);
+            .ToLookup(r => (r.Post, r.Kind), r => r.People);
         return from kind in ReactionKind.All
             from count in counts
             where count.Key.Kind == kind.Name

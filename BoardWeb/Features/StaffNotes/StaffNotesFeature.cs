@@ -9,8 +9,18 @@ internal sealed class StaffNotesFeature : Feature
     public override void AddServices(IServiceCollection services)
     {
         services.AddSingleton<NoteWriter>();
-        services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/StaffNotes/_NotesInTopic.cshtml"));
-        services.AddSingleton(new PagePart(PageSlot.Composer, "/Features/StaffNotes/_NotesInComposer.cshtml"));
+        services.AddSingleton(
+            new PagePart(PageSlot.AboveThePosts, "/Features/StaffNotes/_NotesInTopic.cshtml")
+            {
+                Applies = (_, user) => user.May(Right.WriteStaffNote),
+            }
+        );
+        services.AddSingleton(
+            new PagePart(PageSlot.Composer, "/Features/StaffNotes/_NotesInComposer.cshtml")
+            {
+                Applies = (_, user) => user.May(Right.WriteStaffNote),
+            }
+        );
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => NoteEndpoints.Map(api);

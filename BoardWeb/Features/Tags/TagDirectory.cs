@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Web.Fragments;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Features.Tags;
@@ -12,7 +13,11 @@ namespace Connect.BoardWeb.Features.Tags;
 /// <summary>The detail of a topic that has tags.</summary>
 public sealed record TagsOfTopic(SequenceKey<TagName> Names) : TopicDetail
 {
-    public override Type Component => typeof(TagLinks);
+    public override void AddTo(HtmlBuilder html)
+    {
+        foreach (var name in Names.Items)
+            html.Add($"<a class=\"tag\" href=\"{name.Address}\" dir=\"auto\">{name.Text}</a>");
+    }
 }
 
 /// <summary>The projection of all tags (<see cref="TagTable"/>), so that no page needs a query for them.</summary>

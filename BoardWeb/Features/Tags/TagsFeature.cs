@@ -2,6 +2,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Reading.Search;
@@ -23,7 +24,12 @@ internal sealed class TagsFeature : Feature
             [.. details.OfType<TagsOfTopic>().SelectMany(tags => tags.Names.Items, (_, name) => name.Text)]
         );
         services.AddSingleton(new PagePart(PageSlot.NewTopic, "/Features/Tags/_NewTags.cshtml"));
-        services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/Tags/_TagsOfTopic.cshtml"));
+        services.AddSingleton(
+            new PagePart(PageSlot.AboveThePosts, "/Features/Tags/_TagsOfTopic.cshtml")
+            {
+                Applies = (page, _) => page is TopicPage { Topic.Details.Items.Length: > 0 },
+            }
+        );
         services.AddSingleton(new PagePart(PageSlot.TopicSettings, "/Features/Tags/_TagSettings.cshtml"));
         services.AddSingleton(
             new PagePart(PageSlot.Tabs, "/Features/Tags/_TagsTab.cshtml")

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Data;
 using Markdig.Helpers;
@@ -58,6 +59,13 @@ internal static partial class BareAddress
 
     /// <summary>Character references for characters that end an address.</summary>
     private static readonly string[] Ends = ["&lt;", "&gt;", "&quot;", "&#39;", "&apos;", "&nbsp;"];
+
+    private static readonly SearchValues<string> Beginnings = SearchValues.Create(
+        [Web, SecureWeb, WithoutScheme, Mail, "/t/", "/p/"],
+        StringComparison.OrdinalIgnoreCase
+    );
+
+    public static bool MayBeIn(string text) => text.AsSpan().ContainsAny(Beginnings);
 
     /// <summary>Whether an address can start after this character.</summary>
     /// <param name="before">The character before the address; <c>\0</c> at the start of the text.</param>

@@ -24,7 +24,7 @@ public sealed record Excerpt(string Text, int Pictures)
         var source = body.Length <= SourceLength ? body : body[..SourceLength];
         // The database may have cut the text, and names in it may have become shorter since.
         source = Spoilers.Remove(body.Length > SourceLength / 2 ? Spoilers.RemoveUnfinished(source) : source);
-        if (MarkdownText.IsTooComplex(source))
+        if (PlainParagraphs.Are(source) || MarkdownText.IsTooComplex(source))
             return new(Shorten(source), 0);
         try
         {
@@ -55,7 +55,7 @@ public sealed record Excerpt(string Text, int Pictures)
     public static string PlainText(string body)
     {
         body = Spoilers.Remove(body);
-        if (MarkdownText.IsTooComplex(body))
+        if (PlainParagraphs.Are(body) || MarkdownText.IsTooComplex(body))
             return OneLine(body);
         try
         {

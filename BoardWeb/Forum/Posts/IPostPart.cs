@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Security.Claims;
+using Connect.BoardWeb.Web.Fragments;
 
 namespace Connect.BoardWeb.Forum.Posts;
 
@@ -7,14 +8,14 @@ namespace Connect.BoardWeb.Forum.Posts;
 /// rendered post as long as these are equal.</summary>
 public interface IPostPart
 {
-    /// <summary>A Razor component for the foot of each post, with the parameter <c>Post</c>. It must read nothing else.</summary>
-    Type? Component => null;
+    /// <summary>Writes something at the foot of a post. It must read nothing but the post and the language.</summary>
+    void AddToFoot(HtmlBuilder html, PostView post) { }
 
-    /// <summary>As <see cref="Component"/>, for a block below the text. It is rendered only for posts that have details.</summary>
-    Type? Below => null;
+    /// <summary>As <see cref="AddToFoot"/>, beside the name of the author.</summary>
+    void AddBesideName(HtmlBuilder html, PostView post) { }
 
-    /// <summary>As <see cref="Below"/>, for something beside the name of the author.</summary>
-    Type? BesideName => null;
+    /// <summary>A Razor component for a block below the text, which reads only its parameter <c>Post</c>. Null for most posts.</summary>
+    Type? BelowOf(PostView post) => null;
 
     /// <summary>An SQL condition for the posts <c>p</c> that <see cref="Read"/> gets; null for all. It is part of the query for the posts,
     /// so other pages need no statement for this part.</summary>
@@ -34,6 +35,13 @@ public interface IPostPart
         IReadOnlyList<PostView> posts,
         CancellationToken cancel
     ) => new([]);
+}
+
+internal static class PostParts
+{
+    /// <summary>SQL for <see cref="PostRow.Parts"/>.</summary>
+    public static string Bits(this IPostPart[] parts) =>
+        string.Concat(parts.Select((part, i) => part.Condition is { } has ? $"IF({has}, {1L << i}, 0) + " : $"{1L << i} + ")) + "0";
 }
 
 /// <summary>A detail with texts. Caches of posts count its size.</summary>

@@ -55,7 +55,9 @@ public sealed partial class MarkdownText
     /// <summary>The frame for the picture of a drawing, whose own size changes.</summary>
     private static readonly (int, int) DrawingSize = (800, 500);
 
-    private static readonly MarkdownPipeline Pipeline = Build();
+    /// <summary>The parser for bare links stops at every h, m and w. So texts without an address get a pipeline without it.</summary>
+    private static readonly MarkdownPipeline Pipeline = Build(findsLinks: true),
+        WithoutBareLinks = Build(findsLinks: false);
     private readonly Cache<Guid, (int Hash, string Html)> _rendered = new(MaxCachedBytes)
     {
         SizeOf = text => EntryBytes + (sizeof(char) * text.Html.Length),
@@ -88,12 +90,16 @@ public sealed partial class MarkdownText
     /// <param name="id">Makes the ids of footnotes unique on a page.</param>
     internal static string Render(Guid id, string body, IReadOnlyDictionary<string, Guid>? people)
     {
+        if (PlainParagraphs.Are(body))
+            return PlainParagraphs.ToHtml(body);
         if (IsTooComplex(body))
             return PlainText(body);
         try
         {
             var document = Parse(body);
             var maxLength = HtmlAllowance + (MaxHtmlPerCharacter * body.Length);
+            if (!Spoilers.MayBeIn(body) && !TextDirection.CanBeRightToLeft(body) && document.Descendants().All(IsFinal))
+                return HtmlOf(document, body, maxLength);
             if (document.Descendants<LinkInline>().Sum(l => (long)(l.Url?.Length ?? 0)) > maxLength)
                 return PlainText(body);
             if (Spoilers.MayBeIn(body))
@@ -130,8 +136,7 @@ public sealed partial class MarkdownText
             if (TextDirection.CanBeRightToLeft(body))
                 foreach (var block in document.Where(b => b is not CodeBlock))
                     block.GetAttributes().AddPropertyIfNotExist("dir", "auto");
-            var html = WithTabStops(document.ToHtml(Pipeline));
-            return html.Length <= maxLength ? html : PlainText(body);
+            return HtmlOf(document, body, maxLength);
         }
         catch (Exception)
         {
@@ -139,6 +144,15 @@ public sealed partial class MarkdownText
             return PlainText(body);
         }
     }
+
+    /// <summary>True if nothing in <see cref="Render"/> changes this element. Each of its steps walks through the whole text.</summary>
+    private static bool IsFinal(MarkdownObject element) =>
+        element is ParagraphBlock or QuoteBlock or ListBlock { IsOrdered: false } or ListItemBlock or LineBreakInline or CodeInline
+        || element.GetType() == typeof(LiteralInline)
+        || element.GetType() == typeof(EmphasisInline);
+
+    private static string HtmlOf(MarkdownDocument document, string body, int maxLength) =>
+        WithTabStops(document.ToHtml(Pipeline)) is var html && html.Length <= maxLength ? html : PlainText(body);
 
     /// <summary>
     /// The keys (<see cref="Mentions.KeyOf"/>) of all people mentioned in a text, without duplicates; at most <see
@@ -189,13 +203,19 @@ public sealed partial class MarkdownText
             link.InsertAfter(new LiteralInline(mention.Shown[(name.Length + 1)..]));
     }
 
-    internal static MarkdownDocument Parse(string body) => Markdown.Parse(WithoutColors(body), Pipeline);
+    internal static MarkdownDocument Parse(string body)
+    {
+        var text = WithoutColors(body);
+        return Markdown.Parse(text, BareAddress.MayBeIn(text) ? Pipeline : WithoutBareLinks);
+    }
 
     internal static string WithoutColors(string body) => TerminalSequence().Replace(body, "");
 
     /// <summary>Parsing this text could take seconds. It is shown as it was written.</summary>
     internal static bool IsTooComplex(string body) =>
-        CountDelimiters(body) > MaxDelimiters || MostCells(body) > MaxCellsPerCharacter * body.Length || DeepLine().IsMatch(body);
+        (body.Length > MaxDelimiters && CountDelimiters(body) > MaxDelimiters)
+        || MostCells(body) > MaxCellsPerCharacter * body.Length
+        || DeepLine().IsMatch(body);
 
     /// <summary>The number of cells if all lines with a vertical bar were one table.</summary>
     private static long MostCells(string body)
@@ -224,7 +244,7 @@ public sealed partial class MarkdownText
         html.Replace("<pre", "<pre tabindex=\"0\"", StringComparison.Ordinal)
             .Replace("<table", "<table tabindex=\"0\"", StringComparison.Ordinal);
 
-    private static MarkdownPipeline Build()
+    private static MarkdownPipeline Build(bool findsLinks)
     {
         var builder = new MarkdownPipelineBuilder { MaximumNestingDepth = MaxDepth };
         builder.BlockParsers.InsertBefore<ParagraphBlockParser>(new TableEndParser());
@@ -232,7 +252,8 @@ public sealed partial class MarkdownText
         builder.InlineParsers.InsertRange(0, [new SpoilerParser(), new TaskParser(), new NoteMarkParser()]);
         builder.Extensions.Add(new ElementRenderer());
         builder.InlineParsers.Add(new MentionParser());
-        builder.InlineParsers.Add(new BareLinkParser());
+        if (findsLinks)
+            builder.InlineParsers.Add(new BareLinkParser());
         builder.DisableHtml().InlineParsers.Replace<AutolinkInlineParser>(new AngleBracketParser());
         return builder
             .UsePipeTables()

@@ -2,7 +2,6 @@ using System.Data.Common;
 using System.Globalization;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Forum.Access;
-using Dapper;
 using Markdig.Helpers;
 using Markdig.Parsers;
 using Markdig.Syntax.Inlines;
@@ -172,15 +171,17 @@ public static class Mentions
     /// <summary>Whom each of these posts or edits mentions, as saved when they were written.</summary>
     internal static ILookup<Guid, Mentioned> Of(DbConnection connection, IReadOnlyCollection<Guid> texts)
     {
+        if (texts.Count == 0)
+            return Array.Empty<Mentioned>().ToLookup(person => person.Account);
         var sql = $"""
             SELECT m.text_id, IF({NameQueries.IsOpen("m.account_id")}, m.named, NULL), m.account_id, {NameQueries.Shown("a")}
             FROM mention m FORCE INDEX (by_text) LEFT JOIN account a ON a.id = m.account_id
-            WHERE m.text_id IN @texts AND m.kind = 'mention' ORDER BY m.id
+            WHERE m.text_id IN {PreparedSql.List} AND m.kind = 'mention' ORDER BY m.id
             """;
-        var rows =
-            texts.Count == 0
-                ? []
-                : connection.Query<(byte[] Text, string? Key, byte[] Account, string? Name)>(sql, new { texts = texts.Select(Ids.Bytes) });
-        return rows.ToLookup(r => Ids.Of(r.Text), r => new Mentioned(r.Key, Ids.Of(r.Account), r.Name));
+        return connection
+            .QueryAmong(sql, texts, row =>
+                (Text: row.IdAt(0), Person: new Mentioned(row.TextOrNullAt(1), row.IdAt(2), row.TextOrNullAt(3)))
+            )
+            .ToLookup(row => row.Text, row => row.Person);
     }
 }

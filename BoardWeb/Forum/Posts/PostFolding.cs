@@ -34,6 +34,12 @@ public static partial class PostFolding
     {
         if (html.Length <= MaxQuote && html.AsSpan().Count('\n') <= MaxQuoteLines)
             return html;
+        if (
+            html.Length <= MaxShown
+            && !html.Contains("<blockquote", StringComparison.Ordinal)
+            && !html.Contains("<pre", StringComparison.Ordinal)
+        )
+            return html;
         var blocks = Blocks(html);
         var (folded, at, shown, rest, isShort) = (new System.Text.StringBuilder(html.Length + 500), 0, 0, false, false);
         foreach (var (end, tag) in blocks)

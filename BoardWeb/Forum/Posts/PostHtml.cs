@@ -26,8 +26,13 @@ public sealed class PostHtml(
     /// <summary>16 MiB: about 50 full pages. Most of it is also in the other caches.</summary>
     private const int MaxPageBytes = 16 << 20;
 
+    /// <summary>Most posts have fewer characters of HTML.</summary>
+    private const int UsualLength = 4096;
+
     /// <summary>Posts show their age. So the posts of a page are compared again after this time.</summary>
     private static readonly TimeSpan MaxPageAge = TimeSpan.FromSeconds(5);
+
+    private readonly IPostPart[] _parts = [.. parts];
 
     private readonly Cache<(Guid Post, int? Number, string Language, int Own), Card> _known = new(MaxBytes)
     {
@@ -48,34 +53,36 @@ public sealed class PostHtml(
     /// <param name="reader">Whose own details are shown; null for none.</param>
     /// <param name="host">The host name of the request, for <see cref="TopicLinks"/>.</param>
     /// <param name="cancel">Checked before a post is rendered.</param>
+    /// <param name="keeps">As <see cref="PostPage.IsKept"/>.</param>
     public async ValueTask<HtmlFragment[]> RenderAllAsync(
         IReadOnlyList<PostView> posts,
         PostPositions? positions,
         ClaimsPrincipal? reader,
         string host,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool keeps = true
     )
     {
         var details = new List<(Guid Post, object Detail)>();
-        foreach (var part in parts)
+        foreach (var part in _parts)
             details.AddRange(await part.ReadShownAsync(reader, posts, cancel));
         if (posts.Any(post => post.MayLinkTopics))
             foreach (var (linking, link) in await links.ReadAsync(posts, reader is null ? Viewer.Guest : Viewer.Of(reader), host, cancel))
                 details.Add((linking, link));
         if (reader is not null && Identity.AccountOf(reader) is { } me)
         {
-            foreach (var part in parts)
+            foreach (var part in _parts)
                 details.AddRange(await part.ReadOwnAsync(me, posts.Select(p => p.Id), cancel));
             if (await ignoring.OfAsync(me, cancel) is { IsEmpty: false } ignored)
                 details.AddRange(posts.Where(p => ignored.Contains(p.AuthorId)).Select(p => (p.Id, (object)new IgnoredPost())));
         }
-        if (posts.Count < 2)
-            return (await RenderAsync(posts, positions, details, cancel)).Cards;
+        if (posts.Count < 2 || !keeps)
+            return (await RenderAsync(posts, positions, details, keeps, cancel)).Cards;
         var (first, last) = (positions?.NumberOf(posts[0].Id), positions?.NumberOf(posts[^1].Id));
         var (key, pictures) = (new PageKey(posts, first, last, Language.Edition, new([.. details])), avatars.Version);
         if (_pages.TryGet(key, out var page) && page.Avatars == pictures && time.GetElapsedTime(page.At) < MaxPageAge)
             return page.Cards;
-        var (cards, areFinal) = await RenderAsync(posts, positions, details, cancel);
+        var (cards, areFinal) = await RenderAsync(posts, positions, details, keeps, cancel);
         var bytes = posts.Sum(post => post.Bytes) + cards.Sum(card => sizeof(char) * card.Html.Length);
         if (areFinal)
             _pages.Put(key, new(cards, pictures, time.GetTimestamp(), bytes));
@@ -87,11 +94,13 @@ public sealed class PostHtml(
         IReadOnlyList<PostView> posts,
         PostPositions? positions,
         List<(Guid Post, object Detail)> details,
+        bool keeps,
         CancellationToken cancel
     )
     {
         var (own, areFinal) = (details.ToLookup(d => d.Post, d => d.Detail), true);
         var (cards, language, now) = (new HtmlFragment[posts.Count], Language.Edition, time.GetUtcNow());
+        HtmlBuilder? html = null;
         for (var i = 0; i < cards.Length; i++)
         {
             // A hash is enough, because the details are compared below.
@@ -109,19 +118,24 @@ public sealed class PostHtml(
                 cancel.ThrowIfCancellationRequested();
                 var plain = TopicLinks.Apply(PostWords.Translate(post.Html), post.Details.OfType<TitledLink>());
                 var colored = await colors.AddToAsync(plain, cancel);
-                var html = await components.RenderAsync<PostCard>(
-                    (nameof(PostCard.Post), post),
-                    (nameof(PostCard.Text), colored ?? plain),
-                    (nameof(PostCard.Number), number)
-                );
-                card = new(post, avatar, age, new(html));
-                if (colored is not null)
+                new PostCard(post, colored ?? plain, await BelowAsync(post), number, avatar).AddTo(html ??= new(UsualLength), _parts, now);
+                card = new(post, avatar, age, new(html.Take()));
+                if (colored is not null && keeps)
                     _known.Put(key, card);
                 areFinal &= colored is not null;
             }
             cards[i] = card.Fragment;
         }
         return (cards, areFinal);
+    }
+
+    private async ValueTask<string> BelowAsync(PostView post)
+    {
+        var html = "";
+        foreach (var part in _parts)
+            if (part.BelowOf(post) is { } component)
+                html += await components.RenderAsync(component, ("Post", post));
+        return html;
     }
 
     /// <param name="Posts">It is compared by reference.</param>

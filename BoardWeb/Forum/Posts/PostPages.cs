@@ -21,6 +21,7 @@ public sealed class PostPages
     private readonly PostReader _posts;
     private readonly TopicDirectory _directory;
     private readonly Versions _versions;
+    private readonly TopicDemand _demand;
     private readonly Cache<(Guid Topic, PageFrom From, Guid? Post, Viewer Viewer), Kept> _known;
 
     /// <summary>The tables whose rows change only the post that they name, such as reactions and votes.</summary>
@@ -29,6 +30,7 @@ public sealed class PostPages
     public PostPages(PostReader posts, TopicDirectory directory, ChangeFeed feed)
     {
         (_posts, _directory, _versions) = (posts, directory, feed.Versions);
+        _demand = new(directory.Known);
         _attached =
         [
             .. feed.Followed.Where(t =>
@@ -46,18 +48,26 @@ public sealed class PostPages
     public async Task<PostPage> ReadAsync(Guid topic, PageFrom from, Guid? post, Viewer viewer, CancellationToken cancel)
     {
         await _directory.CurrentAsync(cancel);
-        var page = await ForAsync(topic, from, post, Viewer.Staff, cancel);
+        var keeps = new Lazy<bool>(() => _demand.Keeps(topic, viewer), LazyThreadSafetyMode.None);
+        var page = await ForAsync(topic, from, post, Viewer.Staff, keeps, cancel);
         if (page.DependsOnReader && !viewer.IsModerator)
         {
             // A note must not cost each reader a page. Only a whole topic shows that they have no held post in it.
             var isLikeGuest = page is { HasEarlier: false, HasLater: false } && !page.Posts.Any(p => p.IsHeld && p.IsSeenBy(viewer));
-            page = await ForAsync(topic, from, post, isLikeGuest ? Viewer.Guest : viewer, cancel);
+            page = await ForAsync(topic, from, post, isLikeGuest ? Viewer.Guest : viewer, keeps, cancel);
         }
         return await _posts.CheckedAsync(page, viewer, cancel);
     }
 
     /// <summary>Each member has another first unread post, but most of these links lead to the last page. So they share it.</summary>
-    private async ValueTask<PostPage> ForAsync(Guid topic, PageFrom from, Guid? post, Viewer reader, CancellationToken cancel)
+    private async ValueTask<PostPage> ForAsync(
+        Guid topic,
+        PageFrom from,
+        Guid? post,
+        Viewer reader,
+        Lazy<bool> keeps,
+        CancellationToken cancel
+    )
     {
         if (Known(from, post) is { } known)
             return known;
@@ -67,22 +77,24 @@ public sealed class PostPages
         if (from == PageFrom.At && post is { } id)
         {
             if (last is null && await _posts.EndsSoonAsync(topic, id, cancel))
-                last = (await GetAsync(PageFrom.End, null)).Page;
+                last = await GetAsync(PageFrom.End, null);
             if (last is not null && (!last.HasEarlier || id > last.Posts[0].Id))
                 return last;
         }
-        return (await GetAsync(from, post)).Page;
+        return await GetAsync(from, post);
 
         PostPage? Known(PageFrom start, Guid? key) => _known.TryGet((topic, start, key, reader), out var kept) ? kept.Page : null;
 
-        ValueTask<Kept> GetAsync(PageFrom start, Guid? key) =>
-            _known.GetAsync((topic, start, key, reader), () => LoadAsync(topic, start, key, reader), cancel);
+        async ValueTask<PostPage> GetAsync(PageFrom start, Guid? key) =>
+            keeps.Value
+                ? (await _known.GetAsync((topic, start, key, reader), () => LoadAsync(topic, start, key, reader), cancel)).Page
+                : await _posts.UncheckedPageAsync(topic, start, key, reader, isKept: false, cancel);
     }
 
     private async Task<Kept> LoadAsync(Guid topic, PageFrom from, Guid? post, Viewer reader)
     {
         var since = _versions.Now;
-        var page = await _posts.UncheckedPageAsync(topic, from, post, reader, CancellationToken.None);
+        var page = await _posts.UncheckedPageAsync(topic, from, post, reader, isKept: true, CancellationToken.None);
         if (page is not { HasLater: true, Posts.Count: PostReader.PageSize })
             return new(page, since, null);
         return new(page, since, post > page.Posts[^1].Id ? post : page.Posts[^1].Id);

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using System.Globalization;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
@@ -20,7 +21,11 @@ public sealed record ArrivedPost(long Origin, Guid Id, PostView Post);
 
 /// <summary>A page of posts, and whether there are posts before and after it.</summary>
 /// <param name="DependsOnReader">A post on the page or next to it is not public, so some readers get another page.</param>
-public sealed record PostPage(IReadOnlyList<PostView> Posts, bool HasEarlier, bool HasLater, bool DependsOnReader = false);
+public sealed record PostPage(IReadOnlyList<PostView> Posts, bool HasEarlier, bool HasLater, bool DependsOnReader = false)
+{
+    /// <summary>False if it was read for one request (<see cref="TopicDemand"/>). Then no cache should keep what is made of it.</summary>
+    public bool IsKept { get; init; } = true;
+}
 
 /// <summary>The start or end of a page of posts. Neighbouring pages share one post, so that readers do not lose the context.</summary>
 public enum PageFrom
@@ -51,6 +56,7 @@ public sealed class PostReader(
     ChangeFeed feed,
     TopicDirectory directory,
     MergedAccounts merged,
+    Authors authors,
     IEnumerable<IPostPart> parts
 )
 {
@@ -88,9 +94,13 @@ public sealed class PostReader(
     private static readonly string HasPlace =
         $"({Stored.Removal}.id IS NULL OR (SELECT {Removal.Spares("t")} FROM topic t WHERE t.id = @topic) = 0)";
 
+    private readonly IPostPart[] _parts = [.. parts];
+
+    private PlainPosts Plain => field ??= new(authors, _parts);
+
     /// <summary>Reads one page of a topic.</summary>
     public async Task<PostPage> PageAsync(Guid topic, PageFrom from, Guid? id, Viewer viewer, CancellationToken cancel) =>
-        await CheckedAsync(await UncheckedPageAsync(topic, from, id, viewer, cancel), viewer, cancel);
+        await CheckedAsync(await database.ReadAsync(c => Page(c, topic, from, id ?? Guid.Empty, new(viewer)), cancel), viewer, cancel);
 
     /// <summary>The page if its topic is shown to the reader, else an empty one.</summary>
     internal async Task<PostPage> CheckedAsync(PostPage page, Viewer viewer, CancellationToken cancel) =>
@@ -103,9 +113,14 @@ public sealed class PostReader(
         return posts.Take(limit).TakeWhile((post, index) => (length += post.Body.Length) <= MaxPageText || index == 0).Count();
     }
 
-    /// <summary>As <see cref="PageAsync"/>, but the caller must pass it to <see cref="CheckedAsync"/>.</summary>
-    internal Task<PostPage> UncheckedPageAsync(Guid topic, PageFrom from, Guid? id, Viewer viewer, CancellationToken cancel) =>
-        database.ReadAsync(c => Page(c, topic, from, id ?? Guid.Empty, viewer), cancel);
+    /// <summary>As <see cref="PageAsync"/>, but the caller must have waited for the feed, and must pass it to <see
+    /// cref="CheckedAsync"/>.</summary>
+    /// <param name="viewer">Anybody but <see cref="Viewer.Staff"/> only if that page <see cref="PostPage.DependsOnReader"/>.</param>
+    internal Task<PostPage> UncheckedPageAsync(Guid topic, PageFrom from, Guid? id, Viewer viewer, bool isKept, CancellationToken cancel) =>
+        database.ReadAsync(
+            c => Page(c, topic, from, id ?? Guid.Empty, new(viewer, TriesPlain: viewer == Viewer.Staff, isKept)) with { IsKept = isKept },
+            cancel
+        );
 
     /// <summary>True if a topic has fewer rows from this id on than fit on a page. Only the index is read.</summary>
     internal async Task<bool> EndsSoonAsync(Guid topic, Guid id, CancellationToken cancel)
@@ -115,8 +130,9 @@ public sealed class PostReader(
         return await database.ReadAsync(c => c.ExecuteScalar<long>(sql, range), cancel) < PageSize;
     }
 
-    private PostPage Page(DbConnection connection, Guid topic, PageFrom from, Guid id, Viewer viewer)
+    private PostPage Page(DbConnection connection, Guid topic, PageFrom from, Guid id, Request request)
     {
+        var viewer = request.Viewer;
         var backwards = from is PageFrom.Before or PageFrom.End;
         if (from == PageFrom.At)
             id = Neighbour(connection, topic, id, isLater: false, viewer)?.Id ?? id;
@@ -127,12 +143,13 @@ public sealed class PostReader(
             _ => "",
         };
         var parameters = new { topic = Ids.Bytes(topic), id = Ids.Bytes(id) };
-        var read = Query(connection, isTopic: true, $"p.topic_id = @topic {bound}", backwards, PageSize + 1, parameters, viewer);
+        var plain = request.TriesPlain ? Plain.OfPage(connection, topic, bound, id, backwards) : null;
+        var read = Query(connection, isTopic: true, $"p.topic_id = @topic {bound}", backwards, PageSize + 1, parameters, request, plain);
         var count = CountFitting(backwards ? Enumerable.Reverse(read) : read, PageSize);
         var (posts, more) = (backwards ? read[^count..] : read[..count], count < read.Count);
         // Fewer posts than a page: show the full first or last page instead.
         if (bound.Length > 0 && (count == 0 || (!more && count < PageSize && from != PageFrom.After)))
-            return Page(connection, topic, backwards ? PageFrom.Start : PageFrom.End, Guid.Empty, viewer);
+            return Page(connection, topic, backwards ? PageFrom.Start : PageFrom.End, Guid.Empty, request);
         var edge = backwards ? ^1 : 0;
         var neighbour = bound.Length == 0 ? null : Neighbour(connection, topic, posts[edge].Id, isLater: backwards, viewer);
         var dependsOnReader = neighbour?.IsHeld == true || read.Exists(p => p.IsHeld);
@@ -153,7 +170,7 @@ public sealed class PostReader(
                     false,
                     limit,
                     new { topic = Ids.Bytes(topic), after = Ids.Bytes(after ?? Guid.Empty) },
-                    viewer
+                    new(viewer)
                 ),
             cancel
         );
@@ -228,19 +245,31 @@ public sealed class PostReader(
 
     /// <summary>The posts with these ids that exist on this node and that the user can see.</summary>
     public async Task<Dictionary<Guid, PostView>> FindAsync(IReadOnlyCollection<Guid> wanted, Viewer viewer, CancellationToken cancel) =>
-        (await access.InShownTopicsAsync(await ReadAsync(wanted, viewer, cancel), viewer, cancel)).ToDictionary(p => p.Id);
+        (await access.InShownTopicsAsync(await ReadAsync(wanted, new(viewer), cancel), viewer, cancel)).ToDictionary(p => p.Id);
+
+    /// <summary>The same after a step of the feed, which makes the statement much cheaper.</summary>
+    public async Task<Dictionary<Guid, PostView>> FindCurrentAsync(List<Guid> wanted, Viewer viewer, CancellationToken cancel)
+    {
+        if (wanted.Count > 0)
+            await feed.CurrentAsync(cancel);
+        var found = await ReadAsync(wanted, new(viewer, TriesPlain: true), cancel);
+        return (await access.InShownTopicsAsync(found, viewer, cancel)).ToDictionary(p => p.Id);
+    }
 
     /// <summary>The posts with these ids, whoever can see them. The caller must check that.</summary>
     public async Task<Dictionary<Guid, PostView>> UncheckedAsync(IReadOnlyCollection<Guid> wanted, CancellationToken cancel) =>
-        (await ReadAsync(wanted, Viewer.Staff, cancel)).ToDictionary(p => p.Id);
+        (await ReadAsync(wanted, new(Viewer.Staff), cancel)).ToDictionary(p => p.Id);
 
-    private async Task<List<PostView>> ReadAsync(IReadOnlyCollection<Guid> wanted, Viewer viewer, CancellationToken cancel) =>
-        wanted.Count == 0
-            ? []
-            : await database.ReadAsync(
-                c => Query(c, isTopic: false, "p.id IN @ids", false, wanted.Count, new { ids = wanted.Select(Ids.Bytes) }, viewer),
-                cancel
-            );
+    private async Task<List<PostView>> ReadAsync(IReadOnlyCollection<Guid> wanted, Request request, CancellationToken cancel)
+    {
+        return wanted.Count == 0 ? [] : await database.ReadAsync(Read, cancel);
+
+        List<PostView> Read(DbConnection c)
+        {
+            var plain = request.TriesPlain ? Plain.Among(c, wanted) : null;
+            return Query(c, isTopic: false, "p.id IN @ids", false, wanted.Count, new { ids = wanted.Select(Ids.Bytes) }, request, plain);
+        }
+    }
 
     /// <summary>The next later or earlier post that the reader gets; null if there is none.</summary>
     private static (Guid Id, bool IsHeld)? Neighbour(DbConnection connection, Guid topic, Guid id, bool isLater, Viewer viewer)
@@ -287,6 +316,7 @@ public sealed class PostReader(
     }
 
     /// <param name="isTopic">The posts are a range of <c>@topic</c>.</param>
+    /// <param name="plain">The same rows, if <see cref="PlainPosts"/> has them.</param>
     private List<PostView> Query(
         DbConnection connection,
         bool isTopic,
@@ -294,129 +324,157 @@ public sealed class PostReader(
         bool backwards,
         int limit,
         object parameters,
-        Viewer viewer
+        Request request,
+        List<PostRow>? plain = null
     )
     {
-        var conditions = string.Concat(parts.Select((part, i) => $"({part.Condition ?? "TRUE"}) AS part{i}, "));
-        var read = Read(Usual, where);
-        if (read.Exists(row => IsTrue(row, "has_removal")))
-            read = Read(WithRemovals, isTopic ? $"{where} AND {HasPlace}" : where);
-        var rows = NameQueries.Complete(connection, read, ("author", "author_id"), ("replied", "replied_id"));
+        var viewer = request.Viewer;
+        var rows = plain ?? Rows();
         if (rows.Count == 0)
             return [];
-        var found = rows.ConvertAll(r => Ids.Of((byte[])r["id"]!));
-        var states = PostRevisions.Of(connection, PostsWith("is_changed"));
-        // The query knows only the own review of a post, not a later one of its copies.
-        var withheld = found.Where(
-            (id, i) =>
-                states.GetValueOrDefault(id)?.Review is { } review
-                && AccessRule.OfPost(viewer, Ids.Of((byte[])rows[i]["author_id"]!), review.Value, isDeleted: false, ChannelOf(i))
-                    == Visibility.Absent
-        );
-        if (withheld.Select(Ids.Bytes).ToList() is [_, ..] without)
+        var states = PostRevisions.Of(connection, [.. rows.Where(r => r.IsChanged).Select(r => r.Id)], plain is null ? null : authors);
+        if (rows.FindAll(IsWithheld) is [_, ..] without)
         {
             // Each repetition needs another name, also after Dapper has appended the numbers of the items.
             var (name, more) = ($"withheld{where.Length}x", new DynamicParameters(parameters));
-            more.Add(name, without);
-            return Query(connection, isTopic, $"{where} AND p.id NOT IN @{name}", backwards, limit, more, viewer);
+            more.Add(name, without.ConvertAll(row => Ids.Bytes(row.Id)));
+            return Query(connection, isTopic, $"{where} AND p.id NOT IN @{name}", backwards, limit, more, request);
         }
-        var details = parts
-            .SelectMany((part, i) => PostsWith($"part{i}") is [_, ..] some ? part.Read(connection, some) : [])
-            .ToLookup(d => d.Post, d => d.Detail);
-        var texts = found.Select((id, i) => TextOf(id, rows[i], states.GetValueOrDefault(id, PostState.AsWritten))).ToList();
-        var people = Mentions.Of(connection, [.. texts.Where(t => Mentions.MayBeIn(t.Post.Body)).Select(t => t.Id)]);
-        var headings = QuoteHeadings.Of(connection, texts.Select(t => t.Post));
-        var posts = ErasedReasons.Hide(
-            connection,
-            CoreTables.Decision,
-            [.. texts.Select((t, i) => View(rows[i], states, details, new(new([.. people[t.Id]]), new([.. headings[t.Post.Id]]))))],
-            p => (p.Approval?.Id ?? Guid.Empty, p.Approval?.Reason ?? ""),
-            p => p with { Approval = p.Approval! with { Reason = "" } }
-        );
+        var posts = Views(connection, rows, states, request.IsKept);
         if (backwards)
             posts.Reverse();
-        // So that read marks and decisions follow the posts that they are about, if clocks differ a little.
-        ids.Observe(posts.Max(p => new[] { p.Id, p.Version, p.State.Newest, p.Approval?.Id ?? Guid.Empty }.Max()));
         return posts;
 
-        Guid ChannelOf(int row) => directory.Known.ChannelOfHeld(Ids.Of((byte[])rows[row]["topic_id"]!), found[row]);
+        // The query knows only the own review of a post, not a later one of its copies.
+        bool IsWithheld(PostRow row) =>
+            states.GetValueOrDefault(row.Id)?.Review is { } review
+            && AccessRule.OfPost(viewer, row.AuthorId, review.Value, isDeleted: false, directory.Known.ChannelOfHeld(row.Topic, row.Id))
+                == Visibility.Absent;
 
-        List<Guid> PostsWith(string condition) => [.. found.Where((_, i) => IsTrue(rows[i], condition))];
+        List<PostRow> Rows()
+        {
+            var read = Read(Usual, where);
+            if (read.Exists(row => IsTrue(row, "has_removal")))
+                read = Read(WithRemovals, isTopic ? $"{where} AND {HasPlace}" : where);
+            return NameQueries.Complete(connection, read, ("author", "author_id"), ("replied", "replied_id")).ConvertAll(RowOf);
+        }
 
         List<object> Read(Statement statement, string which) =>
             connection
                 .Query<object>(
-                    $"SELECT {conditions}{statement.Columns} FROM post p {(isTopic ? ByTopic : "")} {statement.Joins} WHERE {which} "
-                        + $"AND {IsPresentFor(statement.Posts, viewer)} ORDER BY p.id {(backwards ? "DESC" : "ASC")} LIMIT {limit}",
+                    $"SELECT {_parts.Bits()} AS parts, {statement.Columns} FROM post p {(isTopic ? ByTopic : "")} {statement.Joins} "
+                        + $"WHERE {which} AND {IsPresentFor(statement.Posts, viewer)} "
+                        + $"ORDER BY p.id {(backwards ? "DESC" : "ASC")} LIMIT {limit}",
                     WithReader(viewer, parameters)
                 )
                 .AsList();
     }
 
-    /// <summary>The displayed text, and its id: that of the post or of its latest edit.</summary>
-    private static (Guid Id, QuoteHeadings.Quoting Post) TextOf(Guid id, dynamic row, PostState state)
+    private static PostRow RowOf(IDictionary<string, object?> row)
     {
-        var replied = row.replied_id is null ? null : (string?)row.replied;
-        return (state.Edit?.Id ?? id, new(id, Ids.Of((byte[])row.topic_id), state.TextOf((string)row.body), replied));
+        var (replied, isChanged) = (Ids.OrNull((byte[]?)row["in_reply_to"]), IsTrue(row, "is_changed"));
+        return new(Id("id"), Number("node"), Id("topic_id"), Id("author_id"), replied, Text("body")!, isChanged, Number("parts"))
+        {
+            Author = Text("author"),
+            StaffRole = Text("staff_role"),
+            Replied = row["replied_id"] is null ? null : (Id("replied_id"), Text("replied")),
+            Review = row["own_id"] is null ? null : new(Id("own_id"), Text("own")!, Text("own_reason")!),
+            TopicReview = row["topics_id"] is null ? null : new(Id("topics_id"), Text("topics")!, Text("topics_reason")!),
+            Removal = row["removal_id"] is null ? null : new(Id("removal_id"), Approval.Removed, Text("removal_reason")!),
+        };
+
+        Guid Id(string column) => Ids.Of((byte[])row[column]!);
+
+        string? Text(string column) => (string?)row[column];
+
+        long Number(string column) => Convert.ToInt64(row[column], CultureInfo.InvariantCulture);
     }
 
-    private PostView View(dynamic row, IReadOnlyDictionary<Guid, PostState> states, ILookup<Guid, object> details, NamesInText names)
+    private List<PostView> Views(DbConnection connection, List<PostRow> rows, IReadOnlyDictionary<Guid, PostState> states, bool isKept)
     {
-        var id = Ids.Of((byte[])row.id);
-        var state = states.GetValueOrDefault(id, PostState.AsWritten);
-        var body = state.TextOf((string)row.body);
-        var text = state.Edit?.Id ?? id;
+        var details = _parts
+            .SelectMany((part, i) => PostsWith(i) is [_, ..] some ? part.Read(connection, some) : [])
+            .ToLookup(d => d.Post, d => d.Detail);
+        var texts = rows.ConvertAll(row => new QuoteHeadings.Quoting(
+            row.Id,
+            row.Topic,
+            StateOf(row.Id).TextOf(row.Body),
+            row.Replied?.Name
+        ));
+        var people = Mentions.Of(connection, [.. texts.Where(text => Mentions.MayBeIn(text.Body)).Select(text => IdOfText(text.Id))]);
+        var headings = QuoteHeadings.Of(connection, texts);
+        var posts = ErasedReasons.Hide(
+            connection,
+            CoreTables.Decision,
+            rows.ConvertAll(row => View(row, StateOf(row.Id), details[row.Id].ToArray(), NamesIn(row.Id), isKept)),
+            p => (p.Approval?.Id ?? Guid.Empty, p.Approval?.Reason ?? ""),
+            p => p with { Approval = p.Approval! with { Reason = "" } }
+        );
+        // So that read marks and decisions follow the posts that they are about, if clocks differ a little.
+        ids.Observe(posts.Max(p => Ids.Highest(p.Id, p.State.Latest, p.State.Newest, p.Approval?.Id ?? Guid.Empty)));
+        return posts;
+
+        List<Guid> PostsWith(int part) => rows.FindAll(row => ((row.Parts >> part) & 1) != 0).ConvertAll(row => row.Id);
+
+        PostState StateOf(Guid post) => states.GetValueOrDefault(post, PostState.AsWritten);
+
+        Guid IdOfText(Guid post) => StateOf(post).Edit?.Id ?? post;
+
+        NamesInText NamesIn(Guid post) =>
+            people.Count + headings.Count == 0 ? NamesInText.None : new(new([.. people[IdOfText(post)]]), new([.. headings[post]]));
+    }
+
+    private PostView View(PostRow row, PostState state, object[] details, NamesInText names, bool isKept)
+    {
+        var (body, text) = (state.TextOf(row.Body), state.Edit?.Id ?? row.Id);
         if (state.Erasure is not null)
-            Array.ForEach([id, text], markdown.Forget);
-        var author = (byte[])row.author_id;
-        Approval? approval = ApprovalOf(row, state);
-        var topic = Ids.Of((byte[])row.topic_id);
-        var channel = directory.Known.ChannelOf(topic);
-        var remaining = Remaining(author);
+            Array.ForEach([row.Id, text], markdown.Forget);
+        var approval = ApprovalOf(row, state);
+        var channel = directory.Known.ChannelOf(row.Topic);
+        var remaining = Remaining(row.AuthorId);
+        var html = state.Deleted is null ? null : "";
         return new(
-            id,
-            topic,
-            remaining?.Id ?? Ids.Of(author),
-            remaining?.Name ?? Name((string?)row.author, author),
+            row.Id,
+            row.Topic,
+            remaining?.Id ?? row.AuthorId,
+            remaining?.Name ?? AccountName.DisplayName(row.Author, row.AuthorId),
             body,
             Render,
-            (long)row.node,
-            row.replied_id is byte[] who
-                ? (Ids.Of((byte[])row.in_reply_to), Remaining(who)?.Name ?? Name((string?)row.replied, who))
-                : null,
+            row.Origin,
+            row.Replied is var (who, name) ? (row.InReplyTo!.Value, Remaining(who)?.Name ?? AccountName.DisplayName(name, who)) : null,
             state,
-            [.. details[id]],
+            details,
             approval
         )
         {
-            CreatedAt = Uuid7.TimeOf(dates.Of(id)),
-            StoredAuthor = Ids.Of(author),
-            Channel = approval is { IsHeld: true } ? directory.Known.ChannelOfHeld(topic, id) : channel,
-            StaffRole = remaining is null ? (string?)row.staff_role : remaining.StaffRole,
+            CreatedAt = Uuid7.TimeOf(dates.Of(row.Id)),
+            StoredAuthor = row.AuthorId,
+            Channel = approval is { IsHeld: true } ? directory.Known.ChannelOfHeld(row.Topic, row.Id) : channel,
+            StaffRole = remaining is null ? row.StaffRole : remaining.StaffRole,
             Names = names,
         };
 
-        RemainingAccount? Remaining(byte[] account) => merged.Into(Ids.Of(account), isPrivate: channel == Conversations.Channel);
+        RemainingAccount? Remaining(Guid account) => merged.Into(account, isPrivate: channel == Conversations.Channel);
 
         string Render()
         {
-            if (state.Deleted is not null)
-                return "";
+            if (html is not null)
+                return html;
             var (shown, mentioned) = names.ApplyTo(body);
             // Mentions are saved only when the post is approved, so do not cache it before.
-            return approval is { IsHeld: true } ? MarkdownText.Render(text, shown, mentioned) : markdown.ToHtml(text, shown, mentioned);
+            if (isKept && approval is not { IsHeld: true })
+                return markdown.ToHtml(text, shown, mentioned);
+            return html = MarkdownText.Render(text, shown, mentioned);
         }
     }
 
     /// <summary>The status of the post, or of its topic if only that is held.</summary>
-    private static Approval? ApprovalOf(dynamic row, PostState state)
+    private static Approval? ApprovalOf(PostRow row, PostState state)
     {
-        if (row.removal_id is byte[] removal)
-            return new(Ids.Of(removal), Approval.Removed, (string)row.removal_reason);
-        Approval? own = row.own_id is byte[] id ? new(Ids.Of(id), (string)row.own, (string)row.own_reason) : null;
-        if (state.Review is { } ofCopy)
-            own = new(ofCopy.Id, ofCopy.Value, ofCopy.Reason);
-        Approval? topics = row.topics_id is byte[] its ? new(Ids.Of(its), (string)row.topics, (string)row.topics_reason) : null;
+        if (row.Removal is { } removal)
+            return removal;
+        var own = state.Review is { } ofCopy ? new(ofCopy.Id, ofCopy.Value, ofCopy.Reason) : row.Review;
+        var topics = row.TopicReview;
         return own is { IsHeld: true } ? own
             : topics is { IsHeld: true } ? topics
             : own ?? topics;
@@ -425,7 +483,9 @@ public sealed class PostReader(
     private static string Decision(string alias, string name) =>
         $"{alias}.id AS {name}_id, {alias}.value AS {name}, {alias}.reason AS {name}_reason";
 
-    private static string Name(string? name, byte[] id) => AccountName.DisplayName(name, Ids.Of(id));
+    /// <param name="TriesPlain">The caller has waited for the feed, as <see cref="PlainPosts"/> needs.</param>
+    /// <param name="IsKept">As <see cref="PostPage.IsKept"/>.</param>
+    private sealed record Request(Viewer Viewer, bool TriesPlain = false, bool IsKept = true);
 
     private sealed record Statement(PostSql Posts, string Columns, string Joins);
 }

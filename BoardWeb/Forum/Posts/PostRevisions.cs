@@ -58,7 +58,7 @@ public sealed record PostState(Revision? Edit, Revision? Deletion, Revision? Res
     public string TextOf(string original) => Deleted is null ? Edit?.Body ?? original : "";
 
     /// <summary>The id of the latest change; the empty id if there is none.</summary>
-    public Guid Latest => new[] { Edit?.Id ?? default, Deletion?.Id ?? default, Restoration?.Id ?? default, Erasure?.Id ?? default }.Max();
+    public Guid Latest => Ids.Highest(Edit?.Id ?? default, Deletion?.Id ?? default, Restoration?.Id ?? default, Erasure?.Id ?? default);
 
     /// <param name="revisions">Those of one post.</param>
     public static PostState Of(IEnumerable<Revision> revisions)
@@ -78,20 +78,17 @@ public sealed record PostState(Revision? Edit, Revision? Deletion, Revision? Res
 /// <summary>Reads the changes of posts.</summary>
 public static class PostRevisions
 {
-    private static readonly string Columns = $"""
-        SELECT r.id, r.post_id, r.kind, r.author_id, LEFT(r.body, {PostRules.MaxBodyBytes}) AS body, r.reason,
-          {NameQueries.Usual("a")} AS name
-        FROM post_revision r LEFT JOIN account a ON a.id = r.author_id
-        """;
+    private static readonly string Stored = $"r.id, r.post_id, r.kind, r.author_id, LEFT(r.body, {PostRules.MaxBodyBytes}), r.reason";
 
     private static readonly string IsLatest = new RowOrder(CoreTables.PostRevision, "kind").IsLatest("r");
 
     /// <summary>The changes of each of these posts. Posts without changes are left out.</summary>
-    public static IReadOnlyDictionary<Guid, PostState> Of(DbConnection connection, IReadOnlyCollection<Guid> posts)
+    /// <param name="authors">Gives the names, if those of the feed's last step are enough.</param>
+    public static IReadOnlyDictionary<Guid, PostState> Of(DbConnection connection, IReadOnlyCollection<Guid> posts, Authors? authors = null)
     {
         if (posts.Count == 0)
             return new Dictionary<Guid, PostState>();
-        var rows = Read(connection, posts, $"{IsLatest} OR r.kind = '{RevisionKind.Delete}' AND r.body <> ''");
+        var rows = Read(connection, posts, $"{IsLatest} OR r.kind = '{RevisionKind.Delete}' AND r.body <> ''", authors: authors);
         var states = rows.GroupBy(r => r.Post).ToDictionary(g => g.Key, PostState.Of);
         var moved = rows.Where(r => r.IsMoveAway || r.Kind == RevisionKind.Move).SelectMany(r => new[] { r.Post, r.Other ?? r.Post });
         foreach (var family in PostFamilies.Of(connection, moved).Values.Where(family => states.ContainsKey(family.Id)))
@@ -166,26 +163,42 @@ public static class PostRevisions
         return revisions;
     }
 
-    private static List<Revision> Read(DbConnection connection, IEnumerable<Guid> posts, string which, string end = "")
+    private static List<Revision> Read(
+        DbConnection connection,
+        IEnumerable<Guid> posts,
+        string which,
+        string end = "",
+        Authors? authors = null
+    )
     {
-        var sql = $"{Columns} WHERE r.post_id IN @posts AND {ValidId.Is("r.id")} AND ({which}) {end}";
-        var rows = NameQueries.Complete(connection, connection.Query(sql, new { posts = posts.Select(Ids.Bytes) }), ("name", "author_id"));
-        List<Revision> found = [.. rows.Select(View)];
+        var named = authors is null
+            ? $"{NameQueries.Usual("a")} FROM post_revision r LEFT JOIN account a ON a.id = r.author_id"
+            : "'' FROM post_revision r";
+        var sql = $"SELECT {Stored}, {named} WHERE r.post_id IN {PreparedSql.List} AND {ValidId.Is("r.id")} AND ({which}) {end}";
+        var rows = connection.QueryAmong(sql, [.. posts], View);
+        List<Guid> unnamed = [.. rows.Where(r => r.By.Length == 0).Select(r => r.ById).Distinct()];
+        var names = authors?.Of(connection, unnamed).ToDictionary(a => a.Key, a => a.Value.Name) ?? NameQueries.Of(connection, unnamed);
+        var found = rows.ConvertAll(r =>
+            r with
+            {
+                By = AccountName.DisplayName(r.By is "" ? names.GetValueOrDefault(r.ById) : r.By, r.ById),
+            }
+        );
         return ErasedReasons.Hide(connection, CoreTables.PostRevision, found, r => (r.Id, r.Reason), r => r with { Reason = "" });
     }
 
-    private static Revision View(dynamic row)
+    /// <summary>Its name can still be empty.</summary>
+    private static Revision View(DbDataReader row)
     {
-        var by = Ids.Of((byte[])row.author_id);
-        var (kind, body) = ((string)row.kind, (string?)row.body);
+        var (kind, body) = (row.GetString(2), row.TextOrNullAt(4));
         return new(
-            Ids.Of((byte[])row.id),
-            Ids.Of((byte[])row.post_id),
+            row.IdAt(0),
+            row.IdAt(1),
             kind,
-            by,
-            AccountName.DisplayName((string?)row.name, by),
+            row.IdAt(3),
+            row.TextOrNullAt(6) ?? "",
             kind == RevisionKind.Edit || (kind, body) is (RevisionKind.Move, "") ? body : null,
-            (string)row.reason,
+            row.GetString(5),
             kind != RevisionKind.Edit && Guid.TryParse(body, out var other) ? other : null
         );
     }

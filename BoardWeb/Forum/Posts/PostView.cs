@@ -86,6 +86,16 @@ public sealed record PostView(
     /// <summary>It was removed with all posts of its author.</summary>
     public bool IsRemoved => Approval is { IsRemoved: true };
 
+    /// <summary>The first of its details of this type; null if there is none.</summary>
+    public TDetail? DetailOf<TDetail>()
+        where TDetail : class
+    {
+        for (var i = 0; i < Details.Count; i++)
+            if (Details[i] is TDetail detail)
+                return detail;
+        return null;
+    }
+
     /// <summary>True if a reader of its topic gets the post or its placeholder.</summary>
     public bool IsSeenBy(Viewer viewer) =>
         AccessRule.OfPost(viewer, StoredAuthor, Approval?.Value ?? Approval.Approved, IsDeleted, Channel) != Visibility.Absent;

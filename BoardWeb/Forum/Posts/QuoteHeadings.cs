@@ -22,6 +22,8 @@ internal static partial class QuoteHeadings
     /// <summary>Readers share pages, so only what all of them get counts.</summary>
     private static readonly PostSql Present = new(Viewer.Guest, PostFacts.Review | PostFacts.Removal | PostFacts.Duplicate);
 
+    private static readonly ILookup<Guid, (string, string)> None = Array.Empty<(string, string)>().ToLookup(_ => Guid.Empty);
+
     /// <param name="Replied">The current name of the author of the post that it replies to; null if there is none.</param>
     public sealed record Quoting(Guid Id, Guid Topic, string Body, string? Replied);
 
@@ -29,6 +31,8 @@ internal static partial class QuoteHeadings
     public static ILookup<Guid, (string Written, string Current)> Of(DbConnection connection, IEnumerable<Quoting> posts)
     {
         var quotes = posts.SelectMany(QuotesIn).ToList();
+        if (quotes.Count == 0)
+            return None;
         var keys = quotes.Select(quote => AccountName.KeyOf(AccountName.Split(quote.Name).Name)).Distinct();
         var owners = keys.Chunk(NamesAtOnce).SelectMany(some => NameQueries.Owners(connection, some)).ToLookup(o => o.Key, o => o.Account);
         var names = NameQueries.Of(connection, [.. owners.SelectMany(accounts => accounts).Distinct()]);
@@ -70,7 +74,7 @@ internal static partial class QuoteHeadings
                 );
 
     private static IEnumerable<Quote> QuotesIn(Quoting post) =>
-        post.Body.Contains("**", StringComparison.Ordinal)
+        post.Body.Contains("**:", StringComparison.Ordinal) || post.Body.Contains("**](", StringComparison.Ordinal)
             ? Heading()
                 .Matches(post.Body)
                 .Select(heading => new Quote(post, NameIn(heading), heading.Groups["beginning"].Value.Trim()))

@@ -54,7 +54,13 @@ public sealed record TopicActivity(
 /// Reads the activity of topics. The results are cached until a post of the topic arrives or changes, so most lists need no query. New
 /// posts are added to the earlier result, so a busy topic is not counted again.
 /// </summary>
-public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory directory, MergedAccounts merged, Versions versions)
+public sealed class TopicActivityReader(
+    BoardDatabase database,
+    TopicDirectory directory,
+    MergedAccounts merged,
+    Authors people,
+    Versions versions
+)
 {
     /// <summary>The maximum number of listed participants of a topic.</summary>
     public const int MaxParticipants = 4;
@@ -138,13 +144,13 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
     private TopicActivity WithMerges(Guid topic, TopicActivity activity)
     {
         var isPrivate = directory.Known.ChannelOf(topic) == Conversations.Channel;
-        var people = activity.Participants.Select(p => merged.Into(p.Id, isPrivate) is { } into ? new(into.Id, into.Name) : p);
-        return activity with { Participants = [.. people.Distinct()] };
+        var shown = activity.Participants.Select(p => merged.Into(p.Id, isPrivate) is { } into ? new(into.Id, into.Name) : p);
+        return activity with { Participants = [.. shown.Distinct()] };
     }
 
     /// <summary>The results parse Markdown when they are called, so that no thread of the database does it.</summary>
     /// <param name="known">The counts that need no query.</param>
-    private static Dictionary<Guid, Func<TopicActivity>> Read(
+    private Dictionary<Guid, Func<TopicActivity>> Read(
         DbConnection connection,
         Dictionary<Guid, List<(Guid Id, Guid Author)>> latest,
         Dictionary<Guid, (int Posts, Guid First)> known
@@ -155,7 +161,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
             counts[topic] = count;
         var texts = Beginnings(connection, [.. counts.Values.Select(c => c.First)], [.. latest.Values.Select(p => p[0].Id)]);
         var authors = latest.ToDictionary(t => t.Key, t => t.Value.Select(p => p.Author).Distinct().Take(MaxParticipants).ToList());
-        var names = NameQueries.Of(connection, [.. authors.Values.SelectMany(a => a).Distinct()]);
+        var names = people.Of(connection, authors.Values.SelectMany(a => a));
         return counts.ToDictionary(
             c => c.Key,
             Func<TopicActivity> (c) =>
@@ -172,7 +178,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
                     }
         );
 
-        RecentAuthor Named(Guid author) => new(author, names.GetValueOrDefault(author) ?? AccountName.DisplayName(null, author));
+        RecentAuthor Named(Guid author) => new(author, names.GetValueOrDefault(author)?.Name ?? AccountName.DisplayName(null, author));
 
         Excerpt ExcerptOf(Guid post) =>
             texts.TryGetValue(post, out var text) ? Excerpt.Of(text.Names.ApplyTo(text.Body).Text) : Excerpt.Empty;
@@ -232,7 +238,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
     }
 
     /// <summary>The beginnings of these posts, and which of the earliest ones follow a first post that is gone.</summary>
-    private static Dictionary<Guid, (string Body, bool IsReply, NamesInText Names)> Beginnings(
+    private Dictionary<Guid, (string Body, bool IsReply, NamesInText Names)> Beginnings(
         DbConnection connection,
         List<Guid> earliest,
         List<Guid> latest
@@ -241,7 +247,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
         var posts = earliest.Union(latest).ToList();
         if (posts.Count == 0)
             return [];
-        var changed = PostRevisions.Of(connection, posts);
+        var changed = PostRevisions.Of(connection, posts, people);
         var texts = connection
             .QueryOnce<(byte[] Id, string Body, bool IsReply)>(
                 $"""
@@ -255,7 +261,7 @@ public sealed class TopicActivityReader(BoardDatabase database, TopicDirectory d
             .Where(p => p.State.IsShown)
             .Select(p => (p.Id, Text: p.State.Edit?.Id ?? p.Id, Body: p.State.TextOf(p.Body), p.IsReply))
             .ToList();
-        var people = Mentions.Of(connection, [.. texts.Where(p => Mentions.MayBeIn(p.Body)).Select(p => p.Text)]);
-        return texts.ToDictionary(p => p.Id, p => (p.Body, p.IsReply, NamesInText.None with { People = new([.. people[p.Text]]) }));
+        var named = Mentions.Of(connection, [.. texts.Where(p => Mentions.MayBeIn(p.Body)).Select(p => p.Text)]);
+        return texts.ToDictionary(p => p.Id, p => (p.Body, p.IsReply, NamesInText.None with { People = new([.. named[p.Text]]) }));
     }
 }

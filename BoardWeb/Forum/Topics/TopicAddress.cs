@@ -23,11 +23,12 @@ public static class TopicAddress
     /// <summary>The letters and digits of a title in lower case, with hyphens between the words; may be empty.</summary>
     public static string WordsOf(string title)
     {
-        var words = new StringBuilder();
+        var words = new StringBuilder(MaxWords + 2);
+        Span<char> letter = stackalloc char[2];
         foreach (var rune in title.EnumerateRunes())
         {
             if (Rune.IsLetterOrDigit(rune) || (rune.IsBmp && words.Length > 0 && words[^1] != '-' && Scripts.IsMark((char)rune.Value)))
-                words.Append(Rune.ToLowerInvariant(rune).ToString());
+                words.Append(letter[..Rune.ToLowerInvariant(rune).EncodeToUtf16(letter)]);
             else if (words.Length > 0 && words[^1] != '-' && rune.Value is not ('\'' or '’'))
                 words.Append('-');
             if (words.Length > MaxWords)

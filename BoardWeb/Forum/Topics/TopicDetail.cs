@@ -1,11 +1,13 @@
+using Connect.BoardWeb.Web.Fragments;
+
 namespace Connect.BoardWeb.Forum.Topics;
 
 /// <summary>What a feature knows about a topic, the same for all of its readers. Readers share rendered rows and pages as long as the
 /// details are equal, so all members must compare by value.</summary>
 public abstract record TopicDetail
 {
-    /// <summary>The Razor component that shows it after the title in lists. Its parameter is <c>Detail</c>.</summary>
-    public abstract Type Component { get; }
+    /// <summary>Writes it after the title in a list.</summary>
+    public abstract void AddTo(HtmlBuilder html);
 }
 
 /// <summary>Gives topics their <see cref="TopicView.Details"/>. A feature registers it as a service.</summary>

@@ -45,6 +45,12 @@ public sealed record TopicEntry(
 
     public Guid LatestAuthor { get; init; }
 
+    /// <summary>The server id in its row.</summary>
+    public uint Origin { get; init; }
+
+    /// <summary>There is no decision on it, so this entry has all that pages show.</summary>
+    public bool IsAsWritten { get; init; }
+
     /// <summary>The authors of the removed posts after <see cref="Latest"/>, and those who wait in a merged or empty topic.</summary>
     public IReadOnlyList<Guid> Skipped { get; init; } = [];
 

@@ -99,13 +99,15 @@ internal sealed class TopicEntryReader(ChangeFeed feed, GroupTable groups, RowDa
                 byte[]? Earlier,
                 byte[]? First,
                 bool IsRemoved,
-                string Title
+                string Title,
+                uint Origin,
+                bool IsAsWritten
             )>(
                 $"""
                 SELECT t.id, t.channel_id, t.author_id, {LatestPost.Sql},
                   (SELECT MIN(e.id) FROM topic e WHERE e.request_key = t.request_key AND e.id < t.id AND {ValidId.Is("e.id")}),
                   IF({Folding.HasEarlier("topic", "t", "request_key")}, (SELECT MIN(f.id) FROM post f WHERE f.topic_id = t.id), NULL),
-                  removed.id IS NOT NULL, t.title
+                  removed.id IS NOT NULL, t.title, t.node, (SELECT 1 FROM decision d WHERE d.subject_id = t.id LIMIT 1) IS NULL
                 FROM topic t {Removal.Join("removed", "t")} WHERE t.id {isWanted} AND {ValidId.Is("t.id")}
                 """,
                 parameters
@@ -151,6 +153,8 @@ internal sealed class TopicEntryReader(ChangeFeed feed, GroupTable groups, RowDa
                 {
                     Repeats = row.Earlier is null ? null : (Ids.Of(row.Earlier), Ids.OrNull(row.First)),
                     IsRemoved = row.IsRemoved,
+                    Origin = row.Origin,
+                    IsAsWritten = row.IsAsWritten,
                     IsEmpty = post?.Id == id,
                     Title = decided.GetValueOrDefault((id, DecisionProperty.Title)) is { Length: > 0 } renamed ? renamed : row.Title,
                     Author = Ids.Of(row.Author),

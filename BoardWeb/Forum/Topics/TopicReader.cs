@@ -97,6 +97,8 @@ public sealed class TopicReader(
     EarlierReaders earlier,
     DecisionReader decisions,
     MergedAccounts merged,
+    Authors people,
+    TopicRenewal renewal,
     Uuid7 ids,
     RowDates dates,
     ChangeFeed feed
@@ -178,12 +180,60 @@ public sealed class TopicReader(
     private async Task<List<TopicView>> ViewsAsync(Func<TopicTable, List<TopicPlace>> list, Viewer viewer, CancellationToken cancel)
     {
         var places = list(await directory.CurrentAsync(cancel));
-        var views = await _listed.GetAllAsync(places, missing => database.ReadAsync(c => ListedViews(c, missing)), cancel);
+        var views = places.ConvertAll(place => _listed.TryGet(place, out var known) ? known : FromMemory(place, keeps: places.Count > 1));
+        var read = views.Contains(null)
+            ? await _listed.GetAllAsync(
+                places.Where((_, i) => views[i] is null),
+                some => database.ReadAsync(c => ListedViews(c, some)),
+                cancel
+            )
+            : null;
         var seen = new List<TopicView>(places.Count);
-        foreach (var place in places)
-            if (views.TryGetValue(place, out var view) && IsSeenBy(view, viewer))
+        for (var i = 0; i < places.Count; i++)
+            if ((views[i] ?? read!.GetValueOrDefault(places[i])) is { } view && IsSeenBy(view, viewer))
                 seen.Add(view);
         return seen;
+    }
+
+    /// <summary>Null unless the directory knows all about the topic but names.</summary>
+    private TopicEntry? AsWritten(TopicPlace place) =>
+        renewal.IsDone && directory.Known.ListedEntryOf(place.Topic) is { IsAsWritten: true } entry && entry.Latest == place.Latest
+            ? entry
+            : null;
+
+    /// <summary>Null if it needs a query.</summary>
+    /// <param name="keeps">For lists, which compare their rows faster if they get the same objects.</param>
+    private TopicView? FromMemory(TopicPlace place, bool keeps = false)
+    {
+        var since = feed.Versions.Now;
+        if (AsWritten(place) is not { } entry || Shown(entry.Author) is not { } author || Shown(entry.LatestAuthor) is not { } last)
+            return null;
+        ids.Observe(place.Latest);
+        TopicView view = new(
+            entry.Id,
+            entry.Channel,
+            entry.Title,
+            author.Id,
+            author.Name,
+            entry.Origin,
+            place.Latest,
+            last.Name,
+            SubjectState.Empty
+        )
+        {
+            CreatedAt = Uuid7.TimeOf(dates.Of(entry.Id)),
+            LastPostId = dates.RowOf(place.Latest),
+        };
+        if (keeps)
+            _listed.Put(place, view, since);
+        return view;
+
+        (Guid Id, string Name)? Shown(Guid account)
+        {
+            if (merged.Into(account, isPrivate: entry.Channel == Conversations.Channel) is { } into)
+                return (into.Id, into.Name);
+            return people.Known(account) is { } known ? (account, AccountName.DisplayName(known.Name, account)) : null;
+        }
     }
 
     /// <summary>The view can be later than the table that has chosen it.</summary>
@@ -289,8 +339,21 @@ public sealed class TopicReader(
             cancel
         );
 
-    /// <summary>After a reply, only its author is read.</summary>
     private Dictionary<TopicPlace, TopicView> ListedViews(DbConnection connection, List<TopicPlace> places)
+    {
+        people.Of(
+            connection,
+            places.Select(AsWritten).OfType<TopicEntry>().SelectMany(entry => new[] { entry.Author, entry.LatestAuthor })
+        );
+        var plain = places
+            .Select(place => FromMemory(place))
+            .OfType<TopicView>()
+            .ToDictionary(view => new TopicPlace(view.Id, view.LastPost));
+        return plain.Concat(DecidedViews(connection, places.FindAll(place => !plain.ContainsKey(place)))).ToDictionary();
+    }
+
+    /// <summary>After a reply, only its author is read.</summary>
+    private Dictionary<TopicPlace, TopicView> DecidedViews(DbConnection connection, List<TopicPlace> places)
     {
         var (since, found) = (feed.Versions.Now, new Dictionary<TopicPlace, TopicView>());
         foreach (var place in places)

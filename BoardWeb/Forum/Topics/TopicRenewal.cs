@@ -34,6 +34,9 @@ public sealed class TopicRenewal(BoardDatabase database, ChangeFeed feed, TopicD
     /// <summary>The latest <see cref="RowsVersion.Number"/> for which all topics have been read.</summary>
     public long Completed => feed.Rows is { } rows && !directory.FirstReset.IsCompleted ? rows.Number : Interlocked.Read(ref _completed);
 
+    /// <summary>False while the topics are read again after a repair.</summary>
+    public bool IsDone => Completed >= database.Rows.Number;
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await feed.Started.WaitAsync(stoppingToken);

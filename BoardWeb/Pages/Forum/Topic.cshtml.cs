@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Connect.BoardWeb.Api.Feeds;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
@@ -31,6 +32,8 @@ public sealed class TopicModel(
     NodeSettings settings
 ) : WritingPage, IShapedPage
 {
+    private readonly long _began = Stopwatch.GetTimestamp();
+
     public TopicPage Shown { get; private set; } = null!;
 
     [BindProperty]
@@ -57,7 +60,10 @@ public sealed class TopicModel(
     public Uri Root => FeedEndpoints.RootOf(HttpContext, settings);
 
     /// <summary>Tells the script of the page where live updates continue.</summary>
-    public string SeenAttribute => field ??= Shown.Posts.HasLater ? "" : $"data-after=\"{positions.TextOf(Shown.Seen)}\"";
+    public string SeenAttribute =>
+        field ??= Shown.Posts.HasLater ? "" : $"data-after=\"{positions.TextOfPage(Shown.Seen, LastShown, _began)}\"";
+
+    private Guid LastShown => Shown.Posts.Posts is [.., var last] ? last.Id : Shown.Topic.Id;
 
     private const int MaxMore = 5;
 
@@ -170,6 +176,7 @@ public sealed class TopicModel(
     {
         if (
             Me is null
+            || !Shown.Posts.IsKept
             || Shown.Topic.IsConversation
             || Shown.Topic.Kind is not null
             || Body is not null

@@ -68,9 +68,8 @@ public sealed class TopicPageReader(
         var seen = feed.Seen;
         var me = Identity.AccountOf(user);
         var page = await pages.ReadAsync(topic.Id, from, key, user, cancel);
-        var level = me is null ? null : (await unread.StateAsync(me.Value, topic, cancel)).Level;
-        UnreadPosts? some =
-            me is { } account && (await unread.OfAsync(account, [topic], cancel)).TryGetValue(topic.Id, out var found) ? found : null;
+        var state = me is null ? default : await unread.StateAsync(me.Value, topic, cancel);
+        var some = me is null ? null : await unread.OfPageAsync(me.Value, topic, state, page, cancel);
         return new(
             (await parts.DescribeAsync([topic], cancel))[0],
             channel,
@@ -81,7 +80,7 @@ public sealed class TopicPageReader(
             some,
             seen,
             readers.IsOn ? PresenceText.Of(readers.Known(topic.Id)) : null,
-            readsOnly is null ? level : null,
+            readsOnly is null ? state.Level : null,
             readsOnly ?? TopicRules.ClosedReason(topic, channel, user),
             await FindAnsweredAsync(topic, answered, user, cancel),
             topic.IsConversation ? await participants.OfAsync(topic.Id, cancel) : [],

@@ -1,6 +1,5 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
-using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Web.Fragments;
@@ -11,7 +10,7 @@ namespace Connect.BoardWeb.Reading.Lists;
 /// Renders the rows of lists. Readers with the same language and the same unread posts share a row. It is used only if it was rendered from
 /// the same values that the reader has just read.
 /// </summary>
-public sealed class TopicRowHtml(ComponentHtml components, Avatars avatars, TimeProvider time)
+public sealed class TopicRowHtml(Avatars avatars, TimeProvider time)
 {
     /// <summary>16 MiB: about 2,500 usual rows.</summary>
     private const int MaxBytes = 16 << 20;
@@ -24,11 +23,13 @@ public sealed class TopicRowHtml(ComponentHtml components, Avatars avatars, Time
         SizeOf = row => EntryBytes + (sizeof(char) * row.Fragment.Html.Length),
     };
 
-    public async ValueTask<string> RenderAsync(TopicRow row) => (await RenderAllAsync([row]))[0].Html;
+    public string Render(TopicRow row) => RenderAll([row])[0].Html;
 
     /// <summary>One fragment for each row. It is the same object as long as the row looks the same.</summary>
-    public async ValueTask<HtmlFragment[]> RenderAllAsync(IReadOnlyList<TopicRow> rows)
+    /// <param name="keeps">False for rows that others will hardly need.</param>
+    public HtmlFragment[] RenderAll(IReadOnlyList<TopicRow> rows, bool keeps = true)
     {
+        HtmlBuilder? html = null;
         var (fragments, language, now) = (new HtmlFragment[rows.Count], Language.Edition, time.GetUtcNow());
         for (var i = 0; i < fragments.Length; i++)
         {
@@ -37,8 +38,9 @@ public sealed class TopicRowHtml(ComponentHtml components, Avatars avatars, Time
             if (!_known.TryGet(key, out var known) || known.Age != age || known.Row != row || !AreCurrent(known.Avatars))
             {
                 var pictures = PicturesOf(row);
-                known = new(row, pictures, age, new(await components.RenderAsync<TopicRowItem>((nameof(TopicRowItem.Row), row))));
-                _known.Put(key, known);
+                known = new(row, pictures, age, new((html ??= new()).AddRow(row, avatars, now).Take()));
+                if (keeps)
+                    _known.Put(key, known);
             }
             fragments[i] = known.Fragment;
         }

@@ -134,6 +134,7 @@ public sealed class LiveListHtml(
     TopicDirectory directory,
     TopicReader topics,
     TopicRows rows,
+    TopicRowHtml html,
     ComponentHtml components,
     ChannelLevels levels,
     IgnoredPeople ignoring,
@@ -194,11 +195,7 @@ public sealed class LiveListHtml(
             return null;
         var row = (await rows.OfAsync(found, Identity.Staff, CancellationToken.None))[0];
         var latest = row.Activity.Recent.Take(1).Select(post => post.Author);
-        return new(
-            row.Topic.Channel,
-            await components.RenderAsync<TopicRowItem>((nameof(TopicRowItem.Row), row)),
-            [.. row.Topic.IsPinned ? latest.Append(row.Topic.AuthorId) : latest]
-        );
+        return new(row.Topic.Channel, html.Render(row), [.. row.Topic.IsPinned ? latest.Append(row.Topic.AuthorId) : latest]);
     }
 }
 

@@ -1,5 +1,7 @@
+using System.Diagnostics;
 using System.Security.Cryptography;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Microsoft.AspNetCore.DataProtection;
 
@@ -12,11 +14,35 @@ public sealed class StreamPositions(IDataProtectionProvider protection, IWriteGa
     /// <summary>Members without this schema step read only plain watermarks.</summary>
     private const int Step = 19;
 
+    /// <summary>The number of pages whose texts are shared, about 500 bytes each.</summary>
+    private const int MaxPages = 200;
+
+    private static readonly TimeSpan SharedFor = TimeSpan.FromMilliseconds(250);
+
     private readonly IDataProtector _protector = protection.CreateProtector("Connect.StreamPosition");
 
-    /// <remarks>Plain only if such a member is known. A node that has never accepted writes has no last step.</remarks>
-    public string TextOf(Watermarks marks) =>
-        Math.Max(gate.SchemaStep, gate.LastSchemaStep) is > 1 and < Step ? marks.ToString() : _protector.Protect(marks.ToString());
+    private readonly Cache<Guid, (string Text, long Made)> _ofPages = new(MaxPages);
+
+    /// <summary>Only if such a member is known. A node that has never accepted writes has no last step.</summary>
+    private bool IsPlain => Math.Max(gate.SchemaStep, gate.LastSchemaStep) is > 1 and < Step;
+
+    public string TextOf(Watermarks marks) => IsPlain ? marks.ToString() : _protector.Protect(marks.ToString());
+
+    /// <summary>Encrypting is slow, so pages with the same last post share a text for a moment. An earlier position only repeats changes.
+    /// When the text ends depends on the clock, never on hidden rows.</summary>
+    /// <param name="began">A timestamp from before the page was read. A later text could skip a change that the page lacks.</param>
+    public string TextOfPage(Watermarks marks, Guid lastPost, long began)
+    {
+        if (IsPlain)
+            return marks.ToString();
+        var isRecent = _ofPages.TryGet(lastPost, out var known) && Stopwatch.GetElapsedTime(known.Made) < SharedFor;
+        if (isRecent && known.Made < began)
+            return known.Text;
+        var text = _protector.Protect(marks.ToString());
+        if (!isRecent)
+            _ofPages.Put(lastPost, (text, Stopwatch.GetTimestamp()));
+        return text;
+    }
 
     /// <summary>Also reads plain watermarks. Null if the text is invalid.</summary>
     public Watermarks? Parse(string? text)

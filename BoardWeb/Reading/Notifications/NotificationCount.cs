@@ -10,7 +10,7 @@ namespace Connect.BoardWeb.Reading.Notifications;
 /// <summary>
 /// The number of new notifications in the page header. It is cached for each user, and left out if the database does not answer.
 /// </summary>
-public sealed class NotificationCount(NotificationReader notifications, NotificationScopes scopes, ChangeFeed feed)
+public sealed class NotificationCount(NotificationReader notifications, NotificationScopes scopes, ReaderTopics reader, ChangeFeed feed)
 {
     /// <summary>The maximum number of accounts and their topics, 16 bytes each.</summary>
     private const int MaxIds = 500_000;
@@ -18,8 +18,11 @@ public sealed class NotificationCount(NotificationReader notifications, Notifica
     /// <summary>The size of an entry without its topics, in ids.</summary>
     private const int EntryIds = 25;
 
-    private readonly Cache<Viewer, (int Count, List<Guid> Topics)> _known = new(MaxIds, feed.Versions, (viewer, known) =>
-        Math.Max(scopes.VersionOf(viewer, known.Topics), known.Count > 0 ? feed.Versions.Of(viewer.Account!.Value, CoreTables.ReadMark) : 0)
+    private readonly Cache<Viewer, Counted> _known = new(MaxIds, feed.Versions, (viewer, known) =>
+        Math.Max(
+            scopes.VersionOf(viewer, known.Topics),
+            known.Count > 0 ? known.VersionOfMarks(viewer.Account!.Value, reader, feed.Versions) : 0
+        )
     )
     {
         SizeOf = known => EntryIds + known.Topics.Count,
@@ -32,12 +35,15 @@ public sealed class NotificationCount(NotificationReader notifications, Notifica
             ? (await OrNullAsync(_known.GetAsync(viewer, () => CountAsync(user), cancel)))?.Count
             : null;
 
-    private async Task<(int Count, List<Guid> Topics)> CountAsync(ClaimsPrincipal user)
+    private async Task<Counted> CountAsync(ClaimsPrincipal user)
     {
         // Its parts share one step of the feed.
         if (!feed.IsInPage)
             feed.BeginPage();
-        return await notifications.CountWithTopicsAsync(user, default);
+        var me = Viewer.Of(user).Account!.Value;
+        var seen = reader.Known(me, me)?.Mark;
+        var (count, topics) = await notifications.CountWithTopicsAsync(user, default);
+        return new(count, topics, seen);
     }
 
     /// <summary>The number if it needs no query; else null.</summary>
@@ -58,6 +64,19 @@ public sealed class NotificationCount(NotificationReader notifications, Notifica
         catch (Exception e) when (e is DatabaseUnavailableException or TimeoutException or DbException or OperationCanceledException)
         {
             return null;
+        }
+    }
+
+    /// <param name="Seen">The mark of the notifications before they were counted; null if it was not known.</param>
+    private readonly record struct Counted(int Count, List<Guid> Topics, Guid? Seen)
+    {
+        /// <summary>Reading other topics does not change the number.</summary>
+        public long VersionOfMarks(Guid me, ReaderTopics reader, Versions versions)
+        {
+            var own = versions.Of(me, CoreTables.ReadMark);
+            if (Seen is null || reader.Known(me, me)?.Mark != Seen)
+                return own;
+            return Math.Min(own, versions.OfAny([.. Topics, .. Topics.Select(MovedMarks.SubjectOf)], CoreTables.ReadMark));
         }
     }
 }

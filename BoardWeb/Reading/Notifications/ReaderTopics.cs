@@ -2,6 +2,7 @@ using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 using Connect.Node.Tables;
@@ -28,12 +29,13 @@ internal readonly record struct ReaderSubject(Guid Mark, Guid MovedMark, string?
 
 /// <summary>How far readers have read topics, and their notification levels. Most pages need no query for them.</summary>
 public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicDirectory directory, RowDates dates, TimeProvider time)
+    : IProjection
 {
     /// <summary>The maximum number of pairs of a reader and a topic or channel, about 350 bytes each.</summary>
     private const int MaxKnown = 100_000;
 
-    /// <summary>The marks and levels of a reader are read at once if they are not more. Reading them takes about a millisecond.</summary>
-    private const int MaxOfReader = 1000;
+    /// <summary>The marks and levels of a reader are read at once if they are not more. That takes a few milliseconds.</summary>
+    private const int MaxOfReader = 3000;
 
     /// <summary>32 MiB: 4,000 readers with 100 subjects each, and the size of a subject.</summary>
     private const int MaxBytes = 32 << 20,
@@ -41,13 +43,13 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
 
     private static readonly Table[] Tables = [CoreTables.ReadMark, CoreTables.Attention];
 
-    /// <summary>All subjects for which a reader has rows. So topics that are new to their lists need no query, and only their own rows
-    /// outdate it. Null for readers with too many, who use pairs.</summary>
-    private readonly Cache<Guid, Dictionary<Guid, ReaderSubject>?> _whole = new(MaxBytes, feed.Versions, (account, whole) =>
-        whole is null ? 0 : feed.Versions.Of(account, Tables)
+    /// <summary>All subjects for which a reader has rows. So topics that are new to their lists need no query. New marks are added, and
+    /// only a new level outdates it. Readers with too many rows use pairs.</summary>
+    private readonly Cache<Guid, ReaderRows> _whole = new(MaxBytes, feed.Versions, (account, rows) =>
+        rows.IsWhole == false ? 0 : feed.Versions.Of(account, CoreTables.Attention)
     )
     {
-        SizeOf = whole => SubjectBytes * (4 + (whole?.Count ?? 0)),
+        SizeOf = rows => SubjectBytes * (6 + rows.Count),
     };
 
     /// <summary>A row about a pair changes the versions of both its parts, so the lower one is enough.</summary>
@@ -69,6 +71,21 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
         return distinct.Zip(await InOrderAsync(account, distinct, cancel)).ToDictionary();
     }
 
+    public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
+    {
+        foreach (var mark in changes.Where(change => change.Table == CoreTables.ReadMark))
+            AddMark(mark.IdIn("account_id"), mark.IdIn("subject_id"), mark.IdIn("up_to"));
+        return Task.CompletedTask;
+    }
+
+    public void AddOwn(IEnumerable<NewRow> rows)
+    {
+        foreach (var mark in rows.OfType<NewReadMark>())
+            AddMark(mark.Account, mark.Subject, mark.UpTo);
+    }
+
+    public Task ResetAsync(CancellationToken cancel) => Task.CompletedTask;
+
     /// <summary>One state for each of these topics.</summary>
     internal async ValueTask<ReaderTopic[]> InOrderAsync(Guid account, List<TopicInChannel> topics, CancellationToken cancel)
     {
@@ -81,8 +98,11 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
     /// <summary>Finds the marks and levels of at least these subjects, as of the feed's last step.</summary>
     internal async ValueTask<Func<Guid, ReaderSubject>> OfReaderAsync(Guid account, IEnumerable<Guid> subjects, CancellationToken cancel)
     {
-        if (await _whole.GetAsync(account, () => database.ReadAsync(c => ReadWhole(c, account)), cancel) is { } whole)
-            return subject => Find(whole, subject);
+        // It is in the cache before the query begins, so it gets each mark that the query does not find.
+        if (!_whole.TryGet(account, out var rows))
+            _whole.Put(account, rows = new(), feed.Versions.Now);
+        if (rows.IsWhole ?? await rows.LoadAsync(() => database.ReadAsync(c => ReadWhole(c, account, rows))).WaitAsync(cancel))
+            return rows.Find;
         var pairs = await PairsAsync(subjects.Select(subject => (account, subject)), cancel);
         return subject => pairs[(account, subject)];
     }
@@ -114,17 +134,19 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
         return mark <= dates.Horizon ? mark : Uuid7.LowestAt(time.GetUtcNow());
     }
 
-    private static ReaderSubject Find(Dictionary<Guid, ReaderSubject> whole, Guid subject) =>
-        whole.GetValueOrDefault(subject) with
-        {
-            MovedMark = whole.GetValueOrDefault(MovedMarks.SubjectOf(subject)).Mark,
-        };
+    private void AddMark(Guid account, Guid subject, Guid upTo)
+    {
+        if (_whole.Last(account) is not { IsWhole: not false } rows || upTo > dates.Horizon)
+            return;
+        rows.Add(subject, upTo);
+        _whole.Resize(account);
+    }
 
     /// <summary>Null if it needs a query.</summary>
-    private ReaderSubject? Known(Guid account, Guid subject)
+    internal ReaderSubject? Known(Guid account, Guid subject)
     {
-        if (_whole.TryGet(account, out var whole) && whole is not null)
-            return Find(whole, subject);
+        if (_whole.TryGet(account, out var rows) && rows.IsWhole == true)
+            return rows.Find(subject);
         return _known.TryGet((account, subject), out var known) ? known : null;
     }
 
@@ -175,11 +197,16 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
             );
     }
 
-    private Dictionary<Guid, ReaderSubject>? ReadWhole(DbConnection connection, Guid account)
+    private bool ReadWhole(DbConnection connection, Guid account, ReaderRows whole)
     {
         var own = $"account_id = 0x{account:N}";
         var rows = Query(connection, own, own, $"LIMIT {MaxOfReader + 1}");
-        return rows.Count > MaxOfReader ? null : Fold(rows).ToDictionary(pair => pair.Key.Subject, pair => pair.Value);
+        if (rows.Count > MaxOfReader)
+            return false;
+        foreach (var (pair, state) in Fold(rows))
+            whole.Add(pair.Subject, state.Mark, state.Level);
+        _whole.Resize(account);
+        return true;
     }
 
     /// <summary>The highest mark of each pair, which has no level, and its latest row for each level.</summary>

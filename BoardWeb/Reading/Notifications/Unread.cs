@@ -105,6 +105,25 @@ public sealed class Unread(
     public Task<Dictionary<Guid, UnreadPosts>> OfAsync(Guid account, IReadOnlyCollection<TopicView> topics, CancellationToken cancel) =>
         OfAsync(account, [.. topics.Select(t => new Candidate(t.Id, t.Channel, t.LastPost))], int.MaxValue, countsAll: true, cancel);
 
+    /// <summary>The same for the topic of a page; null if there are none. Mostly the page has them all.</summary>
+    /// <param name="state">From <see cref="StateAsync"/>.</param>
+    public async ValueTask<UnreadPosts?> OfPageAsync(
+        Guid account,
+        TopicView topic,
+        ReaderTopic state,
+        PostPage page,
+        CancellationToken cancel
+    )
+    {
+        if (topic.LastPost <= state.Mark || state.Level == NotificationLevel.Mute)
+            return null;
+        var after = new AfterMark(account, topic.Id, state.Mark, state.MovedMark);
+        if (page.HasLater || (page.HasEarlier && page.Posts[0].Id > state.Mark) || after.HasMoved || topic.IsHeld)
+            return (await AfterAsync(account, [after], 1, countsAll: true, cancel)).TryGetValue(topic.Id, out var found) ? found : null;
+        List<(Guid, Guid)> posts = [.. page.Posts.Where(p => !p.IsHeld && !p.IsDeleted).Select(p => (p.Id, p.StoredAuthor)).Reverse()];
+        return After(after, posts, await ignoring.OfAsync(account, cancel)).Unread is { Count: > 0 } unread ? unread : null;
+    }
+
     /// <summary>The same for the rows of a list, which must not be empty.</summary>
     internal async ValueTask<IReadOnlyDictionary<Guid, UnreadPosts>> OfListAsync(
         Guid account,

@@ -181,9 +181,7 @@ public sealed class BoardSearch(
     /// <summary>Those of these matches that the reader can still read, in the same order and without excerpts.</summary>
     internal async Task<List<SearchHit>> HitsAsync(SearchScope gated, List<Guid> found, CancellationToken cancel)
     {
-        if (found.Count > 0)
-            await directory.CurrentAsync(cancel); // another node may just have hidden a topic
-        var (read, hits) = (await posts.FindAsync(found, gated.Gate!.Viewer, cancel), new List<SearchHit>());
+        var (read, hits) = (await posts.FindCurrentAsync(found, gated.Gate!.Viewer, cancel), new List<SearchHit>());
         foreach (var id in found)
             if (read.GetValueOrDefault(id) is { IsDeleted: false } post && gated.TopicOf(post.Topic) is { } topic)
                 hits.Add(new(post, topic.Title, ""));

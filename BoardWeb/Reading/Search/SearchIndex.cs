@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Data;
@@ -100,6 +101,10 @@ public sealed class SearchIndex : IDisposable
     private readonly SqliteStatements _statements;
     private readonly SearchVocabulary _vocabulary;
 
+    /// <summary>The connections of earlier searches. Opening one takes longer than most queries.</summary>
+    private readonly ConcurrentStack<SqliteConnection> _idle = [];
+
+    private volatile bool _isDisposed;
     private bool _isPurging;
 
     /// <summary>Opens or creates the file.</summary>
@@ -302,6 +307,8 @@ public sealed class SearchIndex : IDisposable
 
     public void Dispose()
     {
+        _isDisposed = true;
+        CloseIdle();
         _statements.Dispose();
         _writer.Dispose();
         _readers.Dispose();
@@ -326,10 +333,31 @@ public sealed class SearchIndex : IDisposable
 
         T Read()
         {
-            using var connection = new SqliteConnection(Source);
-            connection.Open();
-            return read(connection);
+            var connection = _idle.TryPop(out var idle) ? idle : new(Source);
+            try
+            {
+                connection.Open();
+                var result = read(connection);
+                _idle.Push(connection);
+                return result;
+            }
+            catch
+            {
+                connection.Dispose();
+                throw;
+            }
+            finally
+            {
+                if (_isDisposed)
+                    CloseIdle();
+            }
         }
+    }
+
+    private void CloseIdle()
+    {
+        while (_idle.TryPop(out var connection))
+            connection.Dispose();
     }
 
     /// <summary>Deletes the index with its log files.</summary>
@@ -342,7 +370,7 @@ public sealed class SearchIndex : IDisposable
     /// <summary>The file is not a valid index and must be rebuilt.</summary>
     public static bool IsCorrupt(SqliteException e) => e.SqliteErrorCode is raw.SQLITE_CORRUPT or raw.SQLITE_NOTADB;
 
-    /// <summary>No connection pool, because a pooled connection would keep a deleted file open.</summary>
+    /// <summary>Without the library's pool, which would keep a deleted file open.</summary>
     private string Source =>
         new SqliteConnectionStringBuilder
         {

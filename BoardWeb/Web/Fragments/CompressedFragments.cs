@@ -46,10 +46,8 @@ public sealed class CompressedFragments
 
     private static GzipPart Compress(HtmlFragment[] fragments)
     {
-        var text = new byte[fragments.Sum(f => Encoding.UTF8.GetByteCount(f.Html))];
-        var at = 0;
-        foreach (var fragment in fragments)
-            at += Encoding.UTF8.GetBytes(fragment.Html, text.AsSpan(at));
-        return GzipPart.Compress(text);
+        using var text = new PageBuffer();
+        text.Write(fragments);
+        return GzipPart.Compress(text.Written.Span);
     }
 }

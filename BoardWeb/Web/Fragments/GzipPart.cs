@@ -64,7 +64,7 @@ public sealed class GzipPart
     {
         if (text.IsEmpty)
             return new([], 0, 0);
-        var file = new MemoryStream(text.Length / 2);
+        using var file = new PageBuffer();
         var (start, end) = (Header.Length, 0);
         using (var gzip = new GZipStream(file, new ZLibCompressionOptions { CompressionLevel = Level }, leaveOpen: true))
         {
@@ -72,7 +72,7 @@ public sealed class GzipPart
                 start = Write(gzip, earlier);
             end = Write(gzip, text);
         }
-        var bytes = file.GetBuffer().AsSpan(0, (int)file.Length);
+        var bytes = file.Written.Span;
         var checksum = earlier.IsEmpty ? BinaryPrimitives.ReadUInt32LittleEndian(bytes[^TrailerBytes..]) : ChecksumOf(text);
         return new(bytes[start..end].ToArray(), checksum, text.Length);
 

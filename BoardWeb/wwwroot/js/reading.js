@@ -77,7 +77,7 @@ function go(post) {
 // --- Further pages ---------------------------------------------------------------------------------------------------------
 
 document.addEventListener('click', async event => {
-  const link = event.target.closest('#earlier [rel=prev], #later [rel=next]');
+  const link = event.target.closest('#earlier [rel~=prev], #later [rel=next]');
   if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
   try {

@@ -1,0 +1,28 @@
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Web.Fragments;
+
+namespace Connect.BoardWeb.Features.Reactions;
+
+/// <summary>The reactions at the foot of a post.</summary>
+internal static class ReactionLinks
+{
+    public static void AddTo(HtmlBuilder html, PostView post)
+    {
+        var (usual, hasUsual) = (ReactionKind.All[0], false);
+        html.Add($"<span class=\"reactions\">");
+        foreach (var (kind, people) in post.Details.OfType<ReactionCount>())
+        {
+            Begin("reaction", kind).Add($" <span class=\"sr\">{T["Reaction." + kind.Name]}: </span>{people}</a>");
+            hasUsual |= kind == usual;
+        }
+        if (!post.IsHeld && !hasUsual)
+            Begin("reaction add", usual).Add($"<span class=\"sr\"> {T["Reaction." + usual.Name]}</span></a>");
+        if (post.DetailOf<ReactionCount>() is not null && T["WhoReacted"] is var who)
+            html.Add($"<a class=\"who\" href=\"/p/{post.Id}/reactions\" rel=\"nofollow\" aria-label=\"{who}\" title=\"{who}\">…</a>");
+        html.Add($"</span>");
+
+        HtmlBuilder Begin(string style, ReactionKind kind) =>
+            html.Add($"<a class=\"{style}\" rel=\"nofollow\" href=\"/p/{post.Id}#react\" data-react=\"{kind.Name}\" ")
+                .Add($"data-send=\"?handler=react&amp;toggle={kind.Name}\">{kind.Sign}");
+    }
+}

@@ -1,0 +1,87 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Database;
+
+namespace Connect.BoardWeb.Forum.Posts;
+
+/// <summary>
+/// Reads posts about which <see cref="Access.AccessRule"/> has nothing to decide, as on most pages. It gives up if any of <see
+/// cref="Access.PostFacts.Absence"/> may apply to a post, or to one that it replies to. Then only <see cref="Access.PostSql"/> can tell
+/// who gets which. People come from <see cref="Authors"/>, so the caller must have waited for the feed.
+/// </summary>
+internal sealed class PlainPosts(Authors authors, IPostPart[] parts)
+{
+    /// <summary>It has only the 16 bytes of the id for an approval without a reason.</summary>
+    private const string Review = "CONCAT(d.id, d.value, d.reason)";
+
+    private static readonly string Columns = $"""
+        p.id, p.node, p.topic_id, p.author_id, p.in_reply_to, LEFT(p.body, {PostRules.MaxBodyBytes}), {PostRevisions.Exist("p.id")},
+        {Folding.Decision("p.id", DecisionProperty.Review, Review)},
+        p.request_key IS NOT NULL AND {Folding.HasEarlier("post", "p", "request_key")}
+        """;
+
+    /// <summary>The last column, and the rows. With a parameter, the server looks for the review of the topic only once.</summary>
+    private static readonly string InTopic =
+            $"{Folding.Decision("?", DecisionProperty.Review, Review)} FROM post p FORCE INDEX (by_topic) WHERE p.topic_id = ?",
+        InList = $"{Folding.Decision("p.topic_id", DecisionProperty.Review, Review)} FROM post p WHERE p.id IN {PreparedSql.List}";
+
+    /// <param name="bound">Empty, or a condition on <c>p.id</c> with <c>@id</c>.</param>
+    /// <returns>One more than fit on a page; null if it gives up.</returns>
+    public List<PostRow>? OfPage(DbConnection connection, Guid topic, string bound, Guid id, bool backwards)
+    {
+        var sql =
+            Sql($"{InTopic} {bound.Replace("@id", "?", StringComparison.Ordinal)}")
+            + $" {(backwards ? "DESC" : "ASC")} LIMIT {PostReader.PageSize + 1}";
+        return WithPeople(connection, connection.QueryPrepared(sql, bound.Length == 0 ? [topic, topic] : [topic, topic, id], RowOf));
+    }
+
+    /// <returns>Null if it gives up.</returns>
+    public List<PostRow>? Among(DbConnection connection, IReadOnlyCollection<Guid> ids) => WithPeople(connection, Read(connection, ids));
+
+    /// <summary>Null if the post is not plain.</summary>
+    private static PostRow? RowOf(DbDataReader row)
+    {
+        var (own, ofTopic) = (row.GetValue(7), row.GetValue(10));
+        if (own is not (DBNull or byte[] { Length: 16 }) || ofTopic is not (DBNull or byte[] { Length: 16 }) || row.GetInt64(8) != 0)
+            return null;
+        var (isChanged, parts) = (row.GetInt64(6) != 0, row.GetInt64(9));
+        return new(row.IdAt(0), row.GetInt64(1), row.IdAt(2), row.IdAt(3), row.IdOrNullAt(4), row.GetString(5), isChanged, parts)
+        {
+            Review = ApprovalOf(own),
+            TopicReview = ApprovalOf(ofTopic),
+        };
+
+        static Approval? ApprovalOf(object review) => review is byte[] id ? new(Ids.Of(id), Approval.Approved, "") : null;
+    }
+
+    private string Sql(string which) => $"SELECT {Columns}, {parts.Bits()}, {which} AND {ValidId.Is("p.id")} ORDER BY p.id";
+
+    private List<PostRow?> Read(DbConnection connection, IReadOnlyCollection<Guid> ids) =>
+        ids.Count == 0 ? [] : connection.QueryAmong(Sql(InList), ids, RowOf);
+
+    private List<PostRow>? WithPeople(DbConnection connection, List<PostRow?> found)
+    {
+        if (found.Contains(null))
+            return null;
+        List<PostRow> rows = found!;
+        var all = rows.ToDictionary(row => row.Id);
+        foreach (var replied in Read(connection, [.. rows.Select(row => row.InReplyTo ?? row.Id).Where(id => !all.ContainsKey(id))]))
+        {
+            if (replied is null)
+                return null;
+            all[replied.Id] = replied;
+        }
+        var people = authors.Of(connection, all.Values.Select(row => row.AuthorId));
+        if (all.Values.Any(row => people.GetValueOrDefault(row.AuthorId) is not { HadRemoval: false }))
+            return null;
+        foreach (var row in rows)
+        {
+            row.Author = people[row.AuthorId].Name;
+            row.StaffRole = people[row.AuthorId].StaffRole;
+            if (row.InReplyTo is { } id && all.TryGetValue(id, out var replied) && replied.Topic == row.Topic)
+                row.Replied = (replied.AuthorId, people[replied.AuthorId].Name);
+        }
+        return rows;
+    }
+}
