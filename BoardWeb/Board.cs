@@ -217,7 +217,7 @@ public static class Board
         WriteWork.Use(app);
         Uploads.Use(app);
         app.MapHealth(settings.Name);
-        app.MapOpenApi();
+        app.MapApiDocument();
         var (api, write) = (app.MapApi(), app.MapWriting());
         foreach (var feature in FeatureList.All)
             feature.Map(app, api, write);
