@@ -73,6 +73,7 @@ internal static class CoreServices
             .AddSingleton<TopicLinks>()
             .AddSingleton<PostPages>()
             .AddSingleton<PostPositionReader>()
+            .AddSingleton<PublicTopics>()
             .AddSingleton<PostHistory>()
             .AddSingleton<RepeatedForms>()
             .AddSingleton<Participants>()

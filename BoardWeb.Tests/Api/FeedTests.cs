@@ -131,7 +131,7 @@ public sealed class FeedTests(MariaDbStage ring)
         );
         var comment = Assert.Single(data.GetProperty("comment").EnumerateArray());
         Assert.Equal(
-            ($"{ring.B.Url}/t/{topic}?at={second}#p-{second}", new string('y', 199) + "…"),
+            ($"{ring.B.Url}/t/{topic}?at={second}#p-{second}", new string('y', 199) + "💥 and so on"),
             (comment.GetProperty("url").GetString(), comment.GetProperty("text").GetString())
         );
         Assert.Equal(Title, page.QuerySelector("h1")!.TextContent);
@@ -147,12 +147,12 @@ public sealed class FeedTests(MariaDbStage ring)
         (await admin.PatchAsJsonAsync($"/api/v1/topics/{pinned}", new { pinned = true, title = "Renamed" })).EnsureSuccessStatusCode();
         var robots = await admin.GetStringAsync("/robots.txt");
         var index = XDocument.Parse(await admin.GetStringAsync(new Uri(robots.Split("Sitemap: ")[1].Trim()).AbsolutePath));
-        var maps = index.Root!.Elements().Select(e => e.Value).ToList();
+        var maps = index.Root!.Elements().Select(e => e.Elements().First().Value).ToList();
         var month = Assert.Single(maps, m => m.EndsWith($"/sitemap/{Uuid7.TimeOf(shown):yyyy-MM}.xml", StringComparison.Ordinal));
         var topics = XDocument
             .Parse(await admin.GetStringAsync(new Uri(month).AbsolutePath))
             .Root!.Elements()
-            .Select(e => e.Value)
+            .Select(e => e.Elements().First().Value)
             .ToList();
         Assert.Contains($"{ring.A.Url}/t/{shown}/a-topic", topics);
         Assert.Contains($"{ring.A.Url}/t/{pinned}/renamed", topics);

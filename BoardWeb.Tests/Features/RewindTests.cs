@@ -273,6 +273,7 @@ public sealed class RewindTests(MariaDbStage ring)
         await eve.CallAsync($"PUT groups/{group}/membership");
         await ada.CallAsync($"PATCH channels/{slug}", new { moderators = new { people = new[] { sam.Id } }, allowMoreReaders = true });
         await PostAsync(ada, "/admin/appearance/css", ("css", "h1 { order: 1 }"));
+        await ada.CallAsync("PATCH settings/robots", new { rules = "Disallow: /u/", blockAiCrawlers = true });
         await PostAsync(ada, "/admin/appearance/links", ("address", "/people"), ("label", "Crew"));
         await PostAsync(ada, "/admin/pages/edit", ("slug", "imprint"), ("title", "Imprint"), ("body", "Us"), ("readers", "Everybody"));
         await PostAsync(ada, "/admin/languages/en?handler=change", ("key", "SkipToContent"), ("text0", "Jump"));
@@ -289,6 +290,7 @@ public sealed class RewindTests(MariaDbStage ring)
         await PostAsync(mona, "/admin/appearance?handler=name", ("showsName", "false"));
         await PostAsync(mona, "/admin/appearance?handler=accent", ("color", "#f0f"));
         await PostAsync(mona, "/admin/appearance/css", ("css", "h1 { order: 2 }"));
+        await mona.CallAsync("PATCH settings/robots", new { rules = "Disallow: /", blockAiCrawlers = false });
         await PostAsync(mona, "/admin/appearance/links", ("address", "https://spam.example"), ("label", "Spam"));
         await PostAsync(mona, "/admin/pages?handler=delete", ("slug", "imprint"), ("confirmed", "true"));
         await PostAsync(mona, "/admin/pages/edit", ("slug", "spam"), ("title", "Spam"), ("body", "Buy"), ("readers", "Everybody"));
@@ -350,6 +352,7 @@ public sealed class RewindTests(MariaDbStage ring)
                 board.Look.HidesName,
                 board.Look.Accent,
                 board.Look.Css,
+                await ada.CallAsync("GET settings/robots"),
                 string.Join(' ', board.Look.Links),
                 string.Join(' ', board.Look.Pages),
                 string.Join(' ', board.Entry.OwnQuestions),

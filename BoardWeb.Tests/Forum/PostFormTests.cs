@@ -52,7 +52,7 @@ public sealed class PostFormTests
         string[] parts =
         [
             Excerpt.Of(text[..Excerpt.SourceLength]).Text,
-            Spoilers.BeginningOf(text, 200),
+            PostContent.Of(MarkdownText.ToHtml(Spoilers.Remove(text))).Text,
             PostRules.Quote("Ann", text),
             Excerpt.PlainText($"{text} {new string('*', 5000)}"),
             folded.QuerySelector(".folded > summary")!.TextContent,

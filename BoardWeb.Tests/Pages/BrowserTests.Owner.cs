@@ -328,6 +328,7 @@ public sealed partial class BrowserTests
             "/admin/pages/edit?of=imprint",
             "/admin/appearance/links",
             "/admin/appearance/css",
+            "/settings/robots",
             "/admin/languages",
             "/admin/languages/en",
             "/admin/inbox",

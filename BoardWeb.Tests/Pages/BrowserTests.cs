@@ -195,6 +195,24 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         Assert.Empty(_faults);
     }
 
+    [Fact]
+    public async Task A_guests_stored_copy_gets_live_posts_and_the_offer_to_reload_replaces_it()
+    {
+        var topic = await ring.TopicAsync();
+        var page = await OpenAsync(ring.A);
+        await page.GotoAsync("/help");
+        var stored = await page.EvaluateAsync<string>($"fetch('/t/{topic}').then(answer => answer.text())");
+        await page.GotoAsync($"/t/{topic}");
+        var position = (await page.Locator("#posts[data-connected=yes]").GetAttributeAsync("data-after"))!;
+        Assert.Contains(position, stored, StringComparison.Ordinal);
+        using var http = ring.Admin(ring.A);
+        (await http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "Live" })).EnsureSuccessStatusCode();
+        await Assertions.Expect(page.Locator("article.post")).ToHaveCountAsync(2);
+        await page.EvaluateAsync("import(document.querySelector('[src^=\"/js/board.js\"]').src).then(board => board.offerReload(arrived))");
+        await page.RunAndWaitForRequestAsync(() => page.ClickAsync("#arrived button"), r => r.ResourceType == "fetch" && r.Url == page.Url);
+        await Assertions.Expect(page.Locator("#posts")).Not.ToHaveAttributeAsync("data-after", position);
+    }
+
     /// <summary>Counts all bytes that a first visit transfers, after compression.</summary>
     [Fact]
     public async Task A_page_of_fifty_posts_is_small_without_layout_shifts_and_blocking_scripts()

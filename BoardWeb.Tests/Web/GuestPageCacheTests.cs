@@ -33,7 +33,7 @@ public sealed class GuestPageCacheTests(MariaDbStage ring)
             Assert.EndsWith("</html>", text.TrimEnd(), StringComparison.Ordinal);
             Assert.Equal(encoding == "identity" ? "" : encoding, string.Join(' ', answer.Content.Headers.ContentEncoding));
             Assert.Contains("Accept-Encoding", answer.Headers.Vary);
-            Assert.Equal("no-store", answer.Headers.CacheControl!.ToString());
+            Assert.Equal("no-cache", answer.Headers.CacheControl!.ToString());
             if (encoding != "identity")
                 Assert.True(bytes < text.Length / 3, $"{bytes} of {text.Length}");
         }
@@ -157,6 +157,40 @@ public sealed class GuestPageCacheTests(MariaDbStage ring)
             Assert.Equal(name, (await member.GoAsync($"/t/{topic}")).QuerySelector(".me")!.TextContent);
         }
         Assert.NotNull((await member.GoAsync($"/t/{topic}")).QuerySelector("#reply"));
+    }
+
+    [Theory]
+    [InlineData("gzip")]
+    [InlineData("identity")]
+    public async Task Links_to_the_posts_of_a_topic_share_one_page_and_keep_their_previews_and_return_addresses(string encoding)
+    {
+        var topic = await ring.TopicAsync("Fähre");
+        using var guest = Guest();
+        using var there = Guest(ring.B);
+        using var admin = ring.Admin(ring.A);
+        guest.DefaultRequestHeaders.Host = there.DefaultRequestHeaders.Host = "localhost";
+        var (first, link) = (await LinkToReplyAsync("One"), "");
+        (string Text, HttpResponseMessage Answer, long) shared = default;
+        await Wait.UntilAsync(
+            async () =>
+            {
+                link = await LinkToReplyAsync("Two");
+                await ReadAsync(guest, first, encoding);
+                shared = await ReadAsync(guest, link, encoding);
+                return shared.Answer.Headers.Age is not null;
+            },
+            "the first request for a link gets a cached page"
+        );
+        Assert.Contains("og:description\" content=\"administrator: Two\"", shared.Text, StringComparison.Ordinal);
+        Assert.Contains($"/signin?returnUrl={Uri.EscapeDataString(link)}\"", shared.Text, StringComparison.Ordinal);
+        await ring.StepAsync();
+        Assert.Equal((await ReadAsync(there, link)).Answer.Headers.ETag, shared.Answer!.Headers.ETag);
+
+        async Task<string> LinkToReplyAsync(string body)
+        {
+            var post = await ReadJsonAsync(await admin.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body }));
+            return $"{TopicAddress.Of(topic, "Fähre")}?at={post.GetProperty("id")}";
+        }
     }
 
     [Fact]

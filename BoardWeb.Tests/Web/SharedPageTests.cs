@@ -137,6 +137,27 @@ public sealed class SharedPageTests
         Assert.Equal("new", (await site.GetAsync()).Text);
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_crawler_cannot_push_a_page_out_and_its_own_pages_leave(int requestsForEach)
+    {
+        await using var site = await Site.StartAsync();
+        site.Finish();
+        await site.VisitAsync("/", times: 2);
+        site.Text = new('x', 900_000);
+        for (var page = 0; page < 45; page++)
+            await site.VisitAsync($"/?page={page}", requestsForEach);
+        Assert.Equal(0, await site.VisitAsync("/"));
+        Assert.Equal(1, await site.VisitAsync("/?page=35"));
+
+        site.Time.Advance(3 * GuestPageCache.MaxAge);
+        await site.VisitAsync("/?popular", times: 2);
+        for (var page = 0; page < 8; page++)
+            await site.VisitAsync($"/?other={page}");
+        Assert.Equal(0, await site.VisitAsync("/?popular"));
+    }
+
     /// <summary>A site with one page, which is only finished when the test allows it.</summary>
     private sealed class Site : IGuestPageVersions, IAsyncDisposable
     {
@@ -192,6 +213,15 @@ public sealed class SharedPageTests
         {
             using var answer = await _http.GetAsync("/", cancel);
             return (answer.StatusCode, await answer.Content.ReadAsStringAsync(cancel));
+        }
+
+        /// <returns>How often the page was rendered.</returns>
+        public async Task<int> VisitAsync(string address, int times = 1)
+        {
+            var before = Renderings;
+            for (var i = 0; i < times; i++)
+                await _http.GetByteArrayAsync(address);
+            return Renderings - before;
         }
 
         public Task HasAsync(int requests, int renderings) =>

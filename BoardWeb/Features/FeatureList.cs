@@ -6,6 +6,7 @@ internal static class FeatureList
     public static readonly IReadOnlyList<Feature> All =
     [
         new Previews.PreviewsFeature(),
+        new Robots.RobotsFeature(),
         new Polls.PollsFeature(),
         new Answers.AnswersFeature(),
         new Reactions.ReactionsFeature(),

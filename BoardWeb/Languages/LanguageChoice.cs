@@ -134,7 +134,7 @@ public static class LanguageChoice
 
     /// <summary>True for pages, feeds and live streams. Styles, scripts and files are the same in all languages.</summary>
     private static bool DependsOnLanguage(HttpContext context) =>
-        context.Response.StatusCode == StatusCodes.Status304NotModified
+        context.Response is { StatusCode: StatusCodes.Status304NotModified, ContentType: null }
             ? context.Request.Path.Value!.EndsWith("/feed", StringComparison.Ordinal)
             : context.Response.ContentType is { } type
                 && (

@@ -15,6 +15,9 @@ public static class Times
 
     public static string Format(DateTimeOffset time) => time.UtcDateTime.ToString(T["Format.Time"], CultureInfo.CurrentCulture);
 
+    /// <summary>True while pages show its age instead of its date.</summary>
+    public static bool IsRecent(DateTimeOffset time, DateTimeOffset now) => (now - time).TotalDays < RecentDays;
+
     /// <summary>How long ago something happened, for narrow columns: "now", "3 min", "5 h", "2 d", then the date.</summary>
     public static string Ago(DateTimeOffset time, DateTimeOffset now) =>
         (now - time) switch

@@ -2,11 +2,13 @@ using System.Text.RegularExpressions;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages;
 
 /// <summary>A page that an administrator wrote.</summary>
+[GuestPage(IsKept = false)]
 public sealed partial class FreePageModel(ChangeFeed feed, BoardSettingsReader settings, AppearanceTexts texts, MarkdownText markdown)
     : BoardPage
 {

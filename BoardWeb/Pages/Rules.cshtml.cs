@@ -1,10 +1,12 @@
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages;
 
 /// <summary>The rules of the board.</summary>
+[GuestPage(IsKept = false)]
 public sealed class RulesModel(BoardRules rules) : BoardPage
 {
     /// <summary>The rules as HTML.</summary>

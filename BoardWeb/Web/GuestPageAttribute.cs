@@ -2,7 +2,11 @@ namespace Connect.BoardWeb.Web;
 
 /// <summary>Marks a page that all guests see alike, so that <see cref="GuestPageCache"/> can keep it.</summary>
 [AttributeUsage(AttributeTargets.Class)]
-public sealed class GuestPageAttribute : Attribute;
+public sealed class GuestPageAttribute : Attribute
+{
+    /// <summary>False if <see cref="IGuestPageVersions"/> does not know all that it shows. Then it only gets a tag.</summary>
+    public bool IsKept { get; set; } = true;
+}
 
 /// <summary>Knows what the pages for guests show.</summary>
 public interface IGuestPageVersions

@@ -1,10 +1,8 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.IO.Compression;
 using System.Net.Mime;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Changes;
-using Connect.BoardWeb.Languages;
+using Connect.BoardWeb.Web.Fragments;
 using Connect.Node.Database;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.ResponseCompression;
@@ -15,7 +13,8 @@ namespace Connect.BoardWeb.Web;
 /// <summary>
 /// Keeps pages for guests, compressed, until something on them changes (<see cref="IGuestPageVersions"/>). If many people request an
 /// outdated page, the first request renders it, and the others wait for the result. They also share redirects and 404 responses, which are
-/// not kept. Users who have signed in or just posted always get a new page (docs/adr/0027).
+/// not kept. Users who have signed in or just posted always get a new page (docs/adr/0027). A guest who has the page already gets 304,
+/// after the same checks (<see cref="PageTag"/>).
 /// </summary>
 public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider time)
 {
@@ -24,13 +23,6 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
 
     /// <summary>How long a page can take, and how long other requests wait for it. A silent server fails it earlier.</summary>
     private static readonly TimeSpan Deadline = BoardDatabase.Patience;
-
-    /// <summary>The maximum size of all pages and of one page.</summary>
-    private const int MaxBytes = 32 * 1024 * 1024,
-        MaxPageBytes = 1024 * 1024;
-
-    /// <summary>The size of a page without its text and address.</summary>
-    private const int EntryBytes = 1024;
 
     /// <summary>The compressed media types. Streams are not compressed, because events would wait until a block is full.</summary>
     private static readonly string[] CompressedTypes =
@@ -46,11 +38,11 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
         MediaTypeNames.Image.Svg,
     ];
 
-    private readonly Cache<string, Page> _pages = new(MaxBytes) { SizeOf = page => EntryBytes + (2 * page.Key.Length) + page.Body.Length };
+    private readonly GuestPageStore _pages = new(time);
 
     /// <summary>The pages that a request is rendering now. The result is null if it cannot be shared. Then the next request renders the
     /// page.</summary>
-    private readonly ConcurrentDictionary<string, Task<Page?>> _renderings = new();
+    private readonly ConcurrentDictionary<string, Task<GuestPage?>> _renderings = new();
 
     public static void Add(IServiceCollection services)
     {
@@ -73,29 +65,29 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
         RequestArrival.Use(app);
         // Cached pages need no share. Others get it before they are begun, so that no guest waits for the turn of another one.
         ClientShares.Use(app);
-        app.UseWhen(
-            context => context.Features.Get<WantedPage>() is not null,
-            // Compress before caching. The outer middleware compresses all other responses, and skips what is already compressed.
-            branch => branch.Use(cache.AnswerAsync).UseResponseCompression()
-        );
+        app.UseWhen(context => context.Features.Get<WantedPage>() is not null, branch => branch.Use(cache.AnswerAsync));
     }
 
     private Task SendKnownAsync(HttpContext context, RequestDelegate next)
     {
-        if (context.GetEndpoint()?.Metadata.GetMetadata<GuestPageAttribute>() is not null && IsForAllGuests(context))
-            return SendToGuestAsync(context, next);
+        if (context.GetEndpoint()?.Metadata.GetMetadata<GuestPageAttribute>() is { } page && IsForAllGuests(context))
+            return SendToGuestAsync(context, next, page.IsKept);
         // The error page passes here with the same context.
         if (context.Features.Get<WantedPage>() is not null)
             context.Features.Set<WantedPage>(null);
         return next(context);
     }
 
-    private async Task SendToGuestAsync(HttpContext context, RequestDelegate next)
+    private async Task SendToGuestAsync(HttpContext context, RequestDelegate next, bool isKept)
     {
-        var wanted = new WantedPage(KeyOf(context.Request), time.GetTimestamp(), await versions.NowAsync(context));
-        if (_pages.Last(wanted.Key) is { } page && IsCurrent(page, wanted))
+        var wanted = new WantedPage(context.Request)
         {
-            await page.SendAsync(context, time.GetElapsedTime(page.Begun));
+            Asked = time.GetTimestamp(),
+            Version = isKept ? await versions.NowAsync(context) : null,
+        };
+        if (Find(context, wanted) is { } page)
+        {
+            await page.SendAsync(context, wanted, time.GetElapsedTime(page.Begun));
             return;
         }
         context.Features.Set(wanted);
@@ -105,20 +97,25 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
     private async Task AnswerAsync(HttpContext context, RequestDelegate next)
     {
         var wanted = context.Features.GetRequiredFeature<WantedPage>();
-        // The wait for the client's share has its own limit, and does not count for the deadline.
-        var (key, version, asked) = (wanted.Key, wanted.Version, time.GetTimestamp());
-        var (page, hasFailed) = (_pages.Last(key), false);
-        while (page is null || !IsCurrent(page, wanted))
+        if (wanted.Version is null)
         {
-            var result = new TaskCompletionSource<Page?>(TaskCreationOptions.RunContinuationsAsynchronously);
+            await (await RenderAsync(context, next, wanted)).SendAsync(context, wanted, age: null);
+            return;
+        }
+        // The wait for the client's share has its own limit, and does not count for the deadline.
+        var (key, asked) = (wanted.Key, time.GetTimestamp());
+        var (page, hasFailed) = (Find(context, wanted), false);
+        while (page is null || !Answers(page, context, wanted))
+        {
+            var result = new TaskCompletionSource<GuestPage?>(TaskCreationOptions.RunContinuationsAsynchronously);
             var rendering = _renderings.GetOrAdd(key, result.Task);
             if (rendering == result.Task)
             {
                 // Another request may have finished the page since the first look.
-                page = _pages.Last(key);
-                if (page is null || !IsCurrent(page, wanted))
+                page = Find(context, wanted);
+                if (page is null)
                 {
-                    await RenderAsync(context, next, key, version, result);
+                    await ShareAsync(context, next, wanted, result);
                     return;
                 }
                 End(key, result, page);
@@ -136,21 +133,29 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
                 }
             }
         }
-        await page.SendAsync(context, time.GetElapsedTime(page.Begun));
+        await page.SendAsync(context, wanted, time.GetElapsedTime(page.Begun));
+    }
+
+    private GuestPage? Find(HttpContext context, WantedPage wanted)
+    {
+        if (wanted.KeyOfLinks is { } key && _pages.Find(key) is { } linked && linked.IsFor(wanted.At) && Answers(linked, context, wanted))
+            return linked;
+        return _pages.Find(wanted.Key) is { } page && Answers(page, context, wanted) ? page : null;
     }
 
     /// <summary>A page that was begun after the request contains everything that it must see, even if it has changed again.</summary>
-    private bool IsCurrent(Page known, WantedPage wanted) =>
-        known.Begun > wanted.Asked || (known.Version.Equals(wanted.Version) && time.GetElapsedTime(known.Begun) < MaxAge);
+    private bool Answers(GuestPage known, HttpContext context, WantedPage wanted) =>
+        (known.Begun > wanted.Asked || (Equals(known.Version, wanted.Version) && time.GetElapsedTime(known.Begun) < MaxAge))
+        && known.CanAnswer(context.Request);
 
-    private void End(string key, TaskCompletionSource<Page?> result, Page? page)
+    private void End(string key, TaskCompletionSource<GuestPage?> result, GuestPage? page)
     {
         _renderings.TryRemove(key, out _);
         result.SetResult(page);
     }
 
     /// <summary>Waits for the page that another request renders.</summary>
-    private async Task<Page?> WaitAsync(Task<Page?> rendering, long asked, CancellationToken cancel)
+    private async Task<GuestPage?> WaitAsync(Task<GuestPage?> rendering, long asked, CancellationToken cancel)
     {
         var left = Deadline - time.GetElapsedTime(asked);
         try
@@ -165,25 +170,13 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
 
     /// <summary>Renders the page for this request and for all that wait for it. First into memory, so that neither a slow client nor one
     /// that disconnects affects the others.</summary>
-    private async Task RenderAsync(
-        HttpContext context,
-        RequestDelegate next,
-        string key,
-        object version,
-        TaskCompletionSource<Page?> result
-    )
+    private async Task ShareAsync(HttpContext context, RequestDelegate next, WantedPage wanted, TaskCompletionSource<GuestPage?> result)
     {
-        Page? page = null;
-        var body = new MemoryStream();
+        var key = wanted.Key;
+        GuestPage page;
         try
         {
-            var begun = time.GetTimestamp();
-            await RenderAsync(context, next, body);
-            var response = context.Response;
-            if (IsShared(response.StatusCode) && StringValues.IsNullOrEmpty(response.Headers.SetCookie))
-                page = new(key, response.StatusCode, body.ToArray(), [.. response.Headers], version, begun);
-            if (page is { Status: StatusCodes.Status200OK, Body.Length: <= MaxPageBytes })
-                _pages.Put(key, page);
+            page = await RenderAsync(context, next, wanted);
         }
         catch (Exception e)
         {
@@ -192,15 +185,26 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
             _ = result.Task.Exception; // marks it as observed, because nobody may be waiting
             throw;
         }
-        End(key, result, page);
-        if (page is not null)
-            await page.SendAsync(context, age: null);
-        else if (body.Length > 0)
-            await context.Response.Body.WriteAsync(body.GetBuffer().AsMemory(0, (int)body.Length), context.RequestAborted);
+        var isShared = IsShared(page.Status) && StringValues.IsNullOrEmpty(context.Response.Headers.SetCookie);
+        if (isShared && page.Status == StatusCodes.Status200OK)
+            _pages.Keep(page.IsFor(wanted.At) ? wanted.KeyOfLinks! : key, page);
+        End(key, result, isShared ? page : null);
+        await page.SendAsync(context, wanted, age: null);
     }
 
-    private async Task RenderAsync(HttpContext context, RequestDelegate next, MemoryStream body)
+    private async Task<GuestPage> RenderAsync(HttpContext context, RequestDelegate next, WantedPage wanted)
     {
+        var begun = time.GetTimestamp();
+        await using var body = new PageBuffer();
+        await WriteAsync(context, next, body);
+        return new(context, wanted, body.Written) { Version = wanted.Version, Begun = begun };
+    }
+
+    /// <summary>Writes the plain text of the page, because its tag is made from that.</summary>
+    private async Task WriteAsync(HttpContext context, RequestDelegate next, PageBuffer body)
+    {
+        var encodings = context.Request.Headers.AcceptEncoding;
+        context.Request.Headers.AcceptEncoding = default;
         var (client, left) = (context.Features.GetRequiredFeature<IHttpResponseBodyFeature>(), context.RequestAborted);
         using var limit = new CancellationTokenSource(Deadline, time);
         var memory = new StreamResponseBodyFeature(body);
@@ -219,6 +223,7 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
         {
             context.Features.Set(client);
             context.RequestAborted = left;
+            context.Request.Headers.AcceptEncoding = encodings;
         }
     }
 
@@ -231,52 +236,9 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
                 or StatusCodes.Status404NotFound;
 
     private static bool IsForAllGuests(HttpContext context) =>
-        HttpMethods.IsGet(context.Request.Method)
-        && context.User.Identity is not { IsAuthenticated: true }
-        && StringValues.IsNullOrEmpty(context.Request.Headers.Authorization)
+        (HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method))
+        && PageTag.IsGuest(context)
         && !context.Request.Cookies.ContainsKey(LastWrite.Cookie)
         // The session has just ended. The response deletes its cookie, so it cannot be shared with those who would wait for it.
         && StringValues.IsNullOrEmpty(context.Response.Headers.SetCookie);
-
-    private static string KeyOf(HttpRequest request) =>
-        string.Join(
-            '\n',
-            Language.Edition,
-            request.Headers.AcceptEncoding.ToString(),
-            request.Scheme,
-            request.Host.Value,
-            request.PathBase + request.Path,
-            request.QueryString.Value
-        );
-
-    /// <param name="Asked">When the request arrived, as a timestamp.</param>
-    private sealed record WantedPage(string Key, long Asked, object Version);
-
-    /// <summary>A rendered page, or a response without a body.</summary>
-    /// <param name="Version">As of <see cref="IGuestPageVersions"/>, before the page was begun.</param>
-    /// <param name="Begun">When rendering began, as a timestamp.</param>
-    private sealed record Page(
-        string Key,
-        int Status,
-        byte[] Body,
-        KeyValuePair<string, StringValues>[] Headers,
-        object Version,
-        long Begun
-    )
-    {
-        /// <param name="age">Null if the page was rendered for this request.</param>
-        public async Task SendAsync(HttpContext context, TimeSpan? age)
-        {
-            var response = context.Response;
-            response.StatusCode = Status;
-            foreach (var (name, value) in Headers)
-                response.Headers[name] = value;
-            if (age is { } known)
-                response.Headers.Age = ((long)known.TotalSeconds).ToString(CultureInfo.InvariantCulture);
-            if (Body.Length == 0)
-                return; // the error page comes later (ErrorResponses)
-            response.ContentLength = Body.Length;
-            await response.Body.WriteAsync(Body, context.RequestAborted);
-        }
-    }
 }

@@ -6,6 +6,8 @@ public static class SettingKinds
     public const string Channels = "board-channels",
         Started = "board-started",
         Previews = "board-previews",
+        Robots = "board-robots",
+        NoAiCrawlers = "board-no-ai",
         FileSize = "board-file-size",
         FilesPerDay = "board-file-day",
         FileTotal = "board-file-total",
@@ -30,6 +32,13 @@ public static class SettingKinds
                 Log = d => d.IsEmpty ? Line.Of("Previews.LogOff") : Line.Of("Previews.LogOn"),
                 Undo = Undo.Plain,
                 Question = _ => Line.Of("Previews.AskUndo"),
+            },
+            // Crawlers are only asked, so these two change no right.
+            new(Robots, Right.ChangeSettings, Values.Text) { Log = _ => Line.Of("Robots.LogRules"), Undo = Undo.Plain },
+            new(NoAiCrawlers, Right.ChangeSettings, Values.Text)
+            {
+                Log = d => d.IsYes ? Line.Of("Robots.LogAiBlocked") : Line.Of("Robots.LogAiAllowed"),
+                Undo = Undo.Plain,
             },
             FileLimit(FileSize, Line.Word("Space.Largest"), " MB"),
             FileLimit(FilesPerDay, Line.Word("Space.PerDay"), " MB"),

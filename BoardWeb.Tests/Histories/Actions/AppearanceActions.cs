@@ -34,6 +34,15 @@ internal static class AppearanceActions
     }
 
     [Action(1)]
+    public static async Task ChangeRobots(Scene s)
+    {
+        s.Changes("/robots.txt", "/settings/robots");
+        await s.SendAsync(s.Administrator, $"PATCH /api/v1/settings/robots", ("rules", ""), ("blockAiCrawlers", s.Chance()));
+        await s.SendAsync(s.Administrator, $"POST /settings/robots?handler=rules", ("rules", $"Crawl-delay: {s.Number(100)}"));
+        await s.SendAsync(s.Administrator, $"POST /settings/robots?handler=ai", ("blockAiCrawlers", s.Chance()));
+    }
+
+    [Action(1)]
     public static async Task ChangeLinks(Scene s)
     {
         s.Changes("/");

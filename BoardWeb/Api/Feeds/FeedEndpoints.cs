@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.ServiceModel.Syndication;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Settings;
@@ -6,9 +5,9 @@ using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Web;
 using Connect.Node.Files;
 using Connect.Node.Settings;
-using Microsoft.Net.Http.Headers;
 
 namespace Connect.BoardWeb.Api.Feeds;
 
@@ -139,12 +138,7 @@ public static class FeedEndpoints
             Items = all,
         };
         feed.Links.Add(SyndicationLink.CreateSelfLink(new Uri(root, address + "/feed"), "application/atom+xml"));
-        var bytes = XmlOutput.Of(new Atom10FeedFormatter(feed).WriteTo);
-        return Results.Bytes(
-            bytes,
-            "application/atom+xml; charset=utf-8",
-            entityTag: new EntityTagHeaderValue($"\"{Convert.ToHexString(SHA256.HashData(bytes))}\"")
-        );
+        return PageTag.Document(XmlOutput.Of(new Atom10FeedFormatter(feed).WriteTo), "application/atom+xml; charset=utf-8");
     }
 
     /// <summary>The public URL of the board; without a setting, the URL of the request.</summary>

@@ -1,15 +1,16 @@
 using System.Globalization;
 using System.Xml.Linq;
-using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Languages;
+using Connect.BoardWeb.Web;
 using Connect.Node.Database;
 using Connect.Node.Settings;
 
 namespace Connect.BoardWeb.Api.Feeds;
 
 /// <summary>
-/// <c>/robots.txt</c> and <c>/sitemap.xml</c> for search engines. There is a sitemap for each month since the first topic. Ids start with
+/// <c>/sitemap.xml</c> for search engines. There is a sitemap for each month since the first topic. Ids start with
 /// their time, so the topics of a month are found by key.
 /// </summary>
 public static class Sitemaps
@@ -22,22 +23,14 @@ public static class Sitemaps
 
     public static void MapSitemaps(this WebApplication app)
     {
-        app.MapGet("/robots.txt", Robots).ExcludeFromDescription();
         app.MapGet("/sitemap.xml", IndexAsync).ExcludeFromDescription();
         app.MapGet("/sitemap/{month}.xml", MonthAsync).ExcludeFromDescription();
     }
 
-    private static IResult Robots(HttpContext context, NodeSettings settings, BoardSettingsReader board) =>
-        Results.Text(
-            board.Current.Entry.MembersOnly
-                ? "User-agent: *\nDisallow: /\n"
-                : "User-agent: *\nDisallow: /account\nDisallow: /moderation\nDisallow: /search\nDisallow: /signin\nDisallow: /signup\n"
-                    + $"Sitemap: {new Uri(FeedEndpoints.RootOf(context, settings), "/sitemap.xml")}\n"
-        );
-
     private static async Task<IResult> IndexAsync(
         HttpContext context,
         TopicDirectory directory,
+        PublicTopics topics,
         NodeSettings settings,
         TimeProvider time,
         CancellationToken cancel
@@ -48,14 +41,16 @@ public static class Sitemaps
         List<XElement> maps = [];
         if (first is not null)
         {
-            var began = Uuid7.TimeOf(first.Value).UtcDateTime;
-            for (var month = new DateTime(began.Year, began.Month, 1); month <= time.GetUtcNow().UtcDateTime; month = month.AddMonths(1))
-                maps.Add(
-                    new(
-                        Schema + "sitemap",
-                        new XElement(Schema + "loc", new Uri(root, $"/sitemap/{month.ToString(Month, CultureInfo.InvariantCulture)}.xml"))
-                    )
-                );
+            var (began, now) = (Uuid7.TimeOf(first.Value).UtcDateTime, time.GetUtcNow());
+            for (
+                var month = new DateTimeOffset(began.Year, began.Month, 1, 0, 0, 0, TimeSpan.Zero);
+                month <= now;
+                month = month.AddMonths(1)
+            )
+            {
+                var address = new Uri(root, $"/sitemap/{month.ToString(Month, CultureInfo.InvariantCulture)}.xml");
+                maps.Add(Entry("sitemap", address, await topics.ChangedAsync(month, cancel)));
+            }
         }
         return Xml(new(Schema + "sitemapindex", maps));
     }
@@ -64,6 +59,7 @@ public static class Sitemaps
         string month,
         HttpContext context,
         TopicDirectory directory,
+        PublicTopics topics,
         NodeSettings settings,
         CancellationToken cancel
     )
@@ -78,22 +74,20 @@ public static class Sitemaps
             ) || begin.Year is < 1970 or > 9000
         )
             return Results.NotFound();
-        var table = await directory.CurrentAsync(cancel);
-        var topics = table.Between(Viewer.Guest, Uuid7.LowestAt(begin), Uuid7.LowestAt(begin.AddMonths(1)));
+        await directory.CurrentAsync(cancel);
         var root = FeedEndpoints.RootOf(context, settings);
+        var found = (await topics.OfAsync(begin, cancel)).Take(MaxAddresses);
         return Xml(
-            new(
-                Schema + "urlset",
-                topics
-                    .OrderBy(t => t.Id)
-                    .Take(MaxAddresses)
-                    .Select(t => new XElement(
-                        Schema + "url",
-                        new XElement(Schema + "loc", new Uri(root, TopicAddress.Of(t.Id, t.Title)).AbsoluteUri)
-                    ))
-            )
+            new(Schema + "urlset", found.Select(t => Entry("url", new(root, TopicAddress.Of(t.Topic.Id, t.Topic.Title)), t.Changed)))
         );
     }
 
-    private static IResult Xml(XElement root) => Results.Bytes(XmlOutput.Of(root.WriteTo), "application/xml; charset=utf-8");
+    private static XElement Entry(string name, Uri address, DateTimeOffset? changed) =>
+        new(
+            Schema + name,
+            new XElement(Schema + "loc", address.AbsoluteUri),
+            changed is { } time ? new XElement(Schema + "lastmod", Times.Iso(time)) : null
+        );
+
+    private static IResult Xml(XElement root) => PageTag.Document(XmlOutput.Of(root.WriteTo), "application/xml; charset=utf-8");
 }

@@ -14,6 +14,8 @@ public sealed record Answered(Guid Topic, Guid Post) : TopicDetail
 {
     public override void AddTo(HtmlBuilder html) =>
         html.Add($"<a class=\"badge answered\" rel=\"nofollow\" href=\"/t/{Topic}?at={Post}#p-{Post}\">{T["Answers.Answered"]}</a>");
+
+    public override Guid? AcceptedAnswer => Post;
 }
 
 /// <summary>Reads the answers of topics. It knows from memory which topics ever had one, so all others cost no query.</summary>

@@ -1,9 +1,11 @@
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Web;
 
 namespace Connect.BoardWeb.Features.Help;
 
 /// <summary>The list of all pages of the help.</summary>
+[GuestPage(IsKept = false)]
 public sealed class HelpIndexModel : BoardPage
 {
     public IReadOnlyList<(string Readers, List<HelpArticle> Articles)> Groups { get; private set; } = [];

@@ -1,10 +1,12 @@
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Features.Help;
 
 /// <summary>One page of the help.</summary>
+[GuestPage(IsKept = false)]
 public sealed class HelpPageModel : BoardPage
 {
     public HelpArticle Article { get; private set; } = null!;

@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using Connect.BoardWeb.Data;
 using Markdig.Helpers;
 using Markdig.Syntax;
 using Markdig.Syntax.Inlines;
@@ -43,10 +42,6 @@ public static partial class Spoilers
     /// <summary>For the beginning of a text: removes a spoiler whose end may have been cut off.</summary>
     public static string RemoveUnfinished(string beginning) =>
         MayBeIn(beginning) ? Possible().Replace(beginning, found => found.Groups["end"].Success ? found.Value : Placeholder) : beginning;
-
-    /// <summary>The first characters of a text in Markdown, without spoilers. The rest is not parsed.</summary>
-    public static string BeginningOf(string body, int length) =>
-        Remove(body.Length > length ? RemoveUnfinished(UserText.Cut(body, length)) : body);
 
     /// <summary>False if a text has no spoiler. This is faster than parsing it.</summary>
     internal static bool MayBeIn(string body) =>

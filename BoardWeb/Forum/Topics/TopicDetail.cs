@@ -8,6 +8,9 @@ public abstract record TopicDetail
 {
     /// <summary>Writes it after the title in a list.</summary>
     public abstract void AddTo(HtmlBuilder html);
+
+    /// <summary>The post that answers the topic, if this detail says so. Search engines then get the topic as a question.</summary>
+    public virtual Guid? AcceptedAnswer => null;
 }
 
 /// <summary>Gives topics their <see cref="TopicView.Details"/>. A feature registers it as a service.</summary>

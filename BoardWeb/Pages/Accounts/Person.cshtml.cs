@@ -10,6 +10,7 @@ using Connect.BoardWeb.Pages.Administration;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Activity;
 using Connect.BoardWeb.Reading.Search;
+using Connect.BoardWeb.Web;
 using Microsoft.AspNetCore.Mvc;
 using Microsoft.AspNetCore.Mvc.RazorPages;
 
@@ -19,6 +20,7 @@ namespace Connect.BoardWeb.Pages.Accounts;
 /// The profile of a user with what they wrote. The address contains the id or the name. It also gets the forms of the
 /// <see cref="PersonPanel"/>.
 /// </summary>
+[GuestPage(IsKept = false)]
 public sealed class PersonModel(
     AccountReader accounts,
     BoardSearch search,

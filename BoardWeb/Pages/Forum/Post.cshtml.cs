@@ -5,6 +5,7 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
+using Connect.BoardWeb.Web;
 using Connect.Node.Files;
 using Microsoft.AspNetCore.Html;
 using Microsoft.AspNetCore.Mvc;
@@ -14,6 +15,7 @@ namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>A post with its history, and the actions that the user can take.</summary>
 [TakesFiles]
+[GuestPage(IsKept = false)]
 public sealed class PostModel(
     PostReader posts,
     PostHistory history,

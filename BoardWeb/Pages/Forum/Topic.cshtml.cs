@@ -1,11 +1,11 @@
 using System.Diagnostics;
-using Connect.BoardWeb.Api.Feeds;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Reading.Live;
@@ -13,7 +13,6 @@ using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Web;
 using Connect.BoardWeb.Web.Fragments;
 using Connect.Node.Database;
-using Connect.Node.Settings;
 using Microsoft.AspNetCore.Mvc;
 
 namespace Connect.BoardWeb.Pages.Forum;
@@ -29,7 +28,7 @@ public sealed class TopicModel(
     ReadMarks marks,
     ReadAccess access,
     StreamPositions positions,
-    NodeSettings settings
+    TimeProvider time
 ) : WritingPage, IShapedPage
 {
     private readonly long _began = Stopwatch.GetTimestamp();
@@ -55,9 +54,6 @@ public sealed class TopicModel(
 
     /// <summary>The first post in the address of this page; null on the first page and for all other addresses.</summary>
     public Guid? PageStart { get; private set; }
-
-    /// <summary>The public address of the board.</summary>
-    public Uri Root => FeedEndpoints.RootOf(HttpContext, settings);
 
     /// <summary>Tells the script of the page where live updates continue.</summary>
     public string SeenAttribute =>
@@ -220,6 +216,8 @@ public sealed class TopicModel(
     {
         Shown = await pages.ReadAsync(topic, from, key, InReplyTo, User, cancel);
         InReplyTo = Shown.Answered?.Id;
+        // The latest topics would change the tag of each old page with each post in the channel.
+        Guid? before = Me is null && !Times.IsRecent(topic.LastActivity, time.GetUtcNow()) ? topic.LastPost : null;
         if (Shown.Channel is { } channel)
             More =
             [
@@ -227,7 +225,7 @@ public sealed class TopicModel(
                     await topics.RecentAsync(
                         channel.Id,
                         User,
-                        null,
+                        before,
                         User.MayIn(Right.ReadHidden, channel.Id) ? MaxRead : MaxMore + 1,
                         cancel
                     )

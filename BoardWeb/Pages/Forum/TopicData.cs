@@ -1,57 +1,159 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Encodings.Web;
 using System.Text.Json;
-using System.Text.Json.Nodes;
+using System.Text.Unicode;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
-using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Languages;
 
 namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>
-/// Structured data for search engines: <c>DiscussionForumPosting</c> of schema.org as JSON-LD. The serializer escapes &lt; and &amp;, so no
-/// text can end the script element. Browsers do not run it.
+/// Structured data for search engines, as JSON-LD: a <c>QAPage</c> for the first page of a topic with an accepted answer, else a
+/// <c>DiscussionForumPosting</c> (developers.google.com/search/docs/appearance/structured-data, "discussion-forum" and "qapage").
 /// </summary>
-public static class TopicData
+public sealed class TopicData(Utf8JsonWriter json, TopicPage page, string root)
 {
-    /// <summary>The maximum number of characters of a post in this data. The full text is on the page.</summary>
-    private const int MaxText = 200;
+    /// <summary>The usual size of the data of a post without its text.</summary>
+    private const int PostBytes = 512;
 
-    public static string Json(TopicView topic, PostPage page, Uri root)
+    /// <summary>The encoder escapes &lt; and &amp;, so no text can end the script element. Browsers do not run it.</summary>
+    private static readonly JsonWriterOptions Options = new() { Encoder = JavaScriptEncoder.Create(UnicodeRanges.All) };
+
+    private readonly PostView? _first = page.Posts is { HasEarlier: false, Posts: [var first, ..] } ? first : null;
+    private readonly List<PostView> _replies = [.. page.Posts.Posts.Skip(page.Posts.HasEarlier ? 0 : 1).Where(IsShown)];
+
+    /// <summary>The replies on all pages. Placeholders on other pages count too.</summary>
+    private int ReplyCount =>
+        Math.Max(
+            _replies.Count,
+            (page.Positions?.Count ?? 0) - 1 - page.Posts.Posts.Count(post => post.IsDeleted && post.Id != _first?.Id)
+        );
+
+    /// <param name="page">As a guest gets it.</param>
+    public static async ValueTask<string> JsonAsync(HttpContext context, TopicPage page)
     {
-        var posts = page.Posts.Where(p => p is { IsDeleted: false, IsHeld: false }).ToList();
-        var first = page.HasEarlier ? null : posts.FirstOrDefault();
-        var data = new JsonObject
-        {
-            ["@context"] = "https://schema.org",
-            ["@type"] = "DiscussionForumPosting",
-            ["url"] = new Uri(root, topic.Address).AbsoluteUri,
-            ["headline"] = topic.Title,
-            ["text"] = first is null ? topic.Title : Spoilers.BeginningOf(first.ShownBody, MaxText),
-            ["author"] = Person(topic.Author, first is null ? null : new Uri(root, $"/u/{first.AuthorId}")),
-            ["datePublished"] = Times.Iso(topic.CreatedAt),
-            ["comment"] = new JsonArray([
-                .. posts
-                    .Where(p => p != first)
-                    .Select(p =>
-                        (JsonNode)
-                            new JsonObject
-                            {
-                                ["@type"] = "Comment",
-                                ["url"] = new Uri(root, $"/t/{topic.Id}?at={p.Id}#p-{p.Id}").ToString(),
-                                ["text"] = Spoilers.BeginningOf(p.ShownBody, MaxText),
-                                ["author"] = Person(p.Author, new Uri(root, $"/u/{p.AuthorId}")),
-                                ["datePublished"] = Times.Iso(p.CreatedAt),
-                            }
-                    ),
-            ]),
-        };
-        return data.ToJsonString(JsonSerializerOptions.Web);
+        var answer = await FindAnswerAsync(context, page);
+        var buffer = new ArrayBufferWriter<byte>(PostBytes + page.Posts.Posts.Sum(post => PostBytes + post.Body.Length));
+        using (var json = new Utf8JsonWriter(buffer, Options))
+            new TopicData(json, page, PageHead.Of(context).Root).Write(answer);
+        return Encoding.UTF8.GetString(buffer.WrittenSpan);
     }
 
-    private static JsonObject Person(string name, Uri? url)
+    private static bool IsShown(PostView? post) => post is { IsDeleted: false, IsHeld: false };
+
+    /// <summary>The first page shows it below the question, also if its place is on another page.</summary>
+    private static async ValueTask<PostView?> FindAnswerAsync(HttpContext context, TopicPage page)
     {
-        var person = new JsonObject { ["@type"] = "Person", ["name"] = name };
-        if (url is not null)
-            person["url"] = url.ToString();
-        return person;
+        if (page.Posts.HasEarlier || page.Topic.Details.Items.Max(detail => detail.AcceptedAnswer) is not { } id)
+            return null;
+        return page.Posts.Posts.FirstOrDefault(post => post.Id == id)
+            ?? await context.RequestServices.GetRequiredService<PostReader>().FindAsync(id, Viewer.Guest, context.RequestAborted);
+    }
+
+    private void Write(PostView? answer)
+    {
+        json.WriteStartObject();
+        json.WriteString("@context"u8, "https://schema.org"u8);
+        if (IsShown(answer) && IsShown(_first))
+        {
+            json.WriteString("@type"u8, "QAPage"u8);
+            json.WriteStartObject("mainEntity"u8);
+            WriteTopic("Question"u8, "name"u8);
+            WriteAnswers(answer!);
+            json.WriteEndObject();
+        }
+        else
+        {
+            WriteTopic("DiscussionForumPosting"u8, "headline"u8);
+            json.WriteNumber("commentCount"u8, ReplyCount);
+            WriteComments(_replies);
+        }
+        json.WriteEndObject();
+    }
+
+    /// <summary>On later pages, the address of the first one stands for the text.</summary>
+    private void WriteTopic(ReadOnlySpan<byte> type, ReadOnlySpan<byte> title)
+    {
+        var topic = page.Topic;
+        json.WriteString("@type"u8, type);
+        json.WriteString("url"u8, root + topic.Address);
+        json.WriteString(title, topic.Title);
+        if (page.Channel is { } channel)
+            json.WriteString("isPartOf"u8, $"{root}/c/{channel.Slug}");
+        if (IsShown(_first))
+        {
+            WritePost(_first!);
+            return;
+        }
+        WriteOrigin(topic.Author, topic.AuthorId, topic.CreatedAt);
+        if (page.Posts.HasEarlier)
+            return;
+        json.WriteString("text"u8, topic.Title);
+        json.WriteString("creativeWorkStatus"u8, "Deleted"u8);
+    }
+
+    /// <summary>A reply to an answer, or to one of its comments, is a comment of that answer.</summary>
+    private void WriteAnswers(PostView accepted)
+    {
+        var answerOf = new Dictionary<Guid, Guid> { [accepted.Id] = accepted.Id };
+        foreach (var reply in _replies)
+            answerOf.TryAdd(reply.Id, reply.RepliesTo is { } to ? answerOf.GetValueOrDefault(to.Post, reply.Id) : reply.Id);
+        var comments = _replies.Where(reply => answerOf[reply.Id] != reply.Id).ToLookup(reply => answerOf[reply.Id]);
+        var commentCount = comments.Sum(some => some.Count());
+        json.WriteNumber("answerCount"u8, ReplyCount - commentCount);
+        json.WriteNumber("commentCount"u8, commentCount);
+        json.WritePropertyName("acceptedAnswer"u8);
+        WriteReply("Answer"u8, accepted, [.. comments[accepted.Id]]);
+        json.WriteStartArray("suggestedAnswer"u8);
+        foreach (var other in _replies.Where(reply => reply.Id != accepted.Id && answerOf[reply.Id] == reply.Id))
+            WriteReply("Answer"u8, other, [.. comments[other.Id]]);
+        json.WriteEndArray();
+    }
+
+    private void WriteComments(IReadOnlyList<PostView> comments)
+    {
+        json.WriteStartArray("comment"u8);
+        foreach (var comment in comments)
+            WriteReply("Comment"u8, comment, []);
+        json.WriteEndArray();
+    }
+
+    private void WriteReply(ReadOnlySpan<byte> type, PostView post, PostView[] comments)
+    {
+        json.WriteStartObject();
+        json.WriteString("@type"u8, type);
+        json.WriteString("url"u8, root + post.Address);
+        WritePost(post);
+        if (comments.Length > 0)
+            WriteComments(comments);
+        json.WriteEndObject();
+    }
+
+    private void WritePost(PostView post)
+    {
+        WriteOrigin(post.Author, post.AuthorId, post.CreatedAt);
+        if (post.State.EditedAt is { } edited)
+            json.WriteString("dateModified"u8, Times.Iso(edited));
+        var (text, pictures) = PostContent.Of(post.HtmlWithoutSpoilers);
+        // An answer needs a text, also if it is only a picture.
+        json.WriteString("text"u8, text.Length > 0 ? text : Spoilers.Remove(post.ShownBody));
+        if (pictures.Count == 0)
+            return;
+        json.WriteStartArray("image"u8);
+        foreach (var picture in pictures)
+            json.WriteStringValue(root + picture);
+        json.WriteEndArray();
+    }
+
+    private void WriteOrigin(string author, Guid account, DateTimeOffset written)
+    {
+        json.WriteStartObject("author"u8);
+        json.WriteString("@type"u8, "Person"u8);
+        json.WriteString("name"u8, author);
+        json.WriteString("url"u8, $"{root}/u/{account}");
+        json.WriteEndObject();
+        json.WriteString("datePublished"u8, Times.Iso(written));
     }
 }

@@ -194,7 +194,9 @@ export function offerReload(arrived) {
   const button = arrived.querySelector('button');
   arrived.hidden = false;
   button.textContent = arrived.dataset.reload;
-  button.addEventListener('click', () => location.reload(), { once: true });
+  // After a 304, a guest's stream would start at the old position again.
+  const renew = async () => isMember || (await fetch('', { cache: 'reload' })).text();
+  button.addEventListener('click', () => renew().finally(() => location.reload()), { once: true });
 }
 
 // --- Readers of the topic -------------------------------------------------------------------------------------------------

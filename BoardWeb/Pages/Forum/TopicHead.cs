@@ -1,0 +1,49 @@
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Web;
+
+namespace Connect.BoardWeb.Pages.Forum;
+
+/// <summary>The canonical address and the preview of a page of a topic.</summary>
+public static class TopicHead
+{
+    /// <summary>A page can begin at any post. Only those that "Later" reaches are canonical, and each other one names the one that has
+    /// most of its posts.</summary>
+    /// <param name="start">The parameter <c>after</c>.</param>
+    public static string CanonicalOf(TopicPage page, Guid? start)
+    {
+        const int Step = PostReader.PageSize - 1;
+        if (page.Posts is not { HasEarlier: true, Posts: [_, ..] posts })
+            return page.Topic.Address;
+        if (start is not null || page.Positions is not { Count: > 0 } positions)
+            return $"{page.Topic.Address}?after={posts[0].Id}";
+        var earlier = (positions.NumberFrom(posts[posts.Count / 2].Id) - 1) / Step * Step;
+        return earlier == 0 ? page.Topic.Address : $"{page.Topic.Address}?after={positions[earlier + 1]}";
+    }
+
+    /// <summary>Null for members. Links to the posts of the last page all lead to it, so it sets <see cref="LinkedPosts"/>.</summary>
+    /// <param name="linked">The post to which the address leads.</param>
+    public static LinkPreview? PreviewOf(HttpContext context, TopicPage page, Guid? linked)
+    {
+        if (context.User.Identity is { IsAuthenticated: true })
+            return null;
+        if (linked is not null && !page.Posts.HasLater)
+            context.Features.Set(LinksTo(page, PageHead.Of(context), context.Request.Path));
+        return PreviewOf(page, linked);
+    }
+
+    private static LinkPreview PreviewOf(TopicPage page, Guid? linked) =>
+        LinkPreview.Of(
+            page.Topic.Title,
+            page.Posts.Posts is [var first, ..] posts ? posts.FirstOrDefault(p => p.Id == linked, first) : null
+        );
+
+    private static LinkedPosts LinksTo(TopicPage page, PageHead head, PathString path)
+    {
+        var posts = page.Posts.Posts;
+        // A link also shows the post before it.
+        return new(posts.Skip(page.Posts.HasEarlier ? 1 : 0).Select(post => post.Id).ToHashSet(), TextsOf, posts.Sum(post => post.Bytes));
+
+        string[] TextsOf(Guid post) =>
+            [head.HtmlOf(PreviewOf(page, post), CanonicalOf(page, null)), GuestPage.ReturnTo($"{path}?at={post}")];
+    }
+}
