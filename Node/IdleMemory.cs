@@ -17,9 +17,13 @@ public sealed class IdleMemory : IDisposable
     /// <summary>The collection stops all threads. With a larger heap, that could take as long as a health check may.</summary>
     private const long MaxHeapBytes = 64 << 20;
 
+    /// <summary>A few readers also count as rest, and should seldom meet a collection.</summary>
+    private const int LooksBetween = 2;
+
     private readonly Timer _timer;
     private long _allocated,
         _resident;
+    private int _looksToSkip;
 
     public IdleMemory() => _timer = new(_ => Look(), null, Every, Every);
 
@@ -29,6 +33,11 @@ public sealed class IdleMemory : IDisposable
     {
         var before = _allocated;
         _allocated = GC.GetTotalAllocatedBytes();
+        if (_looksToSkip > 0)
+        {
+            _looksToSkip--;
+            return;
+        }
         if (_allocated - before > RestingBytes || Environment.WorkingSet < _resident + GrowthBytes)
             return;
         if (GC.GetTotalMemory(forceFullCollection: false) < MaxHeapBytes)
@@ -42,6 +51,7 @@ public sealed class IdleMemory : IDisposable
             // Only glibc has it.
         }
         _resident = Environment.WorkingSet;
+        _looksToSkip = LooksBetween;
     }
 
     [DllImport("libc")]

@@ -23,8 +23,9 @@ public class Versions(int slots = Versions.ForMinutes)
     /// ones.</summary>
     private const int TableSlots = 1 << 12;
 
-    private readonly long[] _slots = new long[slots],
-        _tables = new long[TableSlots];
+    /// <summary>Its pages take memory only when they are written, so the collector must not copy it.</summary>
+    private readonly long[] _slots = GC.AllocateArray<long>(slots, pinned: true);
+    private readonly long[] _tables = new long[TableSlots];
     private readonly Lock _adding = new();
     private long _now,
         _all;
