@@ -28,7 +28,8 @@ internal sealed class GuestPage
 
     /// <param name="context">The request that has rendered it.</param>
     /// <param name="html">It is not kept.</param>
-    public GuestPage(HttpContext context, WantedPage wanted, ReadOnlyMemory<byte> html)
+    /// <param name="isRenewed">It replaces a kept page, so further guests will probably get it.</param>
+    public GuestPage(HttpContext context, WantedPage wanted, ReadOnlyMemory<byte> html, bool isRenewed)
     {
         var headers = context.Response.Headers;
         Status = context.Response.StatusCode;
@@ -50,7 +51,7 @@ internal sealed class GuestPage
             return;
         if (wanted.AcceptsGzip && !html.IsEmpty)
         {
-            var compressed = parts.ConvertAll(part => GzipPart.Compress(part.Span));
+            var compressed = parts.ConvertAll(part => GzipPart.Compress(part.Span, isQuick: !isRenewed));
             _bodyOf = Joining(compressed, gaps, text => GzipPart.Store(text), JoinGzip);
             Bytes += GzipPart.SizeOf(compressed);
         }

@@ -197,7 +197,11 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
         var begun = time.GetTimestamp();
         await using var body = new PageBuffer();
         await WriteAsync(context, next, body);
-        return new(context, wanted, body.Written) { Version = wanted.Version, Begun = begun };
+        return new(context, wanted, body.Written, isRenewed: _pages.Find(wanted.Key) is not null)
+        {
+            Version = wanted.Version,
+            Begun = begun,
+        };
     }
 
     /// <summary>Writes the plain text of the page, because its tag is made from that.</summary>

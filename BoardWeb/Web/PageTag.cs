@@ -20,7 +20,7 @@ public static class PageTag
     /// <param name="parts">HTML in UTF-8. Texts of users cannot imitate the markup that is left out, because it begins with &lt;.</param>
     public static string Of(IEnumerable<ReadOnlyMemory<byte>> parts)
     {
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA512); // faster than SHA-256 on older processors
         foreach (var part in parts)
         {
             var rest = part.Span;

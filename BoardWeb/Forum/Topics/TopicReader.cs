@@ -180,7 +180,9 @@ public sealed class TopicReader(
     private async Task<List<TopicView>> ViewsAsync(Func<TopicTable, List<TopicPlace>> list, Viewer viewer, CancellationToken cancel)
     {
         var places = list(await directory.CurrentAsync(cancel));
-        var views = places.ConvertAll(place => _listed.TryGet(place, out var known) ? known : FromMemory(place, keeps: places.Count > 1));
+        var views = places.ConvertAll(place =>
+            _listed.TryGet(place, out var known) ? known : FromMemory(place, keeps: places.Count >= PageSize / 2)
+        );
         var read = views.Contains(null)
             ? await _listed.GetAllAsync(
                 places.Where((_, i) => views[i] is null),
@@ -270,7 +272,8 @@ public sealed class TopicReader(
         var table = await directory.DecidedAsync(cancel);
         if (table.Places([id], viewer) is not [var place])
             return await FindAsync(id, viewer, cancel);
-        var topic = await _toWrite.GetAsync(id, () => database.ReadAsync(c => Views(c, [place]).GetValueOrDefault(place)), cancel);
+        var topic = FromMemory(place)
+            ?? await _toWrite.GetAsync(id, () => database.ReadAsync(c => Views(c, [place]).GetValueOrDefault(place)), cancel);
         return topic is not null && IsSeenBy(topic, viewer) ? await WithLockReasonAsync(topic, viewer, cancel) : null;
     }
 

@@ -20,7 +20,10 @@ public sealed class GzipPart
         OneByte = One >> 8;
 
     /// <summary>Higher levels save little, and the first reader has to wait for them.</summary>
-    private const int Level = 4;
+    private static readonly ZLibCompressionOptions Small = new() { CompressionLevel = 4 };
+
+    /// <summary>For a page that is probably sent once. It gets a third larger, in less than half of the time.</summary>
+    internal static readonly ZLibCompressionOptions Quick = new() { CompressionLevel = 1 };
 
     private static readonly uint[] ByteChecksums = [.. Enumerable.Range(0, 256).Select(each => Multiply((uint)each, OneByte))];
 
@@ -57,16 +60,16 @@ public sealed class GzipPart
         return new([0, (byte)length, (byte)(length >> 8), (byte)~length, (byte)(~length >> 8), .. text], ChecksumOf(text), length);
     }
 
-    public static GzipPart Compress(ReadOnlySpan<byte> text) => CompressAfter([], text);
+    public static GzipPart Compress(ReadOnlySpan<byte> text, bool isQuick = false) => CompressAfter([], text, isQuick);
 
     /// <summary>A smaller part that refers to an earlier text. In each file, it must come directly after that text.</summary>
-    public static GzipPart CompressAfter(ReadOnlySpan<byte> earlier, ReadOnlySpan<byte> text)
+    public static GzipPart CompressAfter(ReadOnlySpan<byte> earlier, ReadOnlySpan<byte> text, bool isQuick = false)
     {
         if (text.IsEmpty)
             return new([], 0, 0);
         using var file = new PageBuffer();
         var (start, end) = (Header.Length, 0);
-        using (var gzip = new GZipStream(file, new ZLibCompressionOptions { CompressionLevel = Level }, leaveOpen: true))
+        using (var gzip = new GZipStream(file, isQuick ? Quick : Small, leaveOpen: true))
         {
             if (!earlier.IsEmpty)
                 start = Write(gzip, earlier);

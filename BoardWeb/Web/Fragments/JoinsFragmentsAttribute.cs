@@ -18,9 +18,6 @@ public sealed class JoinsFragmentsAttribute : Attribute, IAsyncResultFilter
 {
     private const string Gzip = "gzip";
 
-    /// <summary>For a page that is sent once, the time of a higher level is not worth the bytes that it saves.</summary>
-    private static readonly ZLibCompressionOptions Quick = new() { CompressionLevel = 2 };
-
     /// <summary>Stands for fragments until they are joined. It is random and never sent, so no text of a user contains it.</summary>
     private static readonly HtmlString Placeholder = new(RandomNumberGenerator.GetHexString(32));
 
@@ -125,7 +122,7 @@ public sealed class JoinsFragmentsAttribute : Attribute, IAsyncResultFilter
         }
         html.Write(rest.Span);
         var file = new PageBuffer();
-        using var gzip = new GZipStream(file, Quick, leaveOpen: true);
+        using var gzip = new GZipStream(file, GzipPart.Quick, leaveOpen: true);
         gzip.Write(html.Written.Span);
         return file;
     }
