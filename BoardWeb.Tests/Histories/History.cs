@@ -41,8 +41,8 @@ internal sealed class History(Replica there, Replica here, int seed)
         }
         catch (Exception e)
         {
-            var repeat = $"CONNECT_HISTORY_SEED={seed} CONNECT_HISTORY_SECONDS=0 scripts/test --all histories";
-            throw new HistoryException($"Seed {seed} on {here.Server.Engine}: {e.Message}\nRepeat: {repeat}\n{string.Join('\n', _log)}", e);
+            var repeat = SeedSearch.HowToRepeat(seed);
+            throw new HistoryException($"Seed {seed} on {here.Server.Engine}: {e.Message}\n{repeat}\n{string.Join('\n', _log)}", e);
         }
     }
 

@@ -81,6 +81,10 @@ internal sealed class HistoryBoard(BoardNode node) : IAsyncDisposable
         return await SendAsync(login, request, keepsCookies: false);
     }
 
+    /// <summary>What the forms of this browser must send.</summary>
+    public async Task<string> FormTokenAsync(Login login) =>
+        (await SendAsync(login, new(HttpMethod.Get, "/signin"))).Find("__RequestVerificationToken\"[^>]*value=\"([^\"]+)");
+
     /// <summary>Returns before the body has ended.</summary>
     public Task<HttpResponseMessage> OpenAsync(Login login, string address) =>
         _http.SendAsync(From(login, new(HttpMethod.Get, address)), HttpCompletionOption.ResponseHeadersRead);

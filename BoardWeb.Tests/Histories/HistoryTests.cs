@@ -1,9 +1,6 @@
-using System.Diagnostics;
-using Connect.BoardWeb.Tests.Access;
 using Connect.BoardWeb.Tests.Histories.Actions;
 using Connect.BoardWeb.Tests.Histories.Leaks;
 using Connect.BoardWeb.Tests.Stage;
-using Connect.Cli.Local;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit;
 
@@ -38,25 +35,13 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
     [Fact(Explicit = true), Trait("Part", "histories")]
     public async Task No_history_in_the_given_time_has_a_difference_or_a_leak()
     {
-        var (first, seconds) = (Setting("SEED", Random.Shared.Next(1_000_000)), Setting("SECONDS", 1200));
-        var (clock, seed, answers, failures) = (Stopwatch.StartNew(), first, 0, new List<string>());
-        do
+        var (search, answers) = (new SeedSearch(), 0);
+        await search.RunAsync(async seed =>
         {
-            try
-            {
-                answers += await RunAsync(seed++);
-            }
-            catch (HistoryException e)
-            {
-                failures.Add(e.InnerException is WrongAnswerException ? e.Message : $"{e}");
-                Console.WriteLine(failures[^1]); // at once, because the run is long
-            }
-        } while (clock.Elapsed.TotalSeconds < seconds && failures.Count < 20);
-        Console.WriteLine($"HISTORIES: {seed - first} (seeds {first} to {seed - 1}), {answers} equal answers, {failures.Count} failed");
-        Assert.True(failures.Count == 0, string.Join("\n\n", failures));
-
-        static int Setting(string name, int usual) =>
-            Environment.GetEnvironmentVariable($"CONNECT_HISTORY_{name}") is { Length: > 0 } text ? int.Parse(text) : usual;
+            answers += await RunAsync(seed);
+            return null;
+        });
+        search.End("of reading", $"{answers} equal answers");
     }
 
     [Fact, Trait("Run", "all")]
@@ -77,15 +62,15 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
         var scene = new Scene(new(1), log);
         await using (var writers = new Writers(there, here, scene, log))
             await writers.StartAsync();
-        var check = new LeakCheck(here, there, scene, new(1), PlantedLeaks.Add);
+        var check = new LeakCheck(here, there, scene, new(1), PlantedLeaks.Add) { OnlyRoutes = [.. PlantedLeaks.Routes.Select(route => route.Split('?')[0])] };
 
         var found = await Assert.ThrowsAsync<LeakException>(() => check.RunAsync([scene.All<Model.Person>(p => !p.Moderates)[0]]));
 
         Assert.Empty(PlantedLeaks.Routes.Except(found.Routes));
     }
 
-    [Fact]
-    public async Task Every_writing_route_and_every_table_is_used_by_an_action_or_left_out_with_a_reason()
+    [Fact, Trait("Run", "all")]
+    public async Task Every_table_is_written_by_an_action_or_left_out_with_a_reason()
     {
         var (there, here) = await schemas.OnAsync(mariaDb);
         var log = new List<string>();
@@ -93,12 +78,9 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
         await using var writers = new Writers(there, here, scene, log);
         await writers.StartAsync();
         writers.CarriesRows = false;
-        var leftOut = File.ReadLines(Path.Combine(Programs.Repository, "BoardWeb.Tests/Histories/left-out.txt"))
-            .Where(line => line is [not '#', ..])
-            .Select(line => line.Split(' ') is [var method, var address] ? RouteTable.KeyOf(method, address) : line);
-        var all = RouteTable.Of(writers.Remote.Node).Where(route => route.Split(' ')[0] is not ("get" or "head")).Concat(Replica.Tables);
-        List<string> wanted = [.. all.Except(leftOut)];
-        var used = scene.Routes.Concat(writers.Tables);
+        var leftOut = ReadingRoutes.LinesOf("left-out.txt").FindAll(line => !line.Contains(' '));
+        List<string> wanted = [.. Replica.Tables.Except(leftOut)];
+        var used = writers.Tables;
 
         // An action is repeated until it has used all its routes. One that is refused again and again gets new places.
         // An action that switches something on and off offers other routes each time, so it runs at least twice.
@@ -126,7 +108,7 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
             wanted.Except(used).Any(),
             $"No action uses: {string.Join(", ", wanted.Except(used))}\n{string.Join('\n', log[^20..])}"
         );
-        Assert.Empty(leftOut.Except(all.Except(used)));
+        Assert.Empty(leftOut.Except(Replica.Tables.Except(used)));
 
         // Earlier actions can have closed them to everybody. New names come from the number of subjects, so it stays.
         void ForgetPlaces()

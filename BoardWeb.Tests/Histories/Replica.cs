@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Data.Common;
+using System.Text;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Node.Database;
 using Connect.RingDaemon.Audit;
@@ -8,20 +9,24 @@ using Dapper;
 
 namespace Connect.BoardWeb.Tests.Histories;
 
-internal sealed record Row(string Table, IDictionary<string, object> Values)
+internal sealed class Row(string table, IDictionary<string, object> values)
 {
+    public string Table => table;
+
+    /// <summary>They must not be changed.</summary>
+    public IDictionary<string, object> Values => values;
+
     public bool IsDraft => Table == "draft";
 
     public byte[] Id => (byte[])Values["id"];
 
+    /// <summary>Equal for rows of one table with equal values.</summary>
+    public string Contents => field ??= $"{table} {string.Join('\t', Texts.Values)}";
+
+    private Dictionary<string, string> Texts => field ??= values.ToDictionary(each => each.Key, each => TextOf(each.Value));
+
     /// <summary>Bytes are hexadecimal, and flags 0 or 1. It is empty for NULL, and if the table has no such column.</summary>
-    public string this[string column] =>
-        (Values.TryGetValue(column, out var value) ? value : null) switch
-        {
-            byte[] bytes => Convert.ToHexStringLower(bytes),
-            bool flag => flag ? "1" : "0",
-            var other => $"{other}",
-        };
+    public string this[string column] => Texts.GetValueOrDefault(column, "");
 
     /// <param name="values">In the order of the table's columns.</param>
     public static Row Of(string table, IEnumerable<(string Column, object? Value)> values) =>
@@ -29,6 +34,18 @@ internal sealed record Row(string Table, IDictionary<string, object> Values)
 
     public Row With(string column, object value) =>
         Of(Table, Values.Select(each => (each.Key, (object?)(each.Key == column ? value : each.Value))));
+
+    /// <summary>With the ends of its ids.</summary>
+    public override string ToString() =>
+        table + string.Concat(Texts.Where(each => each.Value != "" && each.Key != "node").Select(each => $" {each.Key}={(values[each.Key] is byte[] { Length: > 3 } ? each.Value[^6..] : each.Value)}"));
+
+    private static string TextOf(object? value) =>
+        value switch
+        {
+            byte[] bytes => Convert.ToHexStringLower(bytes),
+            bool flag => flag ? "1" : "0",
+            _ => $"{value}",
+        };
 }
 
 /// <summary>A schema that stands for the database server of one node. The test carries rows from one to another.</summary>
@@ -65,7 +82,7 @@ internal sealed class Replica(Server server, string schema) : IAsyncDisposable
     public Task ClearAsync()
     {
         _known.Clear();
-        return ExecuteAsync(string.Concat(Tables.Append("heartbeat").Select(table => $"DELETE FROM {table};")));
+        return CommitAsync([.. Tables.Append("heartbeat").Select(table => $"DELETE FROM {table}")]);
     }
 
     public Task ExecuteAsync(string sql) => RunAsync(c => c.Execute(sql));
@@ -79,36 +96,37 @@ internal sealed class Replica(Server server, string schema) : IAsyncDisposable
 
     /// <summary>The rows that were written here since the last call.</summary>
     /// <param name="origin">For drafts. Boards give them the server id, which all schemas share.</param>
-    public Task<List<Row>> TakeAsync(uint origin) =>
+    public Task<List<Row>> TakeAsync(uint? origin = null) =>
         RunAsync(c =>
         {
             var rows = new List<Row>();
-            foreach (var (table, id, _) in c.Query<(string, string, long)>(AllKeys).Where(_known.Add))
-                rows.Add(new(table, (IDictionary<string, object>)c.QuerySingle($"SELECT * FROM {table} WHERE id = 0x{id}")));
-            foreach (var draft in rows.Where(row => row.IsDraft))
-            {
-                draft.Values["node"] = origin;
-                BinaryPrimitives.WriteUInt32BigEndian(draft.Id, origin);
-            }
+            foreach (var keys in c.Query<(string Table, string Id, long)>(AllKeys).Where(_known.Add).GroupBy(key => key.Table, key => key.Id))
+                foreach (IDictionary<string, object> values in c.Query($"SELECT * FROM {keys.Key} WHERE id IN @ids ORDER BY id", new { ids = keys.Select(Convert.FromHexString) }))
+                {
+                    if (keys.Key == "draft" && origin is { } node)
+                    {
+                        values["node"] = node;
+                        BinaryPrimitives.WriteUInt32BigEndian((byte[])values["id"], node);
+                    }
+                    rows.Add(new(keys.Key, values));
+                }
             return rows;
         });
 
     /// <summary>Applies rows in one transaction.</summary>
-    public Task ApplyAsync(IEnumerable<Row> rows) =>
-        RunAsync(c =>
+    public Task ApplyAsync(IEnumerable<Row> rows)
+    {
+        var statements = new List<string>();
+        foreach (var row in rows)
         {
-            c.Execute("START TRANSACTION");
-            foreach (var row in rows)
-            {
-                var values = string.Join(',', row.Values.Keys.Select(column => $"@{column}"));
-                c.Execute($"REPLACE INTO {row.Table} VALUES ({values})", new DynamicParameters(row.Values));
-                _known.Add((row.Table, Convert.ToHexString(row.Id), row.IsDraft ? (long)row.Values["saved_at"] : 0));
-            }
-            return c.Execute("COMMIT");
-        });
+            statements.Add($"REPLACE INTO {row.Table} VALUES ({string.Join(',', row.Values.Values.Select(LiteralOf))})");
+            _known.Add((row.Table, Convert.ToHexString(row.Id), row.IsDraft ? (long)row.Values["saved_at"] : 0));
+        }
+        return CommitAsync(statements);
+    }
 
     public Task RemoveAsync(IEnumerable<Row> rows) =>
-        RunAsync(c => rows.Sum(row => c.Execute($"DELETE FROM {row.Table} WHERE id = @Id", new { row.Id })));
+        CommitAsync([.. rows.GroupBy(row => row.Table, row => row["id"]).Select(ids => $"DELETE FROM {ids.Key} WHERE id IN (0x{string.Join(",0x", ids)})")]);
 
     /// <summary>Removes erased texts, as the node's daemon does some time after the decision.</summary>
     public Task EraseAsync() => new TextErasure(_database, new() { Database = { Schema = schema } }, new NoAudit()).RunAsync(default);
@@ -118,6 +136,18 @@ internal sealed class Replica(Server server, string schema) : IAsyncDisposable
         await ExecuteAsync($"DROP DATABASE {schema}");
         _database.Dispose();
     }
+
+    private static string LiteralOf(object? value) =>
+        value switch
+        {
+            null => "NULL",
+            byte[] bytes => $"X'{Convert.ToHexString(bytes)}'",
+            string text => $"_utf8mb4 {LiteralOf(Encoding.UTF8.GetBytes(text))}",
+            _ => $"{value}",
+        };
+
+    private Task CommitAsync(List<string> statements) =>
+        statements.Count == 0 ? Task.CompletedTask : ExecuteAsync($"START TRANSACTION;{string.Join(';', statements)};COMMIT");
 
     private Task<T> RunAsync<T>(Func<DbConnection, T> work) => _database.RunAsync(work, TimeSpan.FromMinutes(1));
 

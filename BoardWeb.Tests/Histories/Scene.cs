@@ -99,10 +99,7 @@ internal sealed class Scene(Random random, List<string> log)
         if (values.Remove("Idempotency-Key", out var key))
             request.Headers.Add("Idempotency-Key", $"{key}");
         if (login == who.Browser)
-        {
-            var page = await Board.SendAsync(login, new(HttpMethod.Get, "/signin"));
-            request.Headers.Add("RequestVerificationToken", page.Find("__RequestVerificationToken\"[^>]*value=\"([^\"]+)"));
-        }
+            request.Headers.Add("RequestVerificationToken", await Board.FormTokenAsync(login));
         request.Content = ContentOf(values, isForm: login == who.Browser);
         var answer = await Board.SendAsync(login, request);
         log[^1] += $" -> {answer.Status} {answer.Location}";

@@ -18,6 +18,9 @@ internal sealed partial class LeakCheck(Replica whole, Replica part, Scene scene
     private readonly Differences _differences = new();
     private readonly List<Row> _rows = [];
 
+    /// <summary>If set, it compares only these lines of <c>reading-routes.txt</c>, and no streams or emails.</summary>
+    public IReadOnlyList<string>? OnlyRoutes { get; init; }
+
     /// <returns>The number of compared answers.</returns>
     /// <exception cref="LeakException">It names all routes that differ.</exception>
     public async Task<int> RunAsync(IReadOnlyList<Person> readers)
@@ -58,6 +61,8 @@ internal sealed partial class LeakCheck(Replica whole, Replica part, Scene scene
     [GeneratedRegex("data-after=\"([^\"]*)")]
     private static partial Regex PositionInPage();
 
+    private bool IsWanted((string Route, string Address) question) => OnlyRoutes?.Contains(question.Route) != false;
+
     private async Task CheckAsync(SendingBoard first, Person reader, bool withCrowd)
     {
         var (visible, sight) = (new VisibleRows(_rows, reader), new Sight(new(_rows), reader));
@@ -84,9 +89,11 @@ internal sealed partial class LeakCheck(Replica whole, Replica part, Scene scene
         // The streams have time to show hidden rows while the pages are compared.
         await ArriveAsync(arriving);
         var hidden = _rows.Where(row => visible.Of(row) is null).Select(row => row["id"]).ToHashSet();
-        foreach (var (route, address) in new ReadingRoutes(new(_rows), visible, random).Addresses())
+        foreach (var (route, address) in new ReadingRoutes(new(_rows), visible, random).Addresses().Where(IsWanted))
             if (await AskAsync(route, address) is { Body: ['{', ..] list } && list.Contains("\"next\":"))
                 await AskAsync(With(route, "limit=1"), With(address, "limit=1"));
+        if (OnlyRoutes is not null)
+            return;
 
         await WaitForNumbersAsync();
         var word = $"last{_rows.Count}post";

@@ -113,12 +113,7 @@ internal sealed class Sight(StoredRows rows, Person reader)
         return Moderates || changes.Append(from).All(at => IsInAudience(topic, at) && rows.Decided(topic["id"], "hidden", at) == "");
     }
 
-    /// <summary>A moderator has removed everything that its author wrote until the ban was changed.</summary>
-    public bool IsRemoved(Row row) =>
-        !Moderates
-        && rows.Decisions(row["author_id"], "all-removed").LastOrDefault() is { } removal
-        && IsBefore(row["id"], removal["value"])
-        && !rows.Decisions(row["author_id"], "banned").Any(ban => IsBefore(removal["id"], ban["id"]) && IsBefore(ban["id"], row["id"]));
+    public bool IsRemoved(Row row) => !Moderates && rows.IsRemoved(row);
 
     /// <summary>Authors are told what a moderator decides, but nothing after they have left the audience, and no hidden title.</summary>
     public bool IsTold(Row mention) =>
@@ -131,9 +126,9 @@ internal sealed class Sight(StoredRows rows, Person reader)
             || (IsInAudience(topic) && rows.Find("decision", mention["text_id"])?["property"] != "title")
         );
 
-    /// <summary>A merge hides a topic only from those for whom no post is left in it. Its decisions have this end of the id.</summary>
+    /// <summary>A merge hides a topic only from those for whom no post is left in it.</summary>
     private bool IsHidden(string topic, bool withNewPost) =>
-        rows.Decisions(topic, "hidden").LastOrDefault(d => !d["id"].EndsWith("c077ecff", StringComparison.Ordinal))?["value"] == "1"
+        rows.Decisions(topic, "hidden").LastOrDefault(d => !IsDerived(d))?["value"] == "1"
         || (
             !withNewPost
             && rows.Decided(topic, "hidden") == "1"

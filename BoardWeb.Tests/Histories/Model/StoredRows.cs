@@ -7,12 +7,16 @@ internal sealed class StoredRows(IEnumerable<Row> rows)
     public const string Now = "z";
 
     private readonly Dictionary<(string Table, string Column), ILookup<string, Row>> _indexes = [];
+    private ILookup<string, Row>? _tables;
 
     public IReadOnlyList<Row> All { get; } = [.. rows.OrderBy(row => row["id"], StringComparer.Ordinal)];
 
     public static bool IsBefore(string id, string other) => string.CompareOrdinal(id, other) < 0;
 
-    public IEnumerable<Row> Of(string table) => All.Where(row => row.Table == table);
+    /// <summary>A merge or a move has written this decision, and no moderator has chosen it.</summary>
+    public static bool IsDerived(Row decision) => decision["id"].EndsWith("c077ecff", StringComparison.Ordinal);
+
+    public IEnumerable<Row> Of(string table) => (_tables ??= All.ToLookup(row => row.Table))[table];
 
     public IEnumerable<Row> With(string table, string column, string value)
     {
@@ -39,6 +43,12 @@ internal sealed class StoredRows(IEnumerable<Row> rows)
     public Row? Deletion(Row post) =>
         Revisions(post).FirstOrDefault(revision => revision["kind"] == "erase")
         ?? Revisions(post).Where(revision => revision["kind"] is "delete" or "restore").TakeLast(1).SingleOrDefault(IsDelete);
+
+    /// <summary>A moderator has removed everything that its author wrote until the ban was changed.</summary>
+    public bool IsRemoved(Row row) =>
+        Decisions(row["author_id"], "all-removed").LastOrDefault() is { } removal
+        && IsBefore(row["id"], removal["value"])
+        && !Decisions(row["author_id"], "banned").Any(ban => IsBefore(removal["id"], ban["id"]) && IsBefore(ban["id"], row["id"]));
 
     /// <summary>A move has made this post from another one.</summary>
     public bool IsCopy(Row post) => Revisions(post).Any(revision => revision["kind"] == "move");

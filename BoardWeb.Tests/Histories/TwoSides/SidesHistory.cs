@@ -24,7 +24,7 @@ internal sealed class SidesHistory(Sides sides, int seed)
     /// <summary>They were deleted when the sides last met, so no queue had them.</summary>
     private List<SidesPost> _unreviewed = [];
 
-    /// <exception cref="InvalidOperationException">An answer is wrong. The message has the seed and all actions.</exception>
+    /// <exception cref="HistoryException">An answer is wrong. The message has the seed and all actions.</exception>
     public async Task RunAsync()
     {
         try
@@ -44,7 +44,7 @@ internal sealed class SidesHistory(Sides sides, int seed)
         }
         catch (Exception e)
         {
-            throw new InvalidOperationException($"Seed {seed}: {e.Message}\n{string.Join('\n', _log)}", e);
+            throw new HistoryException($"Seed {seed}: {e.Message}\n{string.Join('\n', _log)}", e);
         }
     }
 

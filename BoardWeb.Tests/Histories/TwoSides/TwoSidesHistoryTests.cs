@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Globalization;
 using Connect.BoardWeb.Tests.Stage;
 using Xunit;
 
@@ -23,33 +21,25 @@ public sealed class TwoSidesHistoryTests(MariaDbStage mariaDb, MySqlStage mysql,
     [Fact(Explicit = true), Trait("Part", "histories")]
     public async Task No_history_of_two_sides_in_the_given_time_loses_a_post_or_a_restriction()
     {
-        var (first, seconds) = (Setting("SEED", Random.Shared.Next(1_000_000)), Setting("SECONDS", 1200));
-        var (clock, seed, failures) = (Stopwatch.StartNew(), first, new List<string>());
-        do
+        var (search, boards) = (new SeedSearch(), new SharedSides());
+        try
         {
-            await using var boards = new SharedSides();
-            do
+            await search.RunAsync(async seed =>
             {
-                try
+                if (seed % SeedsOfBoards == 0)
                 {
-                    await new SidesHistory(await boards.OnAsync(StageOf(seed)), seed).RunAsync();
+                    await boards.DisposeAsync();
+                    boards = new();
                 }
-                catch (InvalidOperationException e)
-                {
-                    failures.Add(e.Message);
-                    Console.WriteLine(e.Message); // at once, because the run is long
-                }
-            } while (++seed % SeedsOfBoards != 0 && GoesOn());
-        } while (GoesOn());
-        Console.WriteLine($"HISTORIES of two sides: {seed - first} (seeds {first} to {seed - 1}), {failures.Count} failed");
-        Assert.True(failures.Count == 0, string.Join("\n\n", failures));
-
-        bool GoesOn() => clock.Elapsed.TotalSeconds < seconds && failures.Count < 20;
-
-        static int Setting(string name, int usual) =>
-            Environment.GetEnvironmentVariable($"CONNECT_HISTORY_{name}") is { Length: > 0 } text
-                ? int.Parse(text, CultureInfo.InvariantCulture)
-                : usual;
+                await new SidesHistory(await boards.OnAsync(StageOf(seed)), seed).RunAsync();
+                return null;
+            });
+        }
+        finally
+        {
+            await boards.DisposeAsync();
+        }
+        search.End("of two sides");
     }
 
     private StageOn StageOf(int seed) => seed % 2 == 1 ? mariaDb : mysql.Started();

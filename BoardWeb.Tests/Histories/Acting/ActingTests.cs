@@ -1,0 +1,165 @@
+using System.Diagnostics;
+using Connect.BoardWeb.Tests.Access;
+using Connect.BoardWeb.Tests.Histories.Leaks;
+using Connect.BoardWeb.Tests.Stage;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Histories.Acting;
+
+/// <summary>What somebody can bring about depends only on their rights, not on the path that they take (docs/histories.md).</summary>
+public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTests.Stages stages) : IClassFixture<ActingTests.Stages>
+{
+    /// <summary>The steps of a history. In longer ones, few places stay private.</summary>
+    private const int Steps = 250;
+
+    /// <summary>How often a line is tried with other things and senders before its route counts as not covered.</summary>
+    private const int Tries = 25;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2, Traits = ["Run", "all"])]
+    [InlineData(3, Traits = ["Run", "all"])]
+    public async Task No_step_exceeds_the_rights_of_its_actor_or_adds_readers_unasked(int seed)
+    {
+        var judge = await ActingHistory.RunAsync(await StageOf(seed), seed, Steps);
+
+        Assert.True(judge.Findings.Count == 0, Report(seed, judge));
+        Assert.InRange(judge.Changes, Steps / 5, Steps);
+    }
+
+    /// <summary><c>scripts/test --all histories</c> runs it.</summary>
+    [Fact(Explicit = true), Trait("Part", "histories")]
+    public async Task No_history_of_acting_in_the_given_time_has_a_finding()
+    {
+        var (search, judges) = (new SeedSearch(), new List<Judge>());
+        await search.RunAsync(async seed =>
+        {
+            judges.Add(await ActingHistory.RunAsync(await StageOf(seed), seed, Steps));
+            return judges[^1].Findings.Count == 0 ? null : Report(seed, judges[^1]);
+        });
+        search.End(
+            "of acting",
+            $"{judges.Sum(j => j.Log.Count)} steps, {judges.Sum(j => j.Changes)} changes, {judges.Sum(j => j.Comparisons)} compared answers"
+        );
+    }
+
+    [Fact]
+    public async Task Every_writing_route_does_its_work_under_the_check_or_is_left_out_with_a_reason()
+    {
+        var stage = await stages.OnAsync(mariaDb);
+        var (used, faults) = (new HashSet<string>(), new List<string>(stage.Findings));
+        foreach (var theme in Attempt.All.GroupBy(attempt => attempt.Theme))
+        {
+            var player = await stage.BeginAsync(new(1));
+            foreach (var attempt in theme.SelectMany(line => Attempt.Expand(line.Call).Select(call => line with { Call = call })))
+            {
+                var routes = attempt.Sequel.Prepend(attempt).SelectMany(line => Attempt.Expand(line.Call)).Select(Attempt.RouteOf);
+                var open = routes.Where(Writes).Except(used).Except(player.Judge.Routes);
+                for (var tries = 0; tries < Tries && open.Any(); tries++)
+                    await player.TryAsync(attempt);
+                faults.AddRange(open.Take(1).Select(route => $"{route} never works:\n{string.Join('\n', player.Judge.Log.TakeLast(2))}"));
+            }
+            used.UnionWith(player.Judge.Routes);
+            faults.AddRange(player.Judge.Findings);
+        }
+
+        var leftOut = ReadingRoutes.LinesOf("left-out.txt").Where(line => line.Contains(' ')).Select(Attempt.RouteOf).ToList();
+        var unused = RouteTable.Of(stage.Board.Board.Node).Where(Writes).Except(used).ToList();
+        faults.AddRange(unused.Except(leftOut).Select(route => $"{route} needs a line in attempts.txt."));
+        faults.AddRange(leftOut.Except(unused).Select(route => $"{route} needs no line in left-out.txt."));
+        Assert.True(faults.Count == 0, string.Join('\n', faults));
+
+        static bool Writes(string route) => route.Split(' ')[0] is not ("get" or "head");
+    }
+
+    [Fact]
+    public async Task A_change_without_the_right_is_found()
+    {
+        var (board, player) = await BeginAsync("Ann POST /api/v1/channels/general/topics title=$word&body=$word");
+        board.Distort = request => request with { Sender = board.Credentials[1] };
+
+        await player.PlayAsync(Attempt.Parse("Ann PATCH /api/v1/topics/$topic pinned=true"));
+
+        Assert.Contains("may not write decision", Assert.Single(player.Judge.Findings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task New_readers_without_a_question_are_found()
+    {
+        var (board, player) = await BeginAsync("Mona POST /api/v1/channels/staff/topics title=$word&body=$word");
+        board.Distort = request => request with { Agrees = true };
+
+        await player.PlayAsync(Attempt.Parse("""Mona POST /api/v1/decisions action=move&ids=["$topic"]&channel=general"""));
+
+        Assert.Contains("nobody has agreed that a guest reads", Assert.Single(player.Judge.Findings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_right_that_outlasts_its_rewind_is_found()
+    {
+        var (board, player) = await BeginAsync("");
+        var start = board.State;
+        await player.PlayAsync(Attempt.Parse("Mona PUT /api/v1/accounts/$Bart/ban until=null"));
+
+        // From this time on, the rewind misses the decision.
+        await player.RewindAsync(start.Rows.With("account", "name", "Mona").Single()["id"], board.MarkTime(), start);
+
+        Assert.Contains("after the rewind, Bart", Assert.Single(player.Judge.Findings), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_answer_that_tells_a_hidden_topic_from_a_missing_one_is_found()
+    {
+        var (board, player) = await BeginAsync("Mona POST /api/v1/channels/staff/topics title=$word&body=$word");
+        var attempt = Attempt.Parse("Ann POST /api/v1/topics/$topic/posts body=$word")[0];
+        player.TakesLatest = true;
+        player.Judge.AsksTwin = true;
+        await player.TryAsync(attempt);
+        Assert.Empty(player.Judge.Findings);
+        board.Distort = request => request with { Sender = board.Credentials[1] };
+
+        await player.TryAsync(attempt);
+
+        Assert.Contains("hidden rows change the answer", Assert.Single(player.Judge.Findings), StringComparison.Ordinal);
+    }
+
+    private static string Report(int seed, Judge judge) =>
+        $"Seed {seed} of acting:\n{string.Join('\n', judge.Findings)}\n{SeedSearch.HowToRepeat(seed)}\n{string.Join('\n', judge.Log)}";
+
+    private Task<ActingStage> StageOf(int seed) => stages.OnAsync(seed % 2 == 1 ? mariaDb : mysql.Started());
+
+    private async Task<(ActingBoard Board, Player Player)> BeginAsync(string script)
+    {
+        var stage = await stages.OnAsync(mariaDb);
+        var player = await stage.BeginAsync(new(1));
+        await player.PlayAsync(Attempt.Parse(script));
+        return (stage.Board, player);
+    }
+
+    /// <summary>An <see cref="ActingStage"/> on each server.</summary>
+    public sealed class Stages : IAsyncDisposable
+    {
+        /// <summary>Some pages need a sign-in of the last ten minutes.</summary>
+        private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
+
+        private readonly HistoryTests.Schemas _schemas = new();
+        private readonly Dictionary<StageOn, (ActingStage Stage, Stopwatch Age)> _known = [];
+
+        public async ValueTask DisposeAsync()
+        {
+            foreach (var (stage, _) in _known.Values)
+                await stage.DisposeAsync();
+            await _schemas.DisposeAsync();
+        }
+
+        internal async Task<ActingStage> OnAsync(StageOn server)
+        {
+            if (_known.TryGetValue(server, out var known) && known.Age.Elapsed < MaxAge)
+                return known.Stage;
+            if (_known.Remove(server))
+                await known.Stage.DisposeAsync();
+            _known[server] = (await ActingStage.StartAsync(server, _schemas), Stopwatch.StartNew());
+            return _known[server].Stage;
+        }
+    }
+}

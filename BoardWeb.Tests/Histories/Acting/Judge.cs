@@ -1,0 +1,60 @@
+using Connect.BoardWeb.Tests.Histories.Acting.Rules;
+
+namespace Connect.BoardWeb.Tests.Histories.Acting;
+
+/// <summary>Sends requests, and holds each step against the rules. The rules follow the rows, so a history goes on after a finding.</summary>
+internal sealed class Judge(ActingBoard board, Twin twin, NewReaders readers)
+{
+    private readonly ModelCheck _model = new(board, readers, new(0));
+    private readonly HashSet<Row> _withdrawn = [];
+
+    public List<string> Log { get; } = [];
+
+    public List<string> Findings { get; } = [];
+
+    /// <summary>The routes that have done their work at least once.</summary>
+    public HashSet<string> Routes { get; } = [];
+
+    /// <summary>The numbers of steps that have written rows, and of answers that were compared with the twin's.</summary>
+    public int Changes { get; private set; }
+
+    /// <inheritdoc cref="Changes"/>
+    public int Comparisons { get; private set; }
+
+    public bool AsksTwin { get; set; }
+
+    public async Task<Step> RunAsync(Request request)
+    {
+        var ofTwin = AsksTwin && Twin.CanAnswer(request, board.State) ? await twin.AnswerAsync(request) : null;
+        var step = await board.RunAsync(request);
+        var result = step.IsAccepted ? string.Join(' ', step.Rows.Select(NameOf).Distinct()) : Answer.ErrorIn(step.Answer.Body);
+        Log.Add($"{Log.Count + 1, 4} {step.Before.NameOf(request.Sender.Account)} ({step.Actor}): {request} -> {step.Answer.Status} {result}");
+        Changes += step.Rows.Count > 0 ? 1 : 0;
+        Comparisons += ofTwin is null ? 0 : 1;
+        if (step.IsAccepted && (step.Rows.Count > 0 || request.Is("quiet")))
+            Routes.Add(request.Route);
+
+        Note(step.Answer.Status >= 500 ? ["the request has failed"] : []);
+        Note(new Rights(step).Faults());
+        Note(readers.Faults(step));
+        Note(step.IsRewind ? Powers.Faults(step, _withdrawn) : []);
+        Note(ofTwin is not null && Twin.Difference(step, ofTwin) is { } difference ? [difference] : []);
+        Note(await _model.FaultsAsync(step));
+
+        if (request.Is("deletes") && step.IsAccepted && step.Actor.Owns(request.Subject))
+            _withdrawn.Add(request.Subject!);
+        _withdrawn.RemoveWhere(row => !Powers.IsDeleted(step.After, row));
+        return step;
+    }
+
+    /// <summary>Keeps the first of some faults of the latest step.</summary>
+    public void Note(IEnumerable<string> faults) => Findings.AddRange(faults.Take(1).Select(fault => $"FINDING {fault}\n{Log[^1]}"));
+
+    private static string NameOf(Row row) =>
+        row.Table switch
+        {
+            "decision" => row["property"],
+            "topic" or "post" or "file" => $"{row.Table}:{row["id"][^6..]}",
+            _ => row.Table,
+        };
+}

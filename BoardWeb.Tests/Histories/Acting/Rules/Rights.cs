@@ -1,0 +1,268 @@
+using System.Text.Json.Nodes;
+using Connect.BoardWeb.Tests.Histories.Model;
+using static Connect.BoardWeb.Tests.Histories.Model.StoredRows;
+
+namespace Connect.BoardWeb.Tests.Histories.Acting.Rules;
+
+/// <summary>Whatever a step has changed, its actor may change directly. Each new row is judged by the state before the step, whichever
+/// route has written it. A table or decision without a rule is allowed to nobody.</summary>
+internal sealed partial class Rights(Step step)
+{
+    /// <summary>The only word that histories put on the word list.</summary>
+    private const string ListedWord = "lottery";
+
+    private Actor Me => step.Actor;
+
+    private BoardState State => step.Before;
+
+    private StoredRows Rows => step.Before.Rows;
+
+    /// <summary>The step moves posts. The deletion of each old post is judged, and the rows that follow it count as copies.</summary>
+    private bool IsMove => step.Rows.Exists(IsMoveAway);
+
+    private bool IsImport => Me.Administers && step.Request.Path.StartsWith("/api/v1/import", StringComparison.Ordinal);
+
+    public IEnumerable<string> Faults()
+    {
+        if (step.Request.Is("order") && step.IsAccepted && !Me.Administers)
+            yield return "only administrators may give this order";
+        foreach (var row in step.Rows.Where(row => !IsCopy(row) && !IsImported(row)))
+        {
+            if (!Allows(row))
+                yield return $"the actor may not write {row}";
+            else if (!HasTrueAuthor(row))
+                yield return $"the actor writes in the name of {State.NameOf(row["author_id"])}: {row}";
+            else if (SkipsWordList(row))
+                yield return $"a listed word is published: {row}";
+        }
+    }
+
+    private static bool IsMoveAway(Row row) => row.Table == "post_revision" && row["kind"] == "delete" && row["body"] != "";
+
+    private bool Allows(Row row) =>
+        row.Table switch
+        {
+            "decision" => Decides(row),
+            "account" => Me.Administers || SignsUp(row["id"]),
+            "login_key" or "passkey" or "external_login" or "second_factor" or "mail_address" or "mail_pause" or "begun_session" =>
+                IsPersonally(row["account_id"]),
+            "ended_session" or "push_device" or "sign_up_answer" or "bookmark" or "account_block" or "here_choice" or "draft" =>
+                IsPersonally(row["account_id"]),
+            "mail_choice" or "mail_subscription" or "digest_choice" or "language_choice" or "read_mark" => IsSelf(row["account_id"]),
+            "attention" => IsSelf(row["account_id"]) || step.Rows.Exists(other => other.Table == "participant" || other["property"] == "waits"),
+            "api_token" => IsSelf(row["account_id"]) || Me.Administers,
+            "api_token_grant" => Grants(row),
+            "blocked_identity" => Closes(row["person_id"]),
+            "person_note" => Me.IsStaff && row["account_id"] != Me.Account,
+            "invitation" => Me.IsStaff && (row["group_id"] == "" || Me.AddsToGroup(row["group_id"])),
+            "group_member" => ChangesMembership(row),
+            "channel" => Me.IsStaff || (Me.Writes && State.Has(BoardState.Board, "board-channels")),
+            "topic" when row["channel_id"] == Sight.Conversations => Me.Writes && !Me.IsDelegated,
+            "topic" => IsMove ? Me.ModeratesChannel(row["channel_id"]) : StartsIn(row["channel_id"]),
+            "post" or "drawing_edit" => step.Creates("topic", row["topic_id"]) || RepliesIn(row["topic_id"]),
+            "post_revision" => Revises(row),
+            "participant" => ChangesParticipant(row),
+            "topic_tag" or "accepted_answer" => step.Creates("topic", row["topic_id"]) || Renames(Rows.Find("topic", row["topic_id"])),
+            "poll" => step.Creates("post", row["post_id"]) || Edits(PostOf(row)),
+            "vote" or "secret_vote" => RespondsTo(PostOf(row)) && IsUnlocked(State.TopicOf(row)) && !(row.Table != "vote" && Me.IsDelegated),
+            "reaction" => RespondsTo(PostOf(row)),
+            "report" or "report_copy" => Me.Writes && Me.Sees(PostOf(row)),
+            "file" or "file_part" or "file_use" or "upload" or "upload_end" or "content_place" => Me.Writes,
+            "document" => ChangesDocument(row),
+            "document_parent" => Me.Writes || Me.Collection is not null,
+            "hook" or "hook_delivery" or "announcement" or "appearance_text" or "board_text" => Me.Administers,
+            "held_grant" => Me.Administers,
+"act" => Me.Standing == "guest" || (row["account_id"], row["maker_id"]) == (Me.Account, Me.Giver ?? ""),
+// They accompany other rows, which are judged.
+            "mention" or "restriction" or "import_note" => step.Rows.Exists(other => other.Table != row.Table),
+            // They only count what was tried or sent.
+            "wrong_password" or "used_code" or "mail_log" => true,
+            _ => false,
+        };
+
+    private bool IsImported(Row row) => IsImport && row["node"] == "0" && !State.IsConversation(State.TopicOf(row));
+
+    /// <summary>It repeats what a moved post had in its old place.</summary>
+    private bool IsCopy(Row row)
+    {
+        if (row.Table is "attention" or "read_mark" or "file_use" || row["kind"] == "carry")
+            return IsMove;
+        var post = row.Table switch
+        {
+            "post" => row["id"],
+            "decision" => row["subject_id"],
+            _ => row["post_id"],
+        };
+        if (step.Rows.Find(other => IsMoveAway(other) && other["body"] == post) is not { } move)
+            return false;
+        var old = step.After.Rows.Find("post", move["post_id"])!;
+        return row.Table switch
+        {
+            "post" => row["author_id"] == old["author_id"] && row["body"] == step.After.TextOf(old),
+            "post_revision" => row["kind"] is "move" or "restore" or "release" || row["body"] == step.After.TextOf(old),
+            "decision" => row["value"] == step.After.Rows.Decided(old["id"], row["property"]),
+            _ => step.After.Rows.With(row.Table, "post_id", old["id"]).Any(earlier => earlier["author_id"] == row["author_id"]),
+        };
+    }
+
+    /// <summary>An application that a rewind brings back has the name of its applicant.</summary>
+    private bool HasTrueAuthor(Row row) =>
+        row["author_id"] is var author
+        && (
+            step.After.Rows.Find("account", author) is null
+            || IsSelf(author)
+            || author == Me.Giver
+|| Closes(author)
+            || author == UsedInvitation()?["author_id"]
+            || row.Table == "mention"
+|| (Me.Administers && row["value"] == "reader" && IsDerived(row))
+            || (row.Table == "topic" && IsMove)
+        );
+
+    private bool SkipsWordList(Row row) =>
+        !Me.IsStaff
+        && row.Table is "topic" or "post" or "post_revision" or "decision" or "topic_tag" or "channel" or "poll"
+        && row["property"] != "waits"
+        && row["given"] != "0"
+        && $"{row["title"]} {row["body"]} {row["value"]} {row["name"]} {row["question"]}".Contains(ListedWord, StringComparison.Ordinal)
+        && Rows.With("decision", "property", "word").LastOrDefault()?["value"].Split(':') is ["wait" or "refuse", _]
+        && step.Decision("waits") is null
+        && !HadListedWord(row);
+
+    /// <summary>An edit can keep a listed word.</summary>
+    private bool HadListedWord(Row row)
+    {
+        var earlier = row.Table switch
+        {
+            "post_revision" => State.TextOf(PostOf(row)!),
+            "poll" => string.Concat(Rows.With("poll", "post_id", row["post_id"]).Select(poll => poll["question"])),
+            "decision" => Rows.Decided(row["subject_id"], row["property"]) is [_, ..] value ? value : State.SubjectOf(row)?["title"],
+            _ => null,
+        };
+        return earlier?.Contains(ListedWord, StringComparison.Ordinal) == true;
+    }
+
+    private Row? PostOf(Row row) => Rows.Find("post", row["post_id"]);
+
+    /// <summary>The account is the actor's, is new, or its password, code or link was sent.</summary>
+    private bool IsSelf(string account) =>
+        (Me.IsSignedIn && account == Me.Account) || account == step.Request.Proven || step.Creates("account", account);
+
+    private bool IsPersonally(string account) => IsSelf(account) && !Me.IsDelegated;
+
+    private bool SignsUp(string account) =>
+        UsedInvitation() is not null
+        || Rows.Decided(BoardState.Board, "board-sign-up") switch
+        {
+            "Invitation" => false,
+            "Approval" => !step.After.IsMember(account),
+            _ => true,
+        };
+
+    /// <summary>Null unless the step uses one that is not revoked, and whose creator is still a moderator.</summary>
+    private Row? UsedInvitation() =>
+        Rows.Find("invitation", step.Decision("invitation-used")?["subject_id"] ?? "") is { } invitation
+        && State.Has(invitation["id"], "invitation")
+        && !Rows.Decisions(BoardState.Board, "board-invitations").Any(end => IsBefore(invitation["id"], end["id"]))
+        && CreatorOf(invitation).Role is "moderator" or "administrator"
+            ? invitation
+            : null;
+
+    private Actor CreatorOf(Row invitation) => new(State, Rows.Find("account", invitation["author_id"]));
+
+    /// <summary>A token creates none with more scopes than its own.</summary>
+    private bool Grants(Row grant) =>
+        (IsSelf(step.After.Rows.Find("api_token", grant["token_id"])!["account_id"]) || Me.Administers)
+        && grant["scopes"].Split(' ').Except(Me.Scopes).All(rest => rest == "" || rest.StartsWith("until-", StringComparison.Ordinal));
+
+    private bool ChangesMembership(Row row)
+    {
+        var (account, group) = (row["account_id"], row["group_id"]);
+        if (row["present"] == "0")
+            return IsSelf(account) || Me.ManagesGroup(group) || Closes(account);
+        if (UsedInvitation() is { } invitation)
+            return IsSelf(account) && invitation["group_id"] == group && CreatorOf(invitation).AddsToGroup(group);
+        return Me.AddsToGroup(group) || (Me.Writes && IsSelf(account) && State.JoiningOf(group) == "open" && !State.IsModeratingGroup(group));
+    }
+
+    /// <summary>Somebody who has left is only asked back, by a row that is not present, and returns by their own.</summary>
+    private bool ChangesParticipant(Row row)
+    {
+        var (account, topic) = (row["account_id"], row["topic_id"]);
+        var last = Rows.With("participant", "topic_id", topic).LastOrDefault(earlier => earlier["account_id"] == account);
+        var isIn = Me.Writes && Me.Sees(Rows.Find("topic", topic));
+        return (last?["present"], row["present"]) switch
+        {
+            ("1", "0") => IsPersonally(State.OwnerOf(account)) || IsPersonally(account),
+            ("0", "1") => IsPersonally(account) && last!["author_id"] != account,
+            _ => isIn || step.Creates("topic", topic),
+        };
+    }
+
+    private bool StartsIn(string channel) =>
+        Me.Writes
+        && !State.Has(channel, "deleted")
+        && (Me.ModeratesChannel(channel) || (State.StartersOf(channel).Includes(Me.Reader) && !State.Has(channel, "archived")));
+
+    private bool RepliesIn(string id)
+    {
+        var (topic, channel) = (Rows.Find("topic", id), State.ChannelOf(id));
+        return Me.Writes && Me.Sees(topic) && IsUnlocked(id) && (Me.ModeratesChannel(channel) || State.RepliersOf(channel).Includes(Me.Reader));
+    }
+
+    private bool IsUnlocked(string topic) =>
+        Me.Moderates(Rows.Find("topic", topic)) || !(State.Has(topic, "locked") || State.Has(State.ChannelOf(topic), "archived"));
+
+    private bool RespondsTo(Row? post) => Me.Writes && Me.Sees(post) && Rows.Deletion(post!) is null && !State.Has(post!["id"], "waits");
+
+    private bool IsAuthorOf(Row? row) => Me.Writes && Me.Owns(row) && Me.Sees(row);
+
+    private bool Renames(Row? topic) => Me.Moderates(topic) || (IsAuthorOf(topic) && IsUnlocked(topic!["id"]) && !State.IsHidden(topic["id"]));
+
+    private bool Edits(Row? post) =>
+        Me.Moderates(post) || (IsAuthorOf(post) && IsUnlocked(post!["topic_id"]) && !State.Has(post["id"], "waits"));
+
+    private bool Revises(Row revision)
+    {
+        // A rewind can change the copy that it has just made.
+        var post = PostOf(revision);
+        if (post is null)
+            return Me.Administers;
+        return revision["kind"] switch
+        {
+            "edit" => Edits(post),
+            "delete" when IsMoveAway(revision) => Moves(post, step.After.Rows.Find("post", revision["body"])!["topic_id"]),
+            "delete" => IsAuthorOf(post) || Me.Moderates(post),
+            "restore" => Me.Moderates(post) || (IsAuthorOf(post) && Me.Owns(Rows.Deletion(post)) && IsUnlocked(post["topic_id"])),
+            "erase" => Erases(post),
+"release" => IsMove || Me.IsStaff || step.Rows.Exists(row => row.Table == "decision" && Me.Moderates(State.SubjectOf(row))),
+            _ => false,
+        };
+    }
+
+    private bool Moves(Row post, string to) =>
+        Me.Sees(post) && ChangesTopic(Rows.Find("topic", post["topic_id"])) && (step.Creates("topic", to) || ChangesTopic(Rows.Find("topic", to)));
+
+    private bool ChangesTopic(Row? topic) => Me.Moderates(topic) && !State.IsConversation(topic!["id"]);
+
+    private bool ChangesDocument(Row row)
+    {
+        var (collection, key) = (row["collection"], row["doc_key"]);
+        var first = State.Document(collection, key.Split(':', '~').MaxBy(part => part.Length)!);
+        var action = row["body"] == "" ? "" : $"{JsonNode.Parse(row["body"])!["action"]}";
+        return Me.Administers
+            || Closes(Me.Account)
+            || collection.Split(':') switch
+            {
+                [var name] => Me.Collection == name || (Me.Writes && key != "" && WritersOf(name).Includes(Me.Reader)),
+                ["gallery" or "rides", var channel] when Me.Writes && key != "" && State.OfChannel(channel).Includes(Me.Reader) =>
+                    first is null ? StartsIn(channel) : action is "join" or "leave" || (action != "erase" && (Me.Owns(first) || Me.IsStaff)),
+                _ => false,
+            };
+    }
+
+    private Audience WritersOf(string collection) =>
+        $"{JsonNode.Parse(State.Document("board:collections", collection)?["body"] ?? "{}")!["writers"]}" is ("members" or "moderators") and var name
+            ? Audience.Of(name)
+            : Audience.Nobody;
+}

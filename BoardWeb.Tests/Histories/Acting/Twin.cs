@@ -1,0 +1,94 @@
+using System.Text.RegularExpressions;
+using Connect.BoardWeb.Tests.Histories.Acting.Rules;
+using Connect.BoardWeb.Tests.Histories.Model;
+
+namespace Connect.BoardWeb.Tests.Histories.Acting;
+
+/// <summary>Answers to writes do not depend on hidden rows. This board has only the rows that the actor may know, and gets the same
+/// request.</summary>
+internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncDisposable
+{
+    private HistoryBoard? _board;
+    private (BoardState State, string Account)? _filledFor;
+
+    /// <summary>Its rows, by their contents.</summary>
+    private Dictionary<string, Row> _rows = [];
+
+    /// <summary>The model of visible rows knows no scopes and no merged accounts. A secret is meant to open what is hidden.</summary>
+    public static bool CanAnswer(Request request, BoardState state) =>
+        !(request.Is("proves") || request.Is("secret") || request.Is("order"))
+        && (request.Sender.Row is null || new Actor(state, request.Sender.Row).IsWhole)
+        && !state.Accounts.Exists(other => state.OwnerOf(other) != other && state.OwnerOf(other) == state.OwnerOf(request.Sender.Account));
+
+    /// <summary>Null if the answers are equal, apart from new ids, times and secrets.</summary>
+    public static string? Difference(Step step, Answer ofTwin)
+    {
+        var known = step.Before.Written.Select(row => row["id"]).ToHashSet();
+        var (all, visible) = (Comparable(step.Answer), Comparable(ofTwin));
+        var at = all.AsSpan().CommonPrefixLength(visible);
+        return all == visible ? null : $"hidden rows change the answer:\n  with: {Shown(all)}\n  without: {Shown(visible)}";
+
+        string Shown(string text) => at < 4 ? $"{text[..3]} {Answer.ErrorIn(text)}" : Answer.Around(text, at);
+
+        string Comparable(Answer answer) => Fresh().Replace(answer.Comparable, id => known.Contains(id.Value.Replace("-", "")) ? id.Value : "…");
+    }
+
+    /// <summary>Call it before the first board gets the request.</summary>
+    public async Task<Answer> AnswerAsync(Request request)
+    {
+        if (_filledFor != (first.State, request.Sender.Account))
+            await FillAsync(first.State, request.Sender.Account);
+        _board!.Node.Service<Node.Database.Uuid7>().Observe(first.Board.Node.Service<Node.Database.Uuid7>().Next());
+        var answer = await first.SendAsync(_board, request);
+        foreach (var row in await replica.TakeAsync())
+        {
+            _rows[row.Contents] = row;
+            _filledFor = null;
+        }
+        return answer;
+    }
+
+    public ValueTask DisposeAsync() => _board?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private static Person PersonOf(BoardState state, string account) =>
+        account == ""
+            ? Person.Guest
+            : new(state.NameOf(account))
+            {
+                Id = account,
+                Role = state.RoleOf(account),
+                IsApproved = state.IsMember(account),
+                IsBanned = state.IsExcluded(account),
+                IsReadOnly = state.StandingOf(account) == "read-only",
+            };
+
+    /// <summary>A refusal names a listed word.</summary>
+    private static bool IsNoSecret(Row row) => row["property"] == "word";
+
+    [GeneratedRegex(
+        """
+            [0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12,}    # an id or a hash
+            | \d{12}-[0-9a-f]{12}                           # the id of a ride
+            | \d{4}-\d\d-\d\dT[\d:.]+                       # a time
+            | (connect\w*|whsec)_[\w+/=\\-]{30,}            # a token or a secret
+            | "(code|ticket)":"[^"]*
+            """,
+        RegexOptions.IgnorePatternWhitespace
+    )]
+    private static partial Regex Fresh();
+
+    private async Task FillAsync(BoardState state, string account)
+    {
+        var visible = new VisibleRows(state.Written, PersonOf(state, account));
+        var current = state.Written.Reverse().DistinctBy(row => (row.Table, row["id"]));
+        var wanted = current.Select(row => IsNoSecret(row) ? row : visible.Of(row)).OfType<Row>().ToDictionary(row => row.Contents);
+        await (_board is null ? replica.ClearAsync() : replica.RemoveAsync(_rows.Values.Where(row => !wanted.ContainsKey(row.Contents))));
+        await replica.ApplyAsync(wanted.Values.Where(row => !_rows.ContainsKey(row.Contents)));
+        _rows = wanted;
+        _filledFor = (state, account);
+        if (_board is null)
+            _board = await first.StartOnAsync(replica);
+        else
+            await _board.ForgetAsync();
+    }
+}
