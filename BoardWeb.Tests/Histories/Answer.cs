@@ -32,7 +32,12 @@ internal sealed partial record Answer(int Status, string Location, string Body)
     /// <summary>The reason in the body of a refusal, for a log.</summary>
     public static string ErrorIn(string body) =>
         body.Contains("<html", StringComparison.Ordinal)
-            ? string.Join(' ', Regex.Matches(body, "(?:<h1|error|role=\"alert)[^<>]*>(?:\\s*<[^/][^>]*>)*([^<]+)").Select(text => text.Groups[1].Value.Trim()))
+            ? string.Join(
+                ' ',
+                Regex
+                    .Matches(body, "(?:<h1|error|role=\"alert)[^<>]*>(?:\\s*<[^/][^>]*>)*([^<]+)")
+                    .Select(text => text.Groups[1].Value.Trim())
+            )
             : Around(body[Math.Max(0, body.IndexOf("\"status", StringComparison.Ordinal))..], 0);
 
     public static string Around(string text, int index) =>

@@ -62,7 +62,10 @@ public sealed class HistoryTests(MariaDbStage mariaDb, MySqlStage mysql, History
         var scene = new Scene(new(1), log);
         await using (var writers = new Writers(there, here, scene, log))
             await writers.StartAsync();
-        var check = new LeakCheck(here, there, scene, new(1), PlantedLeaks.Add) { OnlyRoutes = [.. PlantedLeaks.Routes.Select(route => route.Split('?')[0])] };
+        var check = new LeakCheck(here, there, scene, new(1), PlantedLeaks.Add)
+        {
+            OnlyRoutes = [.. PlantedLeaks.Routes.Select(route => route.Split('?')[0])],
+        };
 
         var found = await Assert.ThrowsAsync<LeakException>(() => check.RunAsync([scene.All<Model.Person>(p => !p.Moderates)[0]]));
 

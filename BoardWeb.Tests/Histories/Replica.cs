@@ -37,7 +37,12 @@ internal sealed class Row(string table, IDictionary<string, object> values)
 
     /// <summary>With the ends of its ids.</summary>
     public override string ToString() =>
-        table + string.Concat(Texts.Where(each => each.Value != "" && each.Key != "node").Select(each => $" {each.Key}={(values[each.Key] is byte[] { Length: > 3 } ? each.Value[^6..] : each.Value)}"));
+        table
+        + string.Concat(
+            Texts
+                .Where(each => each.Value != "" && each.Key != "node")
+                .Select(each => $" {each.Key}={(values[each.Key] is byte[] { Length: > 3 } ? each.Value[^6..] : each.Value)}")
+        );
 
     private static string TextOf(object? value) =>
         value switch
@@ -51,11 +56,6 @@ internal sealed class Row(string table, IDictionary<string, object> values)
 /// <summary>A schema that stands for the database server of one node. The test carries rows from one to another.</summary>
 internal sealed class Replica(Server server, string schema) : IAsyncDisposable
 {
-    private static readonly string AllKeys = string.Join(
-        " UNION ALL ",
-        Tables.Select(table => $"SELECT '{table}', HEX(id), {(table == "draft" ? "saved_at" : "0")} FROM {table}")
-    );
-
     private readonly Database _database = new(new("127.0.0.1", server.Port), new("tester", "Aa1_tester"), schema, tls: false, 1, 60);
     private readonly HashSet<(string Table, string Id, long SavedAt)> _known = [];
 
@@ -96,20 +96,30 @@ internal sealed class Replica(Server server, string schema) : IAsyncDisposable
 
     /// <summary>The rows that were written here since the last call.</summary>
     /// <param name="origin">For drafts. Boards give them the server id, which all schemas share.</param>
-    public Task<List<Row>> TakeAsync(uint? origin = null) =>
+    /// <param name="tables">Null for all.</param>
+    public Task<List<Row>> TakeAsync(uint? origin = null, IEnumerable<string>? tables = null) =>
         RunAsync(c =>
         {
             var rows = new List<Row>();
-            foreach (var keys in c.Query<(string Table, string Id, long)>(AllKeys).Where(_known.Add).GroupBy(key => key.Table, key => key.Id))
-                foreach (IDictionary<string, object> values in c.Query($"SELECT * FROM {keys.Key} WHERE id IN @ids ORDER BY id", new { ids = keys.Select(Convert.FromHexString) }))
+            foreach (
+                var keys in c.Query<(string Table, string Id, long)>(KeysOf(tables ?? Tables))
+                    .Where(_known.Add)
+                    .GroupBy(key => key.Table, key => key.Id)
+            )
+            foreach (
+                IDictionary<string, object> values in c.Query(
+                    $"SELECT * FROM {keys.Key} WHERE id IN @ids ORDER BY id",
+                    new { ids = keys.Select(Convert.FromHexString) }
+                )
+            )
+            {
+                if (keys.Key == "draft" && origin is { } node)
                 {
-                    if (keys.Key == "draft" && origin is { } node)
-                    {
-                        values["node"] = node;
-                        BinaryPrimitives.WriteUInt32BigEndian((byte[])values["id"], node);
-                    }
-                    rows.Add(new(keys.Key, values));
+                    values["node"] = node;
+                    BinaryPrimitives.WriteUInt32BigEndian((byte[])values["id"], node);
                 }
+                rows.Add(new(keys.Key, values));
+            }
             return rows;
         });
 
@@ -126,7 +136,10 @@ internal sealed class Replica(Server server, string schema) : IAsyncDisposable
     }
 
     public Task RemoveAsync(IEnumerable<Row> rows) =>
-        CommitAsync([.. rows.GroupBy(row => row.Table, row => row["id"]).Select(ids => $"DELETE FROM {ids.Key} WHERE id IN (0x{string.Join(",0x", ids)})")]);
+        CommitAsync([
+            .. rows.GroupBy(row => row.Table, row => row["id"])
+                .Select(ids => $"DELETE FROM {ids.Key} WHERE id IN (0x{string.Join(",0x", ids)})"),
+        ]);
 
     /// <summary>Removes erased texts, as the node's daemon does some time after the decision.</summary>
     public Task EraseAsync() => new TextErasure(_database, new() { Database = { Schema = schema } }, new NoAudit()).RunAsync(default);
@@ -136,6 +149,12 @@ internal sealed class Replica(Server server, string schema) : IAsyncDisposable
         await ExecuteAsync($"DROP DATABASE {schema}");
         _database.Dispose();
     }
+
+    private static string KeysOf(IEnumerable<string> tables) =>
+        string.Join(
+            " UNION ALL ",
+            tables.Select(table => $"SELECT '{table}', HEX(id), {(table == "draft" ? "saved_at" : "0")} FROM {table}")
+        );
 
     private static string LiteralOf(object? value) =>
         value switch

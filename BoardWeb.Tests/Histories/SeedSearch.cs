@@ -13,7 +13,8 @@ internal sealed class SeedSearch
     private readonly List<string> _failures = [];
     private int _count;
 
-    public static string HowToRepeat(int seed) => $"Repeat: CONNECT_HISTORY_SEED={seed} CONNECT_HISTORY_SECONDS=0 scripts/test --all histories";
+    public static string HowToRepeat(int seed) =>
+        $"Repeat: CONNECT_HISTORY_SEED={seed} CONNECT_HISTORY_SECONDS=0 scripts/test --all histories";
 
     /// <param name="run">Returns what it has found, or null.</param>
     public async Task RunAsync(Func<int, Task<string?>> run)

@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using Connect.BoardWeb.Data.Jobs;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Previews;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Integrations.Inbox;
@@ -29,6 +31,9 @@ internal sealed class ActingBoard(Replica replica, SmtpSink sink, WebhookReceive
     ];
 
     private readonly string _stateFolder = Path.Combine(replica.Server.Folder, $"acting-{Guid.NewGuid():N}");
+
+    /// <summary>The tables into which the writer has inserted during this step.</summary>
+    private readonly ConcurrentDictionary<string, bool> _written = new();
     private int _number = 100;
 
     public HistoryBoard Board { get; private set; } = null!;
@@ -62,16 +67,16 @@ internal sealed class ActingBoard(Replica replica, SmtpSink sink, WebhookReceive
         await RingCreator.CreateAsync(BoardNode.SettingsFor(server, "n1", server.Folder, s => s.Database.Schema = replica.Schema), file);
         var board = new ActingBoard(replica, SmtpSink.Start(authentication: false), await WebhookReceiver.StartAsync());
         board.Board = await board.StartOnAsync(replica);
+        board.Board.Node.Service<WriteBatcher>().Written += board.NoteTables;
         board.Sites["issuer"] = stage.Issuer.Url;
         board.Sites["token"] = (await File.ReadAllTextAsync(file)).Trim();
-        await board.ReadRowsAsync();
+        await board.ReadRowsAsync(Replica.Tables);
         board.Credentials.AddRange(Credential.TokensIn(board.Sites["token"], board.State.Written));
         return board;
     }
 
     /// <summary>Starts a board with the settings of this one.</summary>
-    public Task<HistoryBoard> StartOnAsync(Replica rows) =>
-        HistoryBoard.StartAsync(rows.Server, rows.Schema, RemoveBackground, settings =>
+    public Task<HistoryBoard> StartOnAsync(Replica rows) => HistoryBoard.StartAsync(rows.Server, rows.Schema, RemoveBackground, settings =>
         {
             settings.StateFolder = _stateFolder;
             settings.Web.PublicUrl = "https://board.example";
@@ -97,15 +102,25 @@ internal sealed class ActingBoard(Replica replica, SmtpSink sink, WebhookReceive
     {
         var before = State;
         var answer = await SendAsync(Board, Distort(request));
-        await ReadRowsAsync();
+        await ReadRowsAsync([.. Replica.Tables.Where(table => _written.TryRemove(table, out _) || BoardSchema.Changing.Contains(table))]);
         // The emails of a merged account are those of the remaining one.
         var credential = request.IsMail ? before.Rows.Find("account", before.OwnerOf(request.Sender.Account)) : request.Sender.Row;
         var step = new Step(new(before, credential), request, answer, before, State);
         Credentials.AddRange(request.Sender.Received(answer, step.Rows));
         await Letters.CollectAsync(Board.Node, step);
         if (step.Rows.Find(row => row.Table == "invitation") is { } made && answer.Location.Contains("made=", StringComparison.Ordinal))
-            InvitationCodes[made["id"]] = (await Board.GetAsync(request.Sender.Login, answer.Location)).Find(@"id=""made""[\s\S]*?/invite/(\w+)");
+            InvitationCodes[made["id"]] = (await Board.GetAsync(request.Sender.Login, answer.Location)).Find(
+                @"id=""made""[\s\S]*?/invite/(\w+)"
+            );
         return step;
+    }
+
+    /// <summary>Steps read only the tables that the writer names. This reads all.</summary>
+    public async Task<IEnumerable<string>> UnseenRowsAsync()
+    {
+        var seen = State.Written.Count;
+        await ReadRowsAsync(Replica.Tables);
+        return State.Written.Skip(seen).Select(row => $"a row has gone round the writer: {row}");
     }
 
     /// <summary>Adds a row that only another site, a device or a partition can cause.</summary>
@@ -113,7 +128,7 @@ internal sealed class ActingBoard(Replica replica, SmtpSink sink, WebhookReceive
     {
         id ??= Board.Node.Service<Uuid7>().Next();
         await replica.ExecuteAsync($"INSERT INTO {table} VALUES (0x{id:N}, @@server_id, {values})");
-        await ReadRowsAsync();
+        await ReadRowsAsync([table]);
         return id.Value;
     }
 
@@ -141,12 +156,20 @@ internal sealed class ActingBoard(Replica replica, SmtpSink sink, WebhookReceive
     {
         var hosted = services.Where(service => service.ServiceType == typeof(IHostedService)).ToList();
         foreach (var type in Background)
-            services.Remove(hosted.Single(service => (service.ImplementationType ?? service.ImplementationFactory?.Method.ReturnType) == type));
+            services.Remove(
+                hosted.Single(service => (service.ImplementationType ?? service.ImplementationFactory?.Method.ReturnType) == type)
+            );
     }
 
-    private async Task ReadRowsAsync()
+    private void NoteTables(IReadOnlyList<NewRow> rows)
     {
-        if (await replica.TakeAsync() is not [_, ..] rows)
+        foreach (var row in rows)
+            _written[row.Table.Name] = true;
+    }
+
+    private async Task ReadRowsAsync(IEnumerable<string> tables)
+    {
+        if (await replica.TakeAsync(tables: tables) is not [_, ..] rows)
             return;
         State = new([.. State.Written, .. rows]);
         await Board.CatchUpAsync();

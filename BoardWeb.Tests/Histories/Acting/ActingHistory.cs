@@ -24,8 +24,9 @@ internal sealed class ActingHistory(ActingBoard board, Player player, Random ran
         var history = new ActingHistory(stage.Board, player, random);
         try
         {
-            while (player.Judge.Log.Count < steps)
-                await history.PlayEpisodeAsync();
+            for (var episode = 0; player.Judge.Log.Count < steps; episode++)
+                await history.PlayEpisodeAsync(episode);
+            player.Judge.Note(await stage.Board.UnseenRowsAsync());
             return player.Judge;
         }
         catch (Exception e)
@@ -37,19 +38,20 @@ internal sealed class ActingHistory(ActingBoard board, Player player, Random ran
     /// <summary>Moderation that a rewind promises to undo.</summary>
     private static bool CanBeRewound(Attempt attempt) => attempt.Who is "mod" or "staff" or "admin" or "owner" && !attempt.Is("final");
 
-    private Task PlayEpisodeAsync()
+    private Task PlayEpisodeAsync(int number)
     {
         player.Focus = (OneOf(Things.Of("topic", State))["id"], OneOf(Things.Of("person", State))["id"]);
+        player.StaysInTopic = random.Next(3) > 0;
         player.Strangers = 0;
         player.Agreement = 80;
         player.Judge.AsksTwin = false;
-        return random.Next(10) switch
+        return (number % 8) switch
         {
-            < 3 => MingleAsync(),
-            < 4 => ProbeLimitsAsync(),
-            < 6 => ActAndRewindAsync(),
-            < 9 => TakeAwayAndOpenAsync(),
-            _ => CompareAsync(),
+            0 => ProbeLimitsAsync(),
+            1 or 4 or 7 => TakeAwayAndOpenAsync(),
+            2 or 5 => ActAndRewindAsync(),
+            3 => CompareAsync(),
+            _ => MingleAsync(),
         };
     }
 
@@ -57,7 +59,7 @@ internal sealed class ActingHistory(ActingBoard board, Player player, Random ran
     private Task MingleAsync()
     {
         player.Strangers = 40;
-        return ActAsync(12, _ => true);
+        return ActAsync(24, _ => true);
     }
 
     /// <summary>A moderator of a channel tries all that moderators do.</summary>
@@ -70,7 +72,9 @@ internal sealed class ActingHistory(ActingBoard board, Player player, Random ran
 
     private async Task ActAndRewindAsync()
     {
-        var account = Somebody(actor => actor.ModeratesChannel(State.ChannelOf(player.Focus.Topic)) || State.Groups.Exists(actor.ManagesGroup));
+        var account = Somebody(actor =>
+            actor.ModeratesChannel(State.ChannelOf(player.Focus.Topic)) || State.Groups.Exists(actor.ManagesGroup)
+        );
         var (start, since) = (State, board.MarkTime());
         player.Agreement = 100;
         await ActAsync(random.Next(1, 7), CanBeRewound, account);
@@ -94,7 +98,7 @@ internal sealed class ActingHistory(ActingBoard board, Player player, Random ran
     private async Task CompareAsync()
     {
         var anybody = random.Next(4) == 0;
-        var account = Somebody(actor => anybody || actor.Writes);
+        var account = Somebody(actor => (anybody || actor.Writes) && !State.IsInMerge(actor.Account));
         player.Judge.AsksTwin = true;
         player.Strangers = 100;
         await ActAsync(12, attempt => attempt.Who != "admin" || State.RoleOf(account) == "administrator", account);

@@ -92,7 +92,11 @@ internal sealed class ActingStage(ActingBoard board, Twin twin) : IAsyncDisposab
         var address = board.State.Rows.With("mail_address", "address", "otto@people.example").Single();
         await board.InsertAsync("mail_pause", $"{IdOf("Otto")}, 0x{address["id"]}, 0x00, 'paused'");
         for (var side = 0; side < 2; side++)
-            await board.InsertAsync("document_parent", "NULL", await board.InsertAsync("document", $"'notes', 'disputed', {IdOf("Ada")}, '{{}}'"));
+            await board.InsertAsync(
+                "document_parent",
+                "NULL",
+                await board.InsertAsync("document", $"'notes', 'disputed', {IdOf("Ada")}, '{{}}'")
+            );
     }
 
     private string IdOf(string name) => $"0x{board.State.Rows.With("account", "name", name).First()["id"]}";

@@ -25,6 +25,7 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
 
         Assert.True(judge.Findings.Count == 0, Report(seed, judge));
         Assert.InRange(judge.Changes, Steps / 5, Steps);
+        Assert.NotEqual(0, judge.Comparisons);
     }
 
     /// <summary><c>scripts/test --all histories</c> runs it.</summary>
@@ -59,6 +60,7 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
                     await player.TryAsync(attempt);
                 faults.AddRange(open.Take(1).Select(route => $"{route} never works:\n{string.Join('\n', player.Judge.Log.TakeLast(2))}"));
             }
+            player.Judge.Note(await stage.Board.UnseenRowsAsync());
             used.UnionWith(player.Judge.Routes);
             faults.AddRange(player.Judge.Findings);
         }

@@ -29,7 +29,9 @@ internal sealed partial class Credential(Row? row, Login login)
 
     /// <summary>The sessions and tokens that its latest request has got.</summary>
     public IEnumerable<Credential> Received(Answer answer, List<Row> rows) =>
-        rows.Where(each => each.Table == "begun_session").Select(begun => new Credential(begun, Latest)).Concat(TokensIn(answer.Body, rows));
+        rows.Where(each => each.Table == "begun_session")
+            .Select(begun => new Credential(begun, Latest))
+            .Concat(TokensIn(answer.Body, rows));
 
     /// <summary>Its own cookies stay as they are.</summary>
     public async Task<Answer> SendAsync(HistoryBoard board, Request request)

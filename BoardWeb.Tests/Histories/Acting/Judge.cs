@@ -2,7 +2,7 @@ using Connect.BoardWeb.Tests.Histories.Acting.Rules;
 
 namespace Connect.BoardWeb.Tests.Histories.Acting;
 
-/// <summary>Sends requests, and holds each step against the rules. The rules follow the rows, so a history goes on after a finding.</summary>
+/// <summary>Sends requests, and holds each step against the rules. The rules follow the rows, so a finding ends nothing.</summary>
 internal sealed class Judge(ActingBoard board, Twin twin, NewReaders readers)
 {
     private readonly ModelCheck _model = new(board, readers, new(0));
@@ -28,7 +28,9 @@ internal sealed class Judge(ActingBoard board, Twin twin, NewReaders readers)
         var ofTwin = AsksTwin && Twin.CanAnswer(request, board.State) ? await twin.AnswerAsync(request) : null;
         var step = await board.RunAsync(request);
         var result = step.IsAccepted ? string.Join(' ', step.Rows.Select(NameOf).Distinct()) : Answer.ErrorIn(step.Answer.Body);
-        Log.Add($"{Log.Count + 1, 4} {step.Before.NameOf(request.Sender.Account)} ({step.Actor}): {request} -> {step.Answer.Status} {result}");
+        Log.Add(
+            $"{Log.Count + 1, 4} {step.Before.NameOf(request.Sender.Account)} ({step.Actor}): {request} -> {step.Answer.Status} {result}"
+        );
         Changes += step.Rows.Count > 0 ? 1 : 0;
         Comparisons += ofTwin is null ? 0 : 1;
         if (step.IsAccepted && (step.Rows.Count > 0 || request.Is("quiet")))

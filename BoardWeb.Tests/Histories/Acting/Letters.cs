@@ -16,7 +16,12 @@ internal sealed record KeptLetter(string Account, MimeMessage Message, BoardStat
 /// <summary>The emails of a history. They reach the board where its mailbox hands them over.</summary>
 internal sealed class Letters
 {
-    private static readonly InboxSettings Inbox = new() { Host = "mailbox.invalid", Address = "board@connect.example", Key = "the key" };
+    private static readonly InboxSettings Inbox = new()
+    {
+        Host = "mailbox.invalid",
+        Address = "board@connect.example",
+        Key = "the key",
+    };
 
     public List<KeptLetter> Kept { get; } = [];
 

@@ -35,6 +35,6 @@ internal sealed class ModelCheck(ActingBoard board, NewReaders readers, Random r
         var page = await board.Board.GetAsync(browser.Login, address);
         return from word in BoardModel.Word().Matches(page.Body)
             where readers.Knows(word.Value) && !State.Words[word.Value].Any(at => at.Shown.Includes(actor.Reader) || actor.Owns(at.Row))
-            select $"a page shows more than the rules assume: {word} to {actor.Reader.Name} at {address}: {Answer.Around(page.Body, word.Index)}";
+            select $"a page shows more than the rules assume: {word} to {actor.Reader.Name}: {Answer.Around(page.Body, word.Index)}";
     }
 }

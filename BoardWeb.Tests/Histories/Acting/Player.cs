@@ -11,6 +11,9 @@ internal sealed class Player(ActingBoard board, Judge judge, Random random)
     /// <summary>Things in this topic, its channel, and this account are preferred, so that steps build on each other.</summary>
     public (string Topic, string Account) Focus { get; set; }
 
+    /// <summary>An attempt that needs a thing of another topic is not possible.</summary>
+    public bool StaysInTopic { get; set; }
+
     /// <summary>The percentage of attempts that anybody sends, instead of those for whom the line is meant.</summary>
     public int Strangers { get; set; }
 
@@ -77,6 +80,8 @@ internal sealed class Player(ActingBoard board, Judge judge, Random random)
     {
         var channel = State.ChannelOf(Focus.Topic ?? "");
         var near = things.FindAll(row => State.TopicOf(row) == Focus.Topic || row["id"] == channel || row["id"] == Focus.Account);
+        if (StaysInTopic && prefersFocus && State.TopicOf(things[0]) != "")
+            return OneOf(near);
         return OneOf(prefersFocus && near.Count > 0 && Chance(85) ? near : things);
     }
 
@@ -119,7 +124,9 @@ internal sealed class Player(ActingBoard board, Judge judge, Random random)
     private List<Credential> CredentialsFor(string call) =>
         call.StartsWith("MAIL", StringComparison.Ordinal)
             ? [.. State.Rows.Of("account").Select(account => new Credential(account, new(Person.Guest)))]
-            : board.Credentials.FindAll(each => each.Row is null || each.Login.Token is not null == call.Contains(" /api/", StringComparison.Ordinal));
+            : board.Credentials.FindAll(each =>
+                each.Row is null || each.Login.Token is not null == call.Contains(" /api/", StringComparison.Ordinal)
+            );
 
     /// <summary>It only makes success likely. <see cref="Rights"/> decides what is allowed.</summary>
     private bool IsMeant(string who, Credential credential, Row? subject, KeptLetter? letter)
@@ -141,6 +148,7 @@ internal sealed class Player(ActingBoard board, Judge judge, Random random)
             _ => throw new FormatException($"An attempt has the unknown sender {who}."),
         };
 
-        bool Sees() => topic is null ? subject?.Table != "channel" || State.OfChannel(subject["id"]).Includes(actor.Reader) : actor.Sees(topic);
+        bool Sees() =>
+            topic is null ? subject?.Table != "channel" || State.OfChannel(subject["id"]).Includes(actor.Reader) : actor.Sees(topic);
     }
 }

@@ -52,9 +52,13 @@ internal sealed record Request(Attempt Attempt, string Route, Credential Sender,
     private HttpContent? Content()
     {
         if (Body == "" && !Agrees && !(IsApi && Method == "POST"))
- return null;
- if (Body is ['{', ..])
-            return new StringContent(Body, null, Path.Contains("/import", StringComparison.Ordinal) ? "application/jsonl" : "application/json");
+            return null;
+        if (Body is ['{', ..])
+            return new StringContent(
+                Body,
+                null,
+                Path.Contains("/import", StringComparison.Ordinal) ? "application/jsonl" : "application/json"
+            );
         if (Fields["bytes"].FirstOrDefault() is { } bytes)
             return new StringContent(bytes, null, "application/octet-stream");
         var fields = Fields.SelectMany(values => values, (values, value) => KeyValuePair.Create(values.Key, value)).ToList();

@@ -85,8 +85,8 @@ internal static class Things
             "" => row[Kinds[kind].Column],
             "place" => state.Rows.Find("channel", place)?["slug"] ?? place,
             "person" => state.NameOf(row["account_id"]),
-"visibility" => state.Rows.Decided(row["subject_id"], "group-visibility"),
-_ => row[column],
+            "visibility" => state.Rows.Decided(row["subject_id"], "group-visibility"),
+            _ => row[column],
         };
         return Guid.TryParseExact(text, "N", out var id) ? $"{id}" : text;
     }
@@ -101,5 +101,6 @@ _ => row[column],
     private static Func<BoardState, Row, bool> Sets(string properties) => (_, row) => properties.Split(' ').Contains(row["property"]);
 
     private static Func<BoardState, Row, bool> In(string prefix) =>
-        (state, row) => row["collection"].StartsWith(prefix, StringComparison.Ordinal) && row == state.Document(row["collection"], row["doc_key"]);
+        (state, row) =>
+            row["collection"].StartsWith(prefix, StringComparison.Ordinal) && row == state.Document(row["collection"], row["doc_key"]);
 }

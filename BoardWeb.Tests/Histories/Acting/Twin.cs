@@ -18,7 +18,7 @@ internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncD
     public static bool CanAnswer(Request request, BoardState state) =>
         !(request.Is("proves") || request.Is("secret") || request.Is("order"))
         && (request.Sender.Row is null || new Actor(state, request.Sender.Row).IsWhole)
-        && !state.Accounts.Exists(other => state.OwnerOf(other) != other && state.OwnerOf(other) == state.OwnerOf(request.Sender.Account));
+        && !state.IsInMerge(request.Sender.Account);
 
     /// <summary>Null if the answers are equal, apart from new ids, times and secrets.</summary>
     public static string? Difference(Step step, Answer ofTwin)
@@ -30,7 +30,8 @@ internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncD
 
         string Shown(string text) => at < 4 ? $"{text[..3]} {Answer.ErrorIn(text)}" : Answer.Around(text, at);
 
-        string Comparable(Answer answer) => Fresh().Replace(answer.Comparable, id => known.Contains(id.Value.Replace("-", "")) ? id.Value : "…");
+        string Comparable(Answer answer) =>
+            Fresh().Replace(answer.Comparable, id => known.Contains(id.Value.Replace("-", "")) ? id.Value : "…");
     }
 
     /// <summary>Call it before the first board gets the request.</summary>

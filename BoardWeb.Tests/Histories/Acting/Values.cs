@@ -9,7 +9,7 @@ using OtpNet;
 
 namespace Connect.BoardWeb.Tests.Histories.Acting;
 
-/// <summary>Fills the holes of one attempt and its sequel. A hole keeps its thing, and a digit after its name asks for another one.</summary>
+/// <summary>Fills the holes of one attempt and its sequel. A hole keeps its thing, and a digit after its name asks for another.</summary>
 /// <param name="pick">Chooses among things. The flag is false for a hole with a digit.</param>
 internal sealed partial class Values(ActingBoard board, Func<List<Row>, bool, Row> pick)
 {
@@ -27,7 +27,8 @@ internal sealed partial class Values(ActingBoard board, Func<List<Row>, bool, Ro
 
     /// <summary>Chooses the things of a text, and returns the first.</summary>
     /// <exception cref="NotPossibleException">The board has none of a kind.</exception>
-    public Row? Choose(string text) => Hole().Matches(text).Where(hole => Things.IsKind(hole.Groups["kind"].Value)).Select(ThingOf).ToList().FirstOrDefault();
+    public Row? Choose(string text) =>
+        Hole().Matches(text).Where(hole => Things.IsKind(hole.Groups["kind"].Value)).Select(ThingOf).ToList().FirstOrDefault();
 
     public async Task<string> FillAsync(string text, Credential sender)
     {
@@ -63,8 +64,8 @@ internal sealed partial class Values(ActingBoard board, Func<List<Row>, bool, Ro
         return (hole.Groups["kind"].Value, hole.Groups["column"].Value) switch
         {
             ("word", _) => $"zq{board.NextNumber()}x",
-("number", _) => $"{board.NextNumber()}",
-("last", "sender") => $"{Guid.Parse(Last!.Request.Sender.Account)}",
+            ("number", _) => $"{board.NextNumber()}",
+            ("last", "sender") => $"{Guid.Parse(Last!.Request.Sender.Account)}",
             ("me", "name") => state.NameOf(sender.Account),
             ("me", _) => $"{Guid.Parse(sender.Account.PadLeft(32, '0'))}",
             ("password", _) => Password,
@@ -77,9 +78,12 @@ internal sealed partial class Values(ActingBoard board, Func<List<Row>, bool, Ro
             ("push", "auth") => Browser.Address.Auth,
             ("operatorCode", _) => await node.Daemon.OperatorCodeAsync(),
             ("site", var name) => board.Sites[name],
-            ("poll", "choice") => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"one\n{ThingOf(hole)["question"]}\nTea")))[..32],
+            ("poll", "choice") => Convert.ToHexStringLower(
+                SHA256.HashData(Encoding.UTF8.GetBytes($"one\n{ThingOf(hole)["question"]}\nTea"))
+            )[..32],
             ("invitation", "code") => board.InvitationCodes.GetValueOrDefault(ThingOf(hole)["id"], "unknown"),
-            ("address", "confirming") => node.Service<MailTokens>().ForConfirming(Guid.Parse(ThingOf(hole)["account_id"]), ThingOf(hole)["address"]),
+            ("address", "confirming") => node.Service<MailTokens>()
+                .ForConfirming(Guid.Parse(ThingOf(hole)["account_id"]), ThingOf(hole)["address"]),
             ("address", "unsubscribing") => node.Service<MailTokens>().ForEndingNotifications(Guid.Parse(ThingOf(hole)["account_id"])),
             ([>= 'A' and <= 'Z', ..] name, _) => $"{Guid.Parse(state.Rows.With("account", "name", name).First()["id"])}",
             _ => throw new FormatException($"An attempt has the unknown hole {hole}."),

@@ -67,7 +67,10 @@ internal static class GroupActions
     [Action(1, After = nameof(AddToGroup))]
     public static async Task LeaveGroup(Scene s)
     {
-        var group = WithChannel(s, s.Any<Group>(g => g is { IsDeleted: false, Visibility: not "moderators" } && g.People.Any(p => p.Writes)));
+        var group = WithChannel(
+            s,
+            s.Any<Group>(g => g is { IsDeleted: false, Visibility: not "moderators" } && g.People.Any(p => p.Writes))
+        );
         var who = s.Writer(group.People.Contains);
         await s.SendAsync(who, s.Either($"DELETE /api/v1/groups/{group.Id}/membership", $"POST /g/{group.Id}?handler=leave"));
         group.People.Remove(who);

@@ -248,9 +248,9 @@ internal sealed class SidesHistory(Sides sides, int seed)
 
     private async Task<string> EqualAsync(Func<Side, Task<string>> read)
     {
-        var answer = await read(sides.A);
-        Assert.Equal(answer, await read(sides.B));
-        return answer;
+        var answers = await Task.WhenAll(sides.Both.Select(read));
+        Assert.Equal(answers[0], answers[1]);
+        return answers[0];
     }
 
     /// <summary>Null if the board refuses it.</summary>

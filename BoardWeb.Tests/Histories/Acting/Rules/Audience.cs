@@ -23,7 +23,10 @@ internal sealed class Audience(params string[][] lists)
 
     public static Audience Everybody { get; } = new();
 
-    public static Audience Nobody { get; } = new([[]]);
+    public static Audience Nobody { get; } =
+        new([
+            [],
+        ]);
 
     public static Audience Members { get; } = new([Reader.Members]);
 
@@ -38,7 +41,9 @@ internal sealed class Audience(params string[][] lists)
         {
             "" or "everybody" => Everybody,
             "members" => Members,
-            "people" or "group" => new([[Reader.Staff, .. named]]),
+            "people" or "group" => new([
+                [Reader.Staff, .. named],
+            ]),
             _ => Staff,
         };
 

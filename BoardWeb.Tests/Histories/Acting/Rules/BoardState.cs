@@ -70,6 +70,8 @@ internal sealed class BoardState(IReadOnlyList<Row> written)
     /// <summary>The account to which the posts of this one belong after all merges.</summary>
     public string OwnerOf(string account) => Rows.Decided(account, "account-merged") is [_, ..] into ? OwnerOf(into) : account;
 
+    public bool IsInMerge(string account) => Accounts.Exists(other => other != account && OwnerOf(other) == OwnerOf(account));
+
     public Reader ReaderOf(string account) =>
         IsMember(account) ? AsMember(account) : new(NameOf(account), IsExcluded(account) ? [] : [.. ConversationsOf(account)]);
 

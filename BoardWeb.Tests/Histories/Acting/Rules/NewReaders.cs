@@ -52,7 +52,7 @@ internal sealed record NewReaders
         return HasConsent(step.Request) ? null : $"nobody has agreed that {reader.Name} reads";
     }
 
-    /// <summary>A reply by email is written for those who read the topic when it was mailed. New members and moderators do not count.</summary>
+    /// <summary>A reply by email is written for those who read the topic when it was mailed. New members and staff do not count.</summary>
     private static IEnumerable<string> OfMail(Step step)
     {
         if (step.Request.Answered is not var (_, _, then, topic) || step.Rows.Find(row => row.Table == "post") is not { } reply)

@@ -9,7 +9,8 @@ internal static class Powers
     {
         return All(now).Except(All(start)).Select(power => $"after the rewind, {power}");
 
-        IEnumerable<string> All(BoardState state) => [.. OfPeople(start, state), .. InPlaces(start, state), .. ToWords(start, state, rewound)];
+        IEnumerable<string> All(BoardState state) =>
+            [.. OfPeople(start, state), .. InPlaces(start, state), .. ToWords(start, state, rewound)];
     }
 
     /// <summary>Whoever acted in between, a rewind admits nobody without a question, and undoes no author's deletion.</summary>

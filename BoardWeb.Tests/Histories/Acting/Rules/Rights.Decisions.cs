@@ -15,7 +15,7 @@ internal sealed partial class Rights
             "report" => property == "handled" ? Handles(subject) : property == "erased" && step.Decision("handled", id) is not null,
             _ when property == "erased" => Erases(subject),
             "post" or "file" when property == "withdrawn" => Me.Writes && Me.Owns(subject),
-"channel" => OnChannel(id, property, value),
+            "channel" => OnChannel(id, property, value),
             "topic" when step.Creates("topic", id) => property is "topic-audience" or "waits" or "drawing" or "split-from",
             "topic" => OnTopic(subject, property, value),
             "post" when step.Creates("post", id) => Me.IsStaff || (property == "waits" && value != "staff"),
@@ -97,7 +97,7 @@ internal sealed partial class Rights
             "topic-audience" => ChangesTopic(topic) && Me.IsStaff,
             "waits" => Reviews(topic, topic),
             "slow-mode" => Me.Moderates(topic),
-"drawing-edit" => Renames(topic),
+            "drawing-edit" => Renames(topic),
             _ => false,
         };
 
@@ -119,7 +119,9 @@ internal sealed partial class Rights
     /// <summary>What was held or reported before a topic was moved stays with the moderators of the board.</summary>
     private bool Reviews(Row subject, Row entry) =>
         Me.Moderates(subject)
-        && (Me.IsStaff || !(Me.Owns(subject) || Rows.Decisions(State.TopicOf(subject), "channel").Any(d => IsBefore(entry["id"], d["id"]))));
+        && (
+            Me.IsStaff || !(Me.Owns(subject) || Rows.Decisions(State.TopicOf(subject), "channel").Any(d => IsBefore(entry["id"], d["id"])))
+        );
 
     /// <summary>Owners restore only what they deleted themselves.</summary>
     private bool HidesOrShows(Row file, string value) =>

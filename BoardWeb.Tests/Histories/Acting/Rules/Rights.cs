@@ -49,7 +49,8 @@ internal sealed partial class Rights(Step step)
             "ended_session" or "push_device" or "sign_up_answer" or "bookmark" or "account_block" or "here_choice" or "draft" =>
                 IsPersonally(row["account_id"]),
             "mail_choice" or "mail_subscription" or "digest_choice" or "language_choice" or "read_mark" => IsSelf(row["account_id"]),
-            "attention" => IsSelf(row["account_id"]) || step.Rows.Exists(other => other.Table == "participant" || other["property"] == "waits"),
+            "attention" => IsSelf(row["account_id"])
+                || step.Rows.Exists(other => other.Table == "participant" || other["property"] == "waits"),
             "api_token" => IsSelf(row["account_id"]) || Me.Administers,
             "api_token_grant" => Grants(row),
             "blocked_identity" => Closes(row["person_id"]),
@@ -64,7 +65,9 @@ internal sealed partial class Rights(Step step)
             "participant" => ChangesParticipant(row),
             "topic_tag" or "accepted_answer" => step.Creates("topic", row["topic_id"]) || Renames(Rows.Find("topic", row["topic_id"])),
             "poll" => step.Creates("post", row["post_id"]) || Edits(PostOf(row)),
-            "vote" or "secret_vote" => RespondsTo(PostOf(row)) && IsUnlocked(State.TopicOf(row)) && !(row.Table != "vote" && Me.IsDelegated),
+            "vote" or "secret_vote" => RespondsTo(PostOf(row))
+                && IsUnlocked(State.TopicOf(row))
+                && !(row.Table != "vote" && Me.IsDelegated),
             "reaction" => RespondsTo(PostOf(row)),
             "report" or "report_copy" => Me.Writes && Me.Sees(PostOf(row)),
             "file" or "file_part" or "file_use" or "upload" or "upload_end" or "content_place" => Me.Writes,
@@ -72,8 +75,8 @@ internal sealed partial class Rights(Step step)
             "document_parent" => Me.Writes || Me.Collection is not null,
             "hook" or "hook_delivery" or "announcement" or "appearance_text" or "board_text" => Me.Administers,
             "held_grant" => Me.Administers,
-"act" => Me.Standing == "guest" || (row["account_id"], row["maker_id"]) == (Me.Account, Me.Giver ?? ""),
-// They accompany other rows, which are judged.
+            "act" => Me.Standing == "guest" || (row["account_id"], row["maker_id"]) == (Me.Account, Me.Giver ?? ""),
+            // They accompany other rows, which are judged.
             "mention" or "restriction" or "import_note" => step.Rows.Exists(other => other.Table != row.Table),
             // They only count what was tried or sent.
             "wrong_password" or "used_code" or "mail_log" => true,
@@ -112,10 +115,10 @@ internal sealed partial class Rights(Step step)
             step.After.Rows.Find("account", author) is null
             || IsSelf(author)
             || author == Me.Giver
-|| Closes(author)
+            || Closes(author)
             || author == UsedInvitation()?["author_id"]
             || row.Table == "mention"
-|| (Me.Administers && row["value"] == "reader" && IsDerived(row))
+            || (Me.Administers && row["value"] == "reader" && IsDerived(row))
             || (row.Table == "topic" && IsMove)
         );
 
@@ -182,7 +185,8 @@ internal sealed partial class Rights(Step step)
             return IsSelf(account) || Me.ManagesGroup(group) || Closes(account);
         if (UsedInvitation() is { } invitation)
             return IsSelf(account) && invitation["group_id"] == group && CreatorOf(invitation).AddsToGroup(group);
-        return Me.AddsToGroup(group) || (Me.Writes && IsSelf(account) && State.JoiningOf(group) == "open" && !State.IsModeratingGroup(group));
+        return Me.AddsToGroup(group)
+            || (Me.Writes && IsSelf(account) && State.JoiningOf(group) == "open" && !State.IsModeratingGroup(group));
     }
 
     /// <summary>Somebody who has left is only asked back, by a row that is not present, and returns by their own.</summary>
@@ -207,7 +211,10 @@ internal sealed partial class Rights(Step step)
     private bool RepliesIn(string id)
     {
         var (topic, channel) = (Rows.Find("topic", id), State.ChannelOf(id));
-        return Me.Writes && Me.Sees(topic) && IsUnlocked(id) && (Me.ModeratesChannel(channel) || State.RepliersOf(channel).Includes(Me.Reader));
+        return Me.Writes
+            && Me.Sees(topic)
+            && IsUnlocked(id)
+            && (Me.ModeratesChannel(channel) || State.RepliersOf(channel).Includes(Me.Reader));
     }
 
     private bool IsUnlocked(string topic) =>
@@ -217,7 +224,8 @@ internal sealed partial class Rights(Step step)
 
     private bool IsAuthorOf(Row? row) => Me.Writes && Me.Owns(row) && Me.Sees(row);
 
-    private bool Renames(Row? topic) => Me.Moderates(topic) || (IsAuthorOf(topic) && IsUnlocked(topic!["id"]) && !State.IsHidden(topic["id"]));
+    private bool Renames(Row? topic) =>
+        Me.Moderates(topic) || (IsAuthorOf(topic) && IsUnlocked(topic!["id"]) && !State.IsHidden(topic["id"]));
 
     private bool Edits(Row? post) =>
         Me.Moderates(post) || (IsAuthorOf(post) && IsUnlocked(post!["topic_id"]) && !State.Has(post["id"], "waits"));
@@ -235,13 +243,15 @@ internal sealed partial class Rights(Step step)
             "delete" => IsAuthorOf(post) || Me.Moderates(post),
             "restore" => Me.Moderates(post) || (IsAuthorOf(post) && Me.Owns(Rows.Deletion(post)) && IsUnlocked(post["topic_id"])),
             "erase" => Erases(post),
-"release" => IsMove || Me.IsStaff || step.Rows.Exists(row => row.Table == "decision" && Me.Moderates(State.SubjectOf(row))),
+            "release" => IsMove || Me.IsStaff || step.Rows.Exists(row => row.Table == "decision" && Me.Moderates(State.SubjectOf(row))),
             _ => false,
         };
     }
 
     private bool Moves(Row post, string to) =>
-        Me.Sees(post) && ChangesTopic(Rows.Find("topic", post["topic_id"])) && (step.Creates("topic", to) || ChangesTopic(Rows.Find("topic", to)));
+        Me.Sees(post)
+        && ChangesTopic(Rows.Find("topic", post["topic_id"]))
+        && (step.Creates("topic", to) || ChangesTopic(Rows.Find("topic", to)));
 
     private bool ChangesTopic(Row? topic) => Me.Moderates(topic) && !State.IsConversation(topic!["id"]);
 
@@ -255,14 +265,18 @@ internal sealed partial class Rights(Step step)
             || collection.Split(':') switch
             {
                 [var name] => Me.Collection == name || (Me.Writes && key != "" && WritersOf(name).Includes(Me.Reader)),
-                ["gallery" or "rides", var channel] when Me.Writes && key != "" && State.OfChannel(channel).Includes(Me.Reader) =>
-                    first is null ? StartsIn(channel) : action is "join" or "leave" || (action != "erase" && (Me.Owns(first) || Me.IsStaff)),
+                ["gallery" or "rides", var channel] when Me.Writes && key != "" && State.OfChannel(channel).Includes(Me.Reader) => first
+                    is null
+                    ? StartsIn(channel)
+                    : action is "join" or "leave" || (action != "erase" && (Me.Owns(first) || Me.IsStaff)),
                 _ => false,
             };
     }
 
     private Audience WritersOf(string collection) =>
-        $"{JsonNode.Parse(State.Document("board:collections", collection)?["body"] ?? "{}")!["writers"]}" is ("members" or "moderators") and var name
+        $"{JsonNode.Parse(State.Document("board:collections", collection)?["body"] ?? "{}")!["writers"]}"
+            is ("members" or "moderators")
+                and var name
             ? Audience.Of(name)
             : Audience.Nobody;
 }
