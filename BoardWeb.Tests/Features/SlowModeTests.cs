@@ -29,8 +29,9 @@ public sealed class SlowModeTests(MariaDbStage ring)
         var answers = await Task.WhenAll(Enumerable.Range(0, 3).Select(SendAsync));
         var saved = Assert.Single(answers, answer => answer.IsSuccessStatusCode);
         Assert.All(answers.Except([saved]), answer => Assert.InRange(answer.Headers.RetryAfter!.Delta!.Value.TotalSeconds, 3000, 3600));
-        Assert.Equal(saved.Headers.Location, (await SendAsync(Array.IndexOf(answers, saved))).EnsureSuccessStatusCode().Headers.Location);
-        (await sam.Api.DeleteAsync(saved.Headers.Location)).EnsureSuccessStatusCode();
+        var post = (await sam.ListAsync($"topics/{topic}/posts", "id"))[^1];
+        Assert.Contains(post, await (await SendAsync(Array.IndexOf(answers, saved))).Content.ReadAsStringAsync());
+        await sam.CallAsync($"DELETE posts/{post}");
 
         await sam.Browser.GoAsync($"/t/{topic}");
         page = await sam.Browser.SendAsync("#reply", ("Body", "Long <thoughts>"));
@@ -98,7 +99,7 @@ public sealed class SlowModeTests(MariaDbStage ring)
         using var early = node.Client(ada.Api.DefaultRequestHeaders.Authorization!.Parameter, retries: false);
         var refused = await early.PutAsJsonAsync($"/api/v1/topics/{topic}/slow-mode", new { seconds = 90 });
         Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
-        var imported = await early.PostAsync("/api/v1/import", new StringContent(line, null, "application/x-ndjson"));
-        Assert.Contains("upgrade", await imported.Content.ReadAsStringAsync());
+        var imported = await early.PostAsync("/api/v1/import", new StringContent(line, null, "application/jsonl"));
+        Assert.Contains("Upgrade them first", await imported.Content.ReadAsStringAsync());
     }
 }

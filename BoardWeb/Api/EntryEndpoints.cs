@@ -41,15 +41,7 @@ internal static class EntryEndpoints
         var closes = wanted.MembersOnly && !current.MembersOnly;
         if (closes && writes.WhyNotWritable(EntrySettings.Step) is { } why)
             throw new NodeBusyException(why);
-        return
-        [
-            .. wanted
-                .Values.Except(current.Values)
-                .Select(v => new Change(BoardSettings.Subject, v.Property, v.Value)
-                {
-                    Restricts = closes ? EntrySettings.Restriction : null,
-                }),
-        ];
+        return [.. wanted.Values.Except(current.Values).Select(v => new Change(BoardSettings.Subject, v.Property, v.Value))];
     }
 
     private static async Task<IResult> GetAsync(ClaimsPrincipal user, BoardSettingsReader settings, CancellationToken cancel)

@@ -90,10 +90,6 @@ public sealed class ChannelAccess(ChannelReader channels, ChannelPeople people, 
             ? null
             : T["NeedsUpgrade"];
 
-    /// <summary>The kind of <see cref="NewRestriction"/> that a decision on who can write is; null for others.</summary>
-    public static string? RestrictionOf(string property, string value) =>
-        property is ChannelRules.Openers or ChannelRules.Writers && value.Length > 0 ? NewRestriction.Writers : null;
-
     private static (List<Guid>? Groups, string? Fault) GroupsOf(GroupTable table, IReadOnlyList<string?>? names, Viewer viewer)
     {
         if (names is null)

@@ -8,6 +8,7 @@ using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Publishing;
 
@@ -59,7 +60,7 @@ public sealed class ChannelCreation(
         if (access.WhyNotYet(rules) is { } notYet)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, notYet);
         var (author, decisions) = (Identity.AccountOf(user)!.Value, rules.ChangesFrom(ChannelRules.Open).ToList());
-        var restriction = decisions.Select(d => ChannelAccess.RestrictionOf(d.Property, d.Value)).FirstOrDefault(r => r is not null);
+        var restriction = decisions.Select(d => DecisionKinds.Of(d.Property)?.RestrictionOf(d.Value)).FirstOrDefault(r => r is not null);
         if (extra is not null)
         {
             if (writes.WhyNotWritable(extra.Step) is { } why)

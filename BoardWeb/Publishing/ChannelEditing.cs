@@ -112,7 +112,7 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
                 .ChangesFrom(channel.Rules)
                 .Select(c => new Change(channel.Id, c.Property, c.Value)
                 {
-                    Restricts = ChannelAccess.RestrictionOf(c.Property, c.Value) ?? (widens ? NewRestriction.Versions : null),
+                    Restricts = widens ? NewRestriction.Versions : null,
                     Closes = closes && c.Property == DecisionProperty.ChannelAudience,
                 }),
         ];

@@ -37,10 +37,7 @@ public sealed class VersionHiding(PostHistory history, DecisionReader log, Decis
             return Refusal.Forbidden(locked);
         if (!hidden && (await log.HistoryAsync(post.Id, DecisionProperty.Version, cancel)).Count >= MaxChoices)
             return Refusal.Conflict(T["VersionChosenTooOften", MaxChoices]);
-        var change = new Change(post.Id, DecisionProperty.Version, HiddenVersions.ValueOf(version, hidden))
-        {
-            Restricts = NewRestriction.Versions,
-        };
+        var change = new Change(post.Id, DecisionProperty.Version, HiddenVersions.ValueOf(version, hidden));
         return await decisions.DecideAsync(user, null, [change]);
     }
 }

@@ -76,16 +76,10 @@ public sealed class SignUpSettingsModel(BoardSettingsReader settings, DecisionWr
     private static string? FreeKey(List<string> used) =>
         OwnQuestion.Keys.Reverse().TakeWhile(key => !used.Contains(key)).LastOrDefault() ?? OwnQuestion.Keys.Except(used).FirstOrDefault();
 
-    private static Change ChangeOf(string property, string value) =>
-        new(BoardSettings.Subject, property, value) { Restricts = value.Length > 0 ? RestrictionKind.SignUp : null };
+    private static Change ChangeOf(string property, string value) => new(BoardSettings.Subject, property, value);
 
     private async Task<IActionResult> SaveAsync(List<Change> changes, CancellationToken cancel)
     {
-        if (
-            changes.Exists(change => change.Restricts == RestrictionKind.SignUp)
-            && writes.WhyNotWritable(RestrictionKind.StepOf(RestrictionKind.SignUp)) is { } why
-        )
-            throw new NodeBusyException(why);
         var result = await decisions.DecideAsync(User, null, changes);
         await settings.ReadAsync(cancel);
         return Written("/admin/sign-up", result, changes.Count == 0 ? null : Confirmation.SettingsSaved);
