@@ -15,6 +15,7 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
+using Connect.BoardWeb.Publishing.Gate;
 using Connect.BoardWeb.Publishing.Moves;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Lists;
@@ -37,6 +38,7 @@ internal static class CoreServices
         BoardSettingsReader.Add(services);
         ChannelModerators.Add(services);
         services.AddSingleton<ChannelReader>().AddSingleton<TopicReader>().AddSingleton<ReadAccess>().AddSingleton<MoreReaders>();
+        WriteCheck.Add(services);
         services.AddProjection<RowDates>().AddHostedService<RowDating>();
         services.AddSingleton<RightsKeeper>().AddHostedService(p => p.GetRequiredService<RightsKeeper>());
         services

@@ -56,6 +56,7 @@ public static class RingCreator
             database,
             new NoDaemon(),
             new OpenGate(),
+            new(() => throw new InvalidOperationException("No user writes before the ring exists.")),
             local,
             new Uuid7(TimeProvider.System),
             new BoardMetrics(),

@@ -71,6 +71,23 @@ public sealed class InvitationTests(AccessBoards boards) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_link_of_a_moderator_adds_nobody_to_a_group_that_has_begun_to_moderate()
+    {
+        var (mia, member, group) = (await _board.PersonAsync(Roles.Moderator), await _board.PersonAsync(), await GroupAsync());
+        await _board.CallAsync($"PATCH groups/{group}/owners", new { add = new[] { mia.Name } });
+        var link = await InviteAsync(mia.Browser, ("Group", $"{group}"));
+        Assert.True(await IsInAsync(group, (await _board.PersonAsync(role: null, link)).Id));
+        var form = (IHtmlFormElement)(await member.Browser.GoAsync(link)).QuerySelector("#join")!;
+        var moderators = new { groups = new[] { group } };
+        await _board.CallAsync($"PATCH channels/{await _board.ChannelAsync("members")}", new { moderators, allowMoreReaders = true });
+
+        await member.Browser.SendFormAsync(form);
+        var invited = await _board.PersonAsync(role: null, link);
+        Assert.Equal("member", await _board.StandingAsync(invited));
+        Assert.Equal((false, false), (await IsInAsync(group, invited.Id), await IsInAsync(group, member.Id)));
+    }
+
+    [Fact]
     public async Task A_moderator_revokes_one_link_or_all_and_sees_only_their_own()
     {
         var (mona, max) = (await _board.PersonAsync(Roles.Moderator), await _board.PersonAsync(Roles.Moderator));

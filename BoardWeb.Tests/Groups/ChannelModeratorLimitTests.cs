@@ -78,6 +78,45 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         await CloseAsync(report);
     }
 
+    [Fact]
+    public async Task Moving_a_post_reveals_no_report_that_is_only_for_the_staff()
+    {
+        using var bob = await Reader.NewAsync(stage);
+        var topic = await stage.TopicInAsync(await stage.ChannelWithAsync());
+        var report = await ReportAsync(await bob.PostAsync(topic));
+        await stage.AdminAsync($"PATCH topics/{topic}", $"{{'channel':'{_own}'}}");
+        await SplitAsync(topic, _own);
+        Assert.Empty(await _ann.ItemsAsync("reports"));
+        await CloseAsync(report);
+    }
+
+    [Fact]
+    public async Task They_bring_nothing_back_after_further_people_were_named()
+    {
+        using var bob = await Reader.NewAsync(stage);
+        await stage.AdminAsync($"PATCH channels/{_own}", $"{{'audience':'people','people':['{_ann.Name}']}}");
+        var (hidden, other) = (await stage.TopicInAsync(_own), await stage.TopicInAsync(_own));
+        var post = (await stage.AdminAsync($"POST topics/{other}/posts", "{'body':'About Bob'}"))["id"];
+        await _ann.CallAsync($"DELETE posts/{post}");
+        await _ann.CallAsync($"PATCH topics/{hidden}", new { hidden = true });
+        await stage.AdminAsync($"PATCH channels/{_own}", $"{{'people':['{_ann.Name}','{bob.Name}']}}");
+        await _ann.Api.ExpectAsync(403, $"PATCH topics/{hidden}", "{'hidden':false}");
+        await _ann.Api.ExpectAsync(403, $"POST topics/{hidden}/move", $"{{'to':'{other}',{Allow}}}");
+        await _ann.Api.ExpectAsync(403, $"POST posts/{post}/restore", "{}");
+    }
+
+    [Fact]
+    public async Task They_move_no_hidden_topic_to_further_moderators()
+    {
+        using var bob = await Reader.NewAsync(stage);
+        var (topic, below) = (await stage.TopicInAsync(_own), await stage.ChannelWithAsync($"'parent':'{_own}'"));
+        await stage.AdminAsync($"PATCH channels/{below}", $"{{'moderators':{{'people':['{bob.Name}']}},{Allow}}}");
+        await _ann.CallAsync($"PATCH topics/{topic}", new { hidden = true });
+        await _ann.Api.ExpectAsync(403, $"PATCH topics/{topic}", $"{{'channel':'{below}'}}");
+        await _ann.Api.ExpectAsync(403, "POST decisions", $"{{'action':'move','ids':['{topic}'],'channel':'{below}',{Allow}}}");
+        await _ann.CallAsync($"PATCH topics/{topic}", new { channel = below, hidden = false });
+    }
+
     [Theory, InlineData(false), InlineData(true)]
     public async Task Posts_of_a_topic_for_members_reach_no_guest_by_a_merge_or_a_split(bool hidden)
     {

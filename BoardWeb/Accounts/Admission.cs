@@ -29,6 +29,7 @@ public sealed class Admission(
             var result = await create(Rows, used is not null);
             if (used is null || result.Ids is not [var created, ..] || !await uses.IsTooLateAsync(used, created))
                 return result;
+            using var acting = Actors.OfProof(created).Begin();
             // The account has no session yet, so it has read nothing.
             return await writes.WriteAsync(new(next => [.. Uninvited(next, used, created)])) with { Ids = result.Ids };
 

@@ -69,6 +69,7 @@ internal static class EntryEndpoints
         var faults = wanted.Faults().DistinctBy(f => f.Field);
         if (Invalid([.. faults.Select(f => (JsonNamingPolicy.CamelCase.ConvertName(f.Field), (string?)f.Fault))]) is { } invalid)
             return invalid;
+        using var consent = ActorScope.AllowMoreReaders();
         var answer = call.Decided(await decisions.SaveAsync(call.User, null, ChangesOf(current, wanted, writes)));
         await settings.ReadAsync(call.Cancel);
         return answer;

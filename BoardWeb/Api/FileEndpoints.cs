@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Web;
 using Connect.Node.Files;
@@ -103,6 +104,7 @@ internal static class FileEndpoints
     {
         if (await files.FindAsync(id, call.User, call.Cancel) is not { } file || !FilePermissions.MaySeeDetails(file, call.User))
             return NoFile();
+        using var consent = ActorScope.AllowMoreReaders();
         return call.Decided(await deletion.SetAsync(call.User, file, HttpMethods.IsDelete(call.Http.Request.Method), reason), file.Address);
     }
 

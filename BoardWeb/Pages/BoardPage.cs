@@ -67,7 +67,7 @@ public abstract class BoardPage : PageModel
         else if (!HttpMethods.IsGet(Request.Method) && !AllowsReadOnlyUsers && User.WhyBarred(Right.Contribute) is { } why)
             context.Result = Refused(why);
         else if (await FindAsync(HttpContext.RequestAborted))
-            await next();
+            await HandleAsync(next);
         else
             context.Result = NotFound();
     }
@@ -132,8 +132,8 @@ public abstract class BoardPage : PageModel
             return NotFound();
         if (refusal.Status == StatusCodes.Status403Forbidden)
             return Refused(refusal.Reason);
-        if (refusal.Errors is [(MoreReaders.Field, var question)] && refusal.Status == StatusCodes.Status422UnprocessableEntity)
-            return Ask(Question.OfMoreReaders(question), refusal.Status);
+        if (refusal.IsQuestion)
+            return Ask(Question.OfMoreReaders(refusal.Reason), refusal.Status);
         foreach (var (field, message) in refusal.Errors)
             ModelState.AddModelError(field, message);
         refusal.SetRetryAfter(Response);
@@ -157,6 +157,17 @@ public abstract class BoardPage : PageModel
 
     /// <summary>The return URL if it leads to this board, else the front page.</summary>
     protected string SafeReturn(string? url) => Url.IsLocalUrl(url) ? url! : "/";
+
+    /// <summary>Every form can ask the question of the writer, and pass on the answer.</summary>
+    private async Task HandleAsync(PageHandlerExecutionDelegate handler)
+    {
+        var hasForm = HttpContext.Features.Get<Microsoft.AspNetCore.Http.Features.IFormFeature>()?.Form is not null;
+        using var consent = ActorScope.AllowMoreReaders(hasForm && AllowMoreReaders);
+        if (await handler() is not { Exception: NotAllowedException refused } handled)
+            return;
+        handled.Result = Refused(Refusal.Of(refused));
+        handled.ExceptionHandled = true;
+    }
 
     private bool IsTrue(string field) =>
         Request.HasFormContentType && Request.Form[field].Contains(bool.TrueString, StringComparer.OrdinalIgnoreCase);

@@ -27,7 +27,7 @@ public sealed record ChannelChanges(
 }
 
 /// <summary>Changes, deletes and restores channels, for administrators.</summary>
-public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access, IWriteGate gate, DecisionWriter decisions, ChangeFeed feed)
+public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access, MoreReaders readers, IWriteGate gate, DecisionWriter decisions, ChangeFeed feed)
 {
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<Outcome> ChangeAsync(
@@ -58,26 +58,6 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
         return await SaveAsync(user, channel, rules, wanted with { TimeZone = zone }, reason, allowMoreReaders, cancel);
     }
 
-    /// <summary>The question of <see cref="MoreReaders"/> for new rules, and the readers under them.</summary>
-    internal async Task<(Refusal? Question, ChannelAudience Readers)> CompareAsync(
-        ClaimsPrincipal user,
-        ChannelView channel,
-        ChannelRules rules,
-        CancellationToken cancel
-    )
-    {
-        var parent = rules.Parent is { } id ? await channels.FindAsync(id, user, cancel) : null;
-        var above = rules.Parent is null ? default : parent?.Readers ?? new ChannelAudience(Audience.Moderators);
-        var after = rules.IsDeleted ? new ChannelAudience(Audience.Moderators) : rules.Read.With(null).Within(above);
-        var question = MoreReaders.Of(channel.Readers, after, T["MoreReadersOf", channel.Title]);
-        var addsModerators =
-            rules.Moderators.Except(channel.Rules.Moderators).Any()
-            || (rules.Parent != channel.Rules.Parent && parent is { Rules.Moderators.Count: > 0 });
-        if (addsModerators)
-            question = MoreReaders.OfRights($"{question?.Reason} {T["ChannelModerators.MoreReaders", channel.Title]}".Trim());
-        return (question, after);
-    }
-
     /// <summary>The caller has checked the user and the values.</summary>
     internal async Task<Outcome> SaveAsync(
         ClaimsPrincipal user,
@@ -94,7 +74,7 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
         // Parent and audience are one value, so this change and one of the audience on the other side would undo each other.
         if (rules.Parent != channel.Rules.Parent && !gate.ReachesAll)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, T["Subchannels.NeedsAllNodes"]);
-        var (question, after) = await CompareAsync(user, channel, rules, cancel);
+        var (question, after) = await readers.OfChannelAsync( channel, rules, cancel);
         if ((!allowMoreReaders || wanted.AsksAboutOpenGroups) && access.AboutOpenGroup(channel, after) is { } open)
             return open;
         if (question is not null && !allowMoreReaders)
@@ -116,7 +96,7 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
                     Closes = closes && c.Property == DecisionProperty.ChannelAudience,
                 }),
         ];
-        var outcome = await decisions.SaveAsync(user, reason, changes);
+        var outcome = await Outcome.OfAsync(allowMoreReaders, () => decisions.SaveAsync(user, reason, changes));
         // The requests of new moderators do not wait for the feed. The change is saved also if this step fails.
         if (question is not null && outcome.Refusal is null)
             await feed.LatestAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

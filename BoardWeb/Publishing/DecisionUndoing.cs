@@ -107,7 +107,7 @@ public sealed class DecisionUndoing(
                     await plan.BringsBackAsync(place, decision.Id, cancel);
             }
             else if (property == DecisionProperty.Post && ofPosts.TryGetValue(subject, out var post))
-                await plan.SetDeletedAsync(post, decision.Value == RevisionKind.Restore, user, reason, cancel);
+                plan.TrySetDeleted(post, decision.Value == RevisionKind.Restore, user, reason);
             else if (await FindAsync(subject) is { } topic && topic.Id == subject && TopicEditing.MayChange(topic, user))
                 await plan.ChangeAsync(user, topic, await OppositeAsync(decision, before, cancel), cancel);
         }

@@ -25,25 +25,34 @@ public sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, De
 
     public async Task ChangeAsync(ClaimsPrincipal user, TopicView topic, TopicChanges wanted, CancellationToken cancel)
     {
-        _forbidden ??= await editing.WhyNotPlaceAsync(user, topic, wanted, cancel);
         var (changes, question) = await editing.PlanAsync(user, topic, wanted, cancel);
         Changes.AddRange(changes);
         Ask(question);
     }
 
-    public void Ask(Refusal? question) => Question ??= question;
-
-    /// <summary>Deletes or restores a post if that is possible. Own posts get an entry in the log too, so that it can be undone.</summary>
-    public async Task SetDeletedAsync(PostView post, bool deleted, ClaimsPrincipal user, string? reason, CancellationToken cancel)
+    public void Ask(Refusal? question)
     {
-        if (!(deleted ? PostPermissions.MayDelete(post, user) : PostPermissions.MayRestore(post, user)))
-            return;
-        if (!deleted)
-            await BringsBackAsync(post.Topic, post.State.Deleted!.Id, cancel);
-        SetDeleted(post, deleted, user, reason);
+        if (question is { IsQuestion: false })
+            _forbidden ??= question;
+        else
+            Question ??= question;
     }
 
-    /// <summary>As <see cref="SetDeletedAsync"/>, but the caller checks the user, and asks about readers.</summary>
+    /// <summary>Its rows with ids that are not saved, for a comparison of readers before anything is written.</summary>
+    public IEnumerable<NewRow> Draft() =>
+        [
+            .. Changes.Select(change => new NewDecision(Guid.CreateVersion7(), change.Subject, change.Property, change.Value, Guid.Empty, "")),
+            .. Rows.SelectMany(rows => rows(Guid.CreateVersion7)),
+        ];
+
+    /// <summary>Deletes or restores a post if that is possible. Own posts get an entry in the log too, so that it can be undone.</summary>
+    public void TrySetDeleted(PostView post, bool deleted, ClaimsPrincipal user, string? reason)
+    {
+        if (deleted ? PostPermissions.MayDelete(post, user) : PostPermissions.MayRestore(post, user))
+            SetDeleted(post, deleted, user, reason);
+    }
+
+    /// <summary>As <see cref="TrySetDeleted"/>, but the caller checks the user.</summary>
     public void SetDeleted(PostView post, bool deleted, ClaimsPrincipal user, string? reason)
     {
         var (by, kind) = (Identity.AccountOf(user)!.Value, deleted ? RevisionKind.Delete : RevisionKind.Restore);
@@ -55,9 +64,9 @@ public sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, De
         );
     }
 
-    /// <inheritdoc cref="MoreReaders.OfRestoredAsync"/>
+    /// <inheritdoc cref="MoreReaders.OfReturningAsync"/>
     public async Task BringsBackAsync(Guid topic, Guid gone, CancellationToken cancel) =>
-        Question ??= await readers.OfRestoredAsync(topic, gone, cancel);
+        Question ??= await readers.OfReturningAsync(topic, [gone], cancel);
 
     public void Close(IEnumerable<Guid> reports) =>
         Changes.AddRange(reports.Select(report => new Change(report, DecisionProperty.Handled, DecisionProperty.Yes)));
@@ -68,6 +77,6 @@ public sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, De
             return _forbidden;
         if (Question is not null && !allowMoreReaders)
             return Question;
-        return await writer.DecideAsync(user, reason, Changes, next => Rows.SelectMany(rows => rows(next)));
+        return await Outcome.OfAsync(allowMoreReaders, async () => await writer.DecideAsync(user, reason, Changes, next => Rows.SelectMany(rows => rows(next))));
     }
 }

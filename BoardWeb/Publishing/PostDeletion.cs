@@ -10,7 +10,7 @@ using Connect.BoardWeb.Publishing.Undoing;
 namespace Connect.BoardWeb.Publishing;
 
 /// <summary>Deletes and restores posts. Each is a row of its own, so the text is kept.</summary>
-public sealed class PostDeletion(WriteBatcher writes, MoreReaders readers, TopicLocks locks, Reports reports, Withdrawals withdrawals)
+public sealed class PostDeletion(WriteBatcher writes, TopicLocks locks, Reports reports, Withdrawals withdrawals)
 {
     public async Task<Outcome> DeleteAsync(ClaimsPrincipal user, PostView post, string? reason)
     {
@@ -28,17 +28,13 @@ public sealed class PostDeletion(WriteBatcher writes, MoreReaders readers, Topic
 
     public async Task<Outcome> RestoreAsync(ClaimsPrincipal user, PostView post, bool allowMoreReaders, CancellationToken cancel)
     {
-        if (post.State.Deleted is not { } deleted)
+        if (!post.IsDeleted)
             return await writes.WriteAsync(Write.Nothing);
         if (!PostPermissions.MayRestore(post, user))
             return Refusal.Forbidden(post.IsErased ? T["PostErasedForever"] : T["OnlyAuthorAndModerators"]);
-        if (await readers.WhyNotRestoreAsync(user, post, cancel) is { } forbidden)
-            return forbidden;
         if (await locks.WhyLockedAsync(post.Topic, user, cancel) is { } locked)
             return Refusal.Forbidden(locked);
-        return !allowMoreReaders && await readers.OfRestoredAsync(post.Topic, deleted.Id, cancel) is { } question
-            ? question
-            : await WriteAsync(post, user, RevisionKind.Restore, "");
+        return await Outcome.OfAsync(allowMoreReaders, async () => await WriteAsync(post, user, RevisionKind.Restore, ""));
     }
 
     /// <summary>A deletion by a moderator closes the reports of the post. One by its author does not.</summary>

@@ -92,14 +92,11 @@ public sealed class PostMoving(
         if (!viewer.May(Right.SetAudience))
             kept = AudienceToKeep(from, home, channel) is var same && same.Includes(viewer) ? same : from.Audience;
         var place = target?.Channel ?? channel!.Id;
-        var forbidden = await moreReaders.WhyNotMoveAsync(viewer, from, place, target?.Audience ?? kept, cancel)
-            ?? await moreReaders.WhyNotShowAsync(viewer, from, cancel);
-        if (forbidden is not null)
-            return new(from.Id, 0, WriteResult.Unchanged, forbidden);
-        var before = source?.Readers.Narrowed(from.Audience) ?? new ChannelAudience(Audience.Moderators);
+        var refusal = await moreReaders.OfMoveAsync(viewer, from, place, target?.Audience ?? kept, cancel);
+        if (refusal is not null && !(refusal.IsQuestion && to.AllowMoreReaders))
+            return new(from.Id, 0, WriteResult.Unchanged, refusal);
+        var before = await moreReaders.ReadersOfPostsAsync(from, cancel);
         var after = (channel?.Readers ?? default).Narrowed(target?.Audience ?? kept);
-        if (!to.AllowMoreReaders && MoreReaders.Of(before, after, T["MoveHasMoreReaders"]) is { } question)
-            return new(from.Id, 0, WriteResult.Unchanged, question);
         if (kept != Audience.Everybody && !writes.HidesPrivatePlaces)
             return Refused(StatusCodes.Status503ServiceUnavailable, (MoreReaders.Field, T["PrivateNotYet"]));
         var moved = await FindAsync(from, chosen, user, cancel);
@@ -109,7 +106,7 @@ public sealed class PostMoving(
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["MoveTooMany", MaxPosts]));
         if (
             await ChannelModerators.NamedAsync(channels, place, cancel) is { Count: > 0 }
-            && await moreReaders.HasPrivateQueueAsync(moved, viewer.May(Right.AddReaders) && after.Exceeds(before), cancel)
+            && await moreReaders.HasPrivateQueueAsync(viewer, moved, viewer.May(Right.AddReaders) && after.Exceeds(before), cancel)
         )
             return Refused(StatusCodes.Status422UnprocessableEntity, ("posts", T["ChannelModerators.HeldStay"]));
         var opening = moved.Find(post => !post.IsHeld);
@@ -121,9 +118,11 @@ public sealed class PostMoving(
             after = new(Audience.Moderators);
         var move = new MoveRows(from, target, first, Identity.AccountOf(user)!.Value, reason ?? "")
         {
+            TakesAllReports = viewer.May(Right.ReadWholeQueue),
             NewTopic = (channel?.Id ?? Guid.Empty, to.Title ?? "", kept),
             Readers = writes.AllHave(ReadersMark.Step) ? new ReadersMark(after.Audience, AddsReaders: after.Exceeds(before)) : null,
         };
+        using var consent = ActorScope.AllowMoreReaders(to.AllowMoreReaders);
         var result = await writer.WriteAsync(move, [.. moved.OrderBy(post => post != opening)], cancel);
         await readers.CopyAsync(from, target, move.Target, [.. moved.Where(p => !p.IsHeld).Select(p => (p, move.PlaceOf(p)))], cancel);
         if (chosen is not null)
@@ -148,8 +147,7 @@ public sealed class PostMoving(
             || await places.FindMergesAsync(topic.Id, cancel) is not [.., var into]
         )
             return id;
-        var shown = topic with { State = new(topic.State.All.Where(d => d.Property != DecisionProperty.Hidden)) };
-        await MoveAsync(user, shown, [id], new(into), null, cancel);
+        await MoveAsync(user, AsShown(topic), [id], new(into), null, cancel);
         return await places.FindMovedAsync(id, cancel) ?? id;
     }
 
@@ -193,6 +191,8 @@ public sealed class PostMoving(
             return Audience.Moderators;
         return source.Audience > target.Audience && source.Audience > from.Audience ? source.Audience : from.Audience;
     }
+
+    internal static TopicView AsShown(TopicView topic) => topic with { State = new(topic.State.All.Where(d => d.Property != DecisionProperty.Hidden)) };
 
     private static bool IsConversation(TopicView topic) => topic.Channel == Conversations.Channel;
 

@@ -118,11 +118,7 @@ public sealed class Selections(
     {
         var (found, deletes) = (await ModeratedAsync(ids, user, cancel), selection.Action == SelectionAction.Delete);
         foreach (var post in found.Values)
-        {
-            if (!deletes && await readers.WhyNotRestoreAsync(user, post, cancel) is { } forbidden)
-                return forbidden;
-            await plan.SetDeletedAsync(post, deletes, user, selection.Reason, cancel);
-        }
+            plan.TrySetDeleted(post, deletes, user, selection.Reason);
         if (deletes)
             plan.Close(await reports.OpenAmongAsync(found.Keys, user, cancel));
         return Missing(ids, found.Keys);

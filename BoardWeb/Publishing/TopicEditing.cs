@@ -42,30 +42,20 @@ public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, 
         var onlyTitle = wanted is { Locked: null, Pinned: null, Hidden: null, Channel: null, Audience: null, Title: not null };
         if (!MayChange(topic, user) && !(onlyTitle && MayRename(topic, user)))
             return Refusal.Forbidden(T["OnlyModeratorsChangeTopics"]);
-        if (await WhyNotPlaceAsync(user, topic, wanted, cancel) is { } forbidden)
-            return forbidden;
+        var (changes, question) = await PlanAsync(user, topic, wanted, cancel);
+        if (question is { IsQuestion: false })
+            return question;
         var fault = wanted.Title is null ? null : PostRules.Title(wanted.Title);
         if (Refusal.OfFields(("title", fault), ("reason", PostRules.Reason(reason))) is { } invalid)
             return invalid;
-        var (changes, question) = await PlanAsync(user, topic, wanted, cancel);
         if (question is not null && !allowMoreReaders)
             return question;
         if (changes.Count > 0 && wanted.Title is { } title && await review.ReviewEditAsync(user, topic.Title, title, cancel) is { } refusal)
             return refusal with { Errors = [("title", refusal.Reason)] };
-        return await decisions.SaveAsync(user, reason, changes);
+        return await Outcome.OfAsync(allowMoreReaders, () => decisions.SaveAsync(user, reason, changes));
     }
 
-    /// <summary>Why a moderator of the topic cannot show it, or give it the wanted channel or audience; null if they can.</summary>
-    internal async Task<Refusal?> WhyNotPlaceAsync(Viewer actor, TopicView topic, TopicChanges wanted, CancellationToken cancel)
-    {
-        if (wanted.Audience is { } audience && audience != topic.Audience && !actor.May(Right.SetAudience))
-            return Refusal.Forbidden(T["ChannelModerators.NoAudience"]);
-        if (wanted.Hidden == false && await readers.WhyNotShowAsync(actor, topic, cancel) is { } forbidden)
-            return forbidden;
-        return wanted.Channel is { } channel ? await readers.WhyNotMoveAsync(actor, topic, channel, topic.Audience, cancel) : null;
-    }
-
-    /// <summary>The changes to save, and the question of <see cref="MoreReaders"/>. Hiding a topic closes the reports that the
+    /// <summary>The changes to save, and the answer of <see cref="MoreReaders"/>. Hiding a topic closes the reports that the
     /// actor handles. The caller checks rights and title.</summary>
     internal async Task<(IReadOnlyList<Change> Changes, Refusal? Question)> PlanAsync(
         Viewer actor,
@@ -76,9 +66,9 @@ public sealed class TopicEditing(ReviewPolicy review, DecisionWriter decisions, 
     {
         var after = (Channel: wanted.Channel ?? topic.Channel, Audience: wanted.Audience ?? topic.Audience);
         var isShown = topic.IsHidden && wanted.Hidden == false;
-        var question =
-            after == (topic.Channel, topic.Audience) ? null : await readers.OfPlaceAsync(topic, after.Channel, after.Audience, cancel);
-        question ??= isShown ? await readers.OfHiddenAsync(topic, cancel) : null;
+        if (after.Audience != topic.Audience && !actor.May(Right.SetAudience))
+            return ([], Refusal.Forbidden(T["ChannelModerators.NoAudience"]));
+        var question = await readers.OfTopicAsync(actor, topic, after.Channel, after.Audience, isShown, cancel);
         var restricts = isShown || question is not null ? NewRestriction.Versions : null;
         var settled = wanted.Hidden == true && !topic.IsHidden ? await reports.OpenInAsync(topic.Id, actor, cancel) : [];
         var closings = settled.Select(report => new Change(report, DecisionProperty.Handled, DecisionProperty.Yes));

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Languages;
 using Connect.Node.Database;
 using Connect.Node.Files;
@@ -73,6 +74,7 @@ public static class ErrorResponses
             BucketException => StatusCodes.Status503ServiceUnavailable,
             BadHttpRequestException bad when UnknownField(bad) is not null => StatusCodes.Status422UnprocessableEntity,
             BadHttpRequestException bad => bad.StatusCode,
+            NotAllowedException e => e.IsQuestion ? StatusCodes.Status422UnprocessableEntity : StatusCodes.Status403Forbidden,
             AntiforgeryValidationException => StatusCodes.Status400BadRequest,
             TooManyRequestsException => StatusCodes.Status429TooManyRequests,
             OperationCanceledException => 499, // the client has closed the connection
@@ -90,6 +92,7 @@ public static class ErrorResponses
         {
             OutcomeUnknownException => T["OutcomeUnknown"],
             NodeBusyException or NotArrivedException or ContentMissingException or TooManyRequestsException => error.Message,
+            NotAllowedException => error.Message,
             WriteRefusedException e => T["NodeCannotWrite", e.Message],
             BucketException => T["Store.Down"],
             DatabaseUnavailableException { Refusal: { } reason } => T["DatabaseError", reason],

@@ -99,7 +99,6 @@ public sealed record Right(string Name, Holders Holders)
 
     // Groups and channels.
     public static readonly Right JoinGroup = new("join a group, or ask to", Members);
-    public static readonly Right LeaveGroup = new("leave a group, or withdraw a request", Members) { InAnyStanding = true };
     public static readonly Right RunGroup = new("change the members or the description of a group", Administrators | Owner);
     public static readonly Right ChangeGroup = new("create or change a group", Administrators);
     public static readonly Right AppointOwners = new("appoint or dismiss the owners of a group", Administrators);

@@ -1,3 +1,5 @@
+using Connect.Node.Decisions;
+
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
@@ -44,6 +46,7 @@ public static partial class CoreTables
         Step = 1,
         Columns = [Id("account_id"), Bytes("token_hash", HashBytes), Text("label", 80).Words(), Flag("unlimited")],
         Owner = "account_id",
+        Needs = (Right.GiveAccess, "account_id"),
         Place = Place.Internal,
         Export = null,
         Erasure = [],

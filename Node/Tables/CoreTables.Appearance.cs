@@ -1,3 +1,5 @@
+using Connect.Node.Decisions;
+
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
@@ -14,6 +16,7 @@ public static partial class CoreTables
         Step = 20,
         Columns = [Id("author_id"), Text("body", MaxAppearanceText).Setting()],
         Owner = "author_id",
+        Needs = (Right.ChangeAppearance, null),
         Place = Place.Board,
         Export = new("appearance-text"),
         Erasure = [],

@@ -1,3 +1,5 @@
+using Connect.Node.Decisions;
+
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
@@ -48,6 +50,7 @@ public static partial class CoreTables
         Step = 10,
         Columns = [Id("topic_id"), Id("author_id"), Text("body", MaxDrawingEdit).Words()],
         Owner = "author_id",
+        Needs = (Right.Draw, "topic_id"),
         Place = Place.Topic("topic_id"),
         Export = new("drawing-edit") { Where = $"CHAR_LENGTH(x.body) <= {MaxDrawingEdit}", OmitsErased = true },
         Erasure = [new(Erasure.Drawing, "topic_id")],

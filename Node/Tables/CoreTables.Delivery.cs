@@ -1,3 +1,5 @@
+using Connect.Node.Decisions;
+
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
@@ -50,6 +52,7 @@ public static partial class CoreTables
             Text("state", 10, TextForm.Word),
         ],
         Owner = null,
+        Needs = (Right.Announce, null),
         Place = Place.Internal,
         Export = null,
         Erasure = [],

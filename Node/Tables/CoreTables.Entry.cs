@@ -1,3 +1,5 @@
+using Connect.Node.Decisions;
+
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
@@ -29,6 +31,7 @@ public static partial class CoreTables
             Id("revocation_id"),
         ],
         Owner = "author_id",
+        Needs = (Right.Invite, null),
         Place = Place.Internal,
         Export = null,
         Erasure = [],

@@ -1,3 +1,4 @@
+using Connect.Node.Decisions;
 using Connect.Node.Files;
 using static Connect.Node.Tables.Column;
 using static Connect.Node.Tables.ErasureSql;
@@ -27,6 +28,7 @@ public static partial class CoreTables
             Number("shown_height", ushort.MaxValue),
         ],
         Owner = "author_id",
+        Needs = (Right.Upload, null),
         Place = Place.File("id"),
         Export = new("file") { OmitsErased = true },
         Erasure = [new(Erasure.File, "id")],

@@ -73,6 +73,7 @@ public static partial class CoreTables
             Text("title", BoardLimits.MaxTitle, TextForm.Title).Setting(),
         ],
         Owner = "author_id",
+        Needs = (Right.CreateChannel, null),
         Place = Place.Channel("id"),
         Export = new("channel"),
         Erasure = [],
@@ -93,6 +94,7 @@ public static partial class CoreTables
             Bytes("request_key", HashBytes).OrNull().NotExported(),
         ],
         Owner = "author_id",
+        Needs = (Right.Post, null),
         Place = Place.Topic("id"),
         Export = new("topic")
         {
@@ -122,6 +124,7 @@ public static partial class CoreTables
             Bytes("request_key", HashBytes).OrNull().NotExported(),
         ],
         Owner = "author_id",
+        Needs = (Right.Post, "topic_id"),
         Place = Place.Topic("topic_id"),
         Export = new("post") { Where = IsNoRepetition("post") },
         Erasure = [new(Erasure.Post, "id")],
@@ -247,6 +250,7 @@ public static partial class CoreTables
         Columns = [Id("topic_id"), Id("account_id"), Flag("present"), Id("author_id")],
         Key = ["topic_id", "account_id"],
         Owner = "account_id",
+        Needs = (Right.Post, "topic_id"),
         Place = Place.Topic("topic_id"),
         Export = null,
         Erasure = [],

@@ -1,3 +1,5 @@
+using Connect.Node.Decisions;
+
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
@@ -12,6 +14,7 @@ public static partial class CoreTables
         Columns = [Id("group_id"), Id("account_id"), Flag("present"), Id("author_id")],
         Key = ["group_id", "account_id"],
         Owner = "account_id",
+        Needs = (Right.RunGroup, "group_id"),
         Place = Place.Board,
         Export = new("groupMember"),
         Erasure = [],

@@ -1,3 +1,5 @@
+using Connect.Node.Decisions;
+
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
@@ -12,6 +14,7 @@ public static partial class CoreTables
         Columns = [Text("language", 21).Code(), Text("name", 100).Code(), Text("body", 4000).Setting(), Id("author_id")],
         Key = ["language", "name"],
         Owner = "author_id",
+        Needs = (Right.ChangeAppearance, null),
         Place = Place.Board,
         Export = new("board-text"),
         Erasure = [],

@@ -1,3 +1,5 @@
+using Connect.Node.Decisions;
+
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
@@ -31,6 +33,7 @@ public static partial class CoreTables
         Columns = [Id("account_id"), Id("note_id"), Id("author_id"), Text("body", MaxPersonNote).Words()],
         Key = ["account_id", "note_id"],
         Owner = "account_id",
+        Needs = (Right.NotePerson, null),
         Place = Place.Internal,
         Export = null,
         Erasure = [],

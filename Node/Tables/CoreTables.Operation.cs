@@ -1,3 +1,5 @@
+using Connect.Node.Decisions;
+
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
@@ -106,6 +108,7 @@ public static partial class CoreTables
         ],
         Key = ["hook_id"],
         Owner = "author_id",
+        Needs = (Right.ChangeWebhooks, null),
         Place = Place.Internal,
         Export = null,
         Erasure = [],

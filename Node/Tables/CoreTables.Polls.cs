@@ -1,3 +1,5 @@
+using Connect.Node.Decisions;
+
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
@@ -27,6 +29,7 @@ public static partial class CoreTables
         ],
         Key = ["post_id"],
         Owner = "author_id",
+        Needs = (Right.EditPost, "post_id"),
         Place = Place.Post("post_id"),
         Export = new("poll") { OmitsErased = true },
         Erasure = [new(Erasure.Post, "post_id")],

@@ -1,3 +1,5 @@
+using Connect.Node.Decisions;
+
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;
@@ -21,6 +23,7 @@ public static partial class CoreTables
         ],
         Key = ["topic_id"],
         Owner = "author_id",
+        Needs = (Right.TagTopic, "topic_id"),
         Place = Place.Topic("topic_id"),
         Export = new("topic-tag") { OmitsErased = true },
         Erasure =

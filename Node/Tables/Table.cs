@@ -1,3 +1,5 @@
+using Connect.Node.Decisions;
+
 namespace Connect.Node.Tables;
 
 /// <summary>The declaration of a replicated table. Writing, following, export, import, erasure and moving work from it (docs/tables.md).
@@ -50,6 +52,10 @@ public sealed class Table
     /// was deleted asks the operator. Rows that restrict must not match, because they would not count meanwhile. Decisions are
     /// judged by their kinds instead.</summary>
     public string Grants { get; init; } = Always;
+
+    /// <summary>The right to write a row, and the column with what it is needed for, or null for the whole board. Without it, a row with
+    /// an author needs <see cref="Right.Contribute"/>, and a row of an account can be written only by that account.</summary>
+    public (Right Right, string? Subject)? Needs { get; init; }
 
     /// <summary>If rows change: the column with the time by which they are followed, instead of <c>id</c>.</summary>
     public string? ChangedAt { get; init; }

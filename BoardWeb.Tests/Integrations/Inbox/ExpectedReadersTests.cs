@@ -1,9 +1,12 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Tests.Access;
 using Connect.BoardWeb.Tests.Pages;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Database;
+using Connect.Node.Tables;
 using MimeKit;
 using Xunit;
 
@@ -77,6 +80,23 @@ public sealed class ExpectedReadersTests(AccessBoards boards)
         await board.CallAsync($"PATCH topics/{topic}", new { hidden = false });
         await ReturnsAsync(mia, await mia.ReceiveAsync(), topic);
         await board.CallAsync($"PUT accounts/{mia.Person.Id}/role", new { role = Roles.Member });
+    }
+
+    [Fact]
+    public async Task An_opening_that_the_sending_node_did_not_have_adds_readers()
+    {
+        var board = await boards.OnAsync();
+        var ann = await Correspondent.OnAsync(board);
+        var (topic, _) = await board.TopicAsync("general", "Tea?", audience: "members");
+        // As from the other side of a partition: it is older than the post and its email, and arrives after both.
+        var id = board.Node.Service<Uuid7>().Next();
+        var opening = new ImportedRow(id, CoreTables.Decision, [topic, DecisionProperty.TopicAudience, "", board.Administrator, ""]);
+        await ann.MentionAsync(topic);
+        var mail = await ann.ReceiveAsync();
+        await board.WriteAsync(_ => opening);
+        await ReturnsAsync(ann, mail, topic);
+        await ann.MentionAsync(topic);
+        Assert.Equal(topic, (await ann.ReplyAsync(await ann.ReceiveAsync(), "After.")).Topic);
     }
 
     [Fact]

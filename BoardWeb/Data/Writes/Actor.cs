@@ -44,6 +44,12 @@ public sealed record Actor(Guid? Account, Credential Credential)
     /// <summary>Whose rights the rows need. Null for jobs, which only carry out what was decided before.</summary>
     public ClaimsPrincipal? User { get; init; }
 
+    /// <summary>A second account that they have shown to be theirs, in order to merge it; null if there is none.</summary>
+    public Guid? Claimed { get; init; }
+
+    /// <summary>They agree that existing words get further readers. That replaces no right.</summary>
+    public bool AllowsMoreReaders { get; init; }
+
     public static Actor OfJob(string name) => new(null, new(CredentialKind.Job)) { Job = name };
 
     /// <summary>Applies to all writes of the calling method and of those that it calls, until the result is disposed.</summary>
@@ -63,6 +69,9 @@ public sealed class ActorScope : IDisposable
     /// <exception cref="InvalidOperationException">Nobody has named an actor.</exception>
     public static Actor Current =>
         Named.Value ?? throw new InvalidOperationException("This write has no actor. Background work begins with Actor.OfJob.");
+
+    /// <summary>Sets <see cref="Actor.AllowsMoreReaders"/> until the result is disposed. False changes nothing.</summary>
+    public static ActorScope? AllowMoreReaders(bool isAllowed = true) => isAllowed ? new(Current with { AllowsMoreReaders = true }) : null;
 
     public void Dispose() => Named.Value = _outer;
 }

@@ -3,7 +3,7 @@ using Connect.Node.Database;
 namespace Connect.BoardWeb.Data.Writes;
 
 /// <summary>A set of rows that are inserted together or not at all.</summary>
-/// <param name="Rows">Creates the rows. The writer passes the source of ids. It calls it again if the rows need later ids.</param>
+/// <param name="Rows">Creates the rows. The writer passes the source of ids. It calls it for its check, and again for the real ids.</param>
 /// <param name="UniqueValue">A value that must not exist on this node yet; null if there is none.</param>
 public sealed record Write(Func<Func<Guid>, IReadOnlyList<NewRow>> Rows, UniqueValue? UniqueValue = null)
 {

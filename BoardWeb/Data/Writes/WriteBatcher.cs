@@ -45,6 +45,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     private readonly BoardDatabase _database;
     private readonly IRingDaemonClient _daemon;
     private readonly IWriteGate _gate;
+    private readonly Lazy<IWriteCheck> _check;
     private readonly BoardMetrics _metrics;
     private readonly ILogger<WriteBatcher> _log;
     private readonly PostSettings _settings;
@@ -71,6 +72,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         BoardDatabase database,
         IRingDaemonClient daemon,
         IWriteGate gate,
+        Lazy<IWriteCheck> check,
         NodeSettings settings,
         Uuid7 ids,
         BoardMetrics metrics,
@@ -78,6 +80,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     )
     {
         (_database, _daemon, _gate, _settings, _ids, _metrics, _log) = (database, daemon, gate, settings.Posts, ids, metrics, log);
+        _check = check;
         _pace = new(TimeSpan.FromMilliseconds(_settings.BatchMilliseconds), TimeProvider.System);
     }
 
@@ -112,14 +115,27 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <summary>Saves all rows of <paramref name="write"/>, and waits for the required copies.</summary>
     /// <exception cref="DatabaseUnavailableException">The write was refused or failed. After a failed commit the rows can still appear, so
     /// a retry needs a <see cref="UniqueValue"/>.</exception>
+    /// <exception cref="NotAllowedException">Its actor may not write these rows.</exception>
     public Task<WriteResult> WriteAsync(Write write)
+    {
+        write = write with { Actor = ActorScope.Current };
+        return write.Actor.User is null ? Enqueue(write) : CheckAsync(write);
+    }
+
+    private async Task<WriteResult> CheckAsync(Write write)
+    {
+        await _check.Value.CheckAsync(write.Actor, write.Rows(_ids.Next));
+        return await Enqueue(write);
+    }
+
+    private Task<WriteResult> Enqueue(Write write)
     {
         if (_gate.Closed is { } why)
         {
             _metrics.WritesRefused.Inc();
             throw new NodeBusyException(why);
         }
-        var pending = new Pending(WriteFence.Guard(write with { Actor = ActorScope.Current }));
+        var pending = new Pending(WriteFence.Guard(write));
         if (!_queue.Writer.TryWrite(pending))
         {
             _metrics.WritesRefused.Inc();

@@ -36,6 +36,7 @@ public static class AnswerTable
         Columns = [Column.Id("post_id"), Column.Id("topic_id"), Column.Id("question_id"), Column.Id("author_id"), Column.Flag("accepted")],
         Key = ["topic_id"],
         Owner = "author_id",
+        Needs = (Right.AcceptAnswer, "topic_id"),
         Place = Place.Post("post_id"),
         Export = new("accepted-answer"),
         Erasure = [],

@@ -101,7 +101,8 @@ public sealed class GroupWriter(GroupDirectory groups, AccountReader accounts, M
                 var rows = changes.ConvertAll(change => (Id: next(), change.Property, change.Value));
                 return [.. rows.Select(row => new NewDecision(row.Id, id ?? rows[0].Id, row.Property, row.Value, by, reason))];
             });
-            // Everywhere, so that nobody can sign up with the name on another node afterwards.
+            using var consent = ActorScope.AllowMoreReaders(wanted.AllowMoreReaders == true);
+        // Everywhere, so that nobody can sign up with the name on another node afterwards.
             return await writes.WriteAsync(write with { Everywhere = after.Name != before.Name || (before.IsDeleted && !after.IsDeleted) });
         }
         finally

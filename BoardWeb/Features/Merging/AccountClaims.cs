@@ -41,6 +41,7 @@ public sealed class AccountClaims(
             return Refusal.Conflict(T["Merging.Excluded"]);
         if (isOwnProof && await factors.OfAsync(other.Id, cancel) is not null)
             return Refusal.Conflict(T["Merging.SecondFactor"]);
+        using var acting = (ActorScope.Current with { Claimed = other.Id }).Begin();
         if (await merging.SaveAsync(other, me, me.Id, "", cancel) is { Refusal: { } refusal })
             return refusal;
         if (isOwnProof)

@@ -6,7 +6,7 @@ using Connect.Node.Decisions;
 namespace Connect.BoardWeb.Features.Rewind;
 
 /// <summary>Deleted and restored files of other people.</summary>
-internal sealed class FileUndoing(FileReader files, FileDeletion deletion) : IUndoRule
+internal sealed class FileUndoing(FileReader files, FileDeletion deletion, ReturningFiles returning) : IUndoRule
 {
     public async Task<List<UndoStep>> ExamineAsync(UndoScope scope, CancellationToken cancel)
     {
@@ -29,10 +29,11 @@ internal sealed class FileUndoing(FileReader files, FileDeletion deletion) : IUn
         };
 
     /// <summary>A removal of all that its owner wrote is a decision of its own, and stays in force.</summary>
-    private Task PlanAsync(UndoWork work, StoredFile file, Reversal undo)
+    private async Task PlanAsync(UndoWork work, StoredFile file, Reversal undo)
     {
         work.Stage = UndoStage.Posts;
         work.Calls.Add(() => deletion.SetAsync(work.User, file with { IsRemoved = false }, undo.Before.Length > 0, work.Reason));
-        return Task.CompletedTask;
+        if (undo.Before.Length == 0 && !work.IsAllowed)
+            work.Plan.Ask(await returning.QuestionAsync(file.Id, CancellationToken.None));
     }
 }

@@ -134,7 +134,7 @@ internal sealed class PostUndoing(PostReader posts, Posting posting, MoreReaders
                 work.AddsRights(T["Rewind.Ask.Text"]);
         }
         if (gone.Count > 0 && !work.IsAllowed)
-            work.Plan.Ask(await readers.OfAllRestoredAsync(all[0].Post.Topic, gone, CancellationToken.None));
+            work.Plan.Ask(await readers.OfReturningAsync(all[0].Post.Topic, gone, CancellationToken.None));
     }
 
     /// <summary>The rows about a post and its copies, oldest first.</summary>

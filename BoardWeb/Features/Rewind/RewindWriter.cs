@@ -6,6 +6,7 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
+using Connect.BoardWeb.Publishing.Gate;
 using Connect.BoardWeb.Publishing.Undoing;
 
 namespace Connect.BoardWeb.Features.Rewind;
@@ -19,6 +20,7 @@ public sealed class RewindWriter(
     Rewinding rewinding,
     TopicEditing editing,
     MoreReaders readers,
+    RowReaders rowReaders,
     DecisionWriter decisions,
     IServiceProvider services
 ) : IDisposable
@@ -51,6 +53,8 @@ public sealed class RewindWriter(
                 cancel.ThrowIfCancellationRequested();
                 all.Add(new(new(editing, readers, decisions), user, order.Reason ?? "", order.AllowMoreReaders, services));
                 await plan(all[^1]);
+                if (!order.AllowMoreReaders && all[^1].Plan.Question is null)
+                    all[^1].Plan.Ask(await rowReaders.OfAsync(user, [.. all[^1].Plan.Draft()]));
             }
             var questions = all.Select(work => work.Plan.Question?.Reason).OfType<string>().ToList();
             if (questions.Count > 0 && !order.AllowMoreReaders)
@@ -71,20 +75,24 @@ public sealed class RewindWriter(
         var last = await decisions.DecideAsync(user, order.Reason, [new(order.Person, Rewinding.Logged, Times.Iso(order.Since))]);
         var refusals = new List<Refusal>();
         foreach (var call in all.SelectMany(work => work.FirstCalls))
-            Note(await call());
+            Note(await Outcome.OfAsync(order.AllowMoreReaders, call));
         foreach (var stage in all.GroupBy(StageOf).OrderBy(stage => stage.Key))
         {
             // What could not be closed must not get content back.
             if (refusals.Exists(refusal => refusal.Status == StatusCodes.Status503ServiceUnavailable))
                 break;
+            // These rows were compared with the readers before the rewind. Its earlier stages can have taken some away for a moment.
             foreach (var some in Transactions(stage))
-                Note(await decisions.DecideAsync(user, order.Reason, [.. some.SelectMany(p => p.Changes)], next => RowsOf(some, next)));
+                Note(await Outcome.OfAsync(allowMoreReaders: true, () => DecideAsync(some)));
             foreach (var call in stage.SelectMany(work => work.Calls))
-                Note(await call());
+                Note(await Outcome.OfAsync(order.AllowMoreReaders, call));
         }
         if (refusals.Find(refusal => refusal.Errors is [(MoreReaders.Field, _)]) is { } question)
             return question;
         return refusals.Count == 0 ? last : Refusal.Conflict(T["Rewind.Partly", Named(refusals.Select(refusal => refusal.Reason))]);
+
+        async Task<Outcome> DecideAsync(List<ModerationPlan> some) =>
+            await decisions.DecideAsync(user, order.Reason, [.. some.SelectMany(p => p.Changes)], next => RowsOf(some, next));
 
         void Note(Outcome outcome)
         {

@@ -136,7 +136,7 @@ internal static class TagEndpoints
         Changed(await tags.RemoveAsync(call.User, name, reason, call.Cancel), call);
 
     private static async Task<IResult> UndoAsync(Guid id, ApiCall call, TagModeration tags) =>
-        Saved(await tags.UndoAsync(call.User, id, call.Cancel), call);
+        Saved(await Outcome.OfAsync(allowMoreReaders: true, () => tags.UndoAsync(call.User, id, call.Cancel)), call);
 
     private static async Task<IResult> ListChangesAsync(string? after, int? limit, ApiCall call, TagDirectory tags)
     {

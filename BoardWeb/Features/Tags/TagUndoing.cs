@@ -37,7 +37,7 @@ internal sealed class TagUndoing(TagDirectory tags, TagModeration moderation, Ta
             return new(later is null ? UndoState.Possible : UndoState.Replaced, "", [entry])
             {
                 LaterBy = later is null ? null : byId[later.Id].ById,
-                Plan = work => PlanAsync(work, () => moderation.UndoAsync(work.User, entry.Id, CancellationToken.None)),
+                Plan = work => PlanUndoingAsync(work, entry.Id),
             };
         }
 
@@ -63,8 +63,17 @@ internal sealed class TagUndoing(TagDirectory tags, TagModeration moderation, Ta
         }
     }
 
+    private async Task PlanUndoingAsync(UndoWork work, Guid change)
+    {
+        await PlanAsync(work, () => moderation.UndoAsync(work.User, change, CancellationToken.None));
+        foreach (var (topic, gone) in work.IsAllowed ? [] : new ReturningTags(tags).Of(change, TagQueries.Undone))
+            await work.Plan.BringsBackAsync(topic, gone, CancellationToken.None);
+    }
+
     private static Task PlanAsync(UndoWork work, Func<Task<Outcome>> call)
     {
+        // Calls come last in their stage, so the topics have their readers back.
+        work.Stage = UndoStage.Topics;
         work.Calls.Add(call);
         return Task.CompletedTask;
     }
@@ -95,10 +104,13 @@ internal sealed class TagUndoing(TagDirectory tags, TagModeration moderation, Ta
                 where undo is not null
                 select undo,
             ];
-            Func<UndoWork, Task> plan = work =>
+            Func<UndoWork, Task> plan = async work =>
             {
                 work.Stage = UndoStage.Posts;
-                return PlanAsync(work, () => SetAsync(work, topic, all.FindAll(undo => undo.State == UndoState.Possible)));
+                var possible = all.FindAll(undo => undo.State == UndoState.Possible);
+                work.Calls.Add(() => SetAsync(work, topic, possible));
+                foreach (var undo in possible.Where(undo => undo.Before.Length > 0 && !work.IsAllowed))
+                    await work.Plan.BringsBackAsync(topic.Id, undo.Rows.First, CancellationToken.None);
             };
             steps.AddRange(all.Select(undo => undo.ToStep(plan) with { Note = T["Rewind.Tag", undo.Property, topic.Title] }));
         }

@@ -3,6 +3,7 @@ using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
+using Connect.BoardWeb.Publishing.Gate;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Notifications;
 using Connect.BoardWeb.Reading.Search;
@@ -18,7 +19,7 @@ internal sealed class TagsFeature : Feature
         services.AddProjection<TagFollowing>().AddSingleton<IFollowedTopics>(p => p.GetRequiredService<TagFollowing>());
         services.AddSingleton<TagWriter>().AddSingleton<ITopicField>(p => p.GetRequiredService<TagWriter>());
         services.AddSingleton<TagModeration>().AddSingleton<ISearchFilter, TagFilter>();
-        services.AddSingleton<IReportedPart, ReportedTags>().AddSingleton<IUndoRule, TagUndoing>();
+        services.AddSingleton<IReportedPart, ReportedTags>().AddSingleton<IUndoRule, TagUndoing>().AddSingleton<IReturningWords, ReturningTags>();
         AddTopicField<IReadOnlyList<string?>>(services, TagWriter.Field);
         AddTopicDetail<IReadOnlyList<string>>(services, TagWriter.Field, details =>
             [.. details.OfType<TagsOfTopic>().SelectMany(tags => tags.Names.Items, (_, name) => name.Text)]

@@ -10,60 +10,89 @@ using Dapper;
 
 namespace Connect.BoardWeb.Forum.Access;
 
-/// <summary>The only check whether a change shows existing content to people who have not seen it (docs/private-places.md). Most methods
-/// return the question that the user must confirm, or null. Pages show it with a button, and the API answers 422. Those that begin with
-/// <c>WhyNot</c> check the right to add readers, which no confirmation replaces.</summary>
-public sealed class MoreReaders(TopicReader topics, ChannelReader channels, ReadAccess access, BoardDatabase database, ChangeFeed feed)
+/// <summary>The only check whether a change shows existing content to people who have not seen it (docs/private-places.md). Its methods
+/// return the question that the user must confirm, or null. Pages show it with a button, and the API answers 422. An actor without
+/// <see cref="Right.AddReaders"/> gets 403 instead, which no confirmation ends. The writer asks it about all rows.</summary>
+public sealed class MoreReaders( ChannelReader channels, ReadAccess access, BoardDatabase database, ChangeFeed feed)
 {
     /// <summary>The field of forms and requests that confirms it.</summary>
     public const string Field = "allowMoreReaders";
 
-    /// <summary>A guest, and a member whom no channel names.</summary>
-    private static readonly Viewer[] Outsiders = [Viewer.Guest, Viewer.Member(Guid.AllBitsSet)];
+    private static Refusal NoRight => Refusal.Forbidden(T["ChannelModerators.NoMoreReaders"]);
 
     public static Refusal? Of(ChannelAudience before, ChannelAudience after, string question) =>
         after.Exceeds(before) ? Refusal.Invalid(Field, question) : null;
 
-    /// <summary>Why a moderator of the topic cannot move it, or posts of it, to this place; null if they can. A hidden topic counts as
-    /// shown, because that can follow.</summary>
-    /// <param name="audience">That of the topic which has the posts afterwards.</param>
-    public async Task<Refusal?> WhyNotMoveAsync(Viewer actor, TopicView from, Guid channel, Audience audience, CancellationToken cancel)
+    /// <summary>For a topic that gets a channel or an audience, or is shown again.</summary>
+    public async Task<Refusal?> OfTopicAsync(Viewer actor, TopicView topic, Guid channel, Audience audience, bool shows, CancellationToken cancel)
     {
-        if (actor.May(Right.AddReaders))
+        var (isPlaced, isShown) = ((channel, audience) != (topic.Channel, topic.Audience), shows && topic.IsHidden);
+        if (!isPlaced && !isShown)
             return null;
-        if (!actor.MayIn(Right.MovePosts, channel))
-            return Refusal.Forbidden(T["ChannelModerators.OnlyOwnChannels"]);
-        var before = await ReadersAsync(from.Channel, from.Audience, cancel);
-        var after = await ReadersAsync(channel, audience, cancel);
-        return after.Exceeds(before) ? Refusal.Forbidden(T["ChannelModerators.NoMoreReaders"]) : null;
+        return await WhyNotAsync(actor, topic, channel, audience, isShown, cancel)
+            ?? (isPlaced ? await OfPlaceAsync(topic, channel, audience, cancel) : null)
+            ?? (isShown ? await OfHiddenAsync(topic, cancel) : null);
     }
 
-    /// <summary>Why a moderator of its channel cannot restore a post; null if they can, and for everybody else.</summary>
-    public async Task<Refusal?> WhyNotRestoreAsync(Viewer actor, PostView post, CancellationToken cancel)
-    {
-        if (actor.May(Right.AddReaders) || !actor.May(Right.OverruleDeletion, post) || post.State.Deleted is not { } gone)
-            return null;
-        if (await access.WasDeletedUnseenAsync(post, actor, cancel))
-            return Refusal.Forbidden(T["ChannelModerators.DeletedUnseen"]);
-        return await WhyNotBringBackAsync(post.Topic, gone.Id, cancel);
-    }
+    /// <summary>For posts that go to another topic. That one counts as shown, because this can follow.</summary>
+    public async Task<Refusal?> OfMoveAsync(Viewer actor, TopicView from, Guid channel, Audience audience, CancellationToken cancel) =>
+        await WhyNotAsync(actor, from, channel, audience, shows: true, cancel)
+        ?? Of(await ReadersOfPostsAsync(from, cancel), await ReadersAsync(channel, audience, cancel), T["MoveHasMoreReaders"]);
 
-    /// <summary>Why a moderator of the topic cannot show it, or move posts out of it; null if they can, or if it is not hidden.</summary>
-    public async Task<Refusal?> WhyNotShowAsync(Viewer actor, TopicView topic, CancellationToken cancel) =>
-        !actor.May(Right.AddReaders) && topic is { IsHidden: true, IsMerged: false }
-            ? await WhyNotBringBackAsync(topic.Id, topic.State[DecisionProperty.Hidden]!.Id, cancel)
-            : null;
+    /// <summary>Only moderators, if the topic is hidden or held, or if its channel has not arrived.</summary>
+    public async Task<ChannelAudience> ReadersOfPostsAsync(TopicView topic, CancellationToken cancel) =>
+        topic is not ({ IsHidden: true, IsMerged: false } or { IsHeld: true }) && await channels.FindAsync(topic.Channel, Viewer.Staff, cancel) is { } home
+            ? home.Readers.Narrowed(topic.Audience)
+            : new(Audience.Moderators);
 
-    /// <summary>Refuses if the topic was opened to members or guests after the row that took something away.</summary>
-    private async Task<Refusal?> WhyNotBringBackAsync(Guid topic, Guid gone, CancellationToken cancel)
+    /// <summary>For deleted posts of one topic. Their authors can always agree.</summary>
+    /// <param name="shows">The same write shows the topic. Otherwise a hidden one asks when it is shown.</param>
+    public async Task<Refusal?> OfRestoredAsync(Viewer actor, IReadOnlyList<PostView> posts, bool shows, CancellationToken cancel)
     {
-        foreach (var outsider in Outsiders)
+        var history = await access.HistoryAsync(posts[0].Topic, cancel);
+        foreach (var post in posts.Where(post => !actor.May(Right.AddReaders, post)))
         {
-            var past = await access.PastIfShownAsync(topic, outsider, cancel);
-            if (past.IsOpen && !past.WasOpen(gone, gone))
-                return Refusal.Forbidden(T["ChannelModerators.NoMoreReaders"]);
+            if (await access.WasDeletedUnseenAsync(post, actor, cancel))
+                return Refusal.Forbidden(T["ChannelModerators.DeletedUnseen"]);
+            if (history.When(post.State.Deleted!.Id).Any(history.Now.IsMoreOpenThan))
+                return NoRight;
         }
-        return null;
+        var gains = posts.SelectMany(post => history.When(post.State.Deleted!.Id)).Any(history.Now.Exceeds);
+        return gains && (shows || history.Now.HiddenBy is null) ? OfRights(T["MoreReadersOfRestored"]) : null;
+    }
+
+    /// <summary>For anything that an undoing brings back into a topic, such as a text, a title or a tag.</summary>
+    /// <param name="gone">The ids of the rows that took it away.</param>
+    public async Task<Refusal?> OfReturningAsync(Guid topic, IReadOnlyList<Guid> gone, CancellationToken cancel)
+    {
+        var history = await access.HistoryAsync(topic, cancel);
+        return gone.SelectMany(history.When).Any(history.Now.Exceeds) ? OfRights(T["MoreReadersOfRestored"]) : null;
+    }
+
+    /// <summary>For a deleted file, which has the readers of all its places.</summary>
+    /// <param name="had">Those of its places that it had at its deletion.</param>
+    public async Task<Refusal?> OfFileAsync(string name, IReadOnlyList<Guid> had, IReadOnlyList<Guid> places, Guid gone, CancellationToken cancel)
+    {
+        var histories = new Dictionary<Guid, ReaderHistory>();
+        foreach (var place in places)
+            histories[place] = await access.HistoryAsync(place, cancel);
+        var gains = histories.Values.Any(there => had.All(place => histories[place].When(gone).Any(there.Now.Exceeds)));
+        return gains ? OfRights(T["MoreReadersOf", name]) : null;
+    }
+
+    /// <summary>For a channel that gets other rules. It also returns the readers under them.</summary>
+    public async Task<(Refusal? Question, ChannelAudience Readers)> OfChannelAsync(ChannelView channel, ChannelRules rules, CancellationToken cancel)
+    {
+        var parent = rules.Parent is { } id ? await channels.FindAsync(id, Viewer.Staff, cancel) : null;
+        var above = rules.Parent is null ? default : parent?.Readers ?? new ChannelAudience(Audience.Moderators);
+        var after = rules.IsDeleted ? new ChannelAudience(Audience.Moderators) : rules.Read.With(null).Within(above);
+        var question = Of(channel.Readers, after, T["MoreReadersOf", channel.Title]);
+        var addsModerators =
+            rules.Moderators.Except(channel.Rules.Moderators).Any()
+            || (rules.Parent != channel.Rules.Parent && parent is { Rules.Moderators.Count: > 0 });
+        if (addsModerators)
+            question = OfRights($"{question?.Reason} {T["ChannelModerators.MoreReaders", channel.Title]}".Trim());
+        return (question, after);
     }
 
     /// <summary>For a channel that gets further readers, if a group among them is open to join.</summary>
@@ -107,40 +136,9 @@ public sealed class MoreReaders(TopicReader topics, ChannelReader channels, Read
                 : T["Selection.MoreReaders", topic.Title, (await channels.FindAsync(channel, Viewer.Staff, cancel))?.FullTitle ?? ""]
         ) ?? await OfModeratorsAsync(topic, channel, cancel);
 
-    /// <summary>For a hidden topic that is shown again. If nothing was added, its readers only get back what they had.</summary>
-    public async Task<Refusal?> OfHiddenAsync(TopicView topic, CancellationToken cancel)
-    {
-        var since = topic.State[DecisionProperty.Hidden]!.Id;
-        var isChanged =
-            topic.State[DecisionProperty.Title]?.Id > since
-            || await HasOtherReadersAsync(topic, since, cancel)
-            || await HasRowsAfterAsync(topic.Id, since, cancel);
-        var readers = await ReadersAsync(topic.Channel, topic.Audience, cancel);
-        return isChanged ? Of(new(Audience.Moderators), readers, T["MoreReadersOfHidden", topic.Title]) : null;
-    }
-
-    /// <summary>For something that comes back into a topic, such as a deleted post. The topic can have been opened meanwhile.</summary>
-    /// <param name="gone">The id of the row that took it away.</param>
-    public Task<Refusal?> OfRestoredAsync(Guid id, Guid gone, CancellationToken cancel) => OfAllRestoredAsync(id, [gone], cancel);
-
-    /// <summary>As <see cref="OfRestoredAsync"/>, for one or more things in a topic.</summary>
-    public async Task<Refusal?> OfAllRestoredAsync(Guid id, IReadOnlyList<Guid> gone, CancellationToken cancel)
-    {
-        var question = Refusal.Invalid(Field, T["MoreReadersOfRestored"]);
-        foreach (var viewer in Outsiders)
-            if (await access.PastAsync(id, viewer, cancel) is var past && past.IsOpen && gone.Any(at => !past.WasOpen(at, at)))
-                return question;
-        // If only named people read it, each later change of the place or of the names counts.
-        return
-            await topics.FindAsync(id, Viewer.Staff, cancel) is { IsHidden: false } topic
-            && (await ReadersAsync(topic.Channel, topic.Audience, cancel)).Audience == Audience.People
-            && await HasOtherReadersAsync(topic, gone.Min(), cancel)
-            ? question
-            : null;
-    }
-
-    /// <summary>True if a held post or an open report among moved posts must stay with the moderators of the board.</summary>
-    public async Task<bool> HasPrivateQueueAsync(List<PostView> moved, bool addsReaders, CancellationToken cancel)
+    /// <summary>True if a held post or an open report among moved posts must stay with the moderators of the board. Other actors must not
+    /// learn of such a report, so their moves leave it behind.</summary>
+    public async Task<bool> HasPrivateQueueAsync(Viewer actor, List<PostView> moved, bool addsReaders, CancellationToken cancel)
     {
         var sql = $"""
             SELECT EXISTS (SELECT 1 FROM report r JOIN post p ON p.id = r.post_id WHERE r.post_id IN @ids
@@ -149,54 +147,83 @@ public sealed class MoreReaders(TopicReader topics, ChannelReader channels, Read
             """;
         var parameters = new { ids = moved.ConvertAll(post => Ids.Bytes(post.Id)), addsReaders };
         return moved.Exists(post => post is { IsHeld: true, IsForModerators: false } && (addsReaders || post.Channel == Guid.Empty))
-            || await database.ReadAsync(c => c.ExecuteScalar<bool>(sql, parameters), cancel);
+            || (actor.May(Right.ReadWholeQueue) && await database.ReadAsync(c => c.ExecuteScalar<bool>(sql, parameters), cancel));
+    }
+
+    /// <summary>Why the actor cannot bring the posts of a topic to this place, whatever they confirm; null if they can.</summary>
+    private async Task<Refusal?> WhyNotAsync(Viewer actor, TopicView topic, Guid channel, Audience audience, bool shows, CancellationToken cancel)
+    {
+        if (actor.May(Right.AddReaders))
+            return null;
+        if (!actor.MayIn(Right.MovePosts, channel))
+            return Refusal.Forbidden(T["ChannelModerators.OnlyOwnChannels"]);
+        if ((await ReadersAsync(channel, audience, cancel)).Exceeds(await ReadersAsync(topic.Channel, topic.Audience, cancel)))
+            return NoRight;
+        if (topic is not { IsHidden: true, IsMerged: false })
+            return null;
+        var gains = shows ? WasOpenedWhileHiddenAsync(topic, cancel) : GetsModeratorsAsync(topic, channel, cancel);
+        return await gains ? NoRight : null;
+    }
+
+    /// <summary>For a hidden topic that is shown again. If nothing was added, its readers only get back what they had.</summary>
+    private async Task<Refusal?> OfHiddenAsync(TopicView topic, CancellationToken cancel)
+    {
+        var since = topic.State[DecisionProperty.Hidden]!.Id;
+        var isChanged =
+            topic.State[DecisionProperty.Title]?.Id > since
+            || await WasOpenedWhileHiddenAsync(topic, cancel)
+            || await HasRowsAfterAsync(topic.Id, since, cancel);
+        var readers = await ReadersAsync(topic.Channel, topic.Audience, cancel);
+        return isChanged ? Of(new(Audience.Moderators), readers, T["MoreReadersOfHidden", topic.Title]) : null;
+    }
+
+    private async Task<bool> WasOpenedWhileHiddenAsync(TopicView topic, CancellationToken cancel)
+    {
+        var history = await access.HistoryAsync(topic.Id, cancel);
+        return history.When(topic.State[DecisionProperty.Hidden]!.Id).Any(history.Now.IsMoreOpenThan);
     }
 
     /// <summary>The moderators of the new channel get a hidden topic and deleted posts. Held posts and reports do not follow.</summary>
     private async Task<Refusal?> OfModeratorsAsync(TopicView topic, Guid channel, CancellationToken cancel)
     {
-        const string HasDeleted = $"""
+        var hasDeleted = $"""
             SELECT EXISTS (SELECT 1 FROM post p JOIN post_revision x ON x.post_id = p.id
-              WHERE p.topic_id = @topic AND x.kind = '{RevisionKind.Delete}')
+              WHERE p.topic_id = @topic AND x.kind = '{RevisionKind.Delete}' AND {IsNoNote("p.id")})
             """;
-        var before = await ChannelModerators.NamedAsync(channels, topic.Channel, cancel);
-        if ((await ChannelModerators.NamedAsync(channels, channel, cancel)).TrueForAll(before.Contains))
+        if (!await GetsModeratorsAsync(topic, channel, cancel))
             return null;
         var parameters = new { topic = Ids.Bytes(topic.Id) };
-        return topic.IsHidden || await database.ReadAsync(c => c.ExecuteScalar<bool>(HasDeleted, parameters), cancel)
+        return topic.IsHidden || await database.ReadAsync(c => c.ExecuteScalar<bool>(hasDeleted, parameters), cancel)
             ? Refusal.Invalid(Field, T["ChannelModerators.GetTopic", topic.Title])
             : null;
     }
 
-    private static bool IsAboutReaders(Decision decision) =>
-        decision.Property is DecisionProperty.Channel or DecisionProperty.TopicAudience or DecisionProperty.ChannelAudience
-        || (NamedPeople.IsProperty(decision.Property) && decision.Value.StartsWith(NamedPeople.Added));
-
-    /// <summary>True if the topic, its channel or that channel's parent has a later decision that can add readers.</summary>
-    private async Task<bool> HasOtherReadersAsync(TopicView topic, Guid since, CancellationToken cancel)
+    private async Task<bool> GetsModeratorsAsync(TopicView topic, Guid channel, CancellationToken cancel)
     {
-        var channel = await channels.FindAsync(topic.Channel, Viewer.Staff, cancel);
-        var parent = channel?.Rules.Parent is { } id ? await channels.FindAsync(id, Viewer.Staff, cancel) : null;
-        Decision[] all = [.. topic.State.All, .. channel?.State.All ?? [], .. parent?.State.All ?? []];
-        return all.Any(d => d.Id > since && IsAboutReaders(d));
+        var before = await ChannelModerators.NamedAsync(channels, topic.Channel, cancel);
+        return !(await ChannelModerators.NamedAsync(channels, channel, cancel)).TrueForAll(before.Contains);
     }
 
     private async Task<ChannelAudience> ReadersAsync(Guid channel, Audience ofTopic, CancellationToken cancel) =>
         ((await channels.FindAsync(channel, Viewer.Staff, cancel))?.Readers ?? default).Narrowed(ofTopic);
+
+    /// <summary>An SQL condition. Notes for staff and reports gain no readers, and a question must not reveal them.</summary>
+    private static string IsNoNote(string post) => $"{Folding.Decided(post, DecisionProperty.Review)} <> '{Approval.ForStaff}'";
 
     /// <summary>True if the topic or one of its posts has got a later row that is no deletion.</summary>
     private Task<bool> HasRowsAfterAsync(Guid topic, Guid since, CancellationToken cancel)
     {
         var queries =
             from table in feed.Followed.Where(feed.Has)
-            where table.Place is { Kind: PlaceKind.Topic or PlaceKind.Post }
+            where table.Place is { Kind: PlaceKind.Topic or PlaceKind.Post } && table != CoreTables.Report
             let rows = table.Place.Kind == PlaceKind.Topic
                 ? $"{table} x WHERE x.{table.Place.Column} = @topic"
-                : $"post p JOIN {table} x ON x.{table.Place.Column} = p.id WHERE p.topic_id = @topic"
+                : $"post p JOIN {table} x ON x.{table.Place.Column} = p.id WHERE p.topic_id = @topic AND {IsNoNote("p.id")}"
             let adds = table == CoreTables.PostRevision
                 ? $"x.kind NOT IN ('{RevisionKind.Delete}', '{RevisionKind.Erase}', '{RevisionKind.Release}')"
                 : "TRUE"
-            select $"EXISTS (SELECT 1 FROM {rows} AND x.id > @since AND {ValidId.Is("x.id")} AND {adds})";
+            let isShown = table == CoreTables.Post ? IsNoNote("x.id") : "TRUE"
+            select $"EXISTS (SELECT 1 FROM {rows} AND {isShown} AND x.id > @since AND {ValidId.Is("x.id")} AND {adds})";
         var parameters = new { topic = Ids.Bytes(topic), since = Ids.Bytes(since) };
         return database.ReadAsync(c => c.ExecuteScalar<bool>($"SELECT {string.Join(" OR ", queries)}", parameters), cancel);
     }

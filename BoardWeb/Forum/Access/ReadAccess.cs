@@ -57,13 +57,17 @@ public sealed class ReadAccess(
     public async Task<IReadOnlySet<Guid>> PeopleAsync(Guid topic, CancellationToken cancel) =>
         (await directory.ContainingAsync([topic], [], cancel)).PeopleOf(topic);
 
+    /// <summary>Who could read a topic or a gallery at each time. It asks the database.</summary>
+    internal Task<ReaderHistory> HistoryAsync(Guid place, CancellationToken cancel) =>
+        database.ReadAsync(c => ReaderHistory.Read(c, decisions, groups.Known, dates, place), cancel);
+
     /// <summary>When the topic was open to the reader. It asks the database.</summary>
     public Task<PastAccess> PastAsync(Guid topic, Viewer viewer, CancellationToken cancel) =>
-        database.ReadAsync(c => PastAccess.Read(c, decisions, groups.Known, dates, topic, viewer), cancel);
+        database.ReadAsync(c => ReaderHistory.ReadFor(c, decisions, groups.Known, dates, topic, viewer), cancel);
 
     /// <summary>As <see cref="PastAsync"/>, as if the topic was never hidden.</summary>
     public Task<PastAccess> PastIfShownAsync(Guid topic, Viewer viewer, CancellationToken cancel) =>
-        database.ReadAsync(c => PastAccess.Read(c, decisions, groups.Known, dates, topic, viewer, isShownIn: _ => true), cancel);
+        database.ReadAsync(c => ReaderHistory.ReadFor(c, decisions, groups.Known, dates, topic, viewer, isShownIn: _ => true), cancel);
 
     /// <summary>True if the post was deleted while its topic was closed to this moderator of its channel. Staff delete what is private
     /// before they open a topic, so such a moderator can neither read nor restore it.</summary>
@@ -72,7 +76,7 @@ public sealed class ReadAccess(
         if (viewer.May(Right.ReadPast) || post.State.Deleted is not { } gone || !viewer.May(Right.OverruleDeletion, post))
             return false;
         var past = await database.ReadAsync(
-            c => PastAccess.Read(c, decisions, groups.Known, dates, post.Topic, viewer, place => viewer.Channels.Contains(place)),
+            c => ReaderHistory.ReadFor(c, decisions, groups.Known, dates, post.Topic, viewer, place => viewer.Channels.Contains(place)),
             cancel
         );
         return !past.WasOpen(gone.Id, gone.Id);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Connect.BoardWeb.Data.Writes;
 
 namespace Connect.BoardWeb.Forum.Posts;
 
@@ -15,12 +16,18 @@ public sealed record Refusal(int Status, IReadOnlyList<(string Field, string Mes
     /// <summary>All errors as one text.</summary>
     public string Reason => string.Join(' ', Errors.Select(e => e.Message));
 
+    /// <summary>It is the question of <see cref="Access.MoreReaders"/>, which the user can confirm.</summary>
+    public bool IsQuestion => Status == StatusCodes.Status422UnprocessableEntity && Errors is [(Access.MoreReaders.Field, _)];
+
     /// <summary>The text of a post is the reason.</summary>
     public static Refusal OfBody(string message) => Invalid("body", message);
 
     public static Refusal Invalid(string field, string message) => new(StatusCodes.Status422UnprocessableEntity, [(field, message)]);
 
     public static Refusal Forbidden(string message) => new(StatusCodes.Status403Forbidden, message);
+
+    public static Refusal Of(NotAllowedException refused) =>
+        refused.IsQuestion ? Invalid(Access.MoreReaders.Field, refused.Message) : Forbidden(refused.Message);
 
     public static Refusal NotFound(string message) => new(StatusCodes.Status404NotFound, message);
 

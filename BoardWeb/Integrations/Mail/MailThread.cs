@@ -2,7 +2,6 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Integrations.Inbox;
-using Connect.Node.Database;
 using Connect.Node.Mail;
 using Connect.Node.Settings;
 using MimeKit;
@@ -12,7 +11,7 @@ namespace Connect.BoardWeb.Integrations.Mail;
 /// <summary>Makes the emails of a topic a thread. If the board reads a mailbox, each Message-ID has a <see cref="ReplySecret"/>, which a
 /// reply brings back in <c>In-Reply-To</c>. So the mailbox needs no plus-addressing. Relays can replace that id, so the last
 /// reference is the <see cref="ReplyMark"/> of the email itself.</summary>
-public sealed class MailThread(Senders senders, TopicReader topics, MailIds ids, Uuid7 clock, NodeSettings settings)
+public sealed class MailThread(Senders senders, TopicReader topics, MailIds ids, ExpectedReaders readers, NodeSettings settings)
 {
     public bool TakesReplies => settings.Inbox().IsSetUp;
 
@@ -41,7 +40,7 @@ public sealed class MailThread(Senders senders, TopicReader topics, MailIds ids,
         }
         if (reader is null)
             return;
-        var mark = new ReplyMark(reader.SecretFor(inbox, call.IsFirst ? call.Topic : call.Post), clock.Next());
+        var mark = new ReplyMark(reader.SecretFor(inbox, call.IsFirst ? call.Topic : call.Post), await readers.StampAsync(call.Topic, cancel));
         message.References.Add($"{mark.Text}@{MailDomain.Of(settings)}");
         var address = inbox.PlusAddressing ? inbox.Address.Replace("@", $"+{mark.Secret.Text}@", StringComparison.Ordinal) : inbox.Address;
         message.ReplyTo.Add(new MailboxAddress("", address));

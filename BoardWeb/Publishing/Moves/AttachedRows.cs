@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
@@ -40,7 +41,7 @@ internal sealed class AttachedRows
     private readonly ILookup<Guid, Guid> _files;
 
     /// <param name="tables">Those that can be written.</param>
-    public AttachedRows(DbConnection connection, IReadOnlyList<PostView> posts, IEnumerable<Table> tables, bool recordsFiles)
+    public AttachedRows(DbConnection connection, IReadOnlyList<PostView> posts, IEnumerable<Table> tables, bool recordsFiles, bool takesAllReports)
     {
         var files = posts.SelectMany(p => FileAddress.In(p.Body, NewFileUse.MaxFiles)).Distinct().Select(Ids.Bytes).ToList();
         var uses =
@@ -60,7 +61,8 @@ internal sealed class AttachedRows
         _mentions = Read(CoreTables.Mention, $"text_id IN @of AND {IsMention}", texts).ToLookup(m => m.IdIn("text_id"));
         _notices = Read(CoreTables.Mention, $"post_id IN @of AND NOT {IsMention} AND kind <> '{NotificationKind.Decision}'", ids)
             .ToLookup(m => m.IdIn("post_id"));
-        _reports = Read(CoreTables.Report, $"post_id IN @of AND {Folding.Decided("x.id", DecisionProperty.Handled)} = ''", ids)
+        var isTaken = takesAllReports ? "TRUE" : $"NOT {TopicSql.IsPlacedAfter($"0x{posts[0].Topic:N}", "x.id")}";
+        _reports = Read(CoreTables.Report, $"post_id IN @of AND {isTaken} AND {Folding.Decided("x.id", DecisionProperty.Handled)} = ''", ids)
             .ToLookup(report => report.IdIn("post_id"));
         var isKept = $"post_id IN @of AND reason <> '' AND NOT {Folding.Ever("x.report_id", Erasure.Property)}";
         _reportCopies = (

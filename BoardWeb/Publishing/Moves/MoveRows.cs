@@ -29,6 +29,10 @@ internal sealed class MoveRows(TopicView from, TopicView? to, Guid first, Guid b
     /// <summary>Null to move and merge as earlier releases do.</summary>
     public required ReadersMark? Readers { get; init; }
 
+    /// <summary>If false, the reports that only moderators of the board get stay open at the old place. At the new one, the moderators of
+    /// the channel would get them.</summary>
+    public bool TakesAllReports { get; init; } = true;
+
     public Guid Target { get; private set; } = to?.Id ?? Guid.Empty;
 
     public Guid PlaceOf(PostView post) => _placed[post.Id];

@@ -1,0 +1,152 @@
+using System.Net;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Tests.Pages;
+using Connect.Node.Tables;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Access;
+
+/// <summary>What the writer refuses if an action has checked nothing, and what returns to new readers.</summary>
+[Collection<OnAccessBoards>]
+public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
+{
+    private AccessBoard _board = null!;
+
+    public async ValueTask InitializeAsync() => _board = await boards.OnAsync();
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    [Fact]
+    public async Task Nothing_is_written_without_an_actor()
+    {
+        using var nobody = new ActorScope(null);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => _board.Node.Service<WriteBatcher>().WriteAsync(Write.Nothing));
+    }
+
+    [Fact]
+    public async Task Each_row_needs_its_right_whatever_the_actor_confirms()
+    {
+        var (ann, mia, other) = (await _board.PersonAsync(), await _board.PersonAsync(Roles.Moderator), _board.Administrator);
+        var (topic, post) = await _board.TopicAsync("general", "Hello");
+        var (own, ownPost) = await _board.TopicAsync("general", "Hello", ann.Token);
+        var (closed, _) = await _board.TopicAsync("general", "Hello", audience: "moderators");
+        var group = (Guid)(await _board.CallAsync("POST groups", new { name = $"g{PageTests.Unique()}" }))["id"]!;
+        await WriteAsync(ann, Decision(own, DecisionProperty.Title, "Mine"));
+        await _board.CallAsync($"DELETE posts/{ownPost}");
+        await _board.CallAsync($"PATCH topics/{own}", new { locked = true });
+        (Person Actor, Func<Guid, NewRow> Row)[] forbidden =
+        [
+            (ann, Decision(topic, DecisionProperty.Title, "Mine")),
+            (ann, Decision(own, DecisionProperty.Locked, "")),
+            (ann, Decision(ann.Id, DecisionProperty.Role, Roles.Moderator)),
+            (ann, Decision(ann.Id, DecisionProperty.Banned, "")),
+            (ann, id => new NewPostRevision(id, post, ann.Id, RevisionKind.Edit, "", "Mine")),
+            (ann, id => new NewPostRevision(id, ownPost, ann.Id, RevisionKind.Restore, "")),
+            (ann, id => new(id, CoreTables.Post, [topic, other, null, "Not mine", null])),
+            (ann, id => new(id, CoreTables.Post, [own, ann.Id, null, "Locked", null])),
+            (ann, id => new(id, CoreTables.Post, [closed, ann.Id, null, "Closed", null])),
+            (ann, id => new(id, CoreTables.GroupMember, [group, ann.Id, true, ann.Id])),
+            (mia, id => new NewLoginKey(id, ann.Id, "")),
+            (mia, id => new NewApiToken(id, other, new byte[32], "Mine", false)),
+            (mia, Decision(other, DecisionProperty.ReadOnly, "")),
+            (mia, Decision(other, DecisionProperty.Role, Roles.Member)),
+            (mia, Decision(ChannelOf(topic), DecisionProperty.Title, "Mine")),
+            (mia, Decision(BoardSettings.Subject, DecisionProperty.BoardName, "Mine")),
+            (mia, Decision(topic, "undeclared", "")),
+        ];
+        await Assert.AllAsync(forbidden, async write => Assert.False(await IsAskedAsync(write.Actor, write.Row, allows: true)));
+        await _board.RestrictAsync(mia, "read-only");
+        Assert.False(await IsAskedAsync(mia, Decision(topic, DecisionProperty.Pinned, "")));
+    }
+
+    [Fact]
+    public async Task Rows_that_add_readers_are_written_only_with_consent()
+    {
+        var (ada, ann) = (await _board.PersonAsync(Roles.Administrator), await _board.PersonAsync());
+        var (topic, _) = await _board.TopicAsync(await _board.ChannelAsync("people", []), "Hello", audience: "moderators");
+        var post = (Guid)(await _board.CallAsync($"POST topics/{topic}/posts", new { body = "For staff" }))["id"]!;
+        await _board.CallAsync($"DELETE posts/{post}");
+        var (property, value) = NamedPeople.Changes([], [ann.Id]).Single();
+        Func<Guid, NewRow>[] openings =
+        [
+            Decision(topic, DecisionProperty.TopicAudience, ""),
+            Decision(ChannelOf(topic), property, value),
+            Decision(ChannelOf(topic), DecisionProperty.ChannelAudience, "members"),
+            id => new NewPostRevision(id, post, ada.Id, RevisionKind.Restore, ""),
+        ];
+        foreach (var opening in openings)
+        {
+            Assert.True(await IsAskedAsync(ada, opening));
+            await WriteAsync(ada, opening, allows: true);
+        }
+        Assert.Contains("For staff", await _board.TextAsync($"GET posts/{post}", by: ann.Token));
+    }
+
+    [Theory]
+    [InlineData("file", "rewind")]
+    [InlineData("file", "page")]
+    [InlineData("moved file", "rewind")]
+    [InlineData("tag", "rewind")]
+    [InlineData("whole tag", "rewind")]
+    [InlineData("whole tag", "page")]
+    public async Task A_file_or_a_tag_returns_to_new_readers_only_after_the_question(string what, string how)
+    {
+        var (ada, mia) = (await _board.PersonAsync(Roles.Administrator), await _board.PersonAsync(Roles.Moderator));
+        var (word, isFile) = ($"w{PageTests.Unique()}".ToLowerInvariant(), what.EndsWith("file", StringComparison.Ordinal));
+        var file = (Guid)(await _board.CallAsync("POST files?name=a.txt", new StringContent(word)))["id"]!;
+        var (topic, _) = await _board.TopicAsync("general", $"[a](/f/{file}/a.txt)", audience: "moderators");
+        await _board.CallAsync($"PUT topics/{topic}/tags", new { tags = new[] { word } });
+        if (what == "tag")
+            await _board.CallAsync($"PUT topics/{topic}/tags", new { tags = Array.Empty<string>() }, mia.Token);
+        else
+            await _board.CallAsync(isFile ? $"DELETE files/{file}" : $"DELETE tags/{word}", by: mia.Token);
+        if (what == "moved file")
+            await _board.CallAsync($"POST topics/{topic}/move", new { to = (await _board.TopicAsync("general", "Hi")).Topic, allowMoreReaders = true });
+        else
+            await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody" });
+
+        var (page, form) = (how, isFile) switch
+        {
+            ("rewind", _) => ($"/admin/rewind?person={mia.Id}&since=2020-01-01T00:00", "#rewind"),
+            (_, true) => ($"/f/{file}", "form[action*=estore]"),
+            _ => ("/tags", "form[action*=ndo]"),
+        };
+        await ada.Browser.GoAsync(page);
+        await ada.Browser.SendAsync(form);
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, ada.Browser.Status);
+        Assert.DoesNotContain(word, await ForGuestsAsync());
+        await ada.Browser.SendAsync("#more-readers", ("AllowMoreReaders", "true"));
+        Assert.Contains(word, await ForGuestsAsync());
+
+        async Task<string> ForGuestsAsync()
+        {
+            await _board.Node.StepAsync();
+            using var guest = _board.Node.Client();
+            using var answer = await guest.GetAsync(isFile ? $"/f/{file}/a.txt" : $"/t/{topic}");
+            return await answer.Content.ReadAsStringAsync();
+        }
+    }
+
+    private Guid ChannelOf(Guid topic) => _board.Node.Service<TopicDirectory>().Known.ChannelOf(topic);
+
+    private Func<Guid, NewRow> Decision(Guid subject, string property, string value) =>
+        id => new NewDecision(id, subject, property, value, _board.Administrator, "");
+
+    /// <summary>Fails if the row is written. False if it is forbidden.</summary>
+    private async Task<bool> IsAskedAsync(Person person, Func<Guid, NewRow> row, bool allows = false) =>
+        (await Assert.ThrowsAsync<NotAllowedException>(() => WriteAsync(person, row, allows))).IsQuestion;
+
+    private async Task WriteAsync(Person person, Func<Guid, NewRow> row, bool allows = false)
+    {
+        await _board.Node.StepAsync();
+        var user = Identity.Of(await _board.AccountAsync(person.Name), "test", DateTimeOffset.UtcNow);
+        using var acting = (Actors.Of(user) with { AllowsMoreReaders = allows }).Begin();
+        await _board.WriteAsync(row);
+    }
+}

@@ -1,0 +1,131 @@
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Publishing.Files;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Publishing.Gate;
+
+/// <summary>For a feature with decisions that bring earlier words back into topics.</summary>
+public interface IReturningWords
+{
+    /// <summary>The topics that get words back by a new decision, each with the id of the row that took them away.</summary>
+    IEnumerable<(Guid Topic, Guid Gone)> Of(Guid subject, string property);
+}
+
+/// <summary>Finds what new rows would open, move or bring back, and lets <see cref="MoreReaders"/> compare the readers of each.</summary>
+public sealed class RowReaders(
+    MoreReaders readers,
+    TopicReader topics,
+    ChannelReader channels,
+    PostReader posts,
+    ReturningFiles files,
+    GroupDirectory groups,
+    BoardSettingsReader settings,
+    IEnumerable<IReturningWords> features
+)
+{
+    /// <summary>A refusal that no confirmation ends, else the first question, else null. New posts need no query.</summary>
+    public async ValueTask<Refusal?> OfAsync(Viewer actor, IReadOnlyList<NewRow> rows)
+    {
+        if (!rows.Any(row => row.Table == CoreTables.Decision || IsRestoration(row)))
+            return null;
+        Refusal? question = null;
+        await foreach (var refusal in AllAsync(actor, rows))
+        {
+            if (refusal is not null && (!refusal.IsQuestion || actor.May(Right.AddReaders)))
+                return refusal;
+            question ??= refusal;
+        }
+        return question;
+    }
+
+    private static bool IsRestoration(NewRow row) => row.Table == CoreTables.PostRevision && row["kind"] is RevisionKind.Restore;
+
+    private static bool IsAboutReaders(string property) =>
+        property is DecisionProperty.ChannelAudience or DecisionProperty.Deleted
+        || NamedPeople.IsProperty(property)
+        || NamedPeople.IsProperty(property, NamedPeople.OfModerators);
+
+    private static bool Shows(Dictionary<string, string>? values) => values?.GetValueOrDefault(DecisionProperty.Hidden) is "";
+
+    private async IAsyncEnumerable<Refusal?> AllAsync(Viewer actor, IReadOnlyList<NewRow> rows)
+    {
+        var decided = new Dictionary<Guid, Dictionary<string, string>>();
+        foreach (var row in rows.Where(row => row.Table == CoreTables.Decision))
+        {
+            decided.TryAdd(row.IdIn("subject_id"), []);
+            decided[row.IdIn("subject_id")][(string)row["property"]!] = (string)row["value"]!;
+        }
+        foreach (var (subject, values) in decided.ExceptBy(rows.Select(row => row.Id), of => of.Key))
+        {
+            if (values.TryGetValue(DecisionProperty.PostsMoved, out var moved))
+                yield return await OfMoveAsync(actor, subject, Guid.Parse(moved.Split(' ')[0]), rows, decided);
+            // A merged topic has no public post. It is shown again for those that a move brings.
+            var shows = Shows(values) && !values.ContainsKey(DecisionProperty.MergedInto);
+            if (shows || values.ContainsKey(DecisionProperty.Channel) || values.ContainsKey(DecisionProperty.TopicAudience))
+                yield return await OfTopicOrFileAsync(actor, subject, values);
+            if (values.Keys.Any(IsAboutReaders))
+                yield return await OfChannelAsync(subject, values);
+            if (groups.Known.Find(subject) is { } group)
+                yield return await readers.OfGroupAsync(group, With(group, values), default);
+            if (values.GetValueOrDefault(EntrySettings.MembersOnlyProperty) is "" && settings.Current.Entry.MembersOnly)
+                yield return MoreReaders.OfRights(T["MoreReadersOfBoard"]);
+            foreach (var (topic, gone) in features.SelectMany(feature => values.Keys.SelectMany(property => feature.Of(subject, property))))
+                yield return await readers.OfReturningAsync(topic, [gone], default);
+        }
+        var restored = await posts.UncheckedAsync([.. rows.Where(IsRestoration).Select(row => row.IdIn("post_id"))], default);
+        foreach (var ofTopic in restored.Values.Where(post => post.State.Deleted is { Other: null }).GroupBy(post => post.Topic))
+            yield return await readers.OfRestoredAsync(actor, [.. ofTopic], Shows(decided.GetValueOrDefault(ofTopic.Key)), default);
+    }
+
+    private static Group With(Group group, Dictionary<string, string> values) =>
+        group with
+        {
+            Visibility = Group.AudienceNamed(values.GetValueOrDefault(GroupProperty.Visibility)) ?? group.Visibility,
+            Joining = Group.JoiningNamed(values.GetValueOrDefault(GroupProperty.Joining)) ?? group.Joining,
+            IsDeleted = values.TryGetValue(GroupProperty.Deleted, out var deleted) ? deleted.Length > 0 : group.IsDeleted,
+        };
+
+    private async Task<Refusal?> OfTopicOrFileAsync(Viewer actor, Guid subject, Dictionary<string, string> values)
+    {
+        if (await topics.FindAsync(subject, Viewer.Staff, default) is not { } topic)
+            return await files.QuestionAsync(subject, default);
+        var channel = DecisionProperty.ChannelOf(values.GetValueOrDefault(DecisionProperty.Channel), topic.Channel);
+        var audience = values.TryGetValue(DecisionProperty.TopicAudience, out var own) ? Audiences.Of(own) : topic.Audience;
+        return await readers.OfTopicAsync(actor, topic, channel, audience, Shows(values), default);
+    }
+
+    private async Task<Refusal?> OfChannelAsync(Guid id, Dictionary<string, string> values)
+    {
+        var channel = await channels.FindAsync(id, Viewer.Staff, default) ?? throw new NotArrivedException();
+        var kept = channel.State.All.Where(d => !values.ContainsKey(d.Property)).Select(d => (d.Property, d.Value));
+        var rules = ChannelRules.Of([.. kept, .. values.Select(value => (value.Key, value.Value))]);
+        return (await readers.OfChannelAsync(channel, rules, default)).Question;
+    }
+
+    private async Task<Refusal?> OfMoveAsync(
+        Viewer actor,
+        Guid source,
+        Guid target,
+        IReadOnlyList<NewRow> rows,
+        Dictionary<Guid, Dictionary<string, string>> decided
+    )
+    {
+        var from = await topics.FindAsync(source, Viewer.Staff, default) ?? throw new NotArrivedException();
+        if (from.IsMergedByEarlierRelease)
+            from = PostMoving.AsShown(from);
+        if (rows.FirstOrDefault(row => row.Id == target) is { } created)
+        {
+            var audience = Audiences.Of(decided.GetValueOrDefault(target)?.GetValueOrDefault(DecisionProperty.TopicAudience));
+            return await readers.OfMoveAsync(actor, from, created.IdIn("channel_id"), audience, default);
+        }
+        var to = await topics.FindAsync(target, Viewer.Staff, default) ?? throw new NotArrivedException();
+        return await readers.OfMoveAsync(actor, from, to.Channel, to.Audience, default);
+    }
+}
