@@ -114,11 +114,11 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
         var (page, form) = (how, isFile) switch
         {
             ("rewind", _) => ($"/admin/rewind?person={mia.Id}&since=2020-01-01T00:00", "#rewind"),
-            (_, true) => ($"/f/{file}", "form[action*=estore]"),
-            _ => ("/tags", "form[action*=ndo]"),
+            (_, true) => ($"/f/{file}", "#restore"),
+            _ => ("/tags", "#undo"),
         };
-        await ada.Browser.GoAsync(page);
-        await ada.Browser.SendAsync(form);
+        var latest = (await ada.Browser.GoAsync(page)).QuerySelector("button[name=change]")?.GetAttribute("value");
+        await ada.Browser.SendAsync(form, ("change", latest ?? ""));
         Assert.Equal(HttpStatusCode.UnprocessableEntity, ada.Browser.Status);
         Assert.DoesNotContain(word, await ForGuestsAsync());
         await ada.Browser.SendAsync("#more-readers", ("AllowMoreReaders", "true"));

@@ -8,7 +8,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Publishing.Gate;
 
-/// <summary>The gate for acting (docs/adr/0069): rows are written only if their actor has the right to each effect, and has agreed to
+/// <summary>The gate for acting (docs/adr/0072): rows are written only if their actor has the right to each effect, and has agreed to
 /// further readers. Actions ask the same questions earlier, to give better answers.</summary>
 internal sealed class WriteCheck(
     SubjectRights subjects,
