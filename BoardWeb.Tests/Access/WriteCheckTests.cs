@@ -17,6 +17,7 @@ namespace Connect.BoardWeb.Tests.Access;
 public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
 {
     private AccessBoard _board = null!;
+    private Guid _author;
 
     public async ValueTask InitializeAsync() => _board = await boards.OnAsync();
 
@@ -36,6 +37,8 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
         var (topic, post) = await _board.TopicAsync("general", "Hello");
         var (own, ownPost) = await _board.TopicAsync("general", "Hello", ann.Token);
         var (closed, _) = await _board.TopicAsync("general", "Hello", audience: "moderators");
+        var (conversation, _) = await _board.ConversationAsync(mia, "Hello");
+        var (inside, _) = await _board.TopicAsync(await _board.ChannelAsync("moderators"), "Hello");
         var group = (Guid)(await _board.CallAsync("POST groups", new { name = $"g{PageTests.Unique()}" }))["id"]!;
         await WriteAsync(ann, Decision(own, DecisionProperty.Title, "Mine"));
         await _board.CallAsync($"DELETE posts/{ownPost}");
@@ -52,6 +55,9 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
             (ann, id => new(id, CoreTables.Post, [own, ann.Id, null, "Locked", null])),
             (ann, id => new(id, CoreTables.Post, [closed, ann.Id, null, "Closed", null])),
             (ann, id => new(id, CoreTables.GroupMember, [group, ann.Id, true, ann.Id])),
+            (ann, id => new NewParticipant(id, conversation, ann.Id, true, ann.Id)),
+            (ann, id => new(id, CoreTables.Topic, [ChannelOf(inside), ann.Id, "Closed", null])),
+            (mia, id => new NewDecision(id, topic, DecisionProperty.Locked, DecisionProperty.Yes, other, "")),
             (mia, id => new NewLoginKey(id, ann.Id, "")),
             (mia, id => new NewApiToken(id, other, new byte[32], "Mine", false)),
             (mia, Decision(other, DecisionProperty.ReadOnly, "")),
@@ -88,6 +94,18 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
         Assert.Contains("For staff", await _board.TextAsync($"GET posts/{post}", by: ann.Token));
     }
 
+    [Fact]
+    public async Task Removed_posts_return_to_new_readers_only_with_consent()
+    {
+        var (mia, ann) = (await _board.PersonAsync(Roles.Moderator), await _board.PersonAsync());
+        var (topic, _) = await _board.TopicAsync("general", "Hello", audience: "members");
+        var post = (await _board.CallAsync($"POST topics/{topic}/posts", new { body = "For members" }, ann.Token))["id"];
+        await _board.CallAsync("POST decisions", new { action = "remove-authors", ids = new[] { post } });
+        await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody" });
+        Assert.True(await IsAskedAsync(mia, Decision(ann.Id, Removal.Property, "")));
+        await _board.CallAsync($"DELETE accounts/{ann.Id}/removal");
+    }
+
     [Theory]
     [InlineData("file", "rewind")]
     [InlineData("file", "page")]
@@ -107,7 +125,10 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
         else
             await _board.CallAsync(isFile ? $"DELETE files/{file}" : $"DELETE tags/{word}", by: mia.Token);
         if (what == "moved file")
-            await _board.CallAsync($"POST topics/{topic}/move", new { to = (await _board.TopicAsync("general", "Hi")).Topic, allowMoreReaders = true });
+            await _board.CallAsync(
+                $"POST topics/{topic}/move",
+                new { to = (await _board.TopicAsync("general", "Hi")).Topic, allowMoreReaders = true }
+            );
         else
             await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody" });
 
@@ -136,7 +157,7 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
     private Guid ChannelOf(Guid topic) => _board.Node.Service<TopicDirectory>().Known.ChannelOf(topic);
 
     private Func<Guid, NewRow> Decision(Guid subject, string property, string value) =>
-        id => new NewDecision(id, subject, property, value, _board.Administrator, "");
+        id => new NewDecision(id, subject, property, value, _author, "");
 
     /// <summary>Fails if the row is written. False if it is forbidden.</summary>
     private async Task<bool> IsAskedAsync(Person person, Func<Guid, NewRow> row, bool allows = false) =>
@@ -145,6 +166,7 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
     private async Task WriteAsync(Person person, Func<Guid, NewRow> row, bool allows = false)
     {
         await _board.Node.StepAsync();
+        _author = person.Id;
         var user = Identity.Of(await _board.AccountAsync(person.Name), "test", DateTimeOffset.UtcNow);
         using var acting = (Actors.Of(user) with { AllowsMoreReaders = allows }).Begin();
         await _board.WriteAsync(row);

@@ -18,7 +18,8 @@ public sealed class InvitationGroups(GroupDirectory groups, MoreReaders readers)
     public async Task<bool> MayAddAsync(ClaimsPrincipal user, Guid group, CancellationToken cancel)
     {
         var table = await groups.DecidedAsync(cancel);
-        return table.Find(group) is { } found && MayAdd(table, user, found)
+        return table.Find(group) is { } found
+            && MayAdd(table, user, found)
             && (user.May(Right.AppointModerators) || await readers.ModeratedByAsync(group, cancel) is null);
     }
 

@@ -27,7 +27,14 @@ public sealed record ChannelChanges(
 }
 
 /// <summary>Changes, deletes and restores channels, for administrators.</summary>
-public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access, MoreReaders readers, IWriteGate gate, DecisionWriter decisions, ChangeFeed feed)
+public sealed class ChannelEditing(
+    ChannelReader channels,
+    ChannelAccess access,
+    MoreReaders readers,
+    IWriteGate gate,
+    DecisionWriter decisions,
+    ChangeFeed feed
+)
 {
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<Outcome> ChangeAsync(
@@ -74,7 +81,7 @@ public sealed class ChannelEditing(ChannelReader channels, ChannelAccess access,
         // Parent and audience are one value, so this change and one of the audience on the other side would undo each other.
         if (rules.Parent != channel.Rules.Parent && !gate.ReachesAll)
             return new Refusal(StatusCodes.Status503ServiceUnavailable, T["Subchannels.NeedsAllNodes"]);
-        var (question, after) = await readers.OfChannelAsync( channel, rules, cancel);
+        var (question, after) = await readers.OfChannelAsync(channel, rules, cancel);
         if ((!allowMoreReaders || wanted.AsksAboutOpenGroups) && access.AboutOpenGroup(channel, after) is { } open)
             return open;
         if (question is not null && !allowMoreReaders)

@@ -41,7 +41,14 @@ public sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, De
     /// <summary>Its rows with ids that are not saved, for a comparison of readers before anything is written.</summary>
     public IEnumerable<NewRow> Draft() =>
         [
-            .. Changes.Select(change => new NewDecision(Guid.CreateVersion7(), change.Subject, change.Property, change.Value, Guid.Empty, "")),
+            .. Changes.Select(change => new NewDecision(
+                Guid.CreateVersion7(),
+                change.Subject,
+                change.Property,
+                change.Value,
+                Guid.Empty,
+                ""
+            )),
             .. Rows.SelectMany(rows => rows(Guid.CreateVersion7)),
         ];
 
@@ -77,6 +84,8 @@ public sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, De
             return _forbidden;
         if (Question is not null && !allowMoreReaders)
             return Question;
-        return await Outcome.OfAsync(allowMoreReaders, async () => await writer.DecideAsync(user, reason, Changes, next => Rows.SelectMany(rows => rows(next))));
+        return await Outcome.OfAsync(allowMoreReaders, async () =>
+            await writer.DecideAsync(user, reason, Changes, next => Rows.SelectMany(rows => rows(next)))
+        );
     }
 }

@@ -192,7 +192,11 @@ public sealed class PostMoving(
         return source.Audience > target.Audience && source.Audience > from.Audience ? source.Audience : from.Audience;
     }
 
-    internal static TopicView AsShown(TopicView topic) => topic with { State = new(topic.State.All.Where(d => d.Property != DecisionProperty.Hidden)) };
+    internal static TopicView AsShown(TopicView topic) =>
+        topic with
+        {
+            State = new(topic.State.All.Where(d => d.Property != DecisionProperty.Hidden)),
+        };
 
     private static bool IsConversation(TopicView topic) => topic.Channel == Conversations.Channel;
 

@@ -1,5 +1,4 @@
 using Connect.Node.Decisions;
-
 using static Connect.Node.Tables.Column;
 
 namespace Connect.Node.Tables;

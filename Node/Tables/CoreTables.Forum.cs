@@ -94,7 +94,7 @@ public static partial class CoreTables
             Bytes("request_key", HashBytes).OrNull().NotExported(),
         ],
         Owner = "author_id",
-        Needs = (Right.Post, null),
+        Needs = (Right.Post, "channel_id"),
         Place = Place.Topic("id"),
         Export = new("topic")
         {

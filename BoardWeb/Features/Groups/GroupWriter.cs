@@ -102,7 +102,7 @@ public sealed class GroupWriter(GroupDirectory groups, AccountReader accounts, M
                 return [.. rows.Select(row => new NewDecision(row.Id, id ?? rows[0].Id, row.Property, row.Value, by, reason))];
             });
             using var consent = ActorScope.AllowMoreReaders(wanted.AllowMoreReaders == true);
-        // Everywhere, so that nobody can sign up with the name on another node afterwards.
+            // Everywhere, so that nobody can sign up with the name on another node afterwards.
             return await writes.WriteAsync(write with { Everywhere = after.Name != before.Name || (before.IsDeleted && !after.IsDeleted) });
         }
         finally

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Web;
@@ -67,6 +68,7 @@ internal static class RemovalEndpoints
         ModerationEndpoints.DecideAsync(id, call, async account =>
         {
             var (changes, refusal) = await plan(account);
+            using var consent = ActorScope.AllowMoreReaders();
             return refusal ?? await call.Http.RequestServices.GetRequiredService<DecisionWriter>().SaveAsync(call.User, reason, changes);
         });
 }

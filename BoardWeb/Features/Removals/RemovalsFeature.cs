@@ -2,6 +2,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Publishing.Gate;
 
 namespace Connect.BoardWeb.Features.Removals;
 
@@ -13,6 +14,7 @@ internal sealed class RemovalsFeature : Feature
     {
         services
             .AddSingleton<RemovalRules>()
+            .AddSingleton<IReturningWords, ReturningPosts>()
             .AddSingleton<RemovedPosts>()
             .AddSingleton<MergedRemovals>()
             .AddProjection<MergedRemovalWatch>();

@@ -58,7 +58,7 @@ internal sealed class ChannelUndoing(ChannelReader channels, ChannelEditing edit
         foreach (var undo in all)
             values[undo.Property] = undo.Before;
         var rules = ChannelRules.Of(values.Select(value => (value.Key, value.Value)));
-        work.Plan.Ask((await readers.OfChannelAsync( channel, rules, CancellationToken.None)).Question);
+        work.Plan.Ask((await readers.OfChannelAsync(channel, rules, CancellationToken.None)).Question);
         work.Stage = work.Plan.Question is null ? UndoStage.Closing : UndoStage.Opening;
         var question = T["Rewind.Ask.Writers", channel.Title];
         work.Plan.Ask(MoreReaders.Of(channel.Rules.Start.With(null), rules.Start.With(null), question));

@@ -83,16 +83,14 @@ public sealed class RewindWriter(
                 break;
             // These rows were compared with the readers before the rewind. Its earlier stages can have taken some away for a moment.
             foreach (var some in Transactions(stage))
-                Note(await Outcome.OfAsync(allowMoreReaders: true, () => DecideAsync(some)));
+                using (ActorScope.AllowMoreReaders())
+                    Note(await decisions.DecideAsync(user, order.Reason, [.. some.SelectMany(p => p.Changes)], next => RowsOf(some, next)));
             foreach (var call in stage.SelectMany(work => work.Calls))
                 Note(await Outcome.OfAsync(order.AllowMoreReaders, call));
         }
         if (refusals.Find(refusal => refusal.Errors is [(MoreReaders.Field, _)]) is { } question)
             return question;
         return refusals.Count == 0 ? last : Refusal.Conflict(T["Rewind.Partly", Named(refusals.Select(refusal => refusal.Reason))]);
-
-        async Task<Outcome> DecideAsync(List<ModerationPlan> some) =>
-            await decisions.DecideAsync(user, order.Reason, [.. some.SelectMany(p => p.Changes)], next => RowsOf(some, next));
 
         void Note(Outcome outcome)
         {

@@ -5,10 +5,14 @@ namespace Connect.BoardWeb.Features.Tags;
 /// <summary>Undoing the removal or the renaming of a tag gives its topics the earlier name back.</summary>
 internal sealed class ReturningTags(TagDirectory tags) : IReturningWords
 {
-    public IEnumerable<(Guid Topic, Guid Gone)> Of(Guid subject, string property)
+    public IAsyncEnumerable<(Guid Topic, Guid Gone)> OfAsync(Guid subject, string property, string value) =>
+        (property == TagQueries.Undone ? OfUndoing(subject) : []).ToAsyncEnumerable();
+
+    /// <param name="subject">The id of the change.</param>
+    public IEnumerable<(Guid Topic, Guid Gone)> OfUndoing(Guid subject)
     {
         var table = tags.Known;
-        if (property != TagQueries.Undone || table.Changes.FirstOrDefault(change => change.Id == subject) is not { } undone)
+        if (table.Changes.FirstOrDefault(change => change.Id == subject) is not { } undone)
             return [];
         // Later changes can be undone in the same rewind.
         var before = table.With([.. table.Changes.TakeWhile(change => change != undone)]);

@@ -66,7 +66,7 @@ internal sealed class TagUndoing(TagDirectory tags, TagModeration moderation, Ta
     private async Task PlanUndoingAsync(UndoWork work, Guid change)
     {
         await PlanAsync(work, () => moderation.UndoAsync(work.User, change, CancellationToken.None));
-        foreach (var (topic, gone) in work.IsAllowed ? [] : new ReturningTags(tags).Of(change, TagQueries.Undone))
+        foreach (var (topic, gone) in work.IsAllowed ? [] : new ReturningTags(tags).OfUndoing(change))
             await work.Plan.BringsBackAsync(topic, gone, CancellationToken.None);
     }
 

@@ -19,7 +19,10 @@ internal sealed class TagsFeature : Feature
         services.AddProjection<TagFollowing>().AddSingleton<IFollowedTopics>(p => p.GetRequiredService<TagFollowing>());
         services.AddSingleton<TagWriter>().AddSingleton<ITopicField>(p => p.GetRequiredService<TagWriter>());
         services.AddSingleton<TagModeration>().AddSingleton<ISearchFilter, TagFilter>();
-        services.AddSingleton<IReportedPart, ReportedTags>().AddSingleton<IUndoRule, TagUndoing>().AddSingleton<IReturningWords, ReturningTags>();
+        services
+            .AddSingleton<IReportedPart, ReportedTags>()
+            .AddSingleton<IUndoRule, TagUndoing>()
+            .AddSingleton<IReturningWords, ReturningTags>();
         AddTopicField<IReadOnlyList<string?>>(services, TagWriter.Field);
         AddTopicDetail<IReadOnlyList<string>>(services, TagWriter.Field, details =>
             [.. details.OfType<TagsOfTopic>().SelectMany(tags => tags.Names.Items, (_, name) => name.Text)]

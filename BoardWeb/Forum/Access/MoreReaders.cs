@@ -13,7 +13,7 @@ namespace Connect.BoardWeb.Forum.Access;
 /// <summary>The only check whether a change shows existing content to people who have not seen it (docs/private-places.md). Its methods
 /// return the question that the user must confirm, or null. Pages show it with a button, and the API answers 422. An actor without
 /// <see cref="Right.AddReaders"/> gets 403 instead, which no confirmation ends. The writer asks it about all rows.</summary>
-public sealed class MoreReaders( ChannelReader channels, ReadAccess access, BoardDatabase database, ChangeFeed feed)
+public sealed class MoreReaders(ChannelReader channels, ReadAccess access, BoardDatabase database, ChangeFeed feed)
 {
     /// <summary>The field of forms and requests that confirms it.</summary>
     public const string Field = "allowMoreReaders";
@@ -24,7 +24,14 @@ public sealed class MoreReaders( ChannelReader channels, ReadAccess access, Boar
         after.Exceeds(before) ? Refusal.Invalid(Field, question) : null;
 
     /// <summary>For a topic that gets a channel or an audience, or is shown again.</summary>
-    public async Task<Refusal?> OfTopicAsync(Viewer actor, TopicView topic, Guid channel, Audience audience, bool shows, CancellationToken cancel)
+    public async Task<Refusal?> OfTopicAsync(
+        Viewer actor,
+        TopicView topic,
+        Guid channel,
+        Audience audience,
+        bool shows,
+        CancellationToken cancel
+    )
     {
         var (isPlaced, isShown) = ((channel, audience) != (topic.Channel, topic.Audience), shows && topic.IsHidden);
         if (!isPlaced && !isShown)
@@ -41,7 +48,8 @@ public sealed class MoreReaders( ChannelReader channels, ReadAccess access, Boar
 
     /// <summary>Only moderators, if the topic is hidden or held, or if its channel has not arrived.</summary>
     public async Task<ChannelAudience> ReadersOfPostsAsync(TopicView topic, CancellationToken cancel) =>
-        topic is not ({ IsHidden: true, IsMerged: false } or { IsHeld: true }) && await channels.FindAsync(topic.Channel, Viewer.Staff, cancel) is { } home
+        topic is not ({ IsHidden: true, IsMerged: false } or { IsHeld: true })
+        && await channels.FindAsync(topic.Channel, Viewer.Staff, cancel) is { } home
             ? home.Readers.Narrowed(topic.Audience)
             : new(Audience.Moderators);
 
@@ -71,7 +79,13 @@ public sealed class MoreReaders( ChannelReader channels, ReadAccess access, Boar
 
     /// <summary>For a deleted file, which has the readers of all its places.</summary>
     /// <param name="had">Those of its places that it had at its deletion.</param>
-    public async Task<Refusal?> OfFileAsync(string name, IReadOnlyList<Guid> had, IReadOnlyList<Guid> places, Guid gone, CancellationToken cancel)
+    public async Task<Refusal?> OfFileAsync(
+        string name,
+        IReadOnlyList<Guid> had,
+        IReadOnlyList<Guid> places,
+        Guid gone,
+        CancellationToken cancel
+    )
     {
         var histories = new Dictionary<Guid, ReaderHistory>();
         foreach (var place in places)
@@ -81,7 +95,11 @@ public sealed class MoreReaders( ChannelReader channels, ReadAccess access, Boar
     }
 
     /// <summary>For a channel that gets other rules. It also returns the readers under them.</summary>
-    public async Task<(Refusal? Question, ChannelAudience Readers)> OfChannelAsync(ChannelView channel, ChannelRules rules, CancellationToken cancel)
+    public async Task<(Refusal? Question, ChannelAudience Readers)> OfChannelAsync(
+        ChannelView channel,
+        ChannelRules rules,
+        CancellationToken cancel
+    )
     {
         var parent = rules.Parent is { } id ? await channels.FindAsync(id, Viewer.Staff, cancel) : null;
         var above = rules.Parent is null ? default : parent?.Readers ?? new ChannelAudience(Audience.Moderators);
@@ -151,7 +169,14 @@ public sealed class MoreReaders( ChannelReader channels, ReadAccess access, Boar
     }
 
     /// <summary>Why the actor cannot bring the posts of a topic to this place, whatever they confirm; null if they can.</summary>
-    private async Task<Refusal?> WhyNotAsync(Viewer actor, TopicView topic, Guid channel, Audience audience, bool shows, CancellationToken cancel)
+    private async Task<Refusal?> WhyNotAsync(
+        Viewer actor,
+        TopicView topic,
+        Guid channel,
+        Audience audience,
+        bool shows,
+        CancellationToken cancel
+    )
     {
         if (actor.May(Right.AddReaders))
             return null;

@@ -11,7 +11,14 @@ namespace Connect.BoardWeb.Integrations.Inbox;
 
 /// <summary>A reply by email is written for those who could read the answered post, from when it was written until it was mailed. Its
 /// author does not see what has changed since.</summary>
-public sealed class ExpectedReaders(ReadAccess access, DecisionReader decisions, GroupDirectory groups, RowDates dates, Uuid7 clock, NodeSettings settings)
+public sealed class ExpectedReaders(
+    ReadAccess access,
+    DecisionReader decisions,
+    GroupDirectory groups,
+    RowDates dates,
+    Uuid7 clock,
+    NodeSettings settings
+)
 {
     /// <summary>In bytes. A stamp is an id with a time. Its next bytes tell it from the random ids of earlier releases, and the rest is a
     /// digest of the readers.</summary>
@@ -19,7 +26,8 @@ public sealed class ExpectedReaders(ReadAccess access, DecisionReader decisions,
         DigestAt = 12;
 
     /// <summary>The time of sending, with the readers that this node knows. The other side of a partition can have added some.</summary>
-    public async Task<Guid> StampAsync(Guid topic, CancellationToken cancel) => Stamp(clock.Next(), await access.HistoryAsync(topic, cancel));
+    public async Task<Guid> StampAsync(Guid topic, CancellationToken cancel) =>
+        Stamp(clock.Next(), await access.HistoryAsync(topic, cancel));
 
     /// <summary>Why the reply must not be posted, in the current language; null if it gets no further readers.</summary>
     /// <param name="mailed">The topic of the notification.</param>
@@ -61,7 +69,9 @@ public sealed class ExpectedReaders(ReadAccess access, DecisionReader decisions,
     }
 
     private bool KnewOtherReaders(Guid sent, ReaderHistory history) =>
-        Stamp(sent, history) is var right && right != sent && Ids.Bytes(right).AsSpan(..DigestAt).SequenceEqual(Ids.Bytes(sent).AsSpan(..DigestAt));
+        Stamp(sent, history) is var right
+        && right != sent
+        && Ids.Bytes(right).AsSpan(..DigestAt).SequenceEqual(Ids.Bytes(sent).AsSpan(..DigestAt));
 
     /// <summary>The key keeps the recipient from testing guesses about who is named in a channel.</summary>
     private Guid Stamp(Guid time, ReaderHistory history)

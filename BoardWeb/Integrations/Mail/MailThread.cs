@@ -40,7 +40,10 @@ public sealed class MailThread(Senders senders, TopicReader topics, MailIds ids,
         }
         if (reader is null)
             return;
-        var mark = new ReplyMark(reader.SecretFor(inbox, call.IsFirst ? call.Topic : call.Post), await readers.StampAsync(call.Topic, cancel));
+        var mark = new ReplyMark(
+            reader.SecretFor(inbox, call.IsFirst ? call.Topic : call.Post),
+            await readers.StampAsync(call.Topic, cancel)
+        );
         message.References.Add($"{mark.Text}@{MailDomain.Of(settings)}");
         var address = inbox.PlusAddressing ? inbox.Address.Replace("@", $"+{mark.Secret.Text}@", StringComparison.Ordinal) : inbox.Address;
         message.ReplyTo.Add(new MailboxAddress("", address));

@@ -15,7 +15,7 @@ namespace Connect.BoardWeb.Publishing.Gate;
 public interface IReturningWords
 {
     /// <summary>The topics that get words back by a new decision, each with the id of the row that took them away.</summary>
-    IEnumerable<(Guid Topic, Guid Gone)> Of(Guid subject, string property);
+    IAsyncEnumerable<(Guid Topic, Guid Gone)> OfAsync(Guid subject, string property, string value);
 }
 
 /// <summary>Finds what new rows would open, move or bring back, and lets <see cref="MoreReaders"/> compare the readers of each.</summary>
@@ -76,7 +76,8 @@ public sealed class RowReaders(
                 yield return await readers.OfGroupAsync(group, With(group, values), default);
             if (values.GetValueOrDefault(EntrySettings.MembersOnlyProperty) is "" && settings.Current.Entry.MembersOnly)
                 yield return MoreReaders.OfRights(T["MoreReadersOfBoard"]);
-            foreach (var (topic, gone) in features.SelectMany(feature => values.Keys.SelectMany(property => feature.Of(subject, property))))
+            foreach (var returning in features.SelectMany(feature => values.Select(d => feature.OfAsync(subject, d.Key, d.Value))))
+            await foreach (var (topic, gone) in returning)
                 yield return await readers.OfReturningAsync(topic, [gone], default);
         }
         var restored = await posts.UncheckedAsync([.. rows.Where(IsRestoration).Select(row => row.IdIn("post_id"))], default);

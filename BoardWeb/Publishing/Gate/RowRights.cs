@@ -41,10 +41,11 @@ internal sealed class RowRights(Actor actor, IReadOnlyList<NewRow> rows, Func<Gu
     public static string? PropertyOf(NewRow row) => row.Table == CoreTables.Decision ? (string?)row["property"] : null;
 
     /// <summary>The account is the actor's, or they create it.</summary>
-    public bool IsOwn(Guid account) => account == actor.Account || account == actor.Claimed || Created[account].Contains(CoreTables.Account);
+    public bool IsOwn(Guid account) =>
+        account == actor.Account || account == actor.Claimed || Created[account].Contains(CoreTables.Account);
 
     /// <summary>The first state of a channel, a topic or a post is a part of creating it.</summary>
-    private bool IsNew(Guid subject) =>
+    public bool IsNew(Guid subject) =>
         Created[subject].Any(table => table == CoreTables.Channel || table == CoreTables.Topic || table == CoreTables.Post);
 
     private bool Has(string property, string value) => rows.Any(row => PropertyOf(row) == property && value.Equals(row["value"]));
@@ -52,6 +53,8 @@ internal sealed class RowRights(Actor actor, IReadOnlyList<NewRow> rows, Func<Gu
     private NeededRight? Of(NewRow row)
     {
         var table = row.Table;
+        if (HasForeignAuthor(row))
+            return new(Right.Import);
         if (table == CoreTables.Decision)
             return OfDecision(row.IdIn("subject_id"), PropertyOf(row)!, (string)row["value"]!, (string)row["reason"]!);
         // A move copies the rows of other authors. Its decision has the right for all of them.
@@ -59,9 +62,9 @@ internal sealed class RowRights(Actor actor, IReadOnlyList<NewRow> rows, Func<Gu
             return null;
         if (table == CoreTables.PostRevision)
             return OfRevision(row.IdIn("post_id"), (string)row["kind"]!);
-        if (row.IsImported || ((table == CoreTables.Post || table == CoreTables.Topic) && row.IdIn("author_id") != actor.Account))
+        if (row.IsImported)
             return new(Right.Import);
-        // People come and go by themselves. WriteCheck decides who gets into a group.
+        // People come and go by themselves. WriteCheck decides who gets in.
         if ((table == CoreTables.GroupMember || table == CoreTables.Participant) && IsOwn(row.IdIn("account_id")))
             return row["present"] is true && !UsesInvitation ? new(Right.Contribute) : null;
         // The tokens of collections have no account. The data service has its own audiences.
@@ -76,6 +79,17 @@ internal sealed class RowRights(Actor actor, IReadOnlyList<NewRow> rows, Func<Gu
             return new(Right.Contribute);
         var isRecord = table.Place == Place.Internal && table.Grants == Table.Never;
         return table.Owner is null || isRecord ? null : new(Right.KeepAccount, row.IdIn(table.Owner));
+    }
+
+    /// <summary>Rights depend on who wrote, deleted, locked or hid something. Only moves and imports keep other authors.</summary>
+    private bool HasForeignAuthor(NewRow row)
+    {
+        var counts =
+            row.Table == CoreTables.Post
+            || row.Table == CoreTables.Topic
+            || row.Table == CoreTables.PostRevision
+            || PropertyOf(row) is DecisionProperty.Locked or DecisionProperty.Hidden or DecisionProperty.Title or DecisionProperty.Version;
+        return counts && !_isMove && row.IdIn("author_id") is var author && author != actor.Account && author != actor.Real;
     }
 
     private static NeededRight? OfRevision(Guid post, string kind) =>
@@ -114,9 +128,12 @@ internal sealed class RowRights(Actor actor, IReadOnlyList<NewRow> rows, Func<Gu
     private bool IsPartOfMove(string property, string value) =>
         _isMove
         && (property, value)
-            is (DecisionProperty.Review or DecisionProperty.Handled, _)
-                or (DecisionProperty.MergedInto or DecisionProperty.Hidden, "")
-                or (DecisionProperty.Erased, Erasure.Report);
+            is
+                (DecisionProperty.Review or DecisionProperty.Handled, _)
+                or
+                (DecisionProperty.MergedInto or DecisionProperty.Hidden, "")
+                or
+                (DecisionProperty.Erased, Erasure.Report);
 
     /// <summary>Asking to join, withdrawing that, and stepping down as an owner.</summary>
     private bool IsAboutOwnPlaceInGroup(string property, string value) =>

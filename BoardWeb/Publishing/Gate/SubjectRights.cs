@@ -3,6 +3,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
@@ -14,6 +15,7 @@ namespace Connect.BoardWeb.Publishing.Gate;
 internal sealed class SubjectRights(
     TopicDirectory directory,
     TopicReader topics,
+    ChannelReader channels,
     PostReader posts,
     Reports reports,
     FileReader files,
@@ -36,6 +38,13 @@ internal sealed class SubjectRights(
             if (open.Exists(need => need.Subject == id))
                 RemoveOf(id, await topics.FindAsync(id, viewer, cancel));
         }
+        foreach (var id in Subjects(right => right == Right.Post))
+            if (
+                id == Conversations.Channel
+                || MayStart(await channels.FindToWriteAsync(id, viewer, cancel))
+                || MayStart(await channels.FindAsync(id, viewer, cancel))
+            )
+                open.RemoveAll(need => need.Subject == id && need.Right == Right.Post);
         if (open.Count == 0)
             return;
         var table = groups.Known;
@@ -56,7 +65,10 @@ internal sealed class SubjectRights(
         List<Guid> Subjects(Func<Right, bool>? which = null) =>
             [.. open.Where(need => which?.Invoke(need.Right) != false).Select(need => need.Subject).Distinct()];
 
-        void RemoveOf(Guid id, TopicView? topic) => open.RemoveAll(need => need.Subject == id && topic is not null && Has(viewer, need, topic));
+        bool MayStart(ChannelView? channel) => channel is not null && TopicRules.ClosedReason(channel, user) is null;
+
+        void RemoveOf(Guid id, TopicView? topic) =>
+            open.RemoveAll(need => need.Subject == id && topic is not null && Has(viewer, need, topic));
     }
 
     private static bool Contributes(Right right) => right == Right.Post || right == Right.Draw;

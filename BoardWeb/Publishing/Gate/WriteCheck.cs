@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing.Files;
+using Connect.BoardWeb.Reading.Messages;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Publishing.Gate;
@@ -15,6 +16,7 @@ internal sealed class WriteCheck(
     RowReaders readers,
     TopicDirectory directory,
     InvitationGroups groups,
+    ParticipantHistory participants,
     AccountReader accounts,
     BoardSettingsReader settings,
     TimeProvider time,
@@ -50,6 +52,9 @@ internal sealed class WriteCheck(
             return;
         if (rows.Any(IsJoining))
             await CheckJoiningAsync(actor, rights, rows);
+        foreach (var row in rows.Where(row => row.Table == CoreTables.Participant && row["present"] is true))
+            if (rights.IsOwn(row.IdIn("account_id")) && !rights.IsNew(row.IdIn("topic_id")))
+                await CheckReturnAsync(actor, row.IdIn("topic_id"));
         if (actor.AllowsMoreReaders && user.May(Right.AddReaders))
             return;
         if (await readers.OfAsync(user, rows) is { } refusal && !(refusal.IsQuestion && actor.AllowsMoreReaders))
@@ -73,6 +78,14 @@ internal sealed class WriteCheck(
             if (!isAllowed)
                 throw Lacks(actor, new(Right.RunGroup, group));
         }
+    }
+
+    /// <summary>People add themselves to a conversation only if they were asked back, or are in it with their other account.</summary>
+    private async Task CheckReturnAsync(Actor actor, Guid topic)
+    {
+        var people = await participants.CurrentAsync(topic, CancellationToken.None);
+        if (!people.Exists(p => (p.Person == actor.Account || p.Person == actor.Claimed) && (p.IsPresent || p.IsInvited)))
+            throw Lacks(actor, new(Right.Post, topic));
     }
 
     /// <summary>Either something has changed since the action asked, or the action has not asked.</summary>

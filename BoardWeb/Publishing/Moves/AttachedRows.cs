@@ -41,7 +41,13 @@ internal sealed class AttachedRows
     private readonly ILookup<Guid, Guid> _files;
 
     /// <param name="tables">Those that can be written.</param>
-    public AttachedRows(DbConnection connection, IReadOnlyList<PostView> posts, IEnumerable<Table> tables, bool recordsFiles, bool takesAllReports)
+    public AttachedRows(
+        DbConnection connection,
+        IReadOnlyList<PostView> posts,
+        IEnumerable<Table> tables,
+        bool recordsFiles,
+        bool takesAllReports
+    )
     {
         var files = posts.SelectMany(p => FileAddress.In(p.Body, NewFileUse.MaxFiles)).Distinct().Select(Ids.Bytes).ToList();
         var uses =
@@ -62,7 +68,11 @@ internal sealed class AttachedRows
         _notices = Read(CoreTables.Mention, $"post_id IN @of AND NOT {IsMention} AND kind <> '{NotificationKind.Decision}'", ids)
             .ToLookup(m => m.IdIn("post_id"));
         var isTaken = takesAllReports ? "TRUE" : $"NOT {TopicSql.IsPlacedAfter($"0x{posts[0].Topic:N}", "x.id")}";
-        _reports = Read(CoreTables.Report, $"post_id IN @of AND {isTaken} AND {Folding.Decided("x.id", DecisionProperty.Handled)} = ''", ids)
+        _reports = Read(
+                CoreTables.Report,
+                $"post_id IN @of AND {isTaken} AND {Folding.Decided("x.id", DecisionProperty.Handled)} = ''",
+                ids
+            )
             .ToLookup(report => report.IdIn("post_id"));
         var isKept = $"post_id IN @of AND reason <> '' AND NOT {Folding.Ever("x.report_id", Erasure.Property)}";
         _reportCopies = (

@@ -21,7 +21,10 @@ public sealed class MoveWriter(BoardDatabase database, WriteBatcher writes, Chan
         foreach (var some in Batches(posts))
         {
             var families = await database.ReadAsync(c => PostFamilies.Of(c, some.Select(post => post.Id)), cancel);
-            var attached = await database.ReadAsync(c => new AttachedRows(c, some, writable, writes.HidesPrivatePlaces, move.TakesAllReports), cancel);
+            var attached = await database.ReadAsync(
+                c => new AttachedRows(c, some, writable, writes.HidesPrivatePlaces, move.TakesAllReports),
+                cancel
+            );
             last = await writes.WriteAsync(move.Of(some, families, attached));
         }
         return last;
