@@ -211,6 +211,7 @@ public static class Board
         ClosedBoard.Use(app);
         LastVisits.Use(app);
         app.UseMiddleware<AwaitedRows>();
+        RequestArrival.Use(app);
         GuestPageCache.Use(app);
         app.UseActors();
         WriteQuota.Use(app);

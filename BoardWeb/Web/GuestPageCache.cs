@@ -62,7 +62,6 @@ public sealed class GuestPageCache(IGuestPageVersions versions, TimeProvider tim
     {
         var cache = app.Services.GetRequiredService<GuestPageCache>();
         app.Use(cache.SendKnownAsync);
-        RequestArrival.Use(app);
         // Cached pages need no share. Others get it before they are begun, so that no guest waits for the turn of another one.
         ClientShares.Use(app);
         app.UseWhen(context => context.Features.Get<WantedPage>() is not null, branch => branch.Use(cache.AnswerAsync));
