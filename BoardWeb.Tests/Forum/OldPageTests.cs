@@ -19,9 +19,10 @@ public sealed class OldPageTests(MariaDbStage mariaDb, MySqlStage mysql)
         var (table, ids) = (new TopicTable(), new Uuid7(TimeProvider.System));
         var topics = Enumerable.Range(0, TopicDemand.Active + 1).Select(_ => ids.Next()).ToList();
         topics.ForEach(id => table.Set(new(id, Guid.Empty, id, Pinned: false, Hidden: false, IsDuplicate: false)));
-        var (demand, member) = (new TopicDemand(table), new Viewer(ids.Next(), IsMember: true, IsModerator: false));
+        var (demand, member) = (new TopicDemand(table, TimeProvider.System), new Viewer(ids.Next(), IsMember: true, IsModerator: false));
         Viewer[] visits = [Viewer.Guest, Viewer.Guest, member, Viewer.Guest, member];
         Assert.Equal([false, false, false, false, true], Array.ConvertAll(visits, reader => demand.Keeps(topics[0], reader)));
+        table.Set(new(ids.Next(), Guid.Empty, ids.Next(), Pinned: false, Hidden: true, IsDuplicate: false));
         Assert.True(demand.Keeps(topics[1], Viewer.Guest));
     }
 
@@ -57,30 +58,44 @@ public sealed class OldPageTests(MariaDbStage mariaDb, MySqlStage mysql)
         await ann.CallAsync($"PUT posts/{third}/reactions/like");
         await AssertAsync(count: 3);
         await ReviewAsync("wait:new");
-        await AssertAsync(count: 2);
+        await AssertAsync(count: 2, isPlain: false);
         await ReviewAsync("");
         await ann.CallAsync($"PATCH accounts/{ann.Id}", new { name = $"New{ann.Name}" });
         await AssertAsync(count: 3);
+        await ReviewAsync("wait:new", topic);
+        await AssertAsync(count: 3, isPlain: false, Viewer.Staff);
+        await ReviewAsync("", topic);
+        await AssertAsync(count: 3);
+        await mona.CallAsync($"PUT accounts/{ann.Id}/removal", new { });
+        await AssertAsync(count: 2, isPlain: false);
 
-        Task ReviewAsync(string value)
+        (topic, third) = await mona.TopicAsync("general", "Sent twice");
+        for (var i = 0; i < 2; i++)
         {
-            var row = $"0x{stage.A.Service<Uuid7>().Next():N}, 7044, 0x{second:N}, 'waits', '{value}', 0x{mona.Id:N}, ''";
+            var twin = $"0x{stage.A.Service<Uuid7>().Next():N}, 7044, 0x{topic:N}, 0x{mona.Id:N}, 'Again', 0x{topic:N}{topic:N}";
+            await stage.SqlAsync(c => c.Execute($"INSERT INTO post (id, node, topic_id, author_id, body, request_key) VALUES ({twin})"));
+        }
+        await AssertAsync(count: 2, isPlain: false);
+
+        Task ReviewAsync(string value, Guid? subject = null)
+        {
+            var row = $"0x{stage.A.Service<Uuid7>().Next():N}, 7044, 0x{subject ?? second:N}, 'waits', '{value}', 0x{mona.Id:N}, ''";
             return stage.SqlAsync(c =>
                 c.Execute($"INSERT INTO decision (id, node, subject_id, property, value, author_id, reason) VALUES ({row})")
             );
         }
 
-        async Task AssertAsync(int count)
+        async Task AssertAsync(int count, bool isPlain = true, Viewer viewer = default)
         {
             await stage.StepAsync();
             var reader = stage.B.Service<PostReader>();
-            var whole = (await reader.PageAsync(topic, PageFrom.Start, null, Viewer.Guest, default)).Posts;
+            var whole = (await reader.PageAsync(topic, PageFrom.Start, null, viewer, default)).Posts;
             Assert.Equal(count, whole.Count);
             using var trace = new SqlTrace();
-            var page = await stage.B.Service<PostPages>().ReadAsync(topic, PageFrom.Start, null, Viewer.Guest, default);
+            var page = await stage.B.Service<PostPages>().ReadAsync(topic, PageFrom.Start, null, viewer, default);
             Assert.Equal(whole, page.Posts, (one, other) => one.LooksLike(other));
-            Assert.True((await reader.FindCurrentAsync([third], Viewer.Guest, default))[third].LooksLike(whole[^1]));
-            Assert.Equal(count < 3, trace.Statements.Any(sql => sql.Contains("staff_role", StringComparison.Ordinal)));
+            Assert.True((await reader.FindCurrentAsync([third], viewer, default))[third].LooksLike(whole.Single(post => post.Id == third)));
+            Assert.Equal(!isPlain, trace.Statements.Any(sql => sql.Contains("staff_role", StringComparison.Ordinal)));
         }
     }
 

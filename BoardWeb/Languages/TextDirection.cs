@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 
 namespace Connect.BoardWeb.Languages;
 
@@ -15,7 +16,7 @@ internal static class TextDirection
     ]);
 
     /// <summary>Whether a part of the text can run from right to left.</summary>
-    public static bool CanBeRightToLeft(ReadOnlySpan<char> text) => text.ContainsAny(RightToLeft);
+    public static bool CanBeRightToLeft(ReadOnlySpan<char> text) => !Ascii.IsValid(text) && text.ContainsAny(RightToLeft);
 
     private static IEnumerable<char> Chars(char first, char last) => Enumerable.Range(first, last - first + 1).Select(c => (char)c);
 }

@@ -19,6 +19,9 @@ internal sealed class OldPagesRun(BoardPair pair, MeasuredBoard? large, int roun
     private const int FirstWarmUpSeconds = 15,
         WarmUpSeconds = 5;
 
+    /// <summary>So long after requests from other addresses, a board slows one that asks for very much.</summary>
+    private static readonly TimeSpan AfterSignIn = TimeSpan.FromSeconds(10);
+
     private static readonly Kind[] Kinds =
     [
         new(OldPagesNumbers.Topics + ", guests", AsMembers: false, Topics),
@@ -34,6 +37,7 @@ internal sealed class OldPagesRun(BoardPair pair, MeasuredBoard? large, int roun
         if (kinds.Length == 0)
             throw new MeasurementException("No kind of request has such a name.");
         var (sides, results) = (await StartAsync(cancel), new List<OldPageKind>());
+        await Task.Delay(AfterSignIn, cancel);
         foreach (var kind in kinds)
         {
             var asked = kind.Name.StartsWith(OldPagesNumbers.Topics, StringComparison.Ordinal) ? sides : sides[..2];

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
@@ -49,6 +50,9 @@ internal sealed class AnswerMarks(
         directory.VersionOf(key.Topic)
     );
 
+    /// <summary>An answer on the page of its question needs no query.</summary>
+    private readonly ConditionalWeakTable<PostView, AnswerPreview> _onPages = [];
+
     public Type? BelowOf(PostView post) => post.DetailOf<AnswerPreview>() is null ? null : typeof(AnswerBox);
 
     /// <summary>board.js posts to the address in data-send, and shows the changed post. Without scripts, the link leads to a
@@ -79,7 +83,7 @@ internal sealed class AnswerMarks(
             if (answer.Shown is { } accepted)
             {
                 details.Add((accepted, new IsAnswer()));
-                if (topic.Any(post => post.Id == answer.Question) && await PreviewAsync(id, accepted, reader, cancel) is { } preview)
+                if (topic.Any(post => post.Id == answer.Question) && await PreviewAsync(id, accepted, posts, reader, cancel) is { } preview)
                     details.Add((answer.Question, preview));
             }
             var replies = topic.Where(post => post.AuthorId != me && !post.IsHeld).Select(post => (post.Id, (object)new MayAccept()));
@@ -104,10 +108,19 @@ internal sealed class AnswerMarks(
         && topic.Title.AsSpan().ContainsAny(QuestionMarks)
         && AnswerWriter.WhyNot(topic, reader) is null;
 
-    private async Task<AnswerPreview?> PreviewAsync(Guid topic, Guid id, ClaimsPrincipal? reader, CancellationToken cancel)
+    private async Task<AnswerPreview?> PreviewAsync(
+        Guid topic,
+        Guid id,
+        IReadOnlyList<PostView> page,
+        ClaimsPrincipal? reader,
+        CancellationToken cancel
+    )
     {
         var viewer = reader is null ? Viewer.Guest : Viewer.Of(reader);
-        if (await _previews.GetAsync((topic, id), ReadAsync, cancel) is not var (author, preview))
+        var found = page.FirstOrDefault(post => post.Id == id) is { IsDeleted: false, IsHeld: false } shown
+            ? (shown.AuthorId, _onPages.GetValue(shown, PreviewOf))
+            : await _previews.GetAsync((topic, id), ReadAsync, cancel);
+        if (found is not var (author, preview))
             return null;
         if ((await ignoring.OfAsync(viewer.Account, cancel)).Contains(author))
             return preview with { Html = null, Beginning = null };

@@ -40,9 +40,11 @@ public sealed class AnswerReader(BoardDatabase database, ChangeFeed feed, TopicD
         IReadOnlyList<Guid> topics,
         CancellationToken cancel
     ) =>
-        from answer in await OfAsync(topics.Where(_marked.ContainsKey), cancel)
-        where answer.Value.Shown is not null
-        select (answer.Key, (TopicDetail)new Answered(answer.Key, answer.Value.Shown!.Value));
+        topics is [var only] && !_marked.ContainsKey(only)
+            ? []
+            : from answer in await OfAsync(topics.Where(_marked.ContainsKey), cancel)
+            where answer.Value.Shown is not null
+            select (answer.Key, (TopicDetail)new Answered(answer.Key, answer.Value.Shown!.Value));
 
     /// <summary>The question shows the answer, and an earlier answer loses its mark.</summary>
     async ValueTask<IEnumerable<Guid>> IDependentPosts.OfAsync(PostView changed, CancellationToken cancel) =>

@@ -66,16 +66,26 @@ public static class AnswerTable
     /// <param name="posts">All posts of these topics that have rows.</param>
     public static Dictionary<Guid, TopicAnswer> Read(DbConnection connection, IEnumerable<Guid> posts) =>
         connection
-            .Query<(byte[] Id, byte[] Topic, byte[] Post, bool Accepted, byte[] First, byte[]? MovedFrom, bool IsPublic)>(
+            .QueryAmong(
                 $"""
                 SELECT a.id, q.topic_id, q.id, a.accepted,
                   {FirstPost.In("q.topic_id")},
                   IF(a.topic_id = q.topic_id, NULL, a.question_id),
                   {new PostSql(Viewer.Guest, PostFacts.All).Admits("q.id")}
                 FROM accepted_answer a JOIN post q ON q.id = a.post_id
-                WHERE a.post_id IN @posts AND {ValidId.Is("a.id")} AND {ValidId.Is("q.id")}
+                WHERE a.post_id IN {PreparedSql.List} AND {ValidId.Is("a.id")} AND {ValidId.Is("q.id")}
                 """,
-                new { posts = posts.Select(Ids.Bytes) }
+                [.. posts],
+                row =>
+                    (
+                        Id: (byte[])row[0],
+                        Topic: (byte[])row[1],
+                        Post: (byte[])row[2],
+                        Accepted: row.GetBoolean(3),
+                        First: (row[4] as byte[])!,
+                        MovedFrom: row[5] as byte[],
+                        IsPublic: row.GetInt64(6) != 0
+                    )
             )
             .Where(row => row.MovedFrom is null || TimeOf(row.MovedFrom) == TimeOf(row.First))
             .GroupBy(row => Ids.Of(row.Topic))

@@ -31,7 +31,8 @@ public sealed class BookmarkMarks(BookmarkTable table, ChangeFeed feed) : IPostP
         var (action, label) = post.DetailOf<Bookmarked>() is null ? ("add", T["Bookmarks.Add"]) : ("remove", T["Bookmarks.Remove"]);
         html.Add($"<a class=\"bookmark {action}\" rel=\"nofollow\" href=\"/p/{post.Id}#bookmark\" title=\"{label}\" ");
         html.Add($"aria-label=\"{label}\" data-send=\"/bookmarks?handler={action}&amp;post={post.Id}");
-        html.Add($"&amp;back={Uri.EscapeDataString(post.Address)}\"><svg viewBox=\"0 0 24 24\" width=\"18\" height=\"18\" ");
+        html.Add($"&amp;back=%2Ft%2F{post.Topic}%3Fat%3D{post.Id}%23p-{post.Id}\">");
+        html.Add($"<svg viewBox=\"0 0 24 24\" width=\"18\" height=\"18\" ");
         html.Add($"aria-hidden=\"true\"><path d=\"M6 3.5h12v17l-6-4.5-6 4.5z\"></path></svg></a>");
     }
 

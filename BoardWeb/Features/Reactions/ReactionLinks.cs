@@ -10,7 +10,7 @@ internal static class ReactionLinks
     {
         var (usual, hasUsual) = (ReactionKind.All[0], false);
         html.Add($"<span class=\"reactions\">");
-        foreach (var (kind, people) in post.Details.OfType<ReactionCount>())
+        foreach (var (kind, people) in post.Details.Count == 0 ? [] : post.Details.OfType<ReactionCount>())
         {
             Begin("reaction", kind).Add($" <span class=\"sr\">{T["Reaction." + kind.Name]}: </span>{people}</a>");
             hasUsual |= kind == usual;

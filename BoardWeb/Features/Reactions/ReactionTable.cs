@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Web.Fragments;
+using Connect.Node.Database;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -52,6 +53,23 @@ public sealed class ReactionTable(MergedAccounts merged) : IPostPart
     /// <summary>An SQL condition: the reaction <c>r</c> is given and not removed.</summary>
     internal static readonly string IsGiven = $"r.given AND {Removal.Spares("r")}";
 
+    /// <summary>Up to so many rows are counted here, unless a removal can apply. Grouping them costs the server more.</summary>
+    private const int MaxPlain = 200;
+
+    private static readonly string[] Names = [.. ReactionKind.All.Select(kind => kind.Name)];
+
+    private static readonly string Plain = $"""
+        SELECT r.post_id, r.kind, r.given <> 0, r.id, r.author_id, {Removal.MayCover("r")}
+        FROM reaction r WHERE r.post_id IN {PreparedSql.List} AND {ValidId.Is("r.id")} LIMIT {MaxPlain + 1}
+        """;
+
+    private string Grouped =>
+        $"""
+            SELECT r.post_id, r.kind, CAST(SUM({IsGiven}) AS SIGNED), {RowOrder.Latest("r.id")},
+              IF({merged.MayInclude("r.author_id")}, r.author_id, NULL) AS part
+            FROM reaction r WHERE r.post_id IN {PreparedSql.List} AND {IsLatest} GROUP BY r.post_id, r.kind, part
+            """;
+
     public void AddToFoot(HtmlBuilder html, PostView post) => ReactionLinks.AddTo(html, post);
 
     public string Condition => "(SELECT 1 FROM reaction r WHERE r.post_id = p.id LIMIT 1) IS NOT NULL";
@@ -59,24 +77,23 @@ public sealed class ReactionTable(MergedAccounts merged) : IPostPart
     /// <summary>The counts in the order of <see cref="ReactionKind.All"/>. Unknown kinds of later versions are left out.</summary>
     public IEnumerable<(Guid Post, object Detail)> Read(DbConnection connection, IReadOnlyCollection<Guid> posts)
     {
-        var rows = connection.QueryAmong(
-            $"""
-            SELECT r.post_id, r.kind, CAST(SUM({IsGiven}) AS SIGNED), {RowOrder.Latest("r.id")},
-              IF({merged.MayInclude("r.author_id")}, r.author_id, NULL) AS part
-            FROM reaction r WHERE r.post_id IN {PreparedSql.List} AND {IsLatest} GROUP BY r.post_id, r.kind, part
-            """,
-            posts,
-            row => (Post: row.IdAt(0), Kind: row.GetString(1), People: row.GetInt32(2), Latest: row.IdAt(3), Part: row.IdOrNullAt(4))
-        );
-        var counts = RowOrder
-            .LatestFirst(rows, r => r.Latest)
-            .DistinctBy(r => (r.Post, r.Kind, r.Part is { } part ? merged.Resolve(part) : r.Part))
-            .Where(r => r.People > 0)
-            .ToLookup(r => (r.Post, r.Kind), r => r.People);
-        return from kind in ReactionKind.All
-            from count in counts
-            where count.Key.Kind == kind.Name
-            select (count.Key.Post, (object)new ReactionCount(kind, count.Sum()));
+        var rows = connection.QueryAmong(Plain, posts, row => row.GetInt64(5) == 0 ? Tally.Of(row) : null);
+        if (rows.Count > MaxPlain || rows.Contains(null))
+            rows = connection.QueryAmong<Tally?>(Grouped, posts, Tally.Of);
+        var (people, counts) = (new HashSet<(Guid, int, Guid?)>(), new Dictionary<Guid, int[]>());
+        foreach (var row in RowOrder.LatestFirst(rows, row => row!.Latest))
+        {
+            if (row!.Kind < 0 || !people.Add((row.Post, row.Kind, row.Account is { } account ? merged.Resolve(account) : null)))
+                continue;
+            counts.TryAdd(row.Post, new int[Names.Length]);
+            counts[row.Post][row.Kind] += row.People;
+        }
+        var details = new List<(Guid, object)>();
+        foreach (var (post, ofKinds) in counts)
+            for (var kind = 0; kind < ofKinds.Length; kind++)
+                if (ofKinds[kind] > 0)
+                    details.Add((post, new ReactionCount(ReactionKind.All[kind], ofKinds[kind])));
+        return details;
     }
 
     /// <summary>The reactions of a person to a post by name. The value is false if a reaction was removed.</summary>
@@ -90,4 +107,12 @@ public sealed class ReactionTable(MergedAccounts merged) : IPostPart
             )
             .DistinctBy(r => r.Kind)
             .ToDictionary(r => r.Kind, r => r.Given);
+
+    /// <param name="Kind">Its index; negative if it is unknown.</param>
+    /// <param name="Account">Null for all accounts that have no part in a merge.</param>
+    private sealed record Tally(Guid Post, int Kind, int People, Guid Latest, Guid? Account)
+    {
+        public static Tally Of(DbDataReader row) =>
+            new(row.IdAt(0), Array.IndexOf(Names, row.GetString(1)), row.GetInt32(2), row.IdAt(3), row.IdOrNullAt(4));
+    }
 }

@@ -23,7 +23,7 @@ public sealed partial class CodeColors(TimeProvider time) : IDisposable
     /// <summary>The time for all blocks of a post. After it, they stay plain.</summary>
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(2);
 
-    /// <summary>The time that posts can use at once, and in each <see cref="BudgetPeriod"/>. Previews have the same again.</summary>
+    /// <summary>The time that posts can use at once, and in each <see cref="BudgetPeriod"/>. Each <see cref="Use"/> has its own.</summary>
     public static readonly TimeSpan Budget = TimeSpan.FromSeconds(4);
 
     private static readonly TimeSpan BudgetPeriod = TimeSpan.FromSeconds(40);
@@ -36,19 +36,29 @@ public sealed partial class CodeColors(TimeProvider time) : IDisposable
     {
         SizeOf = blocks => 300 + blocks.Sum(parts => 60 + (16 * (parts?.Capacity ?? 0))),
     };
-    private readonly LeakyBuckets<bool> _seconds = new(Budget.TotalSeconds, BudgetPeriod, time);
+    private readonly LeakyBuckets<Use> _seconds = new(Budget.TotalSeconds, BudgetPeriod, time);
     private readonly TimeLimit _limit = new(time);
     private readonly SemaphoreSlim _turn = new(1, 1);
 
     /// <summary>It needs about 50 MB, so only boards with code load it.</summary>
     private PrismLexer? _lexer;
 
+    private enum Use
+    {
+        Posts,
+        Previews,
+        Passersby,
+    }
+
     /// <param name="html">A rendered post.</param>
     /// <returns>Null if the node has no time for it now. The post must then be shown without colors, and not be cached.</returns>
-    public ValueTask<string?> AddToAsync(string html, CancellationToken cancel) => AddToAsync(html, isPreview: false, cancel);
+    public ValueTask<string?> AddToAsync(string html, CancellationToken cancel) => AddToAsync(html, Use.Posts, cancel);
+
+    /// <summary>The same for an old topic that a guest reads. So crawlers cannot take the colors from members.</summary>
+    public ValueTask<string?> AddForPasserbyAsync(string html, CancellationToken cancel) => AddToAsync(html, Use.Passersby, cancel);
 
     public async ValueTask<string> AddToPreviewAsync(string? html, CancellationToken cancel) =>
-        await AddToAsync(html ?? "", isPreview: true, cancel) ?? html!;
+        await AddToAsync(html ?? "", Use.Previews, cancel) ?? html!;
 
     public void Dispose()
     {
@@ -56,9 +66,9 @@ public sealed partial class CodeColors(TimeProvider time) : IDisposable
         _turn.Dispose();
     }
 
-    private async ValueTask<string?> AddToAsync(string html, bool isPreview, CancellationToken cancel)
+    private async ValueTask<string?> AddToAsync(string html, Use use, CancellationToken cancel)
     {
-        if (Block().Matches(html) is not { Count: > 0 } blocks)
+        if (!Block().IsMatch(html) || Block().Matches(html) is not { Count: > 0 } blocks)
             return html;
         var key = Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(blocks))));
         if (!_known.TryGet(key, out var parts))
@@ -69,9 +79,9 @@ public sealed partial class CodeColors(TimeProvider time) : IDisposable
             {
                 if (!_known.TryGet(key, out parts))
                 {
-                    if (_seconds.WaitFor(isPreview, 0) is not null)
+                    if (_seconds.WaitFor(use, 0) is not null)
                         return null;
-                    _known.Put(key, parts = Split(blocks, isPreview));
+                    _known.Put(key, parts = Split(blocks, use));
                 }
             }
             finally
@@ -92,7 +102,7 @@ public sealed partial class CodeColors(TimeProvider time) : IDisposable
     }
 
     /// <returns>Null for each block that stays plain.</returns>
-    private List<CodePart>?[] Split(MatchCollection blocks, bool isPreview)
+    private List<CodePart>?[] Split(MatchCollection blocks, Use use)
     {
         _lexer ??= new(Deadline, _limit);
         var (parts, left) = (new List<CodePart>?[blocks.Count], MaxCode);
@@ -114,7 +124,7 @@ public sealed partial class CodeColors(TimeProvider time) : IDisposable
             // The interpreter throws if code is too slow or nested too deeply. The page must still work.
             Array.Clear(parts);
         }
-        _seconds.Add(isPreview, time.GetElapsedTime(began.Value).TotalSeconds);
+        _seconds.Add(use, time.GetElapsedTime(began.Value).TotalSeconds);
         return parts;
     }
 

@@ -17,7 +17,7 @@ public interface IPostPart
     /// <summary>A Razor component for a block below the text, which reads only its parameter <c>Post</c>. Null for most posts.</summary>
     Type? BelowOf(PostView post) => null;
 
-    /// <summary>An SQL condition for the posts <c>p</c> that <see cref="Read"/> gets; null for all. It is part of the query for the posts,
+    /// <summary>An SQL condition for the posts <c>p</c> that <see cref="Read"/> gets; null for none. It is part of the query for posts,
     /// so other pages need no statement for this part.</summary>
     string? Condition => null;
 
@@ -41,7 +41,7 @@ internal static class PostParts
 {
     /// <summary>SQL for <see cref="PostRow.Parts"/>.</summary>
     public static string Bits(this IPostPart[] parts) =>
-        string.Concat(parts.Select((part, i) => part.Condition is { } has ? $"IF({has}, {1L << i}, 0) + " : $"{1L << i} + ")) + "0";
+        string.Concat(parts.Select((part, i) => part.Condition is { } has ? $"IF({has}, {1L << i}, 0) + " : "")) + "0";
 }
 
 /// <summary>A detail with texts. Caches of posts count its size.</summary>

@@ -17,7 +17,7 @@ public static class PlainParagraphs
     public static bool Are(string body)
     {
         var text = body.AsSpan();
-        if (text.ContainsAny(Signs) || text.Contains("www.", StringComparison.OrdinalIgnoreCase) || TextDirection.CanBeRightToLeft(text))
+        if (text.ContainsAny(Signs) || BareAddress.MayBeIn(body) || TextDirection.CanBeRightToLeft(text))
             return false;
         foreach (var range in text.Split('\n'))
             if (text[range] is [var first, ..] line && (!char.IsLetter(first) || char.IsWhiteSpace(line[^1])))
@@ -29,13 +29,16 @@ public static class PlainParagraphs
     public static string ToHtml(string body)
     {
         var html = new StringBuilder(body.Length + 64);
-        foreach (var range in body.AsSpan().Split("\n\n"))
+        var (text, isOpen) = (body.Replace("\"", "&quot;", StringComparison.Ordinal), false);
+        foreach (var range in text.AsSpan().Split('\n'))
         {
-            if (body.AsSpan(range).Trim('\n') is not { Length: > 0 } paragraph)
-                continue;
-            html.Append("<p>").Append(paragraph).Replace("\n", "<br />\n", html.Length - paragraph.Length, paragraph.Length);
-            html.Append("</p>\n");
+            var line = text.AsSpan(range);
+            if (!line.IsEmpty)
+                html.Append(isOpen ? "<br />\n" : "<p>").Append(line);
+            else if (isOpen)
+                html.Append("</p>\n");
+            isOpen = !line.IsEmpty;
         }
-        return html.Replace("\"", "&quot;").ToString();
+        return html.Append(isOpen ? "</p>\n" : "").ToString();
     }
 }

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Forum.Posts;
@@ -10,7 +11,7 @@ namespace Connect.BoardWeb.Forum.Posts;
 /// cref="Access.PostFacts.Absence"/> may apply to a post, or to one that it replies to. Then only <see cref="Access.PostSql"/> can tell
 /// who gets which. People come from <see cref="Authors"/>, so the caller must have waited for the feed.
 /// </summary>
-internal sealed class PlainPosts(Authors authors, IPostPart[] parts)
+internal sealed class PlainPosts(Authors authors, TopicRenewal renewal, IPostPart[] parts)
 {
     /// <summary>It has only the 16 bytes of the id for an approval without a reason.</summary>
     private const string Review = "CONCAT(d.id, d.value, d.reason)";
@@ -21,19 +22,19 @@ internal sealed class PlainPosts(Authors authors, IPostPart[] parts)
         p.request_key IS NOT NULL AND {Folding.HasEarlier("post", "p", "request_key")}
         """;
 
-    /// <summary>The last column, and the rows. With a parameter, the server looks for the review of the topic only once.</summary>
-    private static readonly string InTopic =
-            $"{Folding.Decision("?", DecisionProperty.Review, Review)} FROM post p FORCE INDEX (by_topic) WHERE p.topic_id = ?",
-        InList = $"{Folding.Decision("p.topic_id", DecisionProperty.Review, Review)} FROM post p WHERE p.id IN {PreparedSql.List}";
+    /// <summary>The last column. With a parameter, the server looks for the review of the topic only once.</summary>
+    private static readonly string OfTopic = Folding.Decision("?", DecisionProperty.Review, Review),
+        OfTopics = Folding.Decision("p.topic_id", DecisionProperty.Review, Review);
 
     /// <param name="bound">Empty, or a condition on <c>p.id</c> with <c>@id</c>.</param>
     /// <returns>One more than fit on a page; null if it gives up.</returns>
     public List<PostRow>? OfPage(DbConnection connection, Guid topic, string bound, Guid id, bool backwards)
     {
-        var sql =
-            Sql($"{InTopic} {bound.Replace("@id", "?", StringComparison.Ordinal)}")
-            + $" {(backwards ? "DESC" : "ASC")} LIMIT {PostReader.PageSize + 1}";
-        return WithPeople(connection, connection.QueryPrepared(sql, bound.Length == 0 ? [topic, topic] : [topic, topic, id], RowOf));
+        var isAsWritten = renewal.AsWritten(topic) is not null;
+        var which = $"FORCE INDEX (by_topic) WHERE p.topic_id = ? {bound.Replace("@id", "?", StringComparison.Ordinal)}";
+        var sql = Sql(isAsWritten ? "NULL" : OfTopic, which, $"{(backwards ? "DESC" : "ASC")} LIMIT {PostReader.PageSize + 1}");
+        Guid[] ids = isAsWritten ? [topic] : [topic, topic];
+        return WithPeople(connection, connection.QueryPrepared(sql, bound.Length == 0 ? ids : [.. ids, id], RowOf));
     }
 
     /// <returns>Null if it gives up.</returns>
@@ -55,10 +56,11 @@ internal sealed class PlainPosts(Authors authors, IPostPart[] parts)
         static Approval? ApprovalOf(object review) => review is byte[] id ? new(Ids.Of(id), Approval.Approved, "") : null;
     }
 
-    private string Sql(string which) => $"SELECT {Columns}, {parts.Bits()}, {which} AND {ValidId.Is("p.id")} ORDER BY p.id";
+    private string Sql(string ofTopic, string which, string end = "") =>
+        $"SELECT {Columns}, {parts.Bits()}, {ofTopic} FROM post p {which} AND {ValidId.Is("p.id")} ORDER BY p.id {end}";
 
     private List<PostRow?> Read(DbConnection connection, IReadOnlyCollection<Guid> ids) =>
-        ids.Count == 0 ? [] : connection.QueryAmong(Sql(InList), ids, RowOf);
+        ids.Count == 0 ? [] : connection.QueryAmong(Sql(OfTopics, $"WHERE p.id IN {PreparedSql.List}"), ids, RowOf);
 
     private List<PostRow>? WithPeople(DbConnection connection, List<PostRow?> found)
     {

@@ -76,13 +76,14 @@ public sealed class PostHtml(
             if (await ignoring.OfAsync(me, cancel) is { IsEmpty: false } ignored)
                 details.AddRange(posts.Where(p => ignored.Contains(p.AuthorId)).Select(p => (p.Id, (object)new IgnoredPost())));
         }
+        var isPasserby = !keeps && reader?.Identity is not { IsAuthenticated: true };
         if (posts.Count < 2 || !keeps)
-            return (await RenderAsync(posts, positions, details, keeps, cancel)).Cards;
+            return (await RenderAsync(posts, positions, details, keeps, isPasserby, cancel)).Cards;
         var (first, last) = (positions?.NumberOf(posts[0].Id), positions?.NumberOf(posts[^1].Id));
         var (key, pictures) = (new PageKey(posts, first, last, Language.Edition, new([.. details])), avatars.Version);
         if (_pages.TryGet(key, out var page) && page.Avatars == pictures && time.GetElapsedTime(page.At) < MaxPageAge)
             return page.Cards;
-        var (cards, areFinal) = await RenderAsync(posts, positions, details, keeps, cancel);
+        var (cards, areFinal) = await RenderAsync(posts, positions, details, keeps, isPasserby, cancel);
         var bytes = posts.Sum(post => post.Bytes) + cards.Sum(card => sizeof(char) * card.Html.Length);
         if (areFinal)
             _pages.Put(key, new(cards, pictures, time.GetTimestamp(), bytes));
@@ -95,6 +96,7 @@ public sealed class PostHtml(
         PostPositions? positions,
         List<(Guid Post, object Detail)> details,
         bool keeps,
+        bool isPasserby,
         CancellationToken cancel
     )
     {
@@ -116,8 +118,10 @@ public sealed class PostHtml(
             if (!_known.TryGet(key, out var card) || (card.Avatar, card.Age) != (avatar, age) || !card.Shows(post))
             {
                 cancel.ThrowIfCancellationRequested();
-                var plain = TopicLinks.Apply(PostWords.Translate(post.Html), post.Details.OfType<TitledLink>());
-                var colored = await colors.AddToAsync(plain, cancel);
+                var plain = PostWords.Translate(post.Html);
+                if (post.MayLinkTopics)
+                    plain = TopicLinks.Apply(plain, post.Details.OfType<TitledLink>());
+                var colored = await (isPasserby ? colors.AddForPasserbyAsync(plain, cancel) : colors.AddToAsync(plain, cancel));
                 new PostCard(post, colored ?? plain, await BelowAsync(post), number, avatar).AddTo(html ??= new(UsualLength), _parts, now);
                 card = new(post, avatar, age, new(html.Take()));
                 if (colored is not null && keeps)

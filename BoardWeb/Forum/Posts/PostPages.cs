@@ -27,10 +27,10 @@ public sealed class PostPages
     /// <summary>The tables whose rows change only the post that they name, such as reactions and votes.</summary>
     private readonly Table[] _attached;
 
-    public PostPages(PostReader posts, TopicDirectory directory, ChangeFeed feed)
+    public PostPages(PostReader posts, TopicDirectory directory, ChangeFeed feed, TimeProvider time)
     {
         (_posts, _directory, _versions) = (posts, directory, feed.Versions);
-        _demand = new(directory.Known);
+        _demand = new(directory.Known, time);
         _attached =
         [
             .. feed.Followed.Where(t =>

@@ -57,6 +57,7 @@ public sealed class PostReader(
     TopicDirectory directory,
     MergedAccounts merged,
     Authors authors,
+    TopicRenewal renewal,
     IEnumerable<IPostPart> parts
 )
 {
@@ -70,6 +71,9 @@ public sealed class PostReader(
 
     /// <summary>The maximum number of revisions in the history of a post.</summary>
     public const int MaxHistory = 100;
+
+    /// <summary>A longer text can be slow to parse, so its HTML is kept also if its page is not. Characters.</summary>
+    private const int MaxCheapText = 4000;
 
     /// <summary>Without this hint, MariaDB can read a long topic from one end up to the wanted posts.</summary>
     private const string ByTopic = "FORCE INDEX (by_topic)";
@@ -96,7 +100,7 @@ public sealed class PostReader(
 
     private readonly IPostPart[] _parts = [.. parts];
 
-    private PlainPosts Plain => field ??= new(authors, _parts);
+    private PlainPosts Plain => field ??= new(authors, renewal, _parts);
 
     /// <summary>Reads one page of a topic.</summary>
     public async Task<PostPage> PageAsync(Guid topic, PageFrom from, Guid? id, Viewer viewer, CancellationToken cancel) =>
@@ -406,7 +410,7 @@ public sealed class PostReader(
         var posts = ErasedReasons.Hide(
             connection,
             CoreTables.Decision,
-            rows.ConvertAll(row => View(row, StateOf(row.Id), details[row.Id].ToArray(), NamesIn(row.Id), isKept)),
+            rows.ConvertAll(row => View(row, StateOf(row.Id), row.Parts == 0 ? [] : [.. details[row.Id]], NamesIn(row.Id), isKept)),
             p => (p.Approval?.Id ?? Guid.Empty, p.Approval?.Reason ?? ""),
             p => p with { Approval = p.Approval! with { Reason = "" } }
         );
@@ -462,7 +466,7 @@ public sealed class PostReader(
                 return html;
             var (shown, mentioned) = names.ApplyTo(body);
             // Mentions are saved only when the post is approved, so do not cache it before.
-            if (isKept && approval is not { IsHeld: true })
+            if ((isKept || body.Length > MaxCheapText) && approval is not { IsHeld: true })
                 return markdown.ToHtml(text, shown, mentioned);
             return html = MarkdownText.Render(text, shown, mentioned);
         }

@@ -45,7 +45,8 @@ public static partial class Spoilers
 
     /// <summary>False if a text has no spoiler. This is faster than parsing it.</summary>
     internal static bool MayBeIn(string body) =>
-        body.Contains("||", StringComparison.Ordinal) || body.Contains(StartTag, StringComparison.OrdinalIgnoreCase);
+        body.Contains("||", StringComparison.Ordinal)
+        || (body.Contains('[') && body.Contains(StartTag, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>Covers the spoilers within lines. <see cref="SectionBlock"/> covers the others.</summary>
     internal static void CoverIn(MarkdownDocument document)

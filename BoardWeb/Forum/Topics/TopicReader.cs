@@ -180,9 +180,7 @@ public sealed class TopicReader(
     private async Task<List<TopicView>> ViewsAsync(Func<TopicTable, List<TopicPlace>> list, Viewer viewer, CancellationToken cancel)
     {
         var places = list(await directory.CurrentAsync(cancel));
-        var views = places.ConvertAll(place =>
-            _listed.TryGet(place, out var known) ? known : FromMemory(place, keeps: places.Count >= PageSize / 2)
-        );
+        var views = places.ConvertAll(Known);
         var read = views.Contains(null)
             ? await _listed.GetAllAsync(
                 places.Where((_, i) => views[i] is null),
@@ -197,15 +195,13 @@ public sealed class TopicReader(
         return seen;
     }
 
-    /// <summary>Null unless the directory knows all about the topic but names.</summary>
     private TopicEntry? AsWritten(TopicPlace place) =>
-        renewal.IsDone && directory.Known.ListedEntryOf(place.Topic) is { IsAsWritten: true } entry && entry.Latest == place.Latest
-            ? entry
-            : null;
+        renewal.AsWritten(place.Topic) is { } entry && entry.Latest == place.Latest ? entry : null;
 
     /// <summary>Null if it needs a query.</summary>
-    /// <param name="keeps">For lists, which compare their rows faster if they get the same objects.</param>
-    private TopicView? FromMemory(TopicPlace place, bool keeps = false)
+    private TopicView? Known(TopicPlace place) => _listed.TryGet(place, out var known) ? known : FromMemory(place);
+
+    private TopicView? FromMemory(TopicPlace place)
     {
         var since = feed.Versions.Now;
         if (AsWritten(place) is not { } entry || Shown(entry.Author) is not { } author || Shown(entry.LatestAuthor) is not { } last)
@@ -226,8 +222,7 @@ public sealed class TopicReader(
             CreatedAt = Uuid7.TimeOf(dates.Of(entry.Id)),
             LastPostId = dates.RowOf(place.Latest),
         };
-        if (keeps)
-            _listed.Put(place, view, since);
+        _listed.Put(place, view, since);
         return view;
 
         (Guid Id, string Name)? Shown(Guid account)
@@ -272,7 +267,7 @@ public sealed class TopicReader(
         var table = await directory.DecidedAsync(cancel);
         if (table.Places([id], viewer) is not [var place])
             return await FindAsync(id, viewer, cancel);
-        var topic = FromMemory(place)
+        var topic = Known(place)
             ?? await _toWrite.GetAsync(id, () => database.ReadAsync(c => Views(c, [place]).GetValueOrDefault(place)), cancel);
         return topic is not null && IsSeenBy(topic, viewer) ? await WithLockReasonAsync(topic, viewer, cancel) : null;
     }
@@ -348,10 +343,7 @@ public sealed class TopicReader(
             connection,
             places.Select(AsWritten).OfType<TopicEntry>().SelectMany(entry => new[] { entry.Author, entry.LatestAuthor })
         );
-        var plain = places
-            .Select(place => FromMemory(place))
-            .OfType<TopicView>()
-            .ToDictionary(view => new TopicPlace(view.Id, view.LastPost));
+        var plain = places.Select(FromMemory).OfType<TopicView>().ToDictionary(view => new TopicPlace(view.Id, view.LastPost));
         return plain.Concat(DecidedViews(connection, places.FindAll(place => !plain.ContainsKey(place)))).ToDictionary();
     }
 

@@ -37,6 +37,10 @@ public sealed class TopicRenewal(BoardDatabase database, ChangeFeed feed, TopicD
     /// <summary>False while the topics are read again after a repair.</summary>
     public bool IsDone => Completed >= database.Rows.Number;
 
+    /// <summary>Null unless the directory surely knows all about a listed topic but names.</summary>
+    public TopicEntry? AsWritten(Guid topic) =>
+        IsDone && directory.Known.ListedEntryOf(topic) is { IsAsWritten: true } entry ? entry : null;
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         await feed.Started.WaitAsync(stoppingToken);

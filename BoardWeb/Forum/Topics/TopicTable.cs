@@ -118,13 +118,6 @@ public sealed class TopicTable
             return _topics.GetValueOrDefault(topic)?.IsListed == true;
     }
 
-    /// <summary>True unless so many topics in channels have a later post, whoever can see them.</summary>
-    public bool IsAmongLatest(Guid topic, int count)
-    {
-        lock (_gate)
-            return _topics.GetValueOrDefault(topic)?.Latest >= _everywhere.ElementAtOrDefault(count - 1).Latest;
-    }
-
     /// <summary>True for the first post of a duplicate. It would outlive an edit or deletion of the post that it repeats.</summary>
     public bool IsRepetition(Guid topic, Guid post)
     {

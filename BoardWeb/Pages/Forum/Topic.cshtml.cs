@@ -59,7 +59,8 @@ public sealed class TopicModel(
     public string SeenAttribute =>
         field ??= Shown.Posts.HasLater ? "" : $"data-after=\"{positions.TextOfPage(Shown.Seen, LastShown, _began)}\"";
 
-    private Guid LastShown => Shown.Posts.Posts is [.., var last] ? last.Id : Shown.Topic.Id;
+    /// <summary>Topics that are not kept have no new posts, so all of them can share a position.</summary>
+    private Guid LastShown => Shown.Posts is { IsKept: true, Posts: [.., var last] } ? last.Id : Guid.Empty;
 
     private const int MaxMore = 5;
 

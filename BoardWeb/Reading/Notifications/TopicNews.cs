@@ -24,13 +24,12 @@ public sealed class TopicNews(
     RowDates dates
 )
 {
-    /// <summary>False while the topics are read again after a repair.</summary>
-    private bool IsRenewed => renewal.Completed >= feed.Rows!.Number;
-
     /// <summary>True if it is known without a query that the topic of the row is shown to the reader, as of the feed's last step. A later
     /// row can have been written after its topic was closed.</summary>
     internal bool IsShown(Viewer viewer, MentionRow row) =>
-        IsRenewed && (row.Origin == ImportedRow.Origin || row.Id <= feed.Seen[row.Origin]) && directory.Known.IsSeenBy(viewer, row.Topic);
+        renewal.IsDone
+        && (row.Origin == ImportedRow.Origin || row.Id <= feed.Seen[row.Origin])
+        && directory.Known.IsSeenBy(viewer, row.Topic);
 
     /// <summary>The reader has seen their notifications up to this id.</summary>
     internal async ValueTask<Guid> SeenUpToAsync(Guid account, CancellationToken cancel) =>
@@ -48,7 +47,7 @@ public sealed class TopicNews(
             return [];
         var (me, table) = (scope.Viewer.Account!.Value, await directory.CurrentAsync(cancel));
         // The directory knows only the latest public post, and moderators are also told of staff notes.
-        var usesDirectory = IsRenewed && !scope.Viewer.ModeratesAny;
+        var usesDirectory = renewal.IsDone && !scope.Viewer.ModeratesAny;
         var active = new Dictionary<Guid, (TopicEntry? Known, Guid Since)>();
         foreach (var row in watched.Where(w => w.Since is not null))
         {
