@@ -105,6 +105,27 @@ public abstract class DeletionStories(TestRing ring)
         await AssertOnAllAsync([token], there: false);
     }
 
+    [Fact]
+    public async Task Grants_that_two_serving_nodes_have_lost_outside_the_log_are_held_back_and_named()
+    {
+        var rows = await BeginAsync();
+        foreach (var node in (string[])["n1", "n2"])
+            await ring.Administrator(node).ExecuteAsync($"SET sql_log_bin = 0; {Delete(rows)}");
+        await ring.RunAsync("repair");
+
+        var (token, role) = (rows[1], rows[2]);
+        await AssertOnAllAsync([token, role], there: false);
+        await AssertOnAllAsync([rows[0], rows[3]], there: true);
+        Assert.Contains($"api_token {token.Key}", (await ring.FindingAsync(ProblemKind.HoldsRows)).Reason, StringComparison.Ordinal);
+
+        await ring.RunAsync($"repair --held copy --table decision --key {role.Key}");
+        await ring.RunAsync("repair --held discard");
+        await ring.UntilAsync(s => s.Problems.All(p => p.Problem != ProblemKind.HoldsRows.Name), "no question is left");
+        await ring.EqualAsync();
+        await AssertOnAllAsync([role], there: true);
+        await AssertOnAllAsync([token], there: false);
+    }
+
     [Fact, Trait("Run", "all")]
     public async Task Neither_repair_nor_rebuild_brings_deleted_rows_back()
     {

@@ -52,6 +52,23 @@ public sealed class DeletionRuleTests
         Assert.Equal(fate, Assert.Single(DeletionRule.Judge([Key], holder, others)).Key);
     }
 
+    [Theory]
+    [InlineData("lacks lacks", true)]
+    [InlineData("lacks lacks has", true)]
+    [InlineData("lacks lacks behind", true)]
+    [InlineData("lacks", false)]
+    [InlineData("lacks has", false)]
+    [InlineData("lacks resyncs", false)]
+    [InlineData("lacks lacks has has", false)]
+    [InlineData("lacks behind", null)]
+    public void A_row_is_lost_if_several_serving_nodes_lack_it_and_no_more_have_it(string members, bool? isLost)
+    {
+        var others = members
+            .Split(' ')
+            .Select(state => Member(state == "behind" ? 99 : 100) with { Serves = state != "resyncs", Lacks = state == "has" ? [] : [Key] });
+        Assert.Equal(isLost, DeletionRule.LostByOthers([Key], UpTo(100), others)?.Contains(Key));
+    }
+
     private static GtidSet UpTo(int number) => GtidSet.Parse(Engine.MariaDB, $"1-1-{number}");
 
     private static Witness Member(int executed = 100, int unwatched = 0, List<SeenDeletion>? saw = null) =>

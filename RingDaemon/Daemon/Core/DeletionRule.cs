@@ -26,6 +26,9 @@ public sealed record SeenDeletion(string Key, string Origin, long Number, bool I
 /// <param name="IsCurrent">It has seen all others.</param>
 public sealed record Witness(bool Serves, GtidSet Executed, GtidSet Unwatched, bool IsCurrent, IReadOnlyList<SeenDeletion> Deletions)
 {
+    /// <summary>The rows that it did not have after <see cref="Executed"/>. Earlier releases name none.</summary>
+    public IReadOnlyCollection<string> Lacks { get; init; } = [];
+
     /// <summary>For rows of unknown age, like those of an old dump.</summary>
     public static Witness WithoutHistory(GtidSet none) => new(Serves: false, none, none, IsCurrent: false, []);
 }
@@ -44,6 +47,21 @@ public static class DeletionRule
         // A node that serves gets all transactions, so only a node that comes back can have missed one.
         var unseen = holder.Serves || AreAllWatched(holder, others) ? RowFate.Kept : RowFate.Unknown;
         return keys.ToLookup(key => seen.Contains(key) ? FateOf([.. seen[key]], holder) : unseen);
+    }
+
+    /// <summary>The rows that somebody may have deleted outside the log: several nodes that serve lack them, and no more have them. One
+    /// node is not enough, or its damaged table would take the passwords from all others.</summary>
+    /// <param name="position">That of the holder, which serves, when it had the rows.</param>
+    /// <returns>Null if it depends on a node to which rows can still be on their way.</returns>
+    public static string[]? LostByOthers(IEnumerable<string> keys, GtidSet position, IEnumerable<Witness> others)
+    {
+        Witness[] serving = [.. others.Where(witness => witness.Serves)];
+        Witness[] current = [.. serving.Where(witness => position.Except(witness.Executed).IsEmpty)];
+        string[] lost = [.. keys.Where(key => AreEnough(serving, key))];
+        return lost.All(key => AreEnough(current, key)) ? lost : null;
+
+        bool AreEnough(Witness[] asked, string key) =>
+            asked.Count(witness => witness.Lacks.Contains(key)) is > 1 and var lacking && 2 * lacking > serving.Length;
     }
 
     /// <summary>Whether a position has the transaction with this origin and number.</summary>

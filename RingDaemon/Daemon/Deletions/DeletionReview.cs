@@ -26,6 +26,11 @@ public sealed class DeletionReview(
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
+    /// <summary>Members that are behind are asked again after this pause, up to <see cref="MaxQuestions"/> times in all.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    private const int MaxQuestions = 10;
+
     private int _removals;
 
     /// <summary>Rises when this node has removed rows.</summary>
@@ -43,9 +48,9 @@ public sealed class DeletionReview(
             own = own with { Executed = GtidSet.Empty(own.Executed.Engine) };
         var fates = DeletionRule.Judge(keys, own, others);
         string[] deleted = [.. fates[RowFate.Deleted]];
-        var granting = fates.Contains(RowFate.Unknown)
-            ? await database.RunAsync(connection => GrantingRows.Among(connection, table, fates[RowFate.Unknown]), Deadline, cancel)
-            : [];
+        if (await LostAsync(table, fates[RowFate.Kept], own, others, cancel) is not { } lost)
+            return null;
+        string[] granting = [.. await GrantingAsync(table, [.. fates[RowFate.Unknown]], cancel), .. lost];
         // In other phases the server still replicates, and the deletion can be on its way.
         if (deleted.Length + granting.Length > 0 && agent.Report.Phase is (Phase.Serving or Phase.Resyncing) and var phase)
         {
@@ -68,6 +73,25 @@ public sealed class DeletionReview(
         var others = await witnesses.OthersAsync(table, keys, needed: null) ?? [];
         var fates = DeletionRule.Judge(keys, Witness.WithoutHistory(GtidSet.Empty(own.Executed.Engine)), [own, .. others]);
         return new([.. fates[RowFate.Deleted]], [.. fates[RowFate.Unknown]]);
+    }
+
+    private async Task<string[]> GrantingAsync(string table, string[] keys, CancellationToken cancel) =>
+        keys.Length == 0 ? [] : await database.RunAsync(connection => GrantingRows.Among(connection, table, keys), Deadline, cancel);
+
+    /// <summary>The rows that grant and are <see cref="DeletionRule.LostByOthers"/>; null if members stay too far behind to tell.</summary>
+    private async Task<string[]?> LostAsync(string table, IEnumerable<string> keys, Witness own, Witness[] others, CancellationToken cancel)
+    {
+        if (!own.Serves || !DeletionWitnesses.HasRights(table))
+            return [];
+        var granting = await GrantingAsync(table, [.. keys.Intersect(others.SelectMany(other => other.Lacks))], cancel);
+        for (var asked = 1; ; asked++)
+        {
+            var lost = DeletionRule.LostByOthers(granting, own.Executed, others);
+            if (lost is not null || asked == MaxQuestions)
+                return lost;
+            await Task.Delay(Pause, cancel);
+            others = await witnesses.OthersAsync(table, granting, needed: null) ?? [];
+        }
     }
 
     private async Task HoldAsync(string table, string[] keys, CancellationToken cancel)

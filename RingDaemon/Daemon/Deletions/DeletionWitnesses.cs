@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Connect.Node.Database;
 using Connect.Node.Settings;
+using Connect.Node.Tables;
 using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Daemon.Core;
 using Connect.RingDaemon.Gossip;
@@ -12,11 +13,13 @@ namespace Connect.RingDaemon.Daemon;
 /// <summary>A <see cref="Witness"/> as daemons send it: the answer to <c>POST /v1/rows/deletions</c>.</summary>
 public sealed record WitnessReport(bool Serves, string Executed, string Unwatched, bool IsCurrent, IReadOnlyList<SeenDeletion> Deletions)
 {
+    public IReadOnlyCollection<string>? Lacks { get; init; }
+
     public static WitnessReport Of(Witness witness) =>
-        new(witness.Serves, witness.Executed.ToString(), witness.Unwatched.ToString(), witness.IsCurrent, witness.Deletions);
+        new(witness.Serves, witness.Executed.ToString(), witness.Unwatched.ToString(), witness.IsCurrent, witness.Deletions) { Lacks = witness.Lacks };
 
     public Witness Read(Engine engine) =>
-        new(Serves, GtidSet.Parse(engine, Executed), GtidSet.Parse(engine, Unwatched), IsCurrent, Deletions);
+        new(Serves, GtidSet.Parse(engine, Executed), GtidSet.Parse(engine, Unwatched), IsCurrent, Deletions) { Lacks = Lacks ?? [] };
 }
 
 /// <summary>Asks this node and the other members what they know about the deletion of rows.</summary>
@@ -36,12 +39,19 @@ public sealed class DeletionWitnesses(
 
     private readonly ConcurrentDictionary<string, long> _silentAt = new();
 
+    /// <summary>The table is declared to have rows that grant. Without the keys for cookies, no board would be ready.</summary>
+    public static bool HasRights(string table) =>
+        CoreTables.All.Any(declared => declared.Name == table && declared.Grants != Table.Never && declared != CoreTables.DataProtectionKey);
+
     /// <exception cref="ArgumentException">The table is unknown.</exception>
     public async Task<Witness> OwnAsync(string table, IEnumerable<string> keys, CancellationToken cancel)
     {
         var name = TableRows.Quoted(settings, table);
-        var own = await journal.AboutAsync(table, keys, cancel);
-        if (own.Deletions.Count == 0)
+        string[] asked = [.. keys];
+        var own = await journal.AboutAsync(table, asked, cancel);
+        if (!own.Serves || !HasRights(table))
+            asked = [.. own.Deletions.Select(d => d.Key)];
+        if (asked.Length == 0)
             return own;
         // A deletion is in the log before others see it. The lock waits for its end.
         var here = await database.RunAsync(
@@ -49,13 +59,13 @@ public sealed class DeletionWitnesses(
                 connection
                     .Query<string>(
                         $"SELECT LOWER(HEX(id)) FROM {name} WHERE id IN @ids LOCK IN SHARE MODE",
-                        new { ids = own.Deletions.Select(d => Convert.FromHexString(d.Key)) }
+                        new { ids = asked.Select(Convert.FromHexString) }
                     )
                     .ToHashSet(StringComparer.Ordinal),
             Deadline,
             cancel
         );
-        return own with { Deletions = [.. own.Deletions.Select(d => d with { IsHere = here.Contains(d.Key) })] };
+        return own with { Deletions = [.. own.Deletions.Select(d => d with { IsHere = here.Contains(d.Key) })], Lacks = [.. asked.Except(here)] };
     }
 
     /// <summary>The answers of the other members. Those with an earlier release have none.</summary>
