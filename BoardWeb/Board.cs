@@ -16,6 +16,7 @@ using Connect.BoardWeb.Integrations.Alerts;
 using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Metrics;
+using Connect.BoardWeb.Moderation.Holds;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Accounts;
 using Connect.BoardWeb.Pages.Administration;
@@ -105,6 +106,7 @@ public static class Board
         services.AddSingleton<PasswordConfirmation>();
         SignInProviders.Add(services);
         services.AddCore();
+        GrantReview.Add(services);
         LateOriginalWatch.Add(services);
         services.AddArchive();
         services.AddFiles();
@@ -198,6 +200,7 @@ public static class Board
         app.UseCurrentRowsOnly();
         app.UseWebSockets(new() { KeepAliveInterval = TimeSpan.Zero }); // live streams send their own pings
         app.Use(app.Services.GetRequiredService<RightsKeeper>().RunAsync);
+        app.Use(app.Services.GetRequiredService<GrantReview>().DelayAsync);
         app.UseRouting();
         app.UseMiddleware<SignInSchemes>();
         app.UseAuthentication();
@@ -223,6 +226,7 @@ public static class Board
         foreach (var feature in FeatureList.All)
             feature.Map(app, api, write);
         api.MapEntrySettings();
+        app.MapOperatorToken();
         app.MapOwnExport();
         app.MapSignIn();
         app.MapSuggestions();

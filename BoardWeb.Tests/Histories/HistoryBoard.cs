@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Features.Rides;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation.Holds;
 using Connect.BoardWeb.Publishing.Repeats;
 using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Tests.Histories.Model;
@@ -46,7 +47,7 @@ internal sealed class HistoryBoard(BoardNode node) : IAsyncDisposable
                 services.AddSingleton<Func<HttpContext, LimitedClient?>>((HttpContext _) => null);
                 services.AddLogging(log => log.AddFilter("Microsoft.Hosting.Lifetime", LogLevel.Warning));
                 // They would write between the two answers of a comparison.
-                foreach (var writer in (Type[])[typeof(RideNotices), typeof(LateOriginalWatch), typeof(RowDating)])
+                foreach (var writer in (Type[])[typeof(RideNotices), typeof(LateOriginalWatch), typeof(RowDating), typeof(GrantWatch)])
                     services.Remove(services.Single(s => !s.IsKeyedService && s.ImplementationType == writer));
                 change?.Invoke(services);
             }

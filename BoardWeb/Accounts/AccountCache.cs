@@ -60,6 +60,10 @@ public sealed class AccountCache(AccountReader accounts, ChangeFeed feed, TimePr
             && !await IsCutOffAsync(account, at, default, cancel)
         );
 
+    /// <summary>After <see cref="IsCutOffAsync"/>: who had last given a token to an account without another way in.</summary>
+    internal Guid? KnownGiverOf(AccountView account, Guid at) =>
+        account.WasGivenToken && _sources.Last((account.Id, at, default)) is [var last, ..] ? last.Id : null;
+
     /// <summary>True if the access that an account had at this id has ended with one of its <see cref="Delegation.SourcesOf"/>.</summary>
     internal async Task<bool> IsCutOffAsync(AccountView account, Guid at, (Guid, Guid) codes, CancellationToken cancel)
     {

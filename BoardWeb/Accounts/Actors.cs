@@ -7,11 +7,17 @@ namespace Connect.BoardWeb.Accounts;
 /// <summary>Makes the <see cref="Actor"/> of people and programs.</summary>
 public static class Actors
 {
+    /// <summary>The claim with the <see cref="Actor.Maker"/> of a session.</summary>
+    internal const string SessionMaker = "maker";
+
     public static Actor Of(ClaimsPrincipal user) =>
         new(Identity.AccountOf(user), CredentialOf(user))
         {
             User = user,
             Giver = Identity.GiverOf(user),
+            Maker = Identity.GiverOf(user) ?? IdIn(user, SessionMaker),
+            Source = IdIn(user, Identity.Source),
+            Role = user.FindFirstValue(ClaimTypes.Role) ?? "",
             IsDelegated = Identity.IsDelegated(user),
         };
 
@@ -29,6 +35,8 @@ public static class Actors
                 await next(context);
             }
         );
+
+    private static Guid? IdIn(ClaimsPrincipal user, string claim) => Guid.TryParse(user.FindFirstValue(claim), out var id) ? id : null;
 
     private static Credential CredentialOf(ClaimsPrincipal user)
     {

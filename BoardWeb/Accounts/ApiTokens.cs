@@ -119,7 +119,8 @@ public sealed class ApiTokens(AccountReader accounts, ChangeFeed feed, TimeProvi
             return null;
         var key = Convert.ToHexString(HashOf(token));
         var wasRight = _known.Last(key) is not null;
-        if (!feed.IsRecent)
+        // A session would outlast the moment for which a revoked token is still in memory.
+        if (!feed.IsRecent || sender is null)
             _known.Remove(key);
         if (_known.TryGet(key, out var known))
             return known;

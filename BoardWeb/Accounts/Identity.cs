@@ -47,7 +47,7 @@ public static class Identity
     private const string Trusted = "trusted";
 
     /// <summary>The claim for each of <see cref="TokenOwner.Sources"/>.</summary>
-    private const string Source = "source";
+    internal const string Source = "source";
 
     /// <summary>The claim with the id of the token.</summary>
     private const string TokenId = "token";
@@ -208,6 +208,7 @@ public static class Identity
             .AddSingleton<ApiTokens>()
             .AddSingleton<AccountTokens>()
             .AddSingleton<TokenCreation>()
+            .AddSingleton<OperatorAccess>()
             .AddSingleton<Registration>()
             .AddSingleton<SignUpRules>()
             .AddSingleton<ClosedBoard>()

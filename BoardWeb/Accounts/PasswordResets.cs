@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Accounts.TwoFactor;
+using Connect.BoardWeb.Data.Acts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Rows;
@@ -24,7 +25,8 @@ public sealed class PasswordResets(
     DecisionReader decisions,
     BoardSettingsReader settings,
     AccountCache creators,
-    RowDates dates
+    RowDates dates,
+    ActReader acts
 )
 {
     /// <summary>How long a code is valid. 24 hours.</summary>
@@ -107,6 +109,9 @@ public sealed class PasswordResets(
             return null;
         foreach (var entry in nearest?.Where(d => d.ById != account) ?? [])
             if (!await creators.HasRoleAsync(entry.ById, entry.Id, Roles.Administrator, cancel))
+                return null;
+        foreach (var entry in nearest?.AsEnumerable() ?? [])
+            if (await acts.StateOfAsync(entry.Id, cancel) is not null)
                 return null;
         return nearest?.All(d => d.ById == account);
     }

@@ -142,8 +142,14 @@ public sealed class Sessions(
         );
     }
 
-    private ValueTask<ClaimsPrincipal> CurrentAsync(ClaimsPrincipal user, AccountView account, string scheme, CancellationToken cancel) =>
-        moderators.AddToAsync(Identity.Of(account, scheme, time.GetUtcNow(), Identity.BeganAt(user)), cancel);
+    private ValueTask<ClaimsPrincipal> CurrentAsync(ClaimsPrincipal user, AccountView account, string scheme, CancellationToken cancel)
+    {
+        var began = Identity.BeganAt(user)!.Value;
+        var current = Identity.Of(account, scheme, time.GetUtcNow(), began);
+        if (accounts.KnownGiverOf(account, Uuid7.LowestAt(began)) is { } maker)
+            ((ClaimsIdentity)current.Identity!).AddClaim(new(Actors.SessionMaker, $"{maker:N}"));
+        return moderators.AddToAsync(current, cancel);
+    }
 
     /// <summary>Adds a new session to the <see cref="SessionList"/>, and ends the one that it replaces in this browser.</summary>
     private async Task SaveAsync(HttpContext context, AccountView account, DateTimeOffset began)

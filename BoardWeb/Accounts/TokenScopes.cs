@@ -23,6 +23,9 @@ public sealed class TokenScopes
     /// <summary>The claim type of a scope. A user without such claims has all permissions of the account.</summary>
     public const string ClaimType = "scope";
 
+    /// <summary>Stored for a token without scopes that was held and then confirmed. Earlier releases read it as all scopes.</summary>
+    public const string Unrestricted = "read write moderate administer unrestricted";
+
     public static readonly IReadOnlyList<string> All = [Reading, Writing, Moderate, Administer];
 
     /// <summary>The end is stored like a scope: this prefix, and seconds since 1970. Earlier versions ignore it.</summary>
@@ -52,7 +55,7 @@ public sealed class TokenScopes
         entries is null ? null : new([.. All.Where(entries.Contains)], entries.Select(EndOf).FirstOrDefault(end => end is not null));
 
     /// <summary>Parses <see cref="Entries"/>, separated by spaces.</summary>
-    public static TokenScopes? Read(string? row) => Of(row?.Split(' '));
+    public static TokenScopes? Read(string? row) => row == Unrestricted ? null : Of(row?.Split(' '));
 
     /// <summary>The same scopes with another end; null for none.</summary>
     public TokenScopes Until(DateTimeOffset? end) =>

@@ -51,7 +51,7 @@ internal static class AccessEndpoints
     private static Task<IResult> RemovePasskey(Guid id, ApiCall call, AccountReader accounts, SignInMethods methods) =>
         RemoveAsync(id, call, accounts, account => methods.RemovePasskeyAsync(account, id, call.Cancel), "Passkey not found.");
 
-    private static async Task<IResult> CreateToken(
+    internal static async Task<IResult> CreateToken(
         NewTokenBody body,
         ApiCall call,
         TokenCreation creation,

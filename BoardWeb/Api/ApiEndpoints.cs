@@ -33,6 +33,7 @@ public static class ApiEndpoints
             );
         api.MapModeration();
         api.MapStandings();
+        api.MapHeldGrants();
         api.MapErasure();
         api.MapWords();
         api.MapApprovals();

@@ -286,6 +286,7 @@ public sealed record ReportItem(Guid Id, Guid Post, string By, DateTimeOffset At
 
 /// <param name="Subject">The id of the subject.</param>
 /// <param name="About">A description of the subject.</param>
+/// <param name="Actor">Who made the token of <paramref name="By"/>; the same name if nobody else did. Null for the board itself.</param>
 public sealed record DecisionItem(
     Guid Id,
     Guid Subject,
@@ -294,7 +295,8 @@ public sealed record DecisionItem(
     string Value,
     string By,
     DateTimeOffset At,
-    string Reason
+    string Reason,
+    string? Actor
 )
 {
     public static DecisionItem Of(LoggedDecision l) =>
@@ -306,7 +308,8 @@ public sealed record DecisionItem(
             l.Decision.Value,
             l.Decision.By,
             l.Decision.At,
-            l.Decision.Reason
+            l.Decision.Reason,
+            l.IsOfBoard ? null : l.Maker ?? l.Decision.By
         );
 }
 

@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Acts;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
@@ -11,10 +12,17 @@ namespace Connect.BoardWeb.Forum;
 /// <param name="About">A description of the subject: a title, a name or "a post".</param>
 /// <param name="Address">The page of the subject; null if it has not arrived on this node.</param>
 /// <param name="IsUserText">True if a user wrote <paramref name="About"/>, so that it can be in any language.</param>
-public sealed record LoggedDecision(Decision Decision, string About, string? Address, bool IsUserText = false);
+public sealed record LoggedDecision(Decision Decision, string About, string? Address, bool IsUserText = false)
+{
+    /// <summary>The name of whoever made the token with which it was decided; null if the author did, or if that was not recorded.</summary>
+    public string? Maker { get; init; }
+
+    /// <summary>The board has decided it in the author's name, to hold a grant back.</summary>
+    public bool IsOfBoard { get; init; }
+}
 
 /// <summary>Lists the decisions for a moderator, without those about conversations that are closed to this moderator.</summary>
-public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, DecisionReader decisions, ReadAccess access)
+public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, DecisionReader decisions, ReadAccess access, ActReader acts)
 {
     public const int PageSize = 50;
 
@@ -36,14 +44,27 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
           AND (x.reason <> '{DecisionProperty.AccountClosed}' OR {NameQueries.IsOpen("x.author_id")})
         """;
 
+    /// <summary>Another node has held the same grant back within about a minute.</summary>
+    private string IsRepeatedHold =>
+        $"""
+            x.reason = '{Act.HoldingReason}' AND {acts.IsOfBoard("x")} AND EXISTS (SELECT 1 FROM decision o
+              WHERE o.subject_id = x.subject_id AND o.property = x.property AND o.id < x.id AND o.id > LEFT(x.id, 4)
+                AND o.node <> x.node AND o.value = x.value AND o.reason = x.reason)
+            """;
+
     /// <summary>A page, the latest decision first, and the cursor of the next page.</summary>
     public Task<(List<LoggedDecision> Items, Guid? Next)> PageAsync(Viewer viewer, Guid? before, int limit, CancellationToken cancel) =>
         ReadAsync(viewer, "TRUE", before, limit, cancel);
 
-    /// <summary>The entries of one author from one id to another, oldest first; null if there are more than so many.</summary>
+    /// <summary>Those of these decisions that the log shows.</summary>
+    public async Task<List<LoggedDecision>> FindAsync(Viewer viewer, List<Guid> ids, CancellationToken cancel) =>
+        ids.Count == 0 ? [] : (await ReadAsync(viewer, $"x.id IN ({string.Join(',', ids.Select(id => $"0x{id:N}"))})", null, ids.Count, cancel)).Items;
+
+    /// <summary>The entries of one author and of the tokens that they made, from one id to another, oldest first; null if there are more
+    /// than so many.</summary>
     public async Task<List<LoggedDecision>?> OfAsync(Viewer viewer, Guid author, Guid first, Guid last, int most, CancellationToken cancel)
     {
-        var (all, which) = (new List<LoggedDecision>(), $"x.id BETWEEN 0x{first:N} AND 0x{last:N} AND x.author_id = 0x{author:N}");
+        var (all, which) = (new List<LoggedDecision>(), $"x.id BETWEEN 0x{first:N} AND 0x{last:N} AND {acts.IsBy("x", author)}");
         Guid? before = null;
         do
         {
@@ -67,16 +88,19 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
             SELECT e.id, {ErasedContent.ValueOf(CoreTables.Decision, "value", "e.id", feed.Has)} AS value,
               {ErasedContent.ValueOf(CoreTables.Topic, "title", "t.id")} AS topic,
               {ErasedContent.ValueOf(CoreTables.File, "name", "f.id")} AS file,
+              {NameQueries.Shown("maker")} AS maker, {acts.IsOfBoard("e")} AS of_board,
               {NameQueries.Shown("s")} AS account, ch.slug, ch.title AS channel,
               {Folding.Decision("e.subject_id", DecisionProperty.Title)} AS title,
               {Folding.Decision("e.subject_id", GroupProperty.Name)} AS group_name, COALESCE(p.id, r.post_id) AS post
             FROM (
               SELECT x.id, x.subject_id FROM decision x
               WHERE x.id < @before AND {which} AND {IsListed} AND {IsOpen(await access.SqlAsync(viewer, cancel))}
+                AND NOT ({IsRepeatedHold})
               ORDER BY x.id DESC LIMIT {limit + 1}
             ) e
               LEFT JOIN topic t ON t.id = e.subject_id
               LEFT JOIN account s ON s.id = e.subject_id
+              LEFT JOIN account maker ON maker.id = {acts.MakerOf("e")}
               LEFT JOIN channel ch ON ch.id = e.subject_id
               LEFT JOIN post p ON p.id = e.subject_id
               LEFT JOIN report r ON r.id = e.subject_id
@@ -94,7 +118,7 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
             [
                 .. rows.Take(limit)
                     .Where(r => found.ContainsKey(r.Id))
-                    .Select(r => (LoggedDecision)Logged(found[r.Id] with { Value = (string)r.Row.value }, r.Row)),
+                    .Select(r => ((LoggedDecision)Logged(found[r.Id] with { Value = (string)r.Row.value }, r.Row)) with { Maker = (string?)r.Row.maker, IsOfBoard = (long)r.Row.of_board != 0 }),
             ],
             rows.Count > limit ? rows[limit - 1].Id : null
         );

@@ -36,27 +36,35 @@ internal sealed class BoardTargetOptions
     /// <exception cref="UsageException">An option is missing.</exception>
     public async Task<(string Url, string Token)> ReadAsync(ParseResult parse, CancellationToken cancel)
     {
-        var isHere = _ring.NamesThisMachine(parse);
-        var file = parse.GetValue(_tokenFile)
-            ?? (isHere && File.Exists(Installation.TokenFile) ? Installation.TokenFile : null)
-            ?? (
-                _ring.NamesDaemon(parse)
-                    ? throw new UsageException(
-                        "An administrator's token is needed. Name the file that contains it with --token-file FILE. "
-                            + $"The first machine of a ring has one in {Installation.TokenFile}."
-                    )
-                    : RingTargetOptions.Folder(_ring.Data(parse)).TokenFile
+        var file = FileOf(parse)
+            ?? throw new UsageException(
+                "An administrator's token is needed. Name the file that contains it with --token-file FILE. "
+                    + $"The first machine of a ring has one in {Installation.TokenFile}. "
+                    + "On any node, connect token create --account administrator prints a new one."
             );
+        return (await UrlAsync(parse, cancel), SecretFile.Read(file).Trim());
+    }
+
+    public bool NamesFile(ParseResult parse) => parse.GetValue(_tokenFile) is not null;
+
+    /// <summary>The file that should have the token; null if none is known.</summary>
+    public string? FileOf(ParseResult parse) =>
+        parse.GetValue(_tokenFile)
+        ?? (_ring.NamesThisMachine(parse) && File.Exists(Installation.TokenFile) ? Installation.TokenFile : null)
+        ?? (_ring.NamesDaemon(parse) ? null : RingTargetOptions.Folder(_ring.Data(parse)).TokenFile);
+
+    public async Task<string> UrlAsync(ParseResult parse, CancellationToken cancel)
+    {
         var url = parse.GetValue(_board);
         if (url is not null && !(Uri.TryCreate(url, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https"))
             throw new UsageException($"--board must be an address like http://127.0.0.1:8080, not '{url}'.");
-        if (url is null && isHere)
+        if (url is null && _ring.NamesThisMachine(parse))
             url = InstalledNode.Settings().LocalBoardUrl;
         if (url is null)
         {
             var ring = _ring.Connect(parse);
             url = ring.Ring?.BoardUrl ?? (await ring.StatusAsync(cancel)).Value.Board;
         }
-        return (url, SecretFile.Read(file).Trim());
+        return url;
     }
 }

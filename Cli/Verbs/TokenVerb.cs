@@ -1,9 +1,13 @@
 using System.CommandLine;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Connect.Cli.Daemons;
 using Connect.Cli.Local;
 using Connect.Cli.Output;
 using Connect.Cli.Targets;
+using Connect.Node;
+using Connect.Node.Ring;
+using Connect.Node.Security;
 
 namespace Connect.Cli.Verbs;
 
@@ -24,19 +28,22 @@ internal static class TokenVerb
             DefaultValueFactory = _ => "created with connect token create",
             HelpName = "TEXT",
         };
-        var create = new Command("create", "Create a token for the board's API. It is shown only once.") { account, label };
+        var administrator = new Option<bool>("--administrator")
+        {
+            Description = "Create the account as an administrator, or give the first administrator its rights back",
+        };
+        var create = new Command("create", "Create a token for the board's API. It is shown only once.") { account, label, administrator };
         var options = RingTargetOptions.AddTo(create);
         var board = BoardTargetOptions.AddTo(create, options);
-        Examples.Add(create, ("./connect token create --account alice --label 'backup script'", "create and print a token"));
+        Examples.Add(create, ("./connect token create --account alice --label 'backup script'", "create and print a token"), ("./connect token create --account administrator", "replace a lost token, on any node"));
         create.SetAction(
             async (parse, cancel) =>
             {
-                var (url, admin) = await board.ReadAsync(parse, cancel);
-                var answer = await new DaemonClient(url, admin) { IsBoard = true }.PostAsync(
-                    "/api/v1/tokens",
-                    new JsonObject { ["account"] = parse.GetValue(account), ["label"] = parse.GetValue(label) },
-                    cancel
-                );
+                if (parse.GetValue(administrator) && board.NamesFile(parse))
+                    throw new UsageException("--administrator uses the cluster key. Leave out --token-file.");
+                var wanted = new OperatorProof(parse.GetValue(account), parse.GetValue(label), parse.GetValue(administrator), OperatorName.OfThisProcess, At: 0);
+                var answer = await WithTokenAsync(parse, board, wanted, cancel)
+                    ?? await WithKeyAsync(options.Connect(parse).KeyFile, await board.UrlAsync(parse, cancel), wanted, cancel);
                 if (options.Json(parse))
                     Answer.Write(parse, options, answer);
                 else
@@ -45,5 +52,39 @@ internal static class TokenVerb
             }
         );
         return new Command("token", "Manage tokens for the board's API.") { create };
+    }
+
+    /// <summary>Null if the cluster key is needed: the usual file is missing, or its token no longer administers.</summary>
+    private static async Task<JsonNode?> WithTokenAsync(ParseResult parse, BoardTargetOptions board, OperatorProof wanted, CancellationToken cancel)
+    {
+        if (wanted.Administrator || !(board.NamesFile(parse) || File.Exists(board.FileOf(parse))))
+            return null;
+        var (url, admin) = await board.ReadAsync(parse, cancel);
+        try
+        {
+            var body = new JsonObject { ["account"] = wanted.Account, ["label"] = wanted.Label };
+            return await new DaemonClient(url, admin) { IsBoard = true }.PostAsync("/api/v1/tokens", body, cancel);
+        }
+        catch (DaemonRefusedException e) when (e.Status is 401 or 403 && !board.NamesFile(parse))
+        {
+            return null;
+        }
+    }
+
+    private static async Task<JsonNode> WithKeyAsync(string keyFile, string url, OperatorProof wanted, CancellationToken cancel)
+    {
+        var proof = (wanted with { At = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() }).SignedWith(ClusterKeys.Load(keyFile));
+        try
+        {
+            var body = JsonSerializer.SerializeToNode(proof, JsonSerializerOptions.Web)!;
+            return await new DaemonClient(url, token: null) { IsBoard = true }.PostAsync(OperatorProof.Route, body, cancel);
+        }
+        catch (DaemonRefusedException e) when (e.Status is 404 or 405)
+        {
+            throw new UsageException(
+                $"{url} runs an earlier release, which needs an administrator's token. "
+                    + "Name its file with --token-file FILE, or an upgraded node with --board URL."
+            );
+        }
     }
 }

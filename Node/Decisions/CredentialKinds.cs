@@ -9,6 +9,8 @@ public static class CredentialKinds
         Reset = "reset",
         Token = "token",
         ProgramToken = "program-token",
+        OperatorToken = "operator-token",
+        HeldGrant = "held-grant",
         AccessEnded = "access-ended",
         ImportedSignIn = "imported-sign-in";
 
@@ -34,7 +36,9 @@ public static class CredentialKinds
                 Restriction = ProgramAccess,
                 NeedsRelease = _ => true,
             },
-            new(ImportedSignIn, Right.Import, Values.Text)
+            new(OperatorToken, Right.Operate, Values.Text) { Log = d => Line.Of("Log.OperatorToken", d.Value), Undo = Undo.Never },
+new(HeldGrant, Right.ConfirmGrants, Values.Text) { Log = d => d.Value switch { "confirmed" => Line.About("Log.GrantConfirmed"), "discarded" => Line.About("Log.GrantDiscarded"), _ => Line.About("Log.GrantHeld"), }, Undo = Undo.Never },
+new(ImportedSignIn, Right.Import, Values.Text)
             {
                 Log = d => d.Subject == d.Author ? Line.Of("Log.ImportedSignIns") : Line.About("Log.ImportedSignIn"),
                 Undo = Undo.Never,

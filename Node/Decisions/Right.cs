@@ -66,6 +66,7 @@ public sealed record Right(string Name, Holders Holders)
     public static readonly Right ChangeTags = new("rename or remove a tag", Staff);
     public static readonly Right ProtectDrawing = new("protect or clear a drawing", Staff);
     public static readonly Right Erase = new("erase for good", Administrators);
+    public static readonly Right ConfirmGrants = new("confirm or discard a held grant", Administrators);
     public static readonly Right Rewind = new("rewind a person", Administrators);
 
     // Reading what is not for all readers of a place.

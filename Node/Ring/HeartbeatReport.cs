@@ -28,6 +28,10 @@ public sealed record HeartbeatReport(HeartbeatFault? CannotRead, HeartbeatFault?
     /// <summary>Null while the board serves everybody, and from an earlier release.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public OverloadReport? Overload { get; init; }
+
+    /// <summary>Null if no grant waits for an administrator.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public HeldGrantCount? HeldGrants { get; init; }
 }
 
 /// <summary>A query of the board that fails.</summary>

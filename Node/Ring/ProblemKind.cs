@@ -34,6 +34,7 @@ public sealed class ProblemKind
         RowsDiffer = Add("rows differ between nodes", "rows-differ"),
         LacksRows = Add("lacks rows", "rows-differ"),
         HoldsRows = Add("holds back rows that may have been deleted", "rows-differ"),
+        HoldsGrants = Add("holds back what a revoked right has granted", "held-grants"),
         SkipsChanges = Add("skips or delays changes of other nodes", "rows-differ"),
         RowsDeleted = Add("rows of … were deleted", "rows-deleted"),
         RowsLost = Add("rows were lost", "rows-deleted"),

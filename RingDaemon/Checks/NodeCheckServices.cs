@@ -58,6 +58,7 @@ internal static class NodeCheckServices
             .AddSingleton<INodeCheck, OtherBoardCheck>()
             .AddSingleton<INodeCheck, BoardJobsCheck>()
             .AddSingleton<INodeCheck, OverloadCheck>()
+            .AddSingleton<INodeCheck, HeldGrantsCheck>()
             .AddSingleton<INodeCheck>(_ => new SettingsCheck(settings))
             .AddSingleton<INodeCheck>(_ => new StateFolderCheck(settings));
         services.AddSingleton<BackupCheck>().AddSingleton<INodeCheck>(p => p.GetRequiredService<BackupCheck>());

@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Heartbeats;
 using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Metrics;
+using Connect.BoardWeb.Moderation.Holds;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Ring;
 using Connect.BoardWeb.Web.Overload;
@@ -27,6 +28,7 @@ public sealed class Heartbeats(
     BoardMetrics metrics,
     JobFailures jobs,
     OverloadMeter overload,
+    WaitingGrants grants,
     Uuid7 ids,
     NodeSettings settings,
     TimeProvider time
@@ -73,7 +75,7 @@ public sealed class Heartbeats(
             _worked = await BeatAsync(stoppingToken);
             // Without the feed, no permission can be checked, so posts fail too.
             var stuck = _worked && feed.Fault is { } fault ? new HeartbeatFault($"New rows cannot be read: {fault}", 0) : null;
-            var report = Report with { CannotWrite = Report.CannotWrite ?? stuck, FailingJobs = jobs.Lasting, Overload = overload.Report };
+            var report = Report with { CannotWrite = Report.CannotWrite ?? stuck, FailingJobs = jobs.Lasting, Overload = overload.Report, HeldGrants = grants.Count };
             if (_sending.IsCompleted)
                 _sending = SendAsync(report, stoppingToken);
             await (_worked ? time.NextTickAsync(HeartbeatReport.Every, stoppingToken) : Task.Delay(EveryWhileFailing, time, stoppingToken));

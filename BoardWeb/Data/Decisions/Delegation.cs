@@ -131,6 +131,10 @@ internal static class Delegation
                 .Select(Ids.Of),
         ];
 
+    /// <summary>The first administrator, and the accounts that operators have created in its place, the earliest first.</summary>
+    public static List<Guid> Founders(DbConnection connection) =>
+        connection.QueryOnce<byte[]>($"SELECT a.id FROM account a WHERE {IsFounder} ORDER BY a.id").ConvertAll(Ids.Of);
+
     /// <param name="sessions">Conditions for the sessions <c>s</c> that count.</param>
     private static string IsPerson(ChangeFeed feed, string sessions) =>
         $"""

@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Data.Common;
-using System.Globalization;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
@@ -83,23 +82,23 @@ public static class IgnoredRows
             return null;
         if (table == CoreTables.Decision)
             return KeptValue(connection, ignored, (string?)shown?["value"]) is { } value && value != (string)ignored["value"]!
-                ? With(With(shown ?? ignored, "value", value), "reason", Reason)
+                ? (shown ?? ignored).With("value", value).With("reason", Reason)
                 : null;
         if (table == CoreTables.Participant || table == CoreTables.GroupMember)
-            return Is(ignored, "present") && (shown is null || !Is(shown, "present")) ? With(shown ?? ignored, "present", false) : null;
+            return ignored.Is("present") && (shown is null || !shown.Is("present")) ? (shown ?? ignored).With("present", false) : null;
         if (shown is null || StructuralComparisons.StructuralEqualityComparer.Equals(ignored.Values, shown.Values))
             return null;
         // A deletion with a text is a move.
         if (table == CoreTables.PostRevision)
             return (ignored["kind"], shown["kind"], shown["body"]) is (RevisionKind.Restore, RevisionKind.Delete, null)
-                ? With(shown, "reason", Reason)
+                ? shown.With("reason", Reason)
                 : null;
         var restricts = table.Name switch
         {
             "api_token_grant" => ignored["scopes"] is "",
             "second_factor" => ignored["secret"] is not "" || shown["secret"] is "",
-            "passkey" => !Is(ignored, "usable"),
-            "external_login" => !Is(ignored, "linked"),
+            "passkey" => !ignored.Is("usable"),
+            "external_login" => !ignored.Is("linked"),
             "hook" => ignored["state"] is not "on",
             _ => false,
         };
@@ -120,9 +119,4 @@ public static class IgnoredRows
             .QueryOnce<string>("SELECT LOWER(HEX(channel_id)) FROM topic WHERE id = @me", ignored.IdIn("subject_id"))
             .FirstOrDefault();
     }
-
-    private static bool Is(NewRow row, string flag) => Convert.ToBoolean(row[flag], CultureInfo.InvariantCulture);
-
-    private static NewRow With(NewRow row, string column, object value) =>
-        new(row.Id, row.Table, [.. row.Table.Columns.Select(c => c.Name == column ? value : row[c.Name])]);
 }

@@ -32,6 +32,15 @@ public sealed record Actor(Guid? Account, Credential Credential)
     /// <summary>The administrator who made the credential; null if its account did.</summary>
     public Guid? Giver { get; init; }
 
+    /// <summary>The <see cref="Giver"/>, or who made the token with which the session of a program began.</summary>
+    public Guid? Maker { get; init; }
+
+    /// <summary>If the giver is a program: who gave it its token.</summary>
+    public Guid? Source { get; init; }
+
+    /// <summary>The role that the credential gives; empty without one.</summary>
+    public string Role { get; init; } = "";
+
     /// <summary>The giver acts in the name of a person.</summary>
     public bool IsDelegated { get; init; }
 

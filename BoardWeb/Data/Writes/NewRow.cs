@@ -1,3 +1,4 @@
+using System.Globalization;
 using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Data.Writes;
@@ -36,4 +37,9 @@ public record NewRow
     public object? this[string column] => column == "id" ? Ids.Bytes(Id) : Values[Table.IndexOf(column)];
 
     public Guid IdIn(string column) => Ids.Of((byte[])this[column]!);
+
+    public bool Is(string flag) => Convert.ToBoolean(this[flag], CultureInfo.InvariantCulture);
+
+    /// <summary>A row with the same id, and another value in one column.</summary>
+    public NewRow With(string column, object? value) => new(Id, Table, [.. Table.Columns.Select(c => c.Name == column ? value : this[c.Name])]);
 }

@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using System.Text;
 using System.Threading.Channels;
+using Connect.BoardWeb.Data.Acts;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Ring;
 using Connect.Node.Database;
@@ -230,6 +231,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             batch.Add(next);
         }
         await OrderAsync(batch);
+        await RecordActsAsync(batch);
         // Other nodes find rows by the highest id that they know, so they must learn that the clock was set back.
         if (batch.Count > 0 && batch.Min(p => p.Made) is var first && first < _committedAt)
         {
@@ -242,6 +244,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     private void MakeRows(Pending pending)
     {
         pending.MakeRows(_ids);
+        pending.Acts = AllHave(CoreTables.Act.Step) ? ActRecording.Of(pending.Write.Actor, pending.Rows) : [];
         if (pending.Rows.Any(row => !row.IsImported && row.Id > ValidId.Last))
             throw new NodeBusyException(T["ClockAtEnd"]);
         if (pending.Rows.FirstOrDefault(row => !AllHave(row.SchemaStep)) is { } early)
@@ -291,6 +294,31 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             {
                 pending.Fail(e);
             }
+        }
+    }
+
+    /// <summary>Adds the rows of the acts. Those that give or take need one query for what this node has seen.</summary>
+    private async Task RecordActsAsync(List<Pending> batch)
+    {
+        var counted = batch.FindAll(pending => pending.Acts.Exists(act => act.Gives || act.Takes));
+        var (origin, seen) = (0L, new Dictionary<long, long>());
+        try
+        {
+            if (counted.Count > 0)
+                (origin, seen) = await ReadAsync(c => (Origin ?? (c == _connection ? _server! : LocalServer.Ask(c, _database.Engine)).ServerId, ActRecording.Turns(c)));
+        }
+        catch (Exception e)
+        {
+            _metrics.WritesRefused.Inc(counted.Count);
+            batch.RemoveAll(counted.Contains);
+            counted.ForEach(pending => pending.Fail(e));
+        }
+        foreach (var pending in batch.Where(pending => pending.Acts.Count > 0))
+        {
+            if (counted.Contains(pending))
+                seen[origin] = seen.GetValueOrDefault(origin) + 1;
+            var acts = pending.Acts.Select(act => act.Gives || act.Takes ? act with { Turn = seen[origin], Seen = seen } : act);
+            pending.Rows = [.. pending.Rows, .. acts.Select(act => act.ToRow(_ids.Next()))];
         }
     }
 
@@ -599,7 +627,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             .ToList();
         if (found.Count > 0)
             return found;
-        var rows = members.SelectMany(p => p.Rows).Where(row => !row.IsImported).ToList();
+        var rows = members.SelectMany(p => p.Rows).Where(row => !row.IsImported && row.Table != CoreTables.Act).ToList();
         var last = rows.LastOrDefault(row => row.Table == CoreTables.Post) ?? rows.LastOrDefault();
         return last is null ? [] : [new(last.Table.Name, last.Id)];
     }
@@ -621,7 +649,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
             var spreading = new List<Pending>();
             foreach (var pending in members)
             {
-                if (waitsForAll && pending.Write.Everywhere)
+                if (waitsForAll && (pending.Write.Everywhere || pending.Acts.Exists(ActRecording.MustSpread)))
                     spreading.Add(pending);
                 else
                     pending.Succeed(position, copies);
@@ -676,7 +704,9 @@ public sealed class WriteBatcher : IHostedService, IDisposable
 
         public Task<WriteResult> Result => _done.Task;
 
-        public IReadOnlyList<NewRow> Rows { get; private set; } = [];
+        public IReadOnlyList<NewRow> Rows { get; set; } = [];
+
+        public List<Act> Acts { get; set; } = [];
 
         public int Size { get; private set; }
 

@@ -114,7 +114,8 @@ internal static class WriteOrder
         return highest;
     }
 
-    private static string Same(NewRow row, IEnumerable<string> columns) =>
+    /// <summary>An SQL condition: a stored row has the values of this one in these columns.</summary>
+    public static string Same(NewRow row, IEnumerable<string> columns) =>
         string.Join(" AND ", columns.Select(column => $"{column} = {Literal(row[column])}"));
 
     /// <summary>Hexadecimal, so that a text stays a text.</summary>

@@ -43,7 +43,7 @@ internal sealed class ChannelUndoing(ChannelReader channels, ChannelEditing edit
         CancellationToken cancel
     )
     {
-        var created = creator == scope.Person ? UndoScope.OfCreation(entries) : [];
+        var created = scope.IsOwn(creator) ? UndoScope.OfCreation(entries) : [];
         var all = (await scope.ReverseAsync(entries.Except(created), cancel)).ConvertAll(undo => undo.OrInitially(InitialOf(undo)));
         Func<UndoWork, Task> plan = work => PlanAsync(work, channel, all.FindAll(undo => undo.State == UndoState.Possible));
         var steps = all.Select(undo => undo.ToStep(plan, channel.IsReplaced ? T["Rewind.Not.Kind"] : null));

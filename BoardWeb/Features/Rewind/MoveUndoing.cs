@@ -17,7 +17,7 @@ internal sealed class MoveUndoing(PostReader posts, TopicReader topics, PostMovi
         var entries = scope.Entries.Where(IsOfMove).ToLookup(entry => entry.Subject);
         if (entries.Count == 0)
             return [];
-        var moved = await scope.Database.ReadAsync(c => PostRevisions.MovedBy(c, scope.Person, scope.First, scope.Last), cancel);
+        var moved = await scope.Database.ReadAsync(c => PostRevisions.MovedBy(c, scope.Covers("r")), cancel);
         var paths = await PostPaths.ReadAsync(posts, moved, scope.User, cancel);
         // A post that was moved several times returns to its first place.
         var first = moved.Where(paths.ContainsKey).Select(id => paths[id]).DistinctBy(path => path[^1].Id).ToLookup(path => path[0].Topic);

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Acts;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
@@ -46,6 +47,7 @@ public sealed class Rewinding(
     BoardDatabase database,
     DecisionReader decisions,
     ChangeFeed feed,
+    ActReader acts,
     IEnumerable<IUndoRule> rules
 )
 {
@@ -88,9 +90,10 @@ public sealed class Rewinding(
         // The ban of a closed account still blocks its names and addresses.
         var open = entries.FindAll(entry =>
             entry.Property == Logged
-            || (entry.Subject != person && (entry.Property == DecisionProperty.Banned || !closed.Contains(entry.Subject)))
+            || ((entry.Subject != person || entry.ById != person) && (entry.Property == DecisionProperty.Banned || !closed.Contains(entry.Subject)))
         );
-        var (scope, steps) = (new UndoScope(user, person, from, to, open, database, decisions), new List<UndoStep>());
+        var through = await acts.ThroughAsync(person, from, to, cancel);
+        var (scope, steps) = (new UndoScope(user, person, from, to, open, database, decisions) { Acts = acts, Through = through }, new List<UndoStep>());
         foreach (var rule in rules)
             steps.AddRange(await rule.ExamineAsync(scope, cancel));
         var known = steps.SelectMany(step => step.Entries, (_, entry) => entry.Id).ToHashSet();
@@ -102,7 +105,7 @@ public sealed class Rewinding(
             entry switch
             {
                 { Kind.WhyFinal: { } why } => why.ToText(),
-                _ when entry.Subject == person => T["Rewind.Not.Own"],
+                _ when entry.Subject == person && entry.ById == person => T["Rewind.Not.Own"],
                 _ when closed.Contains(entry.Subject) => T["Closing.IsClosed"],
                 _ => T["Rewind.Not.Kind"],
             };

@@ -17,7 +17,7 @@ internal sealed class TopicUndoing(TopicReader topics) : IUndoRule
         {
             var found = (await topics.FindAsync(some, scope.User, cancel)).FindAll(topic => TopicEditing.MayChange(topic, scope.User));
             var originals = await topics.OriginalsAsync(some, cancel);
-            var own = found.Where(t => t.AuthorId == scope.Person || t.State[DecisionProperty.SplitFrom]?.ById == scope.Person);
+            var own = found.Where(t => scope.IsOwn(t.AuthorId) || scope.IsOwn(t.State[DecisionProperty.SplitFrom]?.ById));
             var created = UndoScope.OfCreation(own.SelectMany(t => entries[t.Id]).Where(d => d.Property == DecisionProperty.TopicAudience));
             steps.AddRange(created.Select(entry => UndoStep.Impossible([entry], T["Rewind.Not.Created"])));
             var changed = (await scope.ReverseAsync(found.SelectMany(t => entries[t.Id]).Except(created), cancel)).ToLookup(u => u.Subject);

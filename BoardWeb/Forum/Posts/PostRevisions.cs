@@ -119,14 +119,14 @@ public static class PostRevisions
             .ToDictionary(post => Ids.Of(post.Id), post => post.Body);
 
     /// <summary>The posts that an account has moved away, from one id to another, in the order of the moves.</summary>
-    internal static List<Guid> MovedBy(DbConnection connection, Guid author, Guid first, Guid last) =>
+    /// <param name="which">An SQL condition for their revisions <c>r</c>.</param>
+    internal static List<Guid> MovedBy(DbConnection connection, string which) =>
         connection
             .QueryOnce<byte[]>(
                 $"""
-                SELECT r.post_id FROM post_revision r WHERE r.id BETWEEN 0x{first:N} AND 0x{last:N} AND r.author_id = @me
+                SELECT r.post_id FROM post_revision r WHERE {which}
                   AND r.kind = '{RevisionKind.Delete}' AND r.body <> '' AND NOT {IdMarks.IsDerived("r.id")} ORDER BY r.id
-                """,
-                author
+                """
             )
             .ConvertAll(Ids.Of);
 

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Moderation.Holds;
 using Connect.BoardWeb.Reading.Notifications;
 
 namespace Connect.BoardWeb.Pages.Frame;
@@ -54,6 +55,10 @@ internal static class CoreSections
         {
             IsFor = user => user.May(Right.ReadLog),
             Help = "/help/moderation#undoing",
+        },
+        new(SectionGroup.System, 25, "/admin/held-grants", () => T["Held.Title"])
+        {
+            Count = c => Task.FromResult(c.RequestServices.GetRequiredService<WaitingGrants>().Count?.All),
         },
         new(SectionGroup.System, 30, "/ops", () => T["OpsTitle"]) { LeadsAway = true },
     ];

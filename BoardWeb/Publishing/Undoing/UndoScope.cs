@@ -1,5 +1,6 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Acts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
@@ -25,6 +26,13 @@ public sealed record UndoScope(
     /// <summary>The rows of one transaction get their ids within this time. 1 s.</summary>
     private static readonly TimeSpan OneWrite = TimeSpan.FromSeconds(1);
 
+    private readonly HashSet<Guid> _authors = [.. Entries.Select(entry => entry.ById)];
+
+    public required ActReader Acts { get; init; }
+
+    /// <summary>The rows in the names of others that came with a token which the person made.</summary>
+    public required IReadOnlySet<Guid> Through { get; init; }
+
     public static bool AreOfOneWrite(Guid one, Guid other) => (Uuid7.TimeOf(one) - Uuid7.TimeOf(other)).Duration() < OneWrite;
 
     /// <summary>Of the entries about something that the person has created, those that came with it. No earlier state exists, and undoing
@@ -34,11 +42,14 @@ public sealed record UndoScope(
 
     /// <summary>An SQL condition: the rewind covers the row.</summary>
     /// <param name="row">The alias of a table with an <c>author_id</c>.</param>
-    public string Covers(string row) => $"{row}.id BETWEEN 0x{First:N} AND 0x{Last:N} AND {row}.author_id = 0x{Person:N}";
+    public string Covers(string row) => $"{row}.id BETWEEN 0x{First:N} AND 0x{Last:N} AND {Acts.IsBy(row, Person)}";
 
-    public PastValue ValueOf(Guid row, Guid by, string value) => new(row, by, value, by == Person && row >= First && row <= Last);
+    public PastValue ValueOf(Guid row, Guid by, string value) => new(row, by, value, (by == Person || Through.Contains(row)) && row >= First && row <= Last);
 
     /// <summary>The entries whose kinds declare one of these ways.</summary>
+    /// <summary>The person has acted as this account.</summary>
+    public bool IsOwn(Guid? account) => account == Person || (account is { } id && _authors.Contains(id));
+
     public List<Decision> With(Undo ways) => [.. Entries.Where(entry => entry.Kind is { } kind && (kind.Undo & ways) != 0)];
 
     /// <summary>One for each subject and property of these entries. What merges and corrections derive is no choice of anybody.
