@@ -85,6 +85,7 @@ internal static class CoreServices
             .AddSingleton<TopicLocks>()
             .AddSingleton<Selections>()
             .AddSingleton<DecisionUndoing>()
+            .AddSingleton<GrantConfirmation>()
             .AddSingleton<PostMoving>()
             .AddSingleton<MoveWriter>()
             .AddSingleton<MovedPlaces>()

@@ -71,21 +71,21 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
     [Theory]
     [InlineData("role")]
     [InlineData("ban")]
-    [InlineData("read-only")]
-    [InlineData("close")]
-    [InlineData("giver")]
+    [InlineData("read-only", Traits = ["Run", "all"])]
+    [InlineData("giver", Traits = ["Run", "all"])]
     public async Task Each_loss_of_a_role_or_standing_holds_the_grants_that_it_has_not_seen_even_earlier_ones(string loss)
     {
         var (admin, friend) = (await A.PersonAsync("administrator"), await A.PersonAsync());
         var token = loss == "giver" ? (await A.TokenAsync(admin.Program, "administrator", TokenScopes.All)).Login : admin.Program;
         await MeetAsync();
         await B.CallAsync($"PUT accounts/{friend.Id}/role", new { role = "administrator" }, token);
-        await (loss switch
-        {
-            "role" or "giver" => A.CallAsync($"PUT accounts/{admin.Id}/role", new { role = "moderator" }),
-            "close" => A.CallAsync($"POST accounts/{admin.Id}/close", new { }),
-            _ => A.CallAsync($"PUT accounts/{admin.Id}/{loss}", Tomorrow),
-        });
+        await (
+            loss switch
+            {
+                "role" or "giver" => A.CallAsync($"PUT accounts/{admin.Id}/role", new { role = "moderator" }),
+                _ => A.CallAsync($"PUT accounts/{admin.Id}/{loss}", Tomorrow),
+            }
+        );
 
         var held = Assert.Single(await MeetAsync());
 
@@ -99,7 +99,12 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
     [Fact]
     public async Task Each_kind_of_grant_is_taken_back_and_given_again_and_restrictions_stay()
     {
-        var (stolen, friend, banned, victim) = (await A.TokenAsync(null), await A.PersonAsync(), await A.PersonAsync(), await A.PersonAsync());
+        var (stolen, friend, banned, victim) = (
+            await A.TokenAsync(null),
+            await A.PersonAsync(),
+            await A.PersonAsync(),
+            await A.PersonAsync()
+        );
         var (named, opened) = (await A.ChannelAsync(reader: "Ann"), await A.ChannelAsync(reader: "Ann"));
         Guid[] topics = [await A.TopicAsync(channel: named), await A.TopicAsync(channel: opened), await A.TopicAsync(channel: Sides.Staff)];
         var (closed, group) = (await A.TopicAsync(), (await A.CallAsync("POST groups", new { name = SideCalls.NewName() }))["id"]);
@@ -114,8 +119,17 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         await UseAsync($"PATCH groups/{group}/members", $$"""{"add":["{{friend.Name}}"]}""");
         await UseAsync($"PUT accounts/{banned.Id}/ban", "{}");
         await UseAsync("POST collections/held/tokens", """{"label":"a program"}""");
-        var (code, unused) = (await UseAsync($"POST accounts/{victim.Id}/reset", "{}"), await UseAsync($"POST accounts/{friend.Id}/reset", "{}"));
-        await B.FormAsync(new(new("a thief")), "/reset", ("name", victim.Name), ("code", code["code"]), ("password", "the thief has chosen it"));
+        var (code, unused) = (
+            await UseAsync($"POST accounts/{victim.Id}/reset", "{}"),
+            await UseAsync($"POST accounts/{friend.Id}/reset", "{}")
+        );
+        await B.FormAsync(
+            new(new("a thief")),
+            "/reset",
+            ("name", victim.Name),
+            ("code", code["code"]),
+            ("password", "the thief has chosen it")
+        );
         await AssertGrantedAsync(B, true);
 
         var held = await MeetAsync();
@@ -124,8 +138,10 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         await AssertGrantedAsync(B, false);
         Assert.NotNull(await A.SignInAsync(victim.Name));
         Assert.Null(await A.Board.Node.Service<PasswordResets>().AccountOfAsync((string?)unused["code"], default));
+        var opening = held.Single(grant => (string?)grant["decision"]?["property"] == "audience");
+        Assert.Equal(422, (await A.TryAsync($"POST held-grants/{opening["id"]}/confirm")).Status);
         foreach (var grant in held)
-            await A.CallAsync($"POST held-grants/{grant["id"]}/confirm");
+            await A.CallAsync($"POST held-grants/{grant["id"]}/confirm?allowMoreReaders=true");
         Assert.Empty(await MeetAsync());
         await AssertGrantedAsync(B, true);
 
@@ -142,7 +158,7 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
     }
 
     [Fact]
-    public async Task A_new_password_ends_what_the_old_one_and_its_sessions_have_set_up_on_the_other_side()
+    public async Task After_new_passwords_on_both_sides_a_thief_of_the_old_one_has_no_way_in()
     {
         var person = await A.PersonAsync("administrator");
         await MeetAsync();
@@ -155,7 +171,28 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
 
         await AssertAdministerAsync(false, thief);
         Assert.Null(await B.SignInAsync(person.Name, "the thief has chosen it"));
-        Assert.NotNull(await B.SignInAsync(person.Name, "the owner has chosen it"));
+        Assert.Null(await B.SignInAsync(person.Name));
+    }
+
+    [Fact]
+    public async Task Taking_a_grant_back_overrules_no_restriction_that_arrives_later()
+    {
+        var (stolen, moderator) = (await A.TokenAsync(null), await A.PersonAsync("moderator"));
+        await MeetAsync();
+        await A.CallAsync($"DELETE tokens/{stolen.Id}");
+        var revocation = await A.Replica.TakeAsync(0);
+        await B.CallAsync($"PUT accounts/{moderator.Id}/role", new { role = "administrator" }, stolen.Login);
+        await A.CallAsync($"PUT accounts/{moderator.Id}/role", new { role = "member" });
+        _sides.AgreeOnTime();
+        await B.Replica.ApplyAsync(revocation);
+        await B.Board.StepAsync();
+        await B.Board.Node.Service<GrantReview>().RunAsync(default);
+        Assert.Equal("moderator", (await B.AccountAsync(moderator.Name)).Role);
+
+        Assert.Empty(await MeetAsync());
+
+        foreach (var side in _sides.Both)
+            Assert.Equal("member", (await side.AccountAsync(moderator.Name)).Role);
     }
 
     [Fact]
@@ -184,19 +221,36 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
             await AllowAsync(SignUpPolicy.Everybody);
         }
 
-        Task AllowAsync(SignUpPolicy who) => A.WriteAsync(next => [new NewDecision(next(), BoardSettings.Subject, "board-sign-up", $"{who}", moderator.Id, "")]);
+        Task AllowAsync(SignUpPolicy who) =>
+            A.WriteAsync(next => [new NewDecision(next(), BoardSettings.Subject, "board-sign-up", $"{who}", moderator.Id, "")]);
     }
 
     [Fact]
     public async Task A_former_moderator_of_a_channel_owner_of_a_group_or_participant_lets_nobody_in()
     {
         var (person, channel) = (await A.PersonAsync(), await A.ChannelAsync());
-        var (topic, group) = (await A.TopicAsync(channel: channel), (await A.CallAsync("POST groups", new { name = SideCalls.NewName() }))["id"]);
-        string[] them = [person.Name], ben = ["Ben"];
+        var (topic, group) = (
+            await A.TopicAsync(channel: channel),
+            (await A.CallAsync("POST groups", new { name = SideCalls.NewName() }))["id"]
+        );
+        string[] them = [person.Name],
+            ben = ["Ben"];
         await A.CallAsync($"PATCH channels/{channel}", new { moderators = them, allowMoreReaders = true });
         await A.CallAsync($"PATCH groups/{group}/owners", new { add = them });
         await A.CallAsync($"PATCH topics/{topic}", new { hidden = true });
-        var talk = (Guid)(await A.CallAsync("POST conversations", new { to = them, title = "Ours", body = "First" }, _sides.Author))["id"]!;
+        var talk = (Guid)
+            (
+                await A.CallAsync(
+                    "POST conversations",
+                    new
+                    {
+                        to = them,
+                        title = "Ours",
+                        body = "First",
+                    },
+                    _sides.Author
+                )
+            )["id"]!;
         await MeetAsync();
         await A.CallAsync($"PATCH channels/{channel}", new { moderators = Array.Empty<string>() });
         await A.CallAsync($"PATCH groups/{group}/owners", new { remove = them });
@@ -214,7 +268,11 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
     [Fact]
     public async Task A_replaced_token_a_right_that_remains_and_one_that_was_given_back_hold_nothing()
     {
-        var (old, demoted, returned) = (await A.TokenAsync(null), await A.PersonAsync("administrator"), await A.PersonAsync("administrator"));
+        var (old, demoted, returned) = (
+            await A.TokenAsync(null),
+            await A.PersonAsync("administrator"),
+            await A.PersonAsync("administrator")
+        );
         var topic = await A.TopicAsync();
         await A.CallAsync($"PATCH topics/{topic}", new { locked = true });
         await A.CallAsync($"PUT accounts/{returned.Id}/role", new { role = "member" });

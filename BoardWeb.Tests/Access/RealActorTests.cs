@@ -20,7 +20,10 @@ public sealed class RealActorTests(MariaDbStage stage, SharedSides shared) : ICl
         var sides = await shared.OnAsync(stage);
         var (board, maker) = (sides.A, SideCalls.NewName());
         var (own, friend) = (await sides.JoinAsync(maker), await board.PersonAsync());
-        var (id, other) = ((await board.AccountAsync(maker)).Id, through == "person" ? (await board.PersonAsync()).Name : SideCalls.NewName());
+        var (id, other) = (
+            (await board.AccountAsync(maker)).Id,
+            through == "person" ? (await board.PersonAsync()).Name : SideCalls.NewName()
+        );
         await board.CallAsync($"PUT accounts/{id}/role", new { role = "administrator" });
         var token = (await board.TokenAsync(own, other)).Login;
         await board.CallAsync($"PUT accounts/{(await board.AccountAsync(other)).Id}/role", new { role = "administrator" });
@@ -29,14 +32,23 @@ public sealed class RealActorTests(MariaDbStage stage, SharedSides shared) : ICl
         await board.CallAsync($"PUT posts/{post}", new { body = "A forgery" }, token);
         await board.CallAsync($"PATCH groups/{group}/members", new { add = new[] { friend.Name } }, token);
         if (through == "session")
-            await board.FormAsync((await board.SignInAsync(other, token.Token))!, $"/u/{friend.Id}?handler=role", ("role", "administrator"), ("confirmed", true));
+            await board.FormAsync(
+                (await board.SignInAsync(other, token.Token))!,
+                $"/u/{friend.Id}?handler=role",
+                ("role", "administrator"),
+                ("confirmed", true)
+            );
         else
             await board.CallAsync($"PUT accounts/{friend.Id}/role", new { role = "administrator" }, token);
 
         var entry = (await board.ListAsync("decisions"))[0];
         Assert.Equal(("role", other, maker), ((string?)entry["property"], (string?)entry["by"], (string?)entry["actor"]));
         var admin = (await board.SignInAsync("administrator", sides.Administrator.Token))!;
-        Assert.Contains($"with a token from {maker}", (await board.Board.GetAsync(admin, "/moderation/log")).Body, StringComparison.Ordinal);
+        Assert.Contains(
+            $"with a token from {maker}",
+            (await board.Board.GetAsync(admin, "/moderation/log")).Body,
+            StringComparison.Ordinal
+        );
 
         await board.CallAsync($"PUT accounts/{id}/role", new { role = "member" });
         var address = $"/admin/rewind?person={id}&since=2020-01-01T00:00";

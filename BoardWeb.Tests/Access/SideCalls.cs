@@ -33,7 +33,12 @@ internal static class SideCalls
         Assert.Single(await side.Board.Node.Service<AccountReader>().NamedAsync(name, default));
 
     /// <param name="by">Null for the first administrator.</param>
-    public static async Task<(Guid Id, Login Login)> TokenAsync(this Side side, Login? by, string? account = null, IReadOnlyList<string>? scopes = null)
+    public static async Task<(Guid Id, Login Login)> TokenAsync(
+        this Side side,
+        Login? by,
+        string? account = null,
+        IReadOnlyList<string>? scopes = null
+    )
     {
         var made = await side.CallAsync("POST tokens", new { account, scopes }, by);
         return ((Guid)made["id"]!, new(new("a token"), (string?)made["token"]));
@@ -58,7 +63,11 @@ internal static class SideCalls
     }
 
     public static (string Name, object? Value)[] HiddenFields(this Answer page) =>
-        [.. Regex.Matches(page.Body, "type=\"hidden\" name=\"(\\w+)\" value=\"([^\"]*)").Select(m => (m.Groups[1].Value, (object?)WebUtility.HtmlDecode(m.Groups[2].Value)))];
+        [
+            .. Regex
+                .Matches(page.Body, "type=\"hidden\" name=\"(\\w+)\" value=\"([^\"]*)")
+                .Select(m => (m.Groups[1].Value, (object?)WebUtility.HtmlDecode(m.Groups[2].Value))),
+        ];
 
     public static async Task<List<JsonNode>> ListAsync(this Side side, string address, Login? who = null) =>
         [.. (await side.CallAsync($"GET {address}", who: who))["items"]!.AsArray().OfType<JsonNode>()];

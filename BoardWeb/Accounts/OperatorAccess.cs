@@ -10,7 +10,13 @@ namespace Connect.BoardWeb.Accounts;
 
 /// <summary>Lets an operator with the cluster key act as the first administrator, or as a new account of that kind. It never gives a role
 /// to the account of a person, and never opens one.</summary>
-public sealed class OperatorAccess(BoardDatabase database, AccountReader accounts, BlockedIdentities blocked, WriteBatcher writes, TimeProvider time)
+public sealed class OperatorAccess(
+    BoardDatabase database,
+    AccountReader accounts,
+    BlockedIdentities blocked,
+    WriteBatcher writes,
+    TimeProvider time
+)
 {
     /// <summary>Uses a proof up, and logs that.</summary>
     /// <param name="proof">Its signature must have been checked.</param>
@@ -23,14 +29,23 @@ public sealed class OperatorAccess(BoardDatabase database, AccountReader account
             .ToList();
         var named = await accounts.NamedAsync(name, cancel) is [var first, ..] ? first : null;
         var own = founders.Find(account => account.Id == named?.Id);
-        if (proof.Administrator && own is null && (named?.Id ?? await accounts.GroupNamedAsync(name, cancel) ?? await blocked.HolderOfNameAsync(name, cancel)) is not null)
+        if (
+            proof.Administrator
+            && own is null
+            && (named?.Id ?? await accounts.GroupNamedAsync(name, cancel) ?? await blocked.HolderOfNameAsync(name, cancel)) is not null
+        )
             return (null, $"The name '{name}' is in use. With --administrator, name the first administrator or a new account.");
         var chosen = own ?? (proof.Administrator ? null : founders.Find(account => !Lacks(account).Any()));
         if (!proof.Administrator && (chosen is null || Lacks(chosen).Any()))
-            return (null, "The first administrator has lost that role, or cannot write. Add --administrator, and name it or a new account.");
+            return (
+                null,
+                "The first administrator has lost that role, or cannot write. Add --administrator, and name it or a new account."
+            );
 
         using var acting = Actor.OfJob("operator").Begin();
-        var result = await writes.WriteAsync(new(next => [.. Rows(next)], new(CoreTables.UsedCode.Name, "code_hash", proof.Signature!)) { Everywhere = true });
+        var result = await writes.WriteAsync(
+            new(next => [.. Rows(next)], new(CoreTables.UsedCode.Name, "code_hash", proof.Signature!)) { Everywhere = true }
+        );
         return result.Existing is null
             ? (await accounts.FindAsync(chosen?.Id ?? result.Ids[0], cancel), null)
             : (null, "This request was used before. Run the command again.");
@@ -41,7 +56,9 @@ public sealed class OperatorAccess(BoardDatabase database, AccountReader account
             if (chosen is null)
                 yield return new NewAccount(id, name, AccountName.KeyOf(name));
             yield return new NewRow(next(), CoreTables.UsedCode, [proof.Signature]);
-            foreach (var (property, value) in Lacks(chosen).Prepend((CredentialKinds.OperatorToken, OperatorName.Cleaned(proof.Operator) ?? "?")))
+            foreach (
+                var (property, value) in Lacks(chosen).Prepend((CredentialKinds.OperatorToken, OperatorName.Cleaned(proof.Operator) ?? "?"))
+            )
                 yield return new NewDecision(next(), id, property, value, id, "");
         }
     }

@@ -1,12 +1,21 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum.Access;
-using Connect.BoardWeb.Moderation.Holds;
+using Connect.BoardWeb.Publishing;
 using static Connect.BoardWeb.Api.ApiResponses;
 
 namespace Connect.BoardWeb.Api;
 
 /// <inheritdoc cref="HeldGrantView"/>
-public sealed record HeldGrantItem(Guid Id, string Kind, string About, string By, string Actor, DateTimeOffset At, Guid? Follows, DecisionItem? Decision)
+public sealed record HeldGrantItem(
+    Guid Id,
+    string Kind,
+    string About,
+    string By,
+    string Actor,
+    DateTimeOffset At,
+    Guid? Follows,
+    DecisionItem? Decision
+)
 {
     public static HeldGrantItem Of(HeldGrantView g) =>
         new(g.Id, g.Kind, g.About, g.By, g.Actor, g.At, g.Follows, g.Entry is null ? null : DecisionItem.Of(g.Entry));
@@ -24,8 +33,8 @@ internal static class HeldGrantEndpoints
             .WithSummary("List what was granted with a revoked right and does not count, earliest first (administrators)");
         api.MapPost("/held-grants/{id:guid}/confirm", AnswerAsync)
             .NeedsScope(TokenScopes.Administer)
-            .Changes<HeldGrantAnswered>(403, 404, 409)
-            .WithSummary("Let a held grant count, also if it adds readers (administrators)");
+            .Changes<HeldGrantAnswered>(403, 404, 409, 422)
+            .WithSummary("Let a held grant count (administrators)");
         api.MapDelete("/held-grants/{id:guid}", AnswerAsync)
             .NeedsScope(TokenScopes.Administer)
             .Changes<HeldGrantAnswered>(403, 404, 409)
@@ -42,10 +51,10 @@ internal static class HeldGrantEndpoints
         return Listed(items.Select(HeldGrantItem.Of), next?.ToString());
     }
 
-    private static async Task<IResult> AnswerAsync(Guid id, ApiCall call, GrantConfirmation grants)
+    private static async Task<IResult> AnswerAsync(Guid id, bool? allowMoreReaders, ApiCall call, GrantConfirmation grants)
     {
         var confirms = HttpMethods.IsPost(call.Http.Request.Method);
-        var outcome = await grants.AnswerAsync(call.User, [id], confirms, call.Cancel);
+        var outcome = await grants.AnswerAsync(call.User, [id], confirms, allowMoreReaders == true, call.Cancel);
         return call.Done(outcome, null, result => new HeldGrantAnswered(id, confirms, call.Node, result.Copies));
     }
 }

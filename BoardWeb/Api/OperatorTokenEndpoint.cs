@@ -26,7 +26,10 @@ internal static class OperatorTokenEndpoint
         if (!proof.IsSignedWith(keys.Current))
             return Problem(403, "This is not the cluster key of this ring. Name the right key file with --key-file.");
         if (!proof.IsRecent(time.GetUtcNow()))
-            return Problem(403, $"The clocks of the command and of {call.Node} differ by over {OperatorProof.Lifetime.TotalMinutes:0} minutes.");
+            return Problem(
+                403,
+                $"The clocks of the command and of {call.Node} differ by over {OperatorProof.Lifetime.TotalMinutes:0} minutes."
+            );
         var name = proof.Account ?? "";
         var named = await accounts.NamedAsync(name, call.Cancel) is [var first, ..] ? first : null;
         if ((AccountTokens.LabelFault(proof.Label) ?? (named is null ? AccountName.Fault(name) : null)) is { } invalid)

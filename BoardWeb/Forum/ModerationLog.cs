@@ -58,7 +58,9 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
 
     /// <summary>Those of these decisions that the log shows.</summary>
     public async Task<List<LoggedDecision>> FindAsync(Viewer viewer, List<Guid> ids, CancellationToken cancel) =>
-        ids.Count == 0 ? [] : (await ReadAsync(viewer, $"x.id IN ({string.Join(',', ids.Select(id => $"0x{id:N}"))})", null, ids.Count, cancel)).Items;
+        ids.Count == 0
+            ? []
+            : (await ReadAsync(viewer, $"x.id IN ({string.Join(',', ids.Select(id => $"0x{id:N}"))})", null, ids.Count, cancel)).Items;
 
     /// <summary>The entries of one author and of the tokens that they made, from one id to another, oldest first; null if there are more
     /// than so many.</summary>
@@ -118,7 +120,13 @@ public sealed class ModerationLog(BoardDatabase database, ChangeFeed feed, Decis
             [
                 .. rows.Take(limit)
                     .Where(r => found.ContainsKey(r.Id))
-                    .Select(r => ((LoggedDecision)Logged(found[r.Id] with { Value = (string)r.Row.value }, r.Row)) with { Maker = (string?)r.Row.maker, IsOfBoard = (long)r.Row.of_board != 0 }),
+                    .Select(r =>
+                        ((LoggedDecision)Logged(found[r.Id] with { Value = (string)r.Row.value }, r.Row)) with
+                        {
+                            Maker = (string?)r.Row.maker,
+                            IsOfBoard = (long)r.Row.of_board != 0,
+                        }
+                    ),
             ],
             rows.Count > limit ? rows[limit - 1].Id : null
         );

@@ -35,13 +35,23 @@ internal static class TokenVerb
         var create = new Command("create", "Create a token for the board's API. It is shown only once.") { account, label, administrator };
         var options = RingTargetOptions.AddTo(create);
         var board = BoardTargetOptions.AddTo(create, options);
-        Examples.Add(create, ("./connect token create --account alice --label 'backup script'", "create and print a token"), ("./connect token create --account administrator", "replace a lost token, on any node"));
+        Examples.Add(
+            create,
+            ("./connect token create --account alice --label 'backup script'", "create and print a token"),
+            ("./connect token create --account administrator", "replace a lost token, on any node")
+        );
         create.SetAction(
             async (parse, cancel) =>
             {
                 if (parse.GetValue(administrator) && board.NamesFile(parse))
                     throw new UsageException("--administrator uses the cluster key. Leave out --token-file.");
-                var wanted = new OperatorProof(parse.GetValue(account), parse.GetValue(label), parse.GetValue(administrator), OperatorName.OfThisProcess, At: 0);
+                var wanted = new OperatorProof(
+                    parse.GetValue(account),
+                    parse.GetValue(label),
+                    parse.GetValue(administrator),
+                    OperatorName.OfThisProcess,
+                    At: 0
+                );
                 var answer = await WithTokenAsync(parse, board, wanted, cancel)
                     ?? await WithKeyAsync(options.Connect(parse).KeyFile, await board.UrlAsync(parse, cancel), wanted, cancel);
                 if (options.Json(parse))
@@ -55,7 +65,12 @@ internal static class TokenVerb
     }
 
     /// <summary>Null if the cluster key is needed: the usual file is missing, or its token no longer administers.</summary>
-    private static async Task<JsonNode?> WithTokenAsync(ParseResult parse, BoardTargetOptions board, OperatorProof wanted, CancellationToken cancel)
+    private static async Task<JsonNode?> WithTokenAsync(
+        ParseResult parse,
+        BoardTargetOptions board,
+        OperatorProof wanted,
+        CancellationToken cancel
+    )
     {
         if (wanted.Administrator || !(board.NamesFile(parse) || File.Exists(board.FileOf(parse))))
             return null;

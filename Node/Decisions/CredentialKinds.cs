@@ -37,8 +37,18 @@ public static class CredentialKinds
                 NeedsRelease = _ => true,
             },
             new(OperatorToken, Right.Operate, Values.Text) { Log = d => Line.Of("Log.OperatorToken", d.Value), Undo = Undo.Never },
-new(HeldGrant, Right.ConfirmGrants, Values.Text) { Log = d => d.Value switch { "confirmed" => Line.About("Log.GrantConfirmed"), "discarded" => Line.About("Log.GrantDiscarded"), _ => Line.About("Log.GrantHeld"), }, Undo = Undo.Never },
-new(ImportedSignIn, Right.Import, Values.Text)
+            new(HeldGrant, Right.ConfirmGrants, Values.Text)
+            {
+                Log = d =>
+                    d.Value switch
+                    {
+                        "confirmed" => Line.About("Log.GrantConfirmed"),
+                        "discarded" => Line.About("Log.GrantDiscarded"),
+                        _ => Line.About("Log.GrantHeld"),
+                    },
+                Undo = Undo.Never,
+            },
+            new(ImportedSignIn, Right.Import, Values.Text)
             {
                 Log = d => d.Subject == d.Author ? Line.Of("Log.ImportedSignIns") : Line.About("Log.ImportedSignIn"),
                 Undo = Undo.Never,

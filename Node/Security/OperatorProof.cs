@@ -25,5 +25,7 @@ public sealed record OperatorProof(string? Account, string? Label, bool Administ
     private static byte[] Bytes(params object?[] values) => JsonSerializer.SerializeToUtf8Bytes(values);
 
     private string SignatureOf(byte[] key) =>
-        Convert.ToHexStringLower(HMACSHA256.HashData(ClusterKeys.Derive(key, "operator-token"), Bytes(Account, Label, Administrator, Operator, At)));
+        Convert.ToHexStringLower(
+            HMACSHA256.HashData(ClusterKeys.Derive(key, "operator-token"), Bytes(Account, Label, Administrator, Operator, At))
+        );
 }

@@ -68,7 +68,10 @@ public abstract class RevokedRightStories(TestRing ring)
     private async Task AllAnswerAsync(JsonNode token, HttpStatusCode status)
     {
         foreach (var node in ring.Names)
-            await Eventually.RowsAsync(async () => (await CallAsync(node, token, HttpMethod.Get, "held-grants")).Status == status, () => $"{node} does not answer {status}");
+            await Eventually.RowsAsync(
+                async () => (await CallAsync(node, token, HttpMethod.Get, "held-grants")).Status == status,
+                () => $"{node} does not answer {status}"
+            );
     }
 
     private async Task<(HttpStatusCode Status, JsonNode Body)> CallAsync(string node, JsonNode token, HttpMethod method, string path)

@@ -65,7 +65,13 @@ public sealed class DeletionRuleTests
     {
         var others = members
             .Split(' ')
-            .Select(state => Member(state == "behind" ? 99 : 100) with { Serves = state != "resyncs", Lacks = state == "has" ? [] : [Key] });
+            .Select(state =>
+                Member(state == "behind" ? 99 : 100) with
+                {
+                    Serves = state != "resyncs",
+                    Lacks = state == "has" ? [] : [Key],
+                }
+            );
         Assert.Equal(isLost, DeletionRule.LostByOthers([Key], UpTo(100), others)?.Contains(Key));
     }
 

@@ -75,7 +75,13 @@ public sealed class Heartbeats(
             _worked = await BeatAsync(stoppingToken);
             // Without the feed, no permission can be checked, so posts fail too.
             var stuck = _worked && feed.Fault is { } fault ? new HeartbeatFault($"New rows cannot be read: {fault}", 0) : null;
-            var report = Report with { CannotWrite = Report.CannotWrite ?? stuck, FailingJobs = jobs.Lasting, Overload = overload.Report, HeldGrants = grants.Count };
+            var report = Report with
+            {
+                CannotWrite = Report.CannotWrite ?? stuck,
+                FailingJobs = jobs.Lasting,
+                Overload = overload.Report,
+                HeldGrants = grants.Count,
+            };
             if (_sending.IsCompleted)
                 _sending = SendAsync(report, stoppingToken);
             await (_worked ? time.NextTickAsync(HeartbeatReport.Every, stoppingToken) : Task.Delay(EveryWhileFailing, time, stoppingToken));

@@ -46,7 +46,10 @@ public sealed record Act(NewRow Row)
     /// <summary>The row can end a right with which others are given.</summary>
     public bool Takes { get; init; }
 
-    /// <summary>Counts the writes of its origin that give or take. Unlike ids, it depends on no clock.</summary>
+    /// <summary>It needs a turn, and what its node had seen.</summary>
+    public bool ChangesRights => Gives || Takes || Role == Holding;
+
+    /// <summary>Counts the writes of its origin that change rights. Unlike ids, it depends on no clock.</summary>
     public long Turn { get; init; }
 
     /// <summary>The highest turn that the node had of each origin, its own included.</summary>
@@ -74,7 +77,11 @@ public sealed record Act(NewRow Row)
     /// <summary>The <see cref="Credential"/> of a row that begins or ends a session.</summary>
     public static Guid SessionOf(NewRow row)
     {
-        var began = Math.Clamp(Convert.ToInt64(row["began_at"], CultureInfo.InvariantCulture), 0, Uuid7.LatestTime.ToUnixTimeMilliseconds());
+        var began = Math.Clamp(
+            Convert.ToInt64(row["began_at"], CultureInfo.InvariantCulture),
+            0,
+            Uuid7.LatestTime.ToUnixTimeMilliseconds()
+        );
         return Uuid7.LowestAt(DateTimeOffset.FromUnixTimeMilliseconds(began));
     }
 
@@ -84,7 +91,11 @@ public sealed record Act(NewRow Row)
     public NewRow ToRow(Guid id)
     {
         var seen = string.Join(' ', Seen.Select(turn => $"{turn.Key}:{turn.Value}"));
-        return new(id, CoreTables.Act, [Row.Table.Name, Row.Id, Account, Credential, Maker, Source, Role, Subject, Gives, Takes, Turn, seen]);
+        return new(
+            id,
+            CoreTables.Act,
+            [Row.Table.Name, Row.Id, Account, Credential, Maker, Source, Role, Subject, Gives, Takes, Turn, seen]
+        );
     }
 }
 

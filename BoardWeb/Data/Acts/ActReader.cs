@@ -1,8 +1,10 @@
 using System.Data.Common;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Database;
+using Connect.Node.Ring;
 using Connect.Node.Tables;
 using Dapper;
 
@@ -11,7 +13,11 @@ namespace Connect.BoardWeb.Data.Acts;
 /// <summary>A row among those that replace each other.</summary>
 /// <param name="Act">Null if it has none.</param>
 /// <param name="WasHeld">It was granted with a revoked right. A confirmation writes another row.</param>
-public sealed record PastRow(NewRow Row, Act? Act, bool WasHeld);
+public sealed record PastRow(NewRow Row, Act? Act, bool WasHeld)
+{
+    /// <summary>Somebody with the right has chosen it: it is no held grant, and does not take one back.</summary>
+    public bool IsChosen => !WasHeld && Act?.Role != Act.Holding;
+}
 
 /// <summary>Reads acts with their rows. An act whose row is missing is left out.</summary>
 public sealed class ActReader(BoardDatabase database, ChangeFeed feed)
@@ -55,9 +61,33 @@ public sealed class ActReader(BoardDatabase database, ChangeFeed feed)
     public Task<List<Act>> BetweenAsync(long origin, long after, long last, CancellationToken cancel) =>
         ReadAsync($"a.node = {origin} AND a.turn > {after} AND a.turn <= {last} AND (a.takes OR {IsUnjudged})", cancel);
 
+    /// <summary>Those of the same acts from whose subjects the board has taken a row of that table back.</summary>
+    public Task<List<Act>> NearHoldsAsync(long origin, long after, long last, CancellationToken cancel) =>
+        ReadAsync(
+            $"""
+            a.node = {origin} AND a.turn > {after} AND a.turn <= {last} AND EXISTS (SELECT 1 FROM act b FORCE INDEX (by_account)
+              WHERE b.account_id IS NULL AND b.acted_as = '{Act.Holding}' AND b.table_name = a.table_name AND b.subject_id <=> a.subject_id)
+            """,
+            cancel
+        );
+
+    /// <summary>Null if no grant waits for an administrator.</summary>
+    public async Task<HeldGrantCount?> CountWaitingAsync(CancellationToken cancel)
+    {
+        var sql = $"""
+            SELECT COUNT(*), COUNT(IF(a.acted_as IN ('{Roles.Moderator}', '{Roles.Administrator}'), 1, NULL))
+            FROM held_grant h JOIN act a ON a.id = h.act_id WHERE h.state = '{NewHold.Held}' AND {Holds.IsLatest("h")}
+            """;
+        var (all, ofStaff) = Exist ? await database.ReadAsync(c => c.QuerySingle<(int, int)>(sql), cancel) : default;
+        return all == 0 ? null : new(all, ofStaff);
+    }
+
     /// <summary>The first stored turn of an origin after this one; null if there is none.</summary>
     public Task<long?> TurnAfterAsync(long origin, long turn, CancellationToken cancel) =>
-        database.ReadAsync(c => c.ExecuteScalar<long?>("SELECT MIN(turn) FROM act WHERE node = @origin AND turn > @turn", new { origin, turn }), cancel);
+        database.ReadAsync(
+            c => c.ExecuteScalar<long?>("SELECT MIN(turn) FROM act WHERE node = @origin AND turn > @turn", new { origin, turn }),
+            cancel
+        );
 
     public Task<List<Act>> FindAsync(IEnumerable<Guid> ids, CancellationToken cancel) => AmongAsync("a.id", ids, "TRUE", cancel);
 
@@ -146,7 +176,8 @@ public sealed class ActReader(BoardDatabase database, ChangeFeed feed)
     private List<Act> Views(DbConnection connection, Dictionary<Guid, long> origins) =>
         [
             .. from act in Rows(connection, CoreTables.Act, $"id IN ({ListOf(origins.Keys)})")
-            join table in CoreTables.All.Where(table => table != CoreTables.Heartbeat && feed.Has(table)) on act["table_name"] as string equals table.Name
+            join table in CoreTables.All.Where(table => table != CoreTables.Heartbeat && feed.Has(table))
+                on act["table_name"] as string equals table.Name
             group act by table into acts
             let rows = Rows(connection, acts.Key, $"id IN ({ListOf(acts.Select(act => act.IdIn("row_id")))})").ToLookup(row => row.Id)
             from act in acts

@@ -35,7 +35,7 @@ internal static class ActRecording
         {
             var act = WithEffect(Plain(actor, row, use), created);
             act = act with { Gives = act.Gives && act.Account is not null, Takes = act.Takes && !row.IsImported };
-            if (act.Gives || act.Takes || actor.Job == Act.Holding || row is NewHold || NamesMaker(actor, row))
+            if (act.ChangesRights || row is NewHold || NamesMaker(actor, row))
                 acts.Add(act);
         }
         return acts;
@@ -43,7 +43,9 @@ internal static class ActRecording
 
     /// <summary>People often hand access on, and then give up their own through another node. That node must have seen the grant.</summary>
     public static bool MustSpread(Act act) =>
-        act is { Gives: true, Credential: not null, Row.IsImported: false } and ({ Kind: "api_token" } or { Kind: AccountKinds.Role, Value: Roles.Administrator });
+        act
+            is { Gives: true, Credential: not null, Row.IsImported: false }
+                and ({ Kind: "api_token" } or { Kind: AccountKinds.Role, Value: Roles.Administrator });
 
     /// <summary>The highest turn of each origin on this server. Those that cannot be counted on are from no board.</summary>
     public static Dictionary<long, long> Turns(DbConnection connection) =>
@@ -58,7 +60,12 @@ internal static class ActRecording
     private static Act Plain(Actor actor, NewRow row, NewDecision? use)
     {
         if (use is not null)
-            return new(row) { Account = use.Author, Credential = use.Subject, Source = Act.Anybody };
+            return new(row)
+            {
+                Account = use.Author,
+                Credential = use.Subject,
+                Source = Act.Anybody,
+            };
         return new(row)
         {
             Account = actor.Account,
@@ -82,7 +89,12 @@ internal static class ActRecording
         {
             "decision" => OfDecision(act, created),
             "api_token" => OfAccount(gives: true),
-            "api_token_grant" when !IsNew("token_id") => act with { Subject = row.IdIn("token_id"), Gives = row["scopes"] is not "", Takes = row["scopes"] is "" },
+            "api_token_grant" when !IsNew("token_id") => act with
+            {
+                Subject = row.IdIn("token_id"),
+                Gives = row["scopes"] is not "",
+                Takes = row["scopes"] is "",
+            },
             "login_key" or "second_factor" or "mail_address" or "passkey" or "external_login" => OfAccount(gives: !IsNew("account_id")),
             "begun_session" => OfAccount(gives: true) with { Account = row.IdIn("account_id"), Credential = Act.SessionOf(row) },
             "ended_session" => act with { Subject = Act.SessionOf(row), Takes = true },
@@ -101,7 +113,12 @@ internal static class ActRecording
     private static Act OfDecision(Act act, HashSet<Guid> created)
     {
         var (subject, kind, value) = (act.Row.IdIn("subject_id"), DecisionKinds.Of(act.Kind), act.Value);
-        if (kind is null || (created.Contains(subject) && (kind.Name, value) is not ((AccountKinds.Role, not Roles.Reader) or (EntryKinds.Invitation, _))))
+        if (
+            kind is null
+            || (
+                created.Contains(subject) && (kind.Name, value) is not ((AccountKinds.Role, not Roles.Reader) or (EntryKinds.Invitation, _))
+            )
+        )
             return act;
         return act with
         {

@@ -41,5 +41,6 @@ public record NewRow
     public bool Is(string flag) => Convert.ToBoolean(this[flag], CultureInfo.InvariantCulture);
 
     /// <summary>A row with the same id, and another value in one column.</summary>
-    public NewRow With(string column, object? value) => new(Id, Table, [.. Table.Columns.Select(c => c.Name == column ? value : this[c.Name])]);
+    public NewRow With(string column, object? value) =>
+        new(Id, Table, [.. Table.Columns.Select(c => c.Name == column ? value : this[c.Name])]);
 }

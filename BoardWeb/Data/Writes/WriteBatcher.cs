@@ -300,12 +300,14 @@ public sealed class WriteBatcher : IHostedService, IDisposable
     /// <summary>Adds the rows of the acts. Those that give or take need one query for what this node has seen.</summary>
     private async Task RecordActsAsync(List<Pending> batch)
     {
-        var counted = batch.FindAll(pending => pending.Acts.Exists(act => act.Gives || act.Takes));
+        var counted = batch.FindAll(pending => pending.Acts.Exists(act => act.ChangesRights));
         var (origin, seen) = (0L, new Dictionary<long, long>());
         try
         {
             if (counted.Count > 0)
-                (origin, seen) = await ReadAsync(c => (Origin ?? (c == _connection ? _server! : LocalServer.Ask(c, _database.Engine)).ServerId, ActRecording.Turns(c)));
+                (origin, seen) = await ReadAsync(c =>
+                    (Origin ?? (c == _connection ? _server! : LocalServer.Ask(c, _database.Engine)).ServerId, ActRecording.Turns(c))
+                );
         }
         catch (Exception e)
         {
@@ -317,7 +319,7 @@ public sealed class WriteBatcher : IHostedService, IDisposable
         {
             if (counted.Contains(pending))
                 seen[origin] = seen.GetValueOrDefault(origin) + 1;
-            var acts = pending.Acts.Select(act => act.Gives || act.Takes ? act with { Turn = seen[origin], Seen = seen } : act);
+            var acts = pending.Acts.Select(act => act.ChangesRights ? act with { Turn = seen[origin], Seen = seen } : act);
             pending.Rows = [.. pending.Rows, .. acts.Select(act => act.ToRow(_ids.Next()))];
         }
     }

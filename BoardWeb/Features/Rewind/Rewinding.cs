@@ -90,10 +90,16 @@ public sealed class Rewinding(
         // The ban of a closed account still blocks its names and addresses.
         var open = entries.FindAll(entry =>
             entry.Property == Logged
-            || ((entry.Subject != person || entry.ById != person) && (entry.Property == DecisionProperty.Banned || !closed.Contains(entry.Subject)))
+            || (
+                (entry.Subject != person || entry.ById != person)
+                && (entry.Property == DecisionProperty.Banned || !closed.Contains(entry.Subject))
+            )
         );
         var through = await acts.ThroughAsync(person, from, to, cancel);
-        var (scope, steps) = (new UndoScope(user, person, from, to, open, database, decisions) { Acts = acts, Through = through }, new List<UndoStep>());
+        var (scope, steps) = (
+            new UndoScope(user, person, from, to, open, database, decisions) { Acts = acts, Through = through },
+            new List<UndoStep>()
+        );
         foreach (var rule in rules)
             steps.AddRange(await rule.ExamineAsync(scope, cancel));
         var known = steps.SelectMany(step => step.Entries, (_, entry) => entry.Id).ToHashSet();

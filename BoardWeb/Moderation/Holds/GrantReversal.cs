@@ -15,7 +15,13 @@ namespace Connect.BoardWeb.Moderation.Holds;
 
 /// <summary>Makes the rows that take a grant back, and those that give it again. They are ordinary rows, so all readers and earlier
 /// releases follow them. The caller gives them their ids.</summary>
-public sealed class GrantReversal(ActReader acts, TopicReader topics, ChannelReader channels, BoardSettingsReader settings, TimeProvider time)
+public sealed class GrantReversal(
+    ActReader acts,
+    TopicReader topics,
+    ChannelReader channels,
+    BoardSettingsReader settings,
+    TimeProvider time
+)
 {
     /// <summary>People simply repeat these. And administrators must not learn who is in a conversation.</summary>
     public static bool IsFinal(Act grant) => grant.Kind is "begun_session" or "participant" or CredentialKinds.Reset;
@@ -37,12 +43,22 @@ public sealed class GrantReversal(ActReader acts, TopicReader topics, ChannelRea
             return history.LastOrDefault()?.Row["scopes"] is "" ? [] : [row.With("scopes", "")];
         if (grant.Kind == EntryKinds.InvitationUsed)
             return settings.Current.SignUp == SignUpPolicy.Everybody ? null : await UninviteAsync(row, history, cancel);
-        var before = history.LastOrDefault(past => RowOrder.IsAfter(row.Id, past.Row.Id) && !past.WasHeld && !held.Contains(past.Row.Id))?.Row;
+        var before = history
+            .LastOrDefault(past => RowOrder.IsAfter(row.Id, past.Row.Id) && past.IsChosen && !held.Contains(past.Row.Id))
+            ?.Row;
         var earlier = row.Table == CoreTables.Decision ? await EarlierDecisionAsync(grant, before, cancel) : Earlier(row, before);
         if (earlier is null)
             return null;
-        if (history.Exists(past => RowOrder.IsAfter(past.Row.Id, row.Id)))
+        if (IsReplaced(row, history))
             return [];
+        // Two new passwords have ended each other's sessions. Either can be a thief's, who also knows the old one.
+        if (
+            row.Table == CoreTables.LoginKey
+            && history.Exists(past =>
+                (past.WasHeld || held.Contains(past.Row.Id)) && past.Act is { } other && !other.Saw(grant) && !grant.Saw(other)
+            )
+        )
+            return [row.With("password_hash", "")];
         // Each new role ends a refusal.
         var refusal = grant.Kind == AccountKinds.Role ? await LatestAsync(row, AccountKinds.Refused, cancel) : null;
         return refusal is not null && RowOrder.IsAfter(refusal.Id, before?.Id ?? Guid.Empty) ? [earlier, refusal] : WithLogEntry(earlier);
@@ -53,19 +69,43 @@ public sealed class GrantReversal(ActReader acts, TopicReader topics, ChannelRea
     public async Task<List<NewRow>?> GiveAgainAsync(Act grant, Guid by, CancellationToken cancel)
     {
         var row = StateOf(grant);
-        if (row.Table.Key.Count == 0 || await acts.HistoryAsync(row, cancel) is not [var first, ..] history || history[^1].Act?.Role != Act.Holding)
+        if (
+            row.Table.Key.Count == 0
+            || await acts.HistoryAsync(row, cancel) is not [var first, ..] history
+            || history[^1].Act?.Role != Act.Holding
+        )
+            return null;
+        if (IsReplaced(row, history.FindAll(past => past.Act is { Role: not "" } || row.Table == CoreTables.LoginKey)))
             return null;
         if (grant.Row.Table == CoreTables.ApiToken && first.Row["scopes"] is not "")
             return [first.Row];
         return WithLogEntry(row.Table.Columns.Any(column => column.Name == "author_id") ? row.With("author_id", by) : row);
     }
 
+    /// <summary>The last choice for the key of a row, if the board took a grant back before that choice had arrived; else nothing.</summary>
+    public async Task<List<NewRow>> OverruledAsync(NewRow row, CancellationToken cancel) =>
+        await acts.HistoryAsync(row, cancel) is [.., { Act: { Role: Act.Holding } last }] history
+        && history.FindLast(past => past.IsChosen)?.Act is { } chosen
+        && !last.Saw(chosen)
+            ? WithLogEntry(chosen.Row)
+            : [];
+
+    private static bool IsReplaced(NewRow row, List<PastRow> history) =>
+        history.Exists(past => past.IsChosen && RowOrder.IsAfter(past.Row.Id, row.Id));
+
     /// <summary>The grant as a row that a later one can replace.</summary>
     private static NewRow StateOf(Act grant) =>
         grant.Kind switch
         {
             "api_token" => new NewApiTokenGrant(grant.Row.Id, grant.Row.Id, TokenScopes.Unrestricted),
-            EntryKinds.InvitationUsed when grant.Row.IdIn("author_id") is var account => new NewDecision(grant.Row.Id, account, AccountKinds.Role, Roles.Member, account, ""),
+            EntryKinds.InvitationUsed when grant.Row.IdIn("author_id") is var account => new NewDecision(
+                grant.Row.Id,
+                account,
+                AccountKinds.Role,
+                Roles.Member,
+                account,
+                ""
+            ),
             _ => grant.Row,
         };
 
@@ -122,11 +162,18 @@ public sealed class GrantReversal(ActReader acts, TopicReader topics, ChannelRea
         if (!(await topics.OriginalsAsync([subject], cancel)).TryGetValue(subject, out var topic))
             return null;
         var source = DecisionProperty.ChannelOf((string?)before?["value"], topic.Channel);
-        var (from, to) = (await AudienceAsync(source), await AudienceAsync(DecisionProperty.ChannelOf(grant.Value, topic.Channel)));
-        return from > to || (from, to) is (Audience.People, Audience.People) ? earlier.With("value", DecisionProperty.IdText(source)) : null;
+        var target = DecisionProperty.ChannelOf(grant.Value, topic.Channel);
+        var (from, to) = (await AudienceAsync(source), await AudienceAsync(target));
+        var newModerators = (await ChannelModerators.NamedAsync(channels, target, cancel)).Except(
+            await ChannelModerators.NamedAsync(channels, source, cancel)
+        );
+        return from > to || (from == to && (to == Audience.People || newModerators.Any()))
+            ? earlier.With("value", DecisionProperty.IdText(source))
+            : null;
 
         string Meaning(NewRow row) => row.IdIn("author_id") == subject ? values.IfOwn((string)row["value"]!) : (string)row["value"]!;
 
-        async Task<Audience> AudienceAsync(Guid id) => (await channels.FindAsync(id, Viewer.Staff, cancel))?.Audience ?? Audience.Moderators;
+        async Task<Audience> AudienceAsync(Guid id) =>
+            (await channels.FindAsync(id, Viewer.Staff, cancel))?.Audience ?? Audience.Moderators;
     }
 }

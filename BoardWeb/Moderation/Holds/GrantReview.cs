@@ -1,7 +1,6 @@
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Acts;
 using Connect.BoardWeb.Data.Changes;
-using Connect.BoardWeb.Data.Decisions;
-using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Jobs;
 using Connect.BoardWeb.Data.Writes;
 using Connect.Node.Ring;
@@ -18,7 +17,14 @@ public sealed class WaitingGrants
 
 /// <summary>Examines new acts, and holds back what was granted with a revoked right. Every node does so, because the same rows twice do
 /// no harm. Thread-safe.</summary>
-public sealed class GrantReview(ActReader acts, HoldSearch search, HeldGrants held, WaitingGrants reported, ChangeFeed feed, TimeProvider time) : IDisposable
+public sealed class GrantReview(
+    ActReader acts,
+    HoldSearch search,
+    HeldGrants held,
+    WaitingGrants reported,
+    ChangeFeed feed,
+    TimeProvider time
+) : IDisposable
 {
     /// <summary>After a start or a repair, so many of the last turns of each origin are examined again. It is enough that either the grant
     /// or the revocation is among them.</summary>
@@ -43,12 +49,14 @@ public sealed class GrantReview(ActReader acts, HoldSearch search, HeldGrants he
     public static void Add(IServiceCollection services)
     {
         services.AddSingleton<ActReader>().AddSingleton<GrantReversal>().AddSingleton<HoldSearch>().AddSingleton<HeldGrants>();
-        services.AddSingleton<GrantReview>().AddSingleton<WaitingGrants>().AddSingleton<GrantConfirmation>().AddJobs<GrantWatch>();
+        services.AddSingleton<GrantReview>().AddSingleton<WaitingGrants>().AddJobs<GrantWatch>();
     }
 
     /// <summary>Must run before authentication. Otherwise a program could stay ahead, by making each token with the one before.</summary>
     public Task DelayAsync(HttpContext context, RequestDelegate next) =>
-        Interlocked.Read(ref _heldAt) is not 0 and var at && time.GetElapsedTime(at) < Alert && !context.Request.Path.StartsWithSegments("/health")
+        Interlocked.Read(ref _heldAt) is not 0 and var at
+        && time.GetElapsedTime(at) < Alert
+        && !context.Request.Path.StartsWithSegments("/health")
             ? AfterReviewAsync(context, next)
             : next(context);
 
@@ -66,9 +74,8 @@ public sealed class GrantReview(ActReader acts, HoldSearch search, HeldGrants he
             var version = feed.Versions.Now;
             while (acts.Exist && await ExamineAsync(cancel))
                 await feed.LatestAsync(cancel);
-            var waiting = await held.WithoutReplacedAsync(cancel);
-            var ofStaff = waiting.Count(each => each.Grant.Role is Roles.Moderator or Roles.Administrator);
-            reported.Count = waiting.Count == 0 ? null : new(waiting.Count, ofStaff);
+            await held.DiscardReplacedAsync(cancel);
+            reported.Count = await acts.CountWaitingAsync(cancel);
             Interlocked.Exchange(ref _version, version);
         }
         finally
@@ -104,6 +111,7 @@ public sealed class GrantReview(ActReader acts, HoldSearch search, HeldGrants he
                 if (holds.Count > 0 || (!isRepeated && arrived.Exists(act => act.Role == Act.Holding)))
                     Interlocked.Exchange(ref _heldAt, time.GetTimestamp());
                 await held.HoldAsync(holds);
+                await held.KeepChoicesAsync(await acts.NearHoldsAsync(origin, after, end, cancel), cancel);
                 hasHeld |= holds.Count > 0;
                 _examined[origin] = end;
             }

@@ -12,7 +12,7 @@ public sealed record HeldGrant(Act Grant, Guid Cause);
 /// <summary>Reads and writes the state of held grants.</summary>
 public sealed class HeldGrants(ActReader acts, GrantReversal reversal, WriteBatcher writes)
 {
-    /// <summary>The number of grants in one write, on one page, and in the count of <c>status</c>.</summary>
+    /// <summary>The number of grants in one write.</summary>
     public const int AtOnce = 100;
 
     /// <summary>The earliest first.</summary>
@@ -24,18 +24,28 @@ public sealed class HeldGrants(ActReader acts, GrantReversal reversal, WriteBatc
         return [.. waiting.Join(found, each => each.Act, act => act.Id, (each, act) => new HeldGrant(act, each.Cause))];
     }
 
-    /// <summary>The first grants that wait. It discards those on which somebody has decided in the usual way.</summary>
-    internal async Task<List<HeldGrant>> WithoutReplacedAsync(CancellationToken cancel)
+    /// <summary>Of the first grants that wait, it discards those on which somebody has decided in the usual way, and those whose rows an
+    /// operator has deleted.</summary>
+    internal async Task DiscardReplacedAsync(CancellationToken cancel)
     {
-        var (waiting, replaced) = (new List<HeldGrant>(), new List<HeldGrant>());
-        foreach (var each in await WaitingAsync(Guid.Empty, AtOnce, cancel))
-            if (await reversal.GiveAgainAsync(each.Grant, Guid.Empty, cancel) is not null)
-                waiting.Add(each);
-            else if (await acts.StateOfAsync(each.Grant.Row.Id, cancel) == NewHold.Held)
+        var replaced = new List<(Guid Act, Guid Cause)>();
+        foreach (var each in await acts.WaitingAsync(Guid.Empty, AtOnce, cancel))
+            if (
+                await acts.FindAsync([each.Act], cancel) is not [var grant]
+                || await reversal.GiveAgainAsync(grant, Guid.Empty, cancel) is null
+            )
                 replaced.Add(each);
-        if (replaced.Count > 0)
-            await writes.WriteAsync(new(next => [.. replaced.Select(each => new NewHold(next(), each.Grant.Id, NewHold.Discarded, each.Cause))]));
-        return waiting;
+        // A confirmation can have arrived meanwhile.
+        if (replaced.Count > 0 && replaced.Intersect(await acts.WaitingAsync(Guid.Empty, AtOnce, cancel)).ToList() is [_, ..] left)
+            await writes.WriteAsync(new(next => [.. left.Select(each => new NewHold(next(), each.Act, NewHold.Discarded, each.Cause))]));
+    }
+
+    /// <summary>Writes again what people have chosen for the keys of these acts, if the board has overruled it without knowing.</summary>
+    internal async Task KeepChoicesAsync(List<Act> arrived, CancellationToken cancel)
+    {
+        foreach (var act in arrived.Where(act => act.Row.Table.Key.Count > 0 && act.Row.Table != CoreTables.HeldGrant))
+            if (await reversal.OverruledAsync(act.Row, cancel) is [_, ..] rows)
+                await writes.WriteAsync(new(next => [.. rows.Select(row => Numbered(next(), row, Act.HoldingReason))]));
     }
 
     internal async Task HoldAsync(List<Hold> holds)
@@ -67,7 +77,8 @@ public sealed class HeldGrants(ActReader acts, GrantReversal reversal, WriteBatc
                 [
                     .. rows.Select(row => Numbered(next(), row, "")),
                     .. grants.Select(each => new NewHold(next(), each.Grant.Id, state, each.Cause)),
-                    .. AccountsOf(grants.Select(each => each.Grant)).Select(account => new NewDecision(next(), account, CredentialKinds.HeldGrant, state, by, "")),
+                    .. AccountsOf(grants.Select(each => each.Grant))
+                        .Select(account => new NewDecision(next(), account, CredentialKinds.HeldGrant, state, by, "")),
                 ]
             )
             {

@@ -18,7 +18,10 @@ public static class HoldRule
             return false;
         // A node that has a revocation can accept the right for another moment. Such a grant is found only if it names the right exactly.
         var isBeside = !grant.Saw(revocation);
-        var (isOwn, isGiven) = (revocation.Subject == grant.Account, revocation.Subject == grant.Maker || revocation.Subject == grant.Source);
+        var (isOwn, isGiven) = (
+            revocation.Subject == grant.Account,
+            revocation.Subject == grant.Maker || revocation.Subject == grant.Source
+        );
         var usesStanding = isOwn && !IsPersonal(grant) && Rank(grant.Role) >= Rank(Roles.Member);
         return revocation.Kind switch
         {
@@ -64,12 +67,10 @@ public static class HoldRule
     }
 
     /// <summary>The holder of a credential has used it and then ended it, as when a token is replaced, or the other way round within a
-    /// request. And of two new passwords that end each other's sessions the earlier one counts, or the old one would return.</summary>
+    /// request.</summary>
     private static bool IsInOrder(Act revocation, Act grant)
     {
         var isEarlier = RowOrder.IsAfter(revocation.Id, grant.Id);
-        if (isEarlier && revocation.Kind == CredentialKinds.SignedOut && grant.Kind is "login_key" or "second_factor")
-            return true;
         var isSameHolder = grant.Credential is not null && (grant.Account, grant.Credential) == (revocation.Account, revocation.Credential);
         return isSameHolder && (isEarlier || (grant.Origin == revocation.Origin && SessionStart(grant) is not null));
     }

@@ -20,7 +20,10 @@ public sealed class HoldSearch(ActReader acts, GrantReversal reversal, AccountCa
     public async Task<List<Hold>> FindAsync(List<Act> arrived, CancellationToken cancel)
     {
         var doubts = new PriorityQueue<(Act Grant, Act Cause), Guid>();
-        var grants = arrived.Where(act => act.Gives).SelectMany(act => act.Basis, (act, basis) => (act, basis)).ToLookup(x => x.basis, x => x.act);
+        var grants = arrived
+            .Where(act => act.Gives)
+            .SelectMany(act => act.Basis, (act, basis) => (act, basis))
+            .ToLookup(x => x.basis, x => x.act);
         foreach (var revocation in await acts.TakingFromAsync(grants.Select(of => of.Key), cancel))
             Doubt(await EndedAsync(revocation, [.. grants[revocation.Subject!.Value]], cancel));
         foreach (var revocation in arrived.Where(act => act.Takes))
@@ -33,7 +36,11 @@ public sealed class HoldSearch(ActReader acts, GrantReversal reversal, AccountCa
         {
             var (grant, key) = (doubt.Grant, (doubt.Grant.Subject, doubt.Grant.Origin));
             // The state is read last, so that the rows of another node's hold do not look like a later decision.
-            if (held.Contains(row) || await reversal.TakeBackAsync(grant, held, cancel) is not { } rows || await acts.StateOfAsync(row, cancel) is not null)
+            if (
+                held.Contains(row)
+                || await reversal.TakeBackAsync(grant, held, cancel) is not { } rows
+                || await acts.StateOfAsync(row, cancel) is not null
+            )
                 continue;
             held.Add(row);
             holds.Add(new(grant, doubt.Cause, rows));
@@ -65,7 +72,12 @@ public sealed class HoldSearch(ActReader acts, GrantReversal reversal, AccountCa
             ? await WhereAsync(HoldRule.Follows, held, among ?? await acts.AfterAsync(held, hold, cancel), cancel)
             : [];
 
-    private async Task<List<(Act Grant, Act Cause)>> WhereAsync(Func<Act, Act, bool, bool> rule, Act cause, List<Act> grants, CancellationToken cancel)
+    private async Task<List<(Act Grant, Act Cause)>> WhereAsync(
+        Func<Act, Act, bool, bool> rule,
+        Act cause,
+        List<Act> grants,
+        CancellationToken cancel
+    )
     {
         var found = new List<(Act, Act)>();
         foreach (var grant in grants.Where(grant => rule(cause, grant, true)))
@@ -78,5 +90,7 @@ public sealed class HoldSearch(ActReader acts, GrantReversal reversal, AccountCa
         grant is { Role: Roles.Member, Subject: { } topic, Account: { } id }
         && directory.Known.Contains(topic)
         && await accounts.FindAsync(id, cancel) is { } account
-        && !directory.Known.ChannelsModeratedBy(Viewer.Of(Identity.Of(account, Act.Holding, time.GetUtcNow()))).Contains(directory.Known.ChannelOf(topic));
+        && !directory
+            .Known.ChannelsModeratedBy(Viewer.Of(Identity.Of(account, Act.Holding, time.GetUtcNow())))
+            .Contains(directory.Known.ChannelOf(topic));
 }

@@ -1,6 +1,6 @@
 using Connect.BoardWeb.Forum.Access;
-using Connect.BoardWeb.Moderation.Holds;
 using Connect.BoardWeb.Pages.Moderation;
+using Connect.BoardWeb.Publishing;
 using Microsoft.AspNetCore.Html;
 using Microsoft.AspNetCore.Mvc;
 
@@ -29,15 +29,19 @@ public sealed class HeldGrantsModel(GrantConfirmation confirmation, GroupDirecto
             _ => T.Html("UnknownItem"),
         };
 
-    public async Task OnGetAsync(Guid? after, CancellationToken cancel) => (Grants, Next) = await confirmation.PageAsync(User, after, PageSize, cancel);
+    public async Task OnGetAsync(Guid? after, CancellationToken cancel) =>
+        (Grants, Next) = await confirmation.PageAsync(User, after, PageSize, cancel);
 
-    public async Task<IActionResult> OnPostConfirmAsync(Guid[] grants, CancellationToken cancel) =>
-        IsConfirmed
-            ? WrittenOrErrorPage(Address, await confirmation.AnswerAsync(User, grants, confirms: true, cancel))
-            : Ask(new(T["Held.Title"], T["Held.AskConfirm"], T["Held.Confirm"]));
+    public async Task<IActionResult> OnPostConfirmAsync(Guid[] grants, bool allowMoreReaders, CancellationToken cancel)
+    {
+        if (!IsConfirmed)
+            return Ask(new(T["Held.Title"], T["Held.AskConfirm"], T["Held.Confirm"]));
+        var outcome = await confirmation.AnswerAsync(User, grants, confirms: true, allowMoreReaders, cancel);
+        return outcome.Refusal is { IsQuestion: true } question ? Refused(question) : WrittenOrErrorPage(Address, outcome);
+    }
 
     public async Task<IActionResult> OnPostDiscardAsync(Guid[] grants, CancellationToken cancel) =>
         IsConfirmed
-            ? WrittenOrErrorPage(Address, await confirmation.AnswerAsync(User, grants, confirms: false, cancel))
+            ? WrittenOrErrorPage(Address, await confirmation.AnswerAsync(User, grants, confirms: false, allowMoreReaders: false, cancel))
             : Ask(new(T["Held.Title"], T["Held.AskDiscard"], T["Held.Discard"]));
 }

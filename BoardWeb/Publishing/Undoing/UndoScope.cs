@@ -44,12 +44,13 @@ public sealed record UndoScope(
     /// <param name="row">The alias of a table with an <c>author_id</c>.</param>
     public string Covers(string row) => $"{row}.id BETWEEN 0x{First:N} AND 0x{Last:N} AND {Acts.IsBy(row, Person)}";
 
-    public PastValue ValueOf(Guid row, Guid by, string value) => new(row, by, value, (by == Person || Through.Contains(row)) && row >= First && row <= Last);
+    public PastValue ValueOf(Guid row, Guid by, string value) =>
+        new(row, by, value, (by == Person || Through.Contains(row)) && row >= First && row <= Last);
 
-    /// <summary>The entries whose kinds declare one of these ways.</summary>
     /// <summary>The person has acted as this account.</summary>
     public bool IsOwn(Guid? account) => account == Person || (account is { } id && _authors.Contains(id));
 
+    /// <summary>The entries whose kinds declare one of these ways.</summary>
     public List<Decision> With(Undo ways) => [.. Entries.Where(entry => entry.Kind is { } kind && (kind.Undo & ways) != 0)];
 
     /// <summary>One for each subject and property of these entries. What merges and corrections derive is no choice of anybody.

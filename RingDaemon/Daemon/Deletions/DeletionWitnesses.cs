@@ -16,7 +16,10 @@ public sealed record WitnessReport(bool Serves, string Executed, string Unwatche
     public IReadOnlyCollection<string>? Lacks { get; init; }
 
     public static WitnessReport Of(Witness witness) =>
-        new(witness.Serves, witness.Executed.ToString(), witness.Unwatched.ToString(), witness.IsCurrent, witness.Deletions) { Lacks = witness.Lacks };
+        new(witness.Serves, witness.Executed.ToString(), witness.Unwatched.ToString(), witness.IsCurrent, witness.Deletions)
+        {
+            Lacks = witness.Lacks,
+        };
 
     public Witness Read(Engine engine) =>
         new(Serves, GtidSet.Parse(engine, Executed), GtidSet.Parse(engine, Unwatched), IsCurrent, Deletions) { Lacks = Lacks ?? [] };
@@ -41,7 +44,9 @@ public sealed class DeletionWitnesses(
 
     /// <summary>The table is declared to have rows that grant. Without the keys for cookies, no board would be ready.</summary>
     public static bool HasRights(string table) =>
-        CoreTables.All.Any(declared => declared.Name == table && declared.Grants != Table.Never && declared != CoreTables.DataProtectionKey);
+        CoreTables.All.Any(declared =>
+            declared.Name == table && declared.Grants != Table.Never && declared != CoreTables.DataProtectionKey
+        );
 
     /// <exception cref="ArgumentException">The table is unknown.</exception>
     public async Task<Witness> OwnAsync(string table, IEnumerable<string> keys, CancellationToken cancel)
@@ -65,7 +70,11 @@ public sealed class DeletionWitnesses(
             Deadline,
             cancel
         );
-        return own with { Deletions = [.. own.Deletions.Select(d => d with { IsHere = here.Contains(d.Key) })], Lacks = [.. asked.Except(here)] };
+        return own with
+        {
+            Deletions = [.. own.Deletions.Select(d => d with { IsHere = here.Contains(d.Key) })],
+            Lacks = [.. asked.Except(here)],
+        };
     }
 
     /// <summary>The answers of the other members. Those with an earlier release have none.</summary>

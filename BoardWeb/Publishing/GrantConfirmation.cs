@@ -5,10 +5,12 @@ using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Moderation.Holds;
+using Connect.BoardWeb.Publishing.Gate;
 using Connect.Node.Database;
 using Connect.Node.Tables;
 
-namespace Connect.BoardWeb.Moderation.Holds;
+namespace Connect.BoardWeb.Publishing;
 
 /// <summary>A held grant as administrators see it.</summary>
 /// <param name="Kind">What was granted: one of the words in docs/revoked-rights.md.</param>
@@ -31,11 +33,17 @@ public sealed class GrantConfirmation(
     AccountReader accounts,
     GroupDirectory groups,
     ModerationLog log,
+    RowReaders readers,
     Sessions sessions
 )
 {
     /// <summary>A page, the earliest first, and the id at which the next one begins.</summary>
-    public async Task<(List<HeldGrantView> Items, Guid? Next)> PageAsync(ClaimsPrincipal user, Guid? first, int limit, CancellationToken cancel)
+    public async Task<(List<HeldGrantView> Items, Guid? Next)> PageAsync(
+        ClaimsPrincipal user,
+        Guid? first,
+        int limit,
+        CancellationToken cancel
+    )
     {
         var found = await held.WaitingAsync(first ?? Guid.Empty, limit + 1, cancel);
         var ids = found.SelectMany(each => each.Grant.Basis.Append(each.Grant.Subject ?? Guid.Empty)).ToHashSet();
@@ -55,8 +63,11 @@ public sealed class GrantConfirmation(
                 _ when grant.Row.Table == CoreTables.Decision => ("decision", entry?.About ?? T["UnknownItem"]),
                 _ => ("sign-in", NameOf(grant.Subject)),
             };
-            var follows = await acts.FindAsync([cause], cancel) is [var source] && await acts.StateOfAsync(source.Row.Id, cancel) is not null;
-            items.Add(new(grant.Id, kind, about, NameOf(grant.Account), NameOf(grant.Maker ?? grant.Account), follows ? cause : null, entry));
+            var follows =
+                await acts.FindAsync([cause], cancel) is [var source] && await acts.StateOfAsync(source.Row.Id, cancel) is not null;
+            items.Add(
+                new(grant.Id, kind, about, NameOf(grant.Account), NameOf(grant.Maker ?? grant.Account), follows ? cause : null, entry)
+            );
         }
         return (items, found.ElementAtOrDefault(limit)?.Grant.Id);
 
@@ -65,7 +76,13 @@ public sealed class GrantConfirmation(
 
     /// <summary>Gives grants again, or ends their wait. The same answer can be repeated.</summary>
     /// <remarks>The new rows are grants of this user. So they are held again if the user's own right turns out to have ended.</remarks>
-    public async Task<Outcome> AnswerAsync(ClaimsPrincipal user, IEnumerable<Guid> ids, bool confirms, CancellationToken cancel)
+    public async Task<Outcome> AnswerAsync(
+        ClaimsPrincipal user,
+        IEnumerable<Guid> ids,
+        bool confirms,
+        bool allowMoreReaders,
+        CancellationToken cancel
+    )
     {
         if (!user.May(Right.ConfirmGrants))
             return Refusal.Forbidden(T["Held.NotAllowed"]);
@@ -88,7 +105,9 @@ public sealed class GrantConfirmation(
             chosen.Add(waiting);
             rows.AddRange(again);
         }
-        // The rows were checked when they were first written. Some, like a password, no administrator could write.
+        if (await readers.OfAsync(user, rows) is { } refusal && !(refusal.IsQuestion && allowMoreReaders))
+            return refusal;
+        // The rights were checked when the rows were first written. Some, like a password, no administrator could write.
         using var acting = (actor with { User = null, Job = "confirmation" }).Begin();
         return new(await held.AnswerAsync(actor.Account!.Value, chosen, state, rows), null);
     }
