@@ -235,7 +235,7 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         );
         string[] them = [person.Name],
             ben = ["Ben"];
-        await A.CallAsync($"PATCH channels/{channel}", new { moderators = them, allowMoreReaders = true });
+        await A.CallAsync($"PATCH channels/{channel}", new { moderators = new { people = them }, allowMoreReaders = true });
         await A.CallAsync($"PATCH groups/{group}/owners", new { add = them });
         await A.CallAsync($"PATCH topics/{topic}", new { hidden = true });
         var talk = (Guid)
@@ -252,7 +252,7 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
                 )
             )["id"]!;
         await MeetAsync();
-        await A.CallAsync($"PATCH channels/{channel}", new { moderators = Array.Empty<string>() });
+        await A.CallAsync($"PATCH channels/{channel}", new { moderators = new { people = Array.Empty<string>() } });
         await A.CallAsync($"PATCH groups/{group}/owners", new { remove = them });
         await A.CallAsync($"DELETE conversations/{talk}/people", who: person.Program);
         await B.CallAsync($"PATCH topics/{topic}", new { hidden = false }, person.Program);

@@ -14,7 +14,7 @@ namespace Connect.BoardWeb.Forum;
 /// <param name="IsUserText">True if a user wrote <paramref name="About"/>, so that it can be in any language.</param>
 public sealed record LoggedDecision(Decision Decision, string About, string? Address, bool IsUserText = false)
 {
-    /// <summary>The name of whoever made the token with which it was decided; null if the author did, or if that was not recorded.</summary>
+    /// <summary>Who made the token with which it was decided; null if the author did, or if that was not recorded.</summary>
     public string? Maker { get; init; }
 
     /// <summary>The board has decided it in the author's name, to hold a grant back.</summary>

@@ -18,7 +18,8 @@ public sealed class HeldGrantsCheck(NodeSettings settings, BoardHeartbeats heart
             settings.Name,
             ProblemKind.HoldsGrants,
             $"a node that had missed a revocation gave out tokens, roles or other access ({held.All}). They do not count until you decide",
-            $"confirm or discard them at /admin/held-grants on the board; for a way in: {commands.Verb("token create --account administrator")}"
+            $"confirm or discard them at /admin/held-grants on the board; "
+                + $"for a way in: {commands.Verb("token create --account administrator")}"
         );
         return Task.FromResult(held.OfStaff > 0 ? CheckResult.Problem(finding) : new([], [finding]));
     }

@@ -82,7 +82,7 @@ public sealed class GrantReversal(
         return WithLogEntry(row.Table.Columns.Any(column => column.Name == "author_id") ? row.With("author_id", by) : row);
     }
 
-    /// <summary>The last choice for the key of a row, if the board took a grant back before that choice had arrived; else nothing.</summary>
+    /// <summary>The last choice for the key of a row, if the board took a grant back before it had arrived; else nothing.</summary>
     public async Task<List<NewRow>> OverruledAsync(NewRow row, CancellationToken cancel) =>
         await acts.HistoryAsync(row, cancel) is [.., { Act: { Role: Act.Holding } last }] history
         && history.FindLast(past => past.IsChosen)?.Act is { } chosen

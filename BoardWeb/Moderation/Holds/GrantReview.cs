@@ -8,7 +8,7 @@ using Connect.Node.Tables;
 
 namespace Connect.BoardWeb.Moderation.Holds;
 
-/// <summary>The result of the last <see cref="GrantReview"/>. Heartbeats cannot ask the review itself, because its writer needs them.</summary>
+/// <summary>The result of the last <see cref="GrantReview"/>. Heartbeats cannot ask the review, because its writer needs them.</summary>
 public sealed class WaitingGrants
 {
     /// <summary>Null if nothing waits for an administrator.</summary>
