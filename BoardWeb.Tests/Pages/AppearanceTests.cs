@@ -187,12 +187,31 @@ public sealed class AppearanceTests : IAsyncLifetime
             Assert.Equal(HttpStatusCode.OK, _member.Status);
         }
         Assert.NotNull((await _member.GoAsync("/search?q=Hello")).QuerySelector(OwnSheet));
+        Assert.Null((await _member.GoAsync($"/topic-tags/{conversation}")).QuerySelector(OwnSheet));
+        var topic = await _stage.TopicAsync();
+        foreach (var place in new[] { topic, conversation })
+        {
+            var link = new { body = $"{_stage.B.Url}/t/{conversation}" };
+            (await api.PostAsJsonAsync($"/api/v1/topics/{place}/posts", link)).EnsureSuccessStatusCode();
+        }
+        Assert.Equal("Psst", (await SeenAsync(_member, $"/t/{conversation}")).QuerySelector(".topic-link")!.TextContent);
+        await AssertTitleAsync(isShown: false);
 
         Assert.Null((await _admin.GoAsync("/admin/appearance/css")).QuerySelector(OwnSheet));
         await _admin.SendAsync("#versions form:not(#css-off)");
         Assert.Equal("h1 { color: navy }", await CurrentAsync());
         await _admin.SendAsync("#css-off");
         Assert.Null((await SeenAsync(_guest, "/")).QuerySelector(OwnSheet));
+        await AssertTitleAsync(isShown: true);
+
+        async Task AssertTitleAsync(bool isShown)
+        {
+            foreach (var address in new[] { $"/t/{topic}", "/search/suggestions?q=in:messages+Psst" })
+            {
+                var hasTitle = (await SeenAsync(_member, address)).Body!.TextContent.Contains("Psst", StringComparison.Ordinal);
+                Assert.Equal((address, HttpStatusCode.OK, isShown), (address, _member.Status, hasTitle));
+            }
+        }
 
         async Task<string> CurrentAsync() =>
             await http.GetStringAsync((await SeenAsync(_guest, "/")).QuerySelector(OwnSheet)!.GetAttribute("href"));

@@ -87,9 +87,9 @@ public sealed class PageLook(BoardSettings board, ChannelColors colors, TopicDir
         var path = context.Request.Path;
         if (ShowsConversations || Array.Exists(Unstyled, path.StartsWithSegments) || SectionMenu.Of(context, sections) is not null)
             return false;
-        if (!path.StartsWithSegments("/t") || !Guid.TryParse(context.GetRouteValue("id") as string, out var topic))
+        if (!Guid.TryParse(context.GetRouteValue("id") as string, out var topic))
             return true;
         var channel = directory.Known.ChannelOf(topic);
-        return channel != Guid.Empty && channel != Conversations.Channel;
+        return channel != Conversations.Channel && (channel != Guid.Empty || !path.StartsWithSegments("/t"));
     }
 }

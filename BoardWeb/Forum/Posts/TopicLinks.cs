@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text.Encodings.Web;
 using System.Text.RegularExpressions;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Settings;
@@ -19,7 +21,7 @@ public sealed record TitledLink(string Plain, string Titled) : ILargeDetail
 /// Shows the current titles in place of bare addresses of topics and posts, to readers who can see those. <see cref="PostView.Html"/> has
 /// only the addresses. So feeds, mails, webhooks and exports get no title, and a cache gets one only with its <see cref="TitledLink"/>.
 /// </summary>
-public sealed partial class TopicLinks(TopicDirectory directory, PostReader reader, ChangeFeed feed, NodeSettings settings)
+public sealed partial class TopicLinks(TopicDirectory directory, PostReader reader, ChangeFeed feed, NodeSettings settings, BoardSettingsReader board)
 {
     /// <summary>The maximum number of titles in a text, and of linked posts on a page. Further links show their addresses.</summary>
     private const int MaxInText = 100,
@@ -81,7 +83,7 @@ public sealed partial class TopicLinks(TopicDirectory directory, PostReader read
                 .GroupBy(anchor => anchor.Value)
                 .TakeWhile(same => (count += same.Count()) <= MaxInText)
                 .Select(same => same.First())
-                .Select(anchor => new Link(post, anchor.Value, anchor.Groups["path"].Value, Guid.Parse(anchor.Groups["id"].ValueSpan))),
+                .Select(anchor => new Link(post, topic, anchor.Value, anchor.Groups["path"].Value, Guid.Parse(anchor.Groups["id"].ValueSpan))),
         ];
         if (links.Count > 0 && topic is { } id)
             _linking.TryAdd(id, true);
@@ -114,11 +116,16 @@ public sealed partial class TopicLinks(TopicDirectory directory, PostReader read
             var (topic, isPublic) = link.IsToPost ? posts.GetValueOrDefault(link.Target) : (link.Target, true);
             if (!isPublic || directory.Known.ShownEntryOf(viewer, topic) is not { Title: not ("" or Erasure.NoTitle) } shown)
                 continue;
+            // Pages outside of conversations have the own CSS, which must get none of their words.
+            if (board.Current.Look.Css is not null && IsConversation(topic) && !IsConversation(link.Topic ?? Guid.Empty))
+                continue;
             var title = HtmlEncoder.Default.Encode(shown.Title);
             titled.Add((link.Post, new(link.Html, $"<a href=\"{link.Path}\" class=\"topic-link\"><bdi>{title}</bdi></a>")));
         }
         return titled;
     }
+
+    private bool IsConversation(Guid topic) => directory.Known.ChannelOf(topic) == Conversations.Channel;
 
     /// <summary>Readers share the result, so a post counts only if all readers of its topic get it.</summary>
     private async Task<Dictionary<Guid, (Guid Topic, bool IsPublic)>> ReadPostsAsync(List<Guid> wanted)
@@ -155,8 +162,9 @@ public sealed partial class TopicLinks(TopicDirectory directory, PostReader read
     private static partial Regex Anchor();
 
     /// <param name="Post">The post that contains it.</param>
+    /// <param name="Topic">The topic of that post; null for a preview.</param>
     /// <param name="Path">Its address without the host, as HTML.</param>
-    private sealed record Link(Guid Post, string Html, string Path, Guid Target)
+    private sealed record Link(Guid Post, Guid? Topic, string Html, string Path, Guid Target)
     {
         public bool IsToPost => Path[1] == 'p';
     }

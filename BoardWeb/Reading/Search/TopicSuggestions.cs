@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Security.Claims;
+using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Topics;
@@ -13,7 +14,7 @@ namespace Connect.BoardWeb.Reading.Search;
 public sealed record SuggestedTopic(string Url, string Title, string Channel);
 
 /// <summary>Suggests topics by their titles. It reads only memory.</summary>
-public sealed class TopicSuggestions(BoardSearch search, TopicTitles titles, TopicDirectory directory, ChannelReader channels)
+public sealed class TopicSuggestions(BoardSearch search, TopicTitles titles, TopicDirectory directory, ChannelReader channels, BoardSettingsReader board)
 {
     private const int MaxForSearch = 7,
         MaxSimilar = 5;
@@ -38,6 +39,9 @@ public sealed class TopicSuggestions(BoardSearch search, TopicTitles titles, Top
             search.Parse(typed, SearchFilters.None).Query is not { Wanted: [.., var last] } query
             || (await search.ScopeAsync(query.Filters, null, user, cancel)).Scope is not { } scope
         )
+            return [];
+        // The page with the field can have the own CSS, which must get no words of conversations.
+        if (scope.Conversations is not null && board.Current.Look.Css is not null)
             return [];
         if (!char.IsWhiteSpace(typed[^1]) && typed[^1] != '"')
         {
