@@ -49,6 +49,22 @@ public sealed class GivenTokenTests(AccessBoards boards)
     }
 
     [Fact]
+    public async Task An_unsent_file_of_a_moderator_stays_private_also_after_its_link_is_corrected_and_moved()
+    {
+        var board = await boards.OnAsync();
+        var mona = await board.PersonAsync(Roles.Moderator);
+        var address = (string)(await board.CallAsync("POST files?name=a.txt", new StringContent("Unsent"), mona.Token))["address"]!;
+        var (topic, post) = await board.TopicAsync("general", $"[a]({address})", await GiveAsync(board, mona));
+        using var guest = board.Node.Client();
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(address)).StatusCode);
+
+        await board.CallAsync($"PUT posts/{post}", new { body = $"[a]({address})" });
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(address)).StatusCode);
+        await board.CallAsync($"POST topics/{topic}/move", new { to = (await board.TopicAsync("general", "Hello")).Topic });
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(address)).StatusCode);
+    }
+
+    [Fact]
     public async Task Reading_the_email_address_is_logged_once_under_the_name_of_the_administrator()
     {
         var board = await boards.OnAsync();

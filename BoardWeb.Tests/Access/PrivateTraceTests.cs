@@ -22,8 +22,8 @@ public sealed class PrivateTraceTests(AccessBoards boards)
         var (ann, ben) = (await board.PersonAsync(), await board.PersonAsync());
         var (sent, deleted) = (await UploadAsync("sent"), await UploadAsync("deleted"));
         var (_, message) = await board.ConversationAsync(ben, $"{sent["markdown"]} {deleted["markdown"]}", ann.Token);
-        Assert.DoesNotContain(await board.Node.Service<FileSpace>().ByPersonAsync(default), person => person.Id == ann.Id);
         var (unsent, dropped, shown) = (await UploadAsync("unsent"), await UploadAsync("dropped"), await UploadAsync("shown"));
+        Assert.DoesNotContain(await board.Node.Service<FileSpace>().ByPersonAsync(default), person => person.Id == ann.Id);
         await board.TopicAsync("general", $"{shown["markdown"]}", ann.Token);
         foreach (var file in new[] { deleted, dropped })
             await board.CallAsync($"DELETE files/{file["id"]}?reason=mistake", by: ann.Token);
@@ -108,6 +108,7 @@ public sealed class PrivateTraceTests(AccessBoards boards)
         await board.CallAsync($"POST accounts/{ann.Id}/close", new { name = ann.Name, posts = "erased" }, ann.Token);
 
         Assert.DoesNotContain(name, await board.TextAsync($"GET topics/{topic}"));
+        Assert.DoesNotContain(name, await board.TextAsync("GET export") + await board.TextAsync("GET account/export", by: mona.Token));
         Assert.DoesNotContain(name, (await mona.Browser.GoAsync("/admin/invitations")).Body!.TextContent);
     }
 }

@@ -62,6 +62,7 @@ public sealed class MergedPersonTests(MariaDbStage mariaDb, MySqlStage mysql)
         var poll = await TestPoll.NewAsync(stage, ann, secret: true);
         await poll.VoteAsync(old.Api, [1]);
         await poll.VoteAsync(ann.Api, [0]);
+        var unsent = $"{(await UploadAsync(old, "unsent.txt"))["id"]}";
         var (open, sent) = (await UploadAsync(old, "open.txt"), await UploadAsync(old, "sent.txt"));
         await old.PostAsync($"topics/{poll.Topic}/posts", new { body = (string)open["markdown"]! });
         var (to, body) = (new[] { "administrator" }, $"Whispered {sent["markdown"]}");
@@ -95,11 +96,14 @@ public sealed class MergedPersonTests(MariaDbStage mariaDb, MySqlStage mysql)
         Assert.Equal(ann.Name, (string?)(await JsonAsync(admin.GetAsync($"/api/v1/files/{open["id"]}")))["author"]);
         await JsonAsync(ann.Api.DeleteAsync($"/api/v1/files/{open["id"]}"));
         await JsonAsync(ann.Api.GetAsync($"/api/v1/files/{sent["id"]}"), 404);
+        await JsonAsync(ann.Api.GetAsync($"/api/v1/files/{unsent}"), 404);
+        Assert.DoesNotContain(unsent, await ann.Api.GetStringAsync("/api/v1/account/export"));
         await poll.VoteAsync(ann.Api, [2]);
         Assert.Equal("2: Tea 0, Coffee 1, Water 1", await poll.ResultAsync());
 
         await ann.PostAsync("account/merge", new { name = old.Name, password = PlainBrowser.Password }, 200);
-        Assert.Equal((ann.Name, ann.Name, "sent.txt open.txt", true), await PrivateAsync());
+        Assert.Equal((ann.Name, ann.Name, "sent.txt open.txt unsent.txt", true), await PrivateAsync());
+        Assert.Contains(unsent, await ann.Api.GetStringAsync("/api/v1/account/export"));
         Assert.Equal("2: Tea 0, Coffee 1, Water 1", await poll.ResultAsync());
         await poll.VoteAsync(ann.Api, [0]);
         Assert.Equal("1: Tea 1, Coffee 0, Water 0", await poll.ResultAsync());

@@ -133,16 +133,17 @@ public sealed class FileSettingsTests(AccessBoards boards) : IAsyncLifetime
     {
         var shown = await UploadAsync("shown.txt", "A shown file"u8.ToArray());
         var secret = await UploadAsync("secret.txt", "A secret file"u8.ToArray());
-        var draft = await UploadAsync("draft.txt", "For later"u8.ToArray());
+        var draft = await UploadAsync("draft.txt", [.. Enumerable.Repeat((byte)'x', 500_000)]);
         await _board.TopicAsync("general", (string)shown["markdown"]!, _ann.Token);
         await _board.ConversationAsync(await _board.PersonAsync(), (string)secret["markdown"]!, _ann.Token);
 
         var browser = _admin.Browser;
         var page = await browser.GoAsync($"{Page}?person={_ann.Id}");
-        Assert.Equal(
-            "shown.txt|Not in a post (Documents)",
-            string.Join('|', page.QuerySelectorAll("#largest-files tbody th").Select(cell => cell.TextContent.Trim()))
-        );
+        Assert.Equal("shown.txt", Assert.Single(page.QuerySelectorAll("#largest-files tbody th")).TextContent.Trim());
+        page = await browser.GoAsync(Page);
+        var unsent = (await _board.Node.Service<FileReader>().FindAsync([(Guid)draft["id"]!], default))[0].Whole.Id;
+        var row = page.QuerySelector($"#largest-files tr:has([value='{unsent}'])")!;
+        Assert.Equal(("Not in a post (Documents)", null), (row.QuerySelector("th")!.TextContent.Trim(), row.QuerySelector("a")));
         Assert.DoesNotContain($"{draft["id"]}", page.Body!.InnerHtml, StringComparison.Ordinal); // its id would let them read it
         var stored = await _board.Node.Service<FileReader>().FindAsync([(Guid)secret["id"]!], default);
         await browser.SendAsync("#largest-files form", ("ContentId", $"{stored[0].Whole.Id}"));
@@ -151,9 +152,17 @@ public sealed class FileSettingsTests(AccessBoards boards) : IAsyncLifetime
         await browser.GoAsync($"{Page}?person={_ann.Id}");
         await browser.SendAsync("#largest-files form");
         page = await browser.SendAsync("#confirm", ("Confirmed", "true"));
-        Assert.Single(page.QuerySelectorAll("#largest-files tbody tr"));
-        await browser.GoAsync((string)shown["address"]!);
-        Assert.Equal(HttpStatusCode.NotFound, browser.Status);
+        Assert.Empty(page.QuerySelectorAll("#largest-files tbody tr"));
+
+        await browser.GoAsync(Page);
+        page = await browser.SendAsync("#largest-files form", ("ContentId", $"{unsent}"));
+        Assert.Contains("uploaded by a member", page.Body!.TextContent, StringComparison.Ordinal);
+        await browser.SendAsync("#confirm", ("Confirmed", "true"));
+        foreach (var erased in new[] { shown, draft })
+        {
+            await browser.GoAsync((string)erased["address"]!);
+            Assert.Equal(HttpStatusCode.NotFound, browser.Status);
+        }
     }
 
     private async Task<JsonNode> UploadAsync(string name, byte[] bytes)

@@ -21,7 +21,13 @@ public sealed record TitledLink(string Plain, string Titled) : ILargeDetail
 /// Shows the current titles in place of bare addresses of topics and posts, to readers who can see those. <see cref="PostView.Html"/> has
 /// only the addresses. So feeds, mails, webhooks and exports get no title, and a cache gets one only with its <see cref="TitledLink"/>.
 /// </summary>
-public sealed partial class TopicLinks(TopicDirectory directory, PostReader reader, ChangeFeed feed, NodeSettings settings, BoardSettingsReader board)
+public sealed partial class TopicLinks(
+    TopicDirectory directory,
+    PostReader reader,
+    ChangeFeed feed,
+    NodeSettings settings,
+    BoardSettingsReader board
+)
 {
     /// <summary>The maximum number of titles in a text, and of linked posts on a page. Further links show their addresses.</summary>
     private const int MaxInText = 100,
@@ -83,7 +89,13 @@ public sealed partial class TopicLinks(TopicDirectory directory, PostReader read
                 .GroupBy(anchor => anchor.Value)
                 .TakeWhile(same => (count += same.Count()) <= MaxInText)
                 .Select(same => same.First())
-                .Select(anchor => new Link(post, topic, anchor.Value, anchor.Groups["path"].Value, Guid.Parse(anchor.Groups["id"].ValueSpan))),
+                .Select(anchor => new Link(
+                    post,
+                    topic,
+                    anchor.Value,
+                    anchor.Groups["path"].Value,
+                    Guid.Parse(anchor.Groups["id"].ValueSpan)
+                )),
         ];
         if (links.Count > 0 && topic is { } id)
             _linking.TryAdd(id, true);

@@ -97,6 +97,7 @@ public sealed class BoardExport(
         var objects = 0L;
         HashSet<Guid> incomplete = [];
         var mergedParts = author is { } own ? merged.PartsOf(own) : [];
+        var uploaders = !onlyShared && (author ?? reader.Participant) is { } me ? merged.WithParts(me, isPrivate: true) : [];
         foreach (var table in First.Union(tables.OrderBy(t => (t.Step, t.Name))))
         {
             if (table.Export is null || table == CoreTables.FilePart || !feed.Has(table) || (author is not null && table.Owner is null))
@@ -123,8 +124,7 @@ public sealed class BoardExport(
         {
             var page = await ExportRetry.ReadAsync(() => database.ReadAsync(read, cancel), cancel);
             var rows = await ExportRetry.ReadAsync(() => gate.FilterAsync([.. page.Rows], owner, cancel), cancel);
-            if (author is null || onlyShared)
-                rows = await ExportRetry.ReadAsync(() => unsent.FilterAsync(rows, reader.Participant, cancel), cancel);
+            rows = await ExportRetry.ReadAsync(() => unsent.FilterAsync(rows, uploaders, cancel), cancel);
             if (rows is [var first, ..] && first.Table == CoreTables.File)
                 foreach (var file in rows)
                     await FileAsync(file);

@@ -12,17 +12,18 @@ namespace Connect.BoardWeb.Integrations.Archive;
 public sealed class UnsentFiles(BoardDatabase database, ChangeFeed feed, FileReader files, FileMentions mentions, FilePlaceReader places)
 {
     private static readonly string Candidates = $"""
-        SELECT f.id FROM file f WHERE f.id IN @ids AND f.author_id <> @reader AND f.node <> {ImportedRow.Origin} AND {FileReader.IsUnsent}
+        SELECT f.id FROM file f WHERE f.id IN @ids AND f.author_id NOT IN @owners AND f.node <> {ImportedRow.Origin}
+          AND {FileReader.IsUnsent}
         """;
 
     /// <summary>The rows without such files, their uses and the decisions about them.</summary>
     /// <param name="rows">Rows of one table.</param>
-    /// <param name="reader">The account that gets its own unsent files; null for none.</param>
-    public async Task<List<NewRow>> FilterAsync(List<NewRow> rows, Guid? reader, CancellationToken cancel)
+    /// <param name="owners">The accounts whose unsent files the reader gets.</param>
+    public async Task<List<NewRow>> FilterAsync(List<NewRow> rows, IEnumerable<Guid> owners, CancellationToken cancel)
     {
         if (rows is not [{ Table: var table }, ..] || FileColumnOf(table) is not { } column || !feed.Has(CoreTables.FileUse))
             return rows;
-        var values = new { ids = rows.ConvertAll(row => Ids.Bytes(row.IdIn(column))), reader = Ids.Bytes(reader ?? Guid.Empty) };
+        var values = new { ids = rows.ConvertAll(row => Ids.Bytes(row.IdIn(column))), owners = owners.DefaultIfEmpty().Select(Ids.Bytes) };
         var unsent = await database.ReadAsync(c => c.Query<byte[]>(Candidates, values).Select(Ids.Of).ToHashSet(), cancel);
         if (unsent.Count == 0)
             return rows;

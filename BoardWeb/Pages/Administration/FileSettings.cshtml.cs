@@ -111,7 +111,8 @@ public sealed class FileSettingsModel(
             return NotFound();
         if (!IsConfirmed)
         {
-            var effect = T["Space.EraseEffect", file.Name ?? T["Space.Unused"], file.Author, FilesModel.Size(file.Bytes)];
+            var author = file.Author ?? T["Space.UnnamedUploader"];
+            var effect = T["Space.EraseEffect", file.Name ?? T["Space.Unused"], author, FilesModel.Size(file.Bytes)];
             return Ask(new Question(T["Space.EraseQuestion"], effect, T["ErasePermanently"]));
         }
         var (by, reason) = (Me!.Value, T["Space.EraseReason"]);

@@ -46,6 +46,9 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
           AND EXISTS (SELECT 1 FROM file_use WHERE file_id = f.id AND {NewFileUse.IsOfKnownUploader}))
         """;
 
+    /// <summary>A condition: the file <c>f</c> was in a conversation, or can be meant for one.</summary>
+    internal static readonly string MayBePrivate = $"({HasPrivateUse} OR {IsUnsent})";
+
     /// <summary>Two nodes can finish the same upload. Their files share one content, so the erasure of one counts for both.</summary>
     private static readonly string ErasedTwin = $"""
         (SELECT t.id FROM file t WHERE f.width = 0 AND {IsTwin} AND {Folding.Ever("t.id", Erasure.Property)} ORDER BY t.id LIMIT 1)
@@ -53,11 +56,11 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
 
     private bool CanHaveTwins => feed.Has(CoreTables.UploadEnd);
 
-    private string IsPrivate => feed.Has(CoreTables.FileUse) ? HasPrivateUse : "FALSE";
+    private string IsPrivate => feed.Has(CoreTables.FileUse) ? MayBePrivate : "FALSE";
 
     private string Columns =>
         $"SELECT {Fields}, {Has("f.content_id", "f.size")} AND {Has("f.shown_id", "f.shown_size")} AS is_complete, "
-        + $"{(CanHaveTwins ? ErasedTwin : "NULL")} AS erased_twin, "
+        + $"{(CanHaveTwins ? ErasedTwin : "NULL")} AS erased_twin, {(feed.Has(CoreTables.FileUse) ? IsUnsent : "FALSE")} AS is_unsent, "
         + $"{IsPrivate} AS is_private FROM file f LEFT JOIN account a ON a.id = f.author_id";
 
     /// <summary>The files with these ids that exist on this node, also those that the user cannot see.</summary>
@@ -100,14 +103,6 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
                 ),
             cancel
         );
-
-    /// <summary>True if <see cref="IsUnsent"/> holds for the file.</summary>
-    public async Task<bool> IsUnsentAsync(Guid file, CancellationToken cancel)
-    {
-        var sql = $"SELECT COUNT(*) FROM file f WHERE f.id = @id AND {IsUnsent}";
-        return feed.Has(CoreTables.FileUse)
-            && await database.ReadAsync(c => c.ExecuteScalar<bool>(sql, new { id = Ids.Bytes(file) }), cancel);
-    }
 
     /// <summary>An earlier upload of the same file with the same name by the same account.</summary>
     public Task<StoredFile?> SameAsync(Guid author, string name, byte[] hash, CancellationToken cancel) =>
@@ -201,6 +196,7 @@ public sealed class FileReader(BoardDatabase database, ChangeFeed feed, Decision
         {
             OwnerId = remaining?.Id ?? author,
             IsFromToken = Convert.ToInt64(row.from_token, CultureInfo.InvariantCulture) == 1,
+            IsUnsent = Convert.ToInt64(row.is_unsent, CultureInfo.InvariantCulture) == 1,
             IsRemoved = Convert.ToInt64(row.spared, CultureInfo.InvariantCulture) == 0,
         };
     }

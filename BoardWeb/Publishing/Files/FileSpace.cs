@@ -21,7 +21,8 @@ public sealed record SpaceOfPerson(Guid Id, string Name, SpaceUse Use);
 
 /// <param name="Id">Moderators can read an unused file if they know its id. So pages name it by its <paramref name="Content"/>.</param>
 /// <param name="Name">Null if the file is not used yet. It can be meant for a conversation.</param>
-public sealed record LargeFile(Guid Id, Guid Content, string? Name, string Type, long Bytes, Guid AuthorId, string Author);
+/// <param name="AuthorId">Null for an unsent file. Otherwise its leaving the list would tell who has sent a message.</param>
+public sealed record LargeFile(Guid Id, Guid Content, string? Name, string Type, long Bytes, Guid? AuthorId, string? Author);
 
 /// <summary>Says what uses the space for files. Deleted files count until they are erased. Files of conversations are only in the
 /// sums of the board.</summary>
@@ -81,10 +82,10 @@ public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvi
         );
     }
 
-    /// <summary>The people who use the most, without their files in conversations.</summary>
+    /// <summary>The people who use the most, without their unsent files and those in conversations.</summary>
     public Task<List<SpaceOfPerson>> ByPersonAsync(CancellationToken cancel)
     {
-        var isPrivate = feed.Has(CoreTables.FileUse) ? FileReader.HasPrivateUse : "FALSE";
+        var isPrivate = feed.Has(CoreTables.FileUse) ? FileReader.MayBePrivate : "FALSE";
         var sql = $"""
             SELECT s.author_id, {NameQueries.Shown("a")} AS author, s.files, s.bytes FROM (
               SELECT f.author_id, COUNT(*) AS files, {Bytes} AS bytes FROM file f WHERE {IsKept} AND NOT {isPrivate}
@@ -111,8 +112,11 @@ public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvi
     }
 
     /// <param name="author">Null for the files of everybody.</param>
-    public Task<List<LargeFile>> LargestAsync(Guid? author, CancellationToken cancel) =>
-        database.ReadAsync(c => Largest(c, author is null ? "TRUE" : "f.author_id = @id", author ?? Guid.Empty), cancel);
+    public Task<List<LargeFile>> LargestAsync(Guid? author, CancellationToken cancel)
+    {
+        var which = author is null ? "TRUE" : $"f.author_id = @id AND NOT {FileReader.IsUnsent}";
+        return database.ReadAsync(c => Largest(c, which, author ?? Guid.Empty), cancel);
+    }
 
     /// <summary>Null unless <see cref="LargestAsync"/> could list a file with this content.</summary>
     public Task<LargeFile?> FindAsync(Guid content, CancellationToken cancel) =>
@@ -125,15 +129,15 @@ public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvi
         var sql = $"""
             SELECT s.id, s.content_id, IF(s.is_unused, NULL, s.name) AS name, s.type, s.bytes, s.author_id,
               {NameQueries.Shown("a")} AS author FROM (
-              SELECT f.id, f.content_id, f.name, f.type, f.author_id, CAST(f.size + f.shown_size AS SIGNED) AS bytes,
-                {FileReader.IsUnused} AS is_unused
+              SELECT f.id, f.content_id, f.name, f.type, CAST(f.size + f.shown_size AS SIGNED) AS bytes,
+                {FileReader.IsUnused} AS is_unused, IF({FileReader.IsUnsent}, NULL, f.author_id) AS author_id
               FROM file f WHERE {which} AND {IsListed} ORDER BY f.size DESC, f.id DESC LIMIT {Listed}
             ) s LEFT JOIN account a ON a.id = s.author_id ORDER BY s.bytes DESC, s.id
             """;
         return
         [
             .. connection
-                .Query<(byte[] Id, byte[] Content, string? Name, string Type, long Bytes, byte[] By, string? Author)>(
+                .Query<(byte[] Id, byte[] Content, string? Name, string Type, long Bytes, byte[]? By, string? Author)>(
                     sql,
                     new { id = Ids.Bytes(id) }
                 )
@@ -143,8 +147,8 @@ public sealed class FileSpace(BoardDatabase database, ChangeFeed feed, TimeProvi
                     r.Name,
                     r.Type,
                     r.Bytes,
-                    Ids.Of(r.By),
-                    AccountName.DisplayName(r.Author, Ids.Of(r.By))
+                    Ids.OrNull(r.By),
+                    r.By is null ? null : AccountName.DisplayName(r.Author, Ids.Of(r.By))
                 )),
         ];
     }

@@ -43,6 +43,9 @@ public sealed record StoredFile(
     /// <summary>It is one of the <see cref="TokenUploads"/>.</summary>
     public bool IsFromToken { get; init; }
 
+    /// <summary>Its owner has not used it yet, so it can be meant for a conversation.</summary>
+    public bool IsUnsent { get; init; }
+
     public bool IsPicture => Whole.Width > 0;
 
     /// <summary>It was removed with all posts of its owner.</summary>

@@ -78,13 +78,12 @@ public sealed class VisibleFiles(
         if (places.IsOfBoard || places.Showing.Any(topic => table.IsSeenBy(Viewer.Guest, topic)))
             return file with { IsForEverybody = true };
         var wasInConversation = places.Ever.Any(place => table.ChannelOf(place) == Conversations.Channel);
-        var isPrivate =
-            (wasInConversation && Identity.MayBeDelegated(user))
-            || (Identity.IsLimited(user) && await files.IsUnsentAsync(file.Id, cancel));
+        var isWithheld = file.IsUnsent && file.BelongsTo(viewer.Account) && Identity.IsLimited(user);
+        var isPrivate = isWithheld || (wasInConversation && Identity.MayBeDelegated(user));
         var isSeen =
             (file.BelongsTo(viewer.Account) && (file.IsFromToken || !isPrivate))
             || places.Showing.Any(topic => table.IsSeenBy(viewer, topic))
-            || (viewer.May(Right.ReadRemoved) && await IsModeratedAsync(places.Ever, table, user, cancel))
+            || (viewer.May(Right.ReadRemoved) && !isWithheld && await IsModeratedAsync(places.Ever, table, user, cancel))
             || (!viewer.Channels.IsEmpty && await IsInReviewAsync(places, viewer, cancel))
             || await displays.ToAsyncEnumerable().AnyAsync(async (d, c) => await d.ShowsAsync(file, places.Ever, user, c), cancel);
         return isSeen ? file : null;

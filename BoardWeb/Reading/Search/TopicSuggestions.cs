@@ -14,7 +14,13 @@ namespace Connect.BoardWeb.Reading.Search;
 public sealed record SuggestedTopic(string Url, string Title, string Channel);
 
 /// <summary>Suggests topics by their titles. It reads only memory.</summary>
-public sealed class TopicSuggestions(BoardSearch search, TopicTitles titles, TopicDirectory directory, ChannelReader channels, BoardSettingsReader board)
+public sealed class TopicSuggestions(
+    BoardSearch search,
+    TopicTitles titles,
+    TopicDirectory directory,
+    ChannelReader channels,
+    BoardSettingsReader board
+)
 {
     private const int MaxForSearch = 7,
         MaxSimilar = 5;
