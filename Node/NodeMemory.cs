@@ -50,6 +50,12 @@ public readonly record struct NodeMemory(long MiB)
     /// <summary>HAProxy admits guests while fewer requests are open.</summary>
     public int OpenRequests => (int)Math.Max(MinOpenRequests, Scaled(FullOpenRequests));
 
+    /// <summary>The pages that one client can have waiting. They must not use up <see cref="OpenRequests"/>.</summary>
+    public int WaitingOfClient => OpenRequests * 4 / 5;
+
+    /// <summary>Uploads at the same time. Each can take 50 MiB, and all get half of the heap.</summary>
+    public int Uploads => (int)Math.Clamp(BoardHeapMiB / 100, 3, 8);
+
     /// <summary>The limit for one of the board's caches.</summary>
     /// <param name="bytes">Its limit on a large machine.</param>
     public long CacheOf(long bytes) => Math.Max(Math.Min(bytes, MinCacheBytes), Scaled(bytes));

@@ -63,7 +63,7 @@ public sealed class RequestAdmissionTests
     }
 
     [Fact]
-    public async Task A_declared_crawler_gives_way_to_a_later_guest()
+    public async Task A_declared_crawler_gives_way_to_later_guests_and_is_refused_in_a_crowd()
     {
         var (running, crawler, guest) = (await Enter("a", givesWay: true), Enter("b", givesWay: true), Enter("c"));
         var last = Enter("d");
@@ -71,6 +71,10 @@ public sealed class RequestAdmissionTests
         Assert.NotNull(await guest);
         _time.Advance(Room.MaxWaitInCrowd);
         Assert.NotNull(await last);
+        Assert.Equal(1, _room.Waiting);
+        for (var i = 0; i <= RequestAdmission.Crowd; i++)
+            _ = Enter($"{i}");
+        _time.Advance(Room.MaxWaitInCrowd);
         Assert.Null(await crawler);
     }
 
@@ -86,7 +90,7 @@ public sealed class RequestAdmissionTests
     }
 
     [Fact]
-    public async Task Members_wait_only_for_the_backlog_and_status_learns_of_a_long_wait_or_a_refusal()
+    public async Task Members_wait_only_for_the_backlog_and_status_learns_of_a_long_wait()
     {
         _isBusy = true;
         var account = Guid.NewGuid();
@@ -94,11 +98,11 @@ public sealed class RequestAdmissionTests
         requests.Add(Arrive(Guid.NewGuid()));
         Assert.DoesNotContain(requests, request => request.IsCompleted);
         Assert.Null(_meter.Report);
-        Assert.False(await Arrive(account));
+        await Assert.ThrowsAsync<TooManyRequestsException>(() => Arrive(account));
         _time.Advance(TimeSpan.FromSeconds(5));
         _backlog.SetResult();
         Assert.All(await Task.WhenAll(requests), Assert.True);
-        Assert.Equal(new OverloadReport { Members = 1, MemberWaitSeconds = 5 }, _meter.Report);
+        Assert.Equal(new OverloadReport { MemberWaitSeconds = 5 }, _meter.Report);
         _time.Advance(TimeSpan.FromSeconds(OverloadReport.Seconds));
         Assert.Null(_meter.Report);
 
@@ -137,6 +141,8 @@ public sealed class RequestAdmissionTests
     {
         var (ranking, context) = (new Ranking(_time), Request());
         context.Request.Path = "/signin";
+        Assert.Equal(Rank.Guest, Of("GET")); // no such page
+        context.SetEndpoint(new(null, null, null));
         Rank[] expected = [.. Enumerable.Repeat(Rank.SigningIn, Ranking.PagesWithoutForm), Rank.Guest];
         Assert.Equal(expected, Array.ConvertAll(expected, _ => Of("GET")));
         Assert.Equal(Rank.SigningIn, Of("POST"));

@@ -3,6 +3,7 @@ using System.Threading.RateLimiting;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Metrics;
 using Connect.BoardWeb.Web.Overload;
+using Connect.Node;
 
 namespace Connect.BoardWeb.Web;
 
@@ -54,13 +55,13 @@ public sealed class ClientShares(
     public static ShareLimit LimitOf(SharedResource resource) =>
         resource switch
         {
-            SharedResource.Pages => new(PerClient: 4, Waiting: 2000),
+            SharedResource.Pages => new(PerClient: 4, Waiting: NodeMemory.Here.WaitingOfClient),
             SharedResource.Searches => new(PerClient: 1, Waiting: 100), // the index runs three at a time
             // A whole class can send the form to sign up in the same second.
             SharedResource.Passwords => new(PerClient: 1, Waiting: 100),
             SharedResource.Streams => new(PerClient: 500, Waiting: 0) { ForGuests = 8000 }, // ArrivalWatch has the limit of the node
             SharedResource.Downloads => new(PerClient: 16, Waiting: 500, PerNode: 128) { ForGuests = 96 }, // 512 KiB of memory each
-            SharedResource.Uploads => new(PerClient: 2, Waiting: 0, PerNode: 8), // 201 MiB on disk and 50 MiB of memory each
+            SharedResource.Uploads => new(PerClient: 2, Waiting: 0, PerNode: NodeMemory.Here.Uploads), // 201 MiB on disk each
             SharedResource.LargeUploads => new(PerClient: 1, Waiting: 0, PerNode: 2), // 2 GiB on disk each
             SharedResource.Pieces => new(PerClient: 2, Waiting: 20, PerNode: 32), // 1.5 MiB of memory each
             SharedResource.Exports => new(PerClient: 1, Waiting: 1, PerNode: 4) { MaxWait = TimeSpan.FromSeconds(5) },
@@ -150,7 +151,7 @@ public sealed class ClientShares(
         }
         if (Ticket.Of(context).Rank == Rank.Member || turn.TryAdd(_running.AttemptAcquire(new(resource, Holder.Guests, ""))))
             return true;
-        admission.TurnAway(Ticket.Of(context));
+        admission.TurnAway(context);
         return false;
     }
 

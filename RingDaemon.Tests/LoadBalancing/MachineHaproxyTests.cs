@@ -88,6 +88,11 @@ public abstract class MachineHaproxyTests : IAsyncDisposable
         Assert.True(await PassesAsync(Visitor, "Cookie: connect=valid", "Answer-X-Connect-Admission: member"));
         Assert.True(await PassesAsync(Visitor, "Authorization: Bearer valid", "Answer-X-Connect-Admission: member"));
         await _haproxy.GetAsync(Visitor, Https + "/signin", "Answer-Set-Cookie: connect=new");
+        // An address that asks much cannot fill the room of the sign-in with a forged cookie.
+        var flood = _haproxy.Client("127.0.0.4", "Cookie: connect=forged");
+        await Eventually.IsTrueAsync(async () =>
+            (await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => flood.GetAsync(Https)))).All(answer => !answer.IsSuccessStatusCode)
+        );
 
         await HoldAsync(Busy / 2, "Cookie: connect=valid");
         Assert.False(await PassesAsync(Visitor, "Cookie: connect=forged"));

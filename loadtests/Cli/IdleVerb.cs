@@ -28,7 +28,8 @@ internal static class IdleVerb
         async Task<Findings?> MeasureAsync(Run run, CancellationToken cancel)
         {
             var (rest, commit) = (TimeSpan.FromSeconds(run.Get(seconds)), run.Get(beside));
-            string[] earlier = ["env", "DOTNET_TieredPGO=0", "dotnet", Path.Combine(BoardPair.ProgramsOf(commit), "Cli.dll")];
+            string[] ofLaunchers = ["DOTNET_TieredPGO=0", "DOTNET_GCgen0size=400000", "MALLOC_ARENA_MAX=2"];
+            string[] earlier = ["env", .. ofLaunchers, "dotnet", Path.Combine(BoardPair.ProgramsOf(commit), "Cli.dll")];
             var own = await ForegroundMemory.MeasureAsync([Path.Combine(Provenance.Repository, "connect")], run.Port, rest, cancel);
             var release = await ForegroundMemory.MeasureAsync(earlier, run.Port, rest, cancel);
             own["all"] = own.Values.Sum();

@@ -1,10 +1,18 @@
 using Connect.Node;
+using Connect.Node.Settings;
 
 namespace Connect.BoardWeb.Data.Changes;
 
 /// <summary>The board's part of <see cref="NodeMemory"/>.</summary>
 public static class MemoryBudget
 {
+    /// <summary>An operator's own limit for the heap. The variables of .NET would also apply to the node's other programs.</summary>
+    private const string Variable = "CONNECT_BOARD_HEAP_MB";
+
+    /// <summary>What a board needs to start, and 1 TiB.</summary>
+    private const int MinOwnMiB = 128,
+        MaxOwnMiB = 1 << 20;
+
     /// <inheritdoc cref="NodeMemory.CacheOf"/>
     public static long Of(long bytes) => NodeMemory.Here.CacheOf(bytes);
 
@@ -14,7 +22,12 @@ public static class MemoryBudget
         string[] own = ["DOTNET_GCHeapHardLimit", "DOTNET_GCHeapHardLimitPercent"];
         if (own.Any(name => Environment.GetEnvironmentVariable(name) is not null))
             return;
-        AppContext.SetData("GCHeapHardLimit", (ulong)NodeMemory.Here.BoardHeapMiB << 20);
+        // First, because the collector afterwards reports its limit as the machine's memory.
+        var mebibytes = NodeMemory.Here.BoardHeapMiB;
+        var chosen = Environment.GetEnvironmentVariable(Variable);
+        if (!string.IsNullOrEmpty(chosen) && !(long.TryParse(chosen, out mebibytes) && mebibytes is >= MinOwnMiB and <= MaxOwnMiB))
+            throw new SettingsException($"{Variable} is '{chosen}'. It must be a number of MiB from {MinOwnMiB} to {MaxOwnMiB}.");
+        AppContext.SetData("GCHeapHardLimit", (ulong)mebibytes << 20);
         GC.RefreshMemoryLimit();
     }
 }

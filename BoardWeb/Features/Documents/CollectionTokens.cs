@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Security.Claims;
 using System.Security.Cryptography;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Web.Overload;
@@ -25,6 +26,11 @@ public sealed class CollectionTokens(DocumentStore store, AccountCache accounts,
     public const string RouteValue = "collection";
 
     private const string ScopeClaim = "collection-scope";
+
+    private const int MaxRemembered = 10_000;
+
+    /// <summary>The queries for these tokens wait for no turn. It gives no rights.</summary>
+    private readonly Cache<string, bool> _wereRight = new(MaxRemembered);
 
     /// <summary><c>read</c> or <c>write</c>; null if the request has no valid token of the collection in its address, or of one
     /// that shows the requested file.</summary>
@@ -61,9 +67,13 @@ public sealed class CollectionTokens(DocumentStore store, AccountCache accounts,
 
     private async Task WithTokenAsync(string token, HttpContext context, RequestDelegate next)
     {
-        using (await context.RequestServices.GetRequiredService<RequestAdmission>().BeginLookUpAsync(context))
+        var (id, admission) = (IdOf(token), context.RequestServices.GetRequiredService<RequestAdmission>());
+        var wasRight = _wereRight.TryGet(id, out _);
+        using (wasRight ? null : await admission.BeginLookUpAsync(context))
             foreach (var collection in await CollectionsOfAsync(context))
                 context.User = await UserAsync(collection, token, context.RequestAborted) ?? context.User;
+        if (!wasRight && ScopeOf(context.User) is not null)
+            _wereRight.Put(id, true);
         await next(context);
     }
 

@@ -1,6 +1,8 @@
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Web;
+using Connect.BoardWeb.Web.Overload;
 using Microsoft.AspNetCore.Diagnostics;
 
 namespace Connect.BoardWeb.Features.OldAddresses;
@@ -23,6 +25,8 @@ internal sealed class OldRedirects(OldForums forums, OldTargets targets, ClosedB
         await next(context);
         if (context.Response is not { StatusCode: StatusCodes.Status404NotFound, HasStarted: false } || !CanBeOld(context))
             return;
+        if (Ticket.Of(context).Rank >= Rank.Guest)
+            context.RequestServices.GetRequiredService<BoardDatabase>().ReadForGuest();
         using var turn = await shares.EnterAsync(SharedResource.Pages, context);
         await feed.RecentAsync(context.RequestAborted);
         if (!closed.Excludes(context.User) && await FindAsync(context) is { } address)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Connect.BoardWeb.Data;
 using Connect.Node.Settings;
+using Microsoft.AspNetCore.Diagnostics;
 
 namespace Connect.BoardWeb.Web.Overload;
 
@@ -33,7 +34,7 @@ public static class AdmissionPipeline
                 meter.TurnedAwayAtBalancer(count);
             try
             {
-                if (!Ranking.IsStatic(request.Path) || await admission.ArriveAsync(context))
+                if (!Ranking.IsStatic(request.Path) || await admission.ArriveAsync(context, isStatic: true))
                     await next(context);
             }
             catch (NodeBusyException) when (ticket.IsTurnedAway && !NeedsErrorPage(context) && !context.Response.HasStarted)
@@ -42,6 +43,9 @@ public static class AdmissionPipeline
             }
             if (ticket.IsTurnedAway && !context.Response.HasStarted)
                 await BusyPage.SendAsync(context);
+            // The page for a dead link would be rendered without a turn.
+            else if (ticket.Rank >= Rank.Guest && context.Response.StatusCode == StatusCodes.Status404NotFound && admission.HasCrowd)
+                context.Features.Get<IStatusCodePagesFeature>()?.Enabled = ErrorResponses.IsForPrograms(context);
         }
     }
 

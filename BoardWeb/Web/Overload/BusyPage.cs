@@ -8,6 +8,9 @@ namespace Connect.BoardWeb.Web.Overload;
 /// <summary>The answer for a guest who is turned away. It needs no view, no compression and no further request.</summary>
 internal static class BusyPage
 {
+    /// <summary>A parameter of its link to the sign-in, which must work in a crowd.</summary>
+    public const string Mark = "busy";
+
     /// <summary>In seconds. HAProxy remembers the address for as long as a guest is asked to wait.</summary>
     private const string GuestsReturnAfter = "5",
         CrawlersReturnAfter = "60";
@@ -23,7 +26,7 @@ internal static class BusyPage
             return ErrorResponses.WriteAsync(context, response.StatusCode, T["NodeTooManyRequests"]);
         if (HttpMethods.IsGet(request.Method))
             response.Headers["Refresh"] = response.Headers.RetryAfter;
-        var page = Encoding.UTF8.GetBytes(Html($"/signin?returnUrl={Uri.EscapeDataString(request.GetEncodedPathAndQuery())}"));
+        var page = Encoding.UTF8.GetBytes(Html($"/signin?returnUrl={Uri.EscapeDataString(request.GetEncodedPathAndQuery())}&amp;{Mark}=1"));
         response.ContentType = "text/html; charset=utf-8";
         response.ContentLength = page.Length;
         return response.Body.WriteAsync(page).AsTask();

@@ -8,7 +8,7 @@ public sealed class Ranking(TimeProvider time)
     /// <summary>Crawlers follow links to the sign-in, but send no form. After so many pages without one, they are guests.</summary>
     public const int PagesWithoutForm = 5;
 
-    /// <summary>The same for the links that each page has with its own address. Crawlers find no end of these.</summary>
+    /// <summary>The same for <see cref="IsLinked"/>.</summary>
     private const int LinkedPagesWithoutForm = 2;
 
     /// <summary>How long these pages count.</summary>
@@ -27,7 +27,16 @@ public sealed class Ranking(TimeProvider time)
     public static void NoteToken(HttpContext context) => context.Items[TokenKey] = true;
 
     /// <summary>These files are served before authentication.</summary>
-    public static bool IsStatic(PathString path) => path.StartsWithSegments("/css") || path.StartsWithSegments("/js");
+    public static bool IsStatic(PathString path) =>
+        path.StartsWithSegments("/css")
+        || path.StartsWithSegments("/js")
+        || path.StartsWithSegments("/emoji")
+        || path.Value is "/worker.js" or "/icon.svg";
+
+    /// <summary>The link to the sign-in that each page has with its own address. Crawlers find no end of these.</summary>
+    public static bool IsLinked(HttpRequest request) =>
+        request is { Method: "GET" or "HEAD", Path.Value: "/signin" or "/signup", QueryString.HasValue: true }
+        && !request.Query.ContainsKey(BusyPage.Mark);
 
     /// <summary>Call it once for a request, after authentication.</summary>
     public Rank Of(HttpContext context)
@@ -37,12 +46,13 @@ public sealed class Ranking(TimeProvider time)
             return Rank.Member;
         if (request.Headers.Authorization.Count > 0 && context.Items.ContainsKey(TokenKey))
             return Rank.Member;
-        if (IsStatic(request.Path) || IsForEverybody(request.Path.Value ?? ""))
+        var exists = context.GetEndpoint() is not null;
+        if (exists && IsForEverybody(request.Path.Value ?? ""))
             return Rank.SigningIn;
         if (DeclaredCrawler.Sent(request))
             return Rank.Crawler;
         foreach (var way in WaysIn)
-            if (request.Path.StartsWithSegments(way))
+            if (exists && request.Path.StartsWithSegments(way))
                 return OnWayIn(LimitedClient.AddressOf(context.Connection.RemoteIpAddress), request);
         return Rank.Guest;
     }
@@ -60,8 +70,7 @@ public sealed class Ranking(TimeProvider time)
         }
         if (!_pages.TryGet(address, out var pages) || time.GetElapsedTime(pages.Since) >= Memory)
             pages = (0, time.GetTimestamp());
-        var isLinked = request is { Path.Value: "/signin" or "/signup", QueryString.HasValue: true };
-        if (pages.Count >= (isLinked ? LinkedPagesWithoutForm : PagesWithoutForm))
+        if (pages.Count >= (IsLinked(request) ? LinkedPagesWithoutForm : PagesWithoutForm))
             return Rank.Guest;
         _pages.Put(address, (pages.Count + 1, pages.Since));
         return Rank.SigningIn;

@@ -34,6 +34,9 @@ public sealed class RequestAdmission
     private readonly OverloadMeter _meter;
     private readonly TimeProvider _time;
 
+    /// <summary>In a crowd, each page of a member takes a turn away from the guests, down to half of them.</summary>
+    private int _membersAtWork;
+
     /// <param name="crowd">As <see cref="Crowd"/>.</param>
     public RequestAdmission(OverloadMeter meter, TimeProvider time, int crowd = Crowd)
     {
@@ -42,7 +45,7 @@ public sealed class RequestAdmission
         _arrivingToSignIn = new(() => Environment.ProcessorCount, Never, time);
         _arrivingGuests = new(() => _members.Waiting > 0 ? 1 : Environment.ProcessorCount, crowd, time);
         _signingIn = new(() => Turns, Never, time);
-        _guests = new(() => _members.Waiting > 0 ? 1 : Turns, crowd, time);
+        _guests = new(() => _members.Waiting > 0 ? 1 : Math.Max(GuestTurns / 4, Turns - _membersAtWork), crowd, time);
     }
 
     /// <summary>More guests ask than the node can serve.</summary>
@@ -65,9 +68,10 @@ public sealed class RequestAdmission
 
     /// <summary>Finds the rank of a request, and lets it wait while the thread pool has a backlog.</summary>
     /// <returns>False if it is turned away.</returns>
-    public ValueTask<bool> ArriveAsync(HttpContext context)
+    /// <exception cref="TooManyRequestsException">Its own client has filled its part of the queue.</exception>
+    public ValueTask<bool> ArriveAsync(HttpContext context, bool isStatic = false)
     {
-        var rank = Ticket.Of(context).Rank = _ranking.Of(context);
+        var rank = Ticket.Of(context).Rank = isStatic ? Rank.SigningIn : _ranking.Of(context);
         var room = rank switch
         {
             Rank.Member => _members,
@@ -81,9 +85,9 @@ public sealed class RequestAdmission
     public bool TurnsAway(HttpContext context)
     {
         var ticket = Ticket.Of(context);
-        if (RoomOf(ticket, context) is not { Waiting: > 0 } room || !room.Refuses(ClientOf(context), ticket.Rank == Rank.Crawler))
+        if (RoomOf(ticket, context) is not { Waiting: > 0 } room || !room.Refuses(ClientOf(context), GivesWay(context)))
             return false;
-        TurnAway(ticket);
+        TurnAway(context);
         return true;
     }
 
@@ -94,16 +98,16 @@ public sealed class RequestAdmission
     {
         var ticket = Ticket.Of(context);
         if (ticket.Rank == Rank.Member && HasCrowd)
-            _meter.Waited(Rank.Member, waited);
+            return new MemberAtWork(this);
         if (RoomOf(ticket, context) is not { } room)
             return Ticket.NoTurn;
         // Otherwise the queue of each address would grow, and only its first request would ever be refused.
         if (waited >= Room.MaxWaitInCrowd && room.IsCrowded)
         {
-            TurnAway(ticket);
+            TurnAway(context);
             return null;
         }
-        if (await WaitAsync(room, context, givesWay: ticket.Rank == Rank.Crawler) is not { } turn)
+        if (await WaitAsync(room, context, GivesWay(context)) is not { } turn)
             return null;
         _meter.Admitted(ticket.Rank);
         return ticket.Hold(turn);
@@ -115,11 +119,15 @@ public sealed class RequestAdmission
         await WaitAsync(_signingIn, context, givesWay: false) ?? throw Refusal();
 
     /// <summary>Counts a refused request, and marks it for <see cref="BusyPage"/>.</summary>
-    public void TurnAway(Ticket ticket)
+    public void TurnAway(HttpContext context)
     {
+        var ticket = Ticket.Of(context);
         ticket.IsTurnedAway = true;
-        _meter.TurnedAway(ticket.Rank);
+        _meter.TurnedAway(ticket.Rank == Rank.SigningIn && GivesWay(context) ? Rank.Guest : ticket.Rank);
     }
+
+    private static bool GivesWay(HttpContext context) =>
+        Ticket.Of(context).Rank is var rank && (rank == Rank.Crawler || (rank == Rank.SigningIn && Ranking.IsLinked(context.Request)));
 
     private static string ClientOf(HttpContext context) =>
         context.User.FindFirstValue(ClaimTypes.NameIdentifier) ?? LimitedClient.AddressOf(context.Connection.RemoteIpAddress);
@@ -136,6 +144,8 @@ public sealed class RequestAdmission
 
     private async ValueTask<bool> AfterBacklogAsync(Room room, HttpContext context)
     {
+        if (room.WaitingOf(ClientOf(context)) >= Room.MaxWaitingOfClient)
+            throw new TooManyRequestsException(T["TooManyAtOnce"], Room.MaxWaitInCrowd);
         using var turn = await WaitAsync(room, context, givesWay: false);
         if (turn is not null)
             await BacklogBegun();
@@ -145,11 +155,26 @@ public sealed class RequestAdmission
     private async ValueTask<IDisposable?> WaitAsync(Room room, HttpContext context, bool givesWay)
     {
         var (ticket, began) = (Ticket.Of(context), _time.GetTimestamp());
+        // The time behind its own requests says nothing about the node.
+        var isFirst = room.WaitingOf(ClientOf(context)) == 0;
         var turn = await room.EnterAsync(ClientOf(context), givesWay, context.RequestAborted);
         if (turn is null)
-            TurnAway(ticket);
-        else
+            TurnAway(context);
+        else if (isFirst)
             _meter.Waited(ticket.Rank, _time.GetElapsedTime(began));
         return turn;
+    }
+
+    private sealed class MemberAtWork : IDisposable
+    {
+        private readonly RequestAdmission _admission;
+
+        public MemberAtWork(RequestAdmission admission)
+        {
+            _admission = admission;
+            Interlocked.Increment(ref admission._membersAtWork);
+        }
+
+        public void Dispose() => Interlocked.Decrement(ref _admission._membersAtWork);
     }
 }

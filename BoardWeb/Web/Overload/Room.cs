@@ -57,8 +57,14 @@ public sealed class Room(Func<int> turns, int crowd, TimeProvider time)
             return IsFull(client, givesWay);
     }
 
+    public int WaitingOf(string client)
+    {
+        lock (_gate)
+            return _first.CountOf(client);
+    }
+
     /// <summary>Waits for a turn, which lasts until it is disposed.</summary>
-    /// <param name="givesWay">It gets only turns that nobody else waits for, and never waits long.</param>
+    /// <param name="givesWay">It gets only turns that nobody else waits for.</param>
     /// <returns>Null if the request is refused.</returns>
     public ValueTask<IDisposable?> EnterAsync(string client, bool givesWay, CancellationToken cancel)
     {
@@ -128,7 +134,7 @@ public sealed class Room(Func<int> turns, int crowd, TimeProvider time)
             GiveTurns();
             while (RefuseOldest(_first, IsCrowded ? MaxWaitInCrowd : MaxWait))
                 _overflowed = time.GetTimestamp();
-            while (RefuseOldest(_last, MaxWaitInCrowd)) { }
+            while (RefuseOldest(_last, HasCrowd || _last.Clients > RequestAdmission.Crowd ? MaxWaitInCrowd : MaxWait)) { }
             if (Waiting > 0)
                 return;
             _deadlines?.Dispose();
