@@ -36,6 +36,10 @@ public sealed class RobotsRuleTests
     }
 
     [Fact]
+    public void A_group_that_allows_only_topics_keeps_the_rules_of_the_board() =>
+        Assert.Contains("Disallow: /t/*reply=", GroupsOf("Disallow: /\nAllow: /t/")[0], StringComparison.Ordinal);
+
+    [Fact]
     public void The_switch_spares_search_engines_and_the_crawlers_that_the_rules_name()
     {
         var blocked = GroupsOf("User-agent: ccbot\nDisallow:", blocksAi: true)[2];

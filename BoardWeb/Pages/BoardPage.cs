@@ -50,7 +50,7 @@ public abstract class BoardPage : PageModel
 
     public override async Task OnPageHandlerExecutionAsync(PageHandlerExecutingContext context, PageHandlerExecutionDelegate next)
     {
-        if (HttpMethods.IsGet(Request.Method))
+        if (HttpMethods.IsGet(Request.Method) || HttpMethods.IsHead(Request.Method))
         {
             var wroteElsewhere = LastWrite.PositionElsewhere(HttpContext) is not null;
             ViewData["Behind"] = wroteElsewhere && !await LastWrite.HasArrivedAsync(HttpContext);

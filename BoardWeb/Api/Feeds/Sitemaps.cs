@@ -23,7 +23,8 @@ public static class Sitemaps
 
     public static void MapSitemaps(this WebApplication app)
     {
-        app.MapGet("/sitemap.xml", IndexAsync).ExcludeFromDescription();
+        // After a change, it looks at all public topics in memory.
+        app.MapGet("/sitemap.xml", IndexAsync).WithMetadata(new UsesAttribute(SharedResource.Searches)).ExcludeFromDescription();
         app.MapGet("/sitemap/{month}.xml", MonthAsync).ExcludeFromDescription();
     }
 

@@ -74,7 +74,8 @@ public sealed partial class RobotsRules
         // A crawler that has a group ignores the one for all, so each group needs the rules of the board.
         void Write(List<string> agents, List<string> lines)
         {
-            var usual = lines.Contains(Nothing) ? [] : Useless.Select(path => $"Disallow: {path}");
+            var isClosed = lines.Contains(Nothing) && !lines.Exists(line => line.StartsWith("Allow:", StringComparison.Ordinal));
+            var usual = isClosed ? [] : Useless.Select(path => $"Disallow: {path}");
             if (agents.Count > 0)
                 file.AppendJoin('\n', agents.Select(agent => $"User-agent: {agent}").Union(lines).Union(usual)).Append("\n\n");
         }

@@ -32,7 +32,7 @@ public sealed class RobotsSettings(
     public async Task<RobotsItem> ReadAsync(CancellationToken cancel)
     {
         await feed.CurrentAsync(cancel);
-        return (await _known.GetAsync(BoardSettings.Subject, LoadAsync, cancel)).Item;
+        return (await KnownAsync(cancel)).Item;
     }
 
     /// <summary>The text of <c>/robots.txt</c>, mostly from memory.</summary>
@@ -41,7 +41,7 @@ public sealed class RobotsSettings(
         await feed.RecentAsync(context.RequestAborted);
         if (board.Current.Entry.MembersOnly)
             return RobotsRules.ForClosedBoard;
-        var (item, rules) = await _known.GetAsync(BoardSettings.Subject, LoadAsync, context.RequestAborted);
+        var (item, rules, _) = await KnownAsync(context.RequestAborted);
         return rules.FileOf(item.BlockAiCrawlers, new(FeedEndpoints.RootOf(context, node), "/sitemap.xml"));
     }
 
@@ -74,14 +74,23 @@ public sealed class RobotsSettings(
         }
     }
 
+    private async Task<Known> KnownAsync(CancellationToken cancel)
+    {
+        var known = await _known.GetAsync(BoardSettings.Subject, LoadAsync, cancel);
+        // An import or a repair can bring the text after its decision.
+        if (known.LacksText)
+            _known.Remove(BoardSettings.Subject);
+        return known;
+    }
+
     private async Task<Known> LoadAsync()
     {
         var state = await decisions.OfAsync(BoardSettings.Subject, CancellationToken.None);
         var rules = Guid.TryParse(state.Text(SettingKinds.Robots), out var text)
             ? await texts.FindAsync(text, CancellationToken.None)
             : null;
-        return new(new(rules ?? "", state.Is(SettingKinds.NoAiCrawlers)), new(rules ?? ""));
+        return new(new(rules ?? "", state.Is(SettingKinds.NoAiCrawlers)), new(rules ?? ""), LacksText: rules is null);
     }
 
-    private sealed record Known(RobotsItem Item, RobotsRules Rules);
+    private sealed record Known(RobotsItem Item, RobotsRules Rules, bool LacksText);
 }

@@ -6,8 +6,8 @@ namespace Connect.BoardWeb.Pages.Forum;
 /// <summary>The canonical address and the preview of a page of a topic.</summary>
 public static class TopicHead
 {
-    /// <summary>A page can begin at any post. Only those that "Later" reaches are canonical, and each other one names the one that has
-    /// most of its posts.</summary>
+    /// <summary>Each page with <c>after</c> is canonical, because after long texts "Later" can lead to any post. Any other page names the
+    /// regular one that has most of its posts.</summary>
     /// <param name="start">The parameter <c>after</c>.</param>
     public static string CanonicalOf(TopicPage page, Guid? start)
     {
