@@ -86,9 +86,7 @@ public sealed class RobotsSettings(
     private async Task<Known> LoadAsync()
     {
         var state = await decisions.OfAsync(BoardSettings.Subject, CancellationToken.None);
-        var rules = Guid.TryParse(state.Text(SettingKinds.Robots), out var text)
-            ? await texts.FindAsync(text, CancellationToken.None)
-            : null;
+        var rules = Guid.TryParse(state.Text(SettingKinds.Robots), out var text) ? await texts.FindAsync(text, CancellationToken.None) : "";
         return new(new(rules ?? "", state.Is(SettingKinds.NoAiCrawlers)), new(rules ?? ""), LacksText: rules is null);
     }
 
