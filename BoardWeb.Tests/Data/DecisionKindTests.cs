@@ -45,6 +45,7 @@ public sealed class DecisionKindTests
     [InlineData("board-question-a", null, "required: Why?", Effect.Restricts)]
     [InlineData("board-page-abc", One + " Board footer a A b", Two + " Members footer a A b", Effect.Restricts)]
     [InlineData("slow-mode", "90", "600", Effect.Restricts)]
+    [InlineData("board-new-members", """{"Days":1,"Links":2}""", """{"Days":3,"Links":0}""", Effect.Restricts)]
     [InlineData("title", "Tea", "Coffee", Effect.None)]
     public void The_way_back_has_the_opposite_effect(string property, string? before, string value, Effect effect)
     {

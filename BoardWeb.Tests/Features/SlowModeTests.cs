@@ -40,7 +40,7 @@ public sealed class SlowModeTests(MariaDbStage ring)
         Assert.Equal("Long <thoughts>", page.QuerySelector("#reply textarea")!.TextContent);
 
         await mona.CallAsync($"PUT topics/{topic}/slow-mode", new { seconds = 0 });
-        Assert.Null((await sam.Browser.SendAsync("#reply")).QuerySelector("#slow-mode"));
+        Assert.Null((await sam.Browser.SendAsync("#reply", ("Body", "Long <thoughts>"))).QuerySelector("#slow-mode"));
         Assert.Contains("Long <thoughts>", await sam.ListAsync($"topics/{topic}/posts", "body"));
 
         Task<HttpResponseMessage> SendAsync(int number) =>

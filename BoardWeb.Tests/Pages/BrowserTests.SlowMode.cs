@@ -1,3 +1,4 @@
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Tests.Moderation;
 using Microsoft.Playwright;
 using Xunit;
@@ -26,7 +27,8 @@ public sealed partial class BrowserTests
         await page.GotoAsync($"{ring.A.Url}/t/{topic}");
         await Assertions.Expect(page.GetByLabel("Your reply")).ToHaveValueAsync("And another thing.");
 
-        var author = (await ada.ListAsync($"topics/{topic}/posts", "authorId"))[1];
+        var name = (await ada.ListAsync($"topics/{topic}/posts", "author"))[1];
+        var author = (await ring.A.Service<AccountReader>().NamedAsync(name, default))[0].Id;
         await ada.CallAsync($"PUT accounts/{author}/role", new { role = "moderator" });
         await page.GotoAsync($"{ring.A.Url}/t/{topic}/settings");
         await page.Locator("details:has(#slow-mode) summary").ClickAsync();

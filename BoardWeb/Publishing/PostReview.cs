@@ -141,7 +141,10 @@ public sealed class PostReview(
             return (Refusal.NotFound(T["NoHeldPost"]), null);
         var value = approve ? Approval.Approved : Approval.Rejected;
         var isSecondClick =
-            before.Value == Approval.Rejected && ReviewHistory.EndsDispute(before) && time.GetUtcNow() - before.At < SecondClick;
+            before.Value == Approval.Rejected
+            && before.ById == author
+            && ReviewHistory.EndsDispute(before)
+            && time.GetUtcNow() - before.At < SecondClick;
         if (before.Value == value || (isSecondClick && !overrules))
             return (null, null);
         var limit = await restrictions.OfAsync(subject, DecisionProperty.Review, value, cancel);

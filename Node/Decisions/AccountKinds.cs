@@ -63,7 +63,6 @@ public static class AccountKinds
                 Question = _ => Line.About("Rewind.Ask.Removal"),
                 Step = RemovalStep,
                 Restriction = Removals,
-                StopsImport = true,
             },
             new(Merged, Right.MergeAccounts, MergedInto)
             {

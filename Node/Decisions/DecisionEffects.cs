@@ -39,12 +39,23 @@ public static class DecisionEffects
     private static Effect Compare(DbConnection connection, Row row, string? before)
     {
         var effect = DecisionKinds.EffectOf(row.Property, before, row.Value);
+        if (row.Property == ChannelKinds.Audience && effect == Effect.Both)
+            return AudienceValues.OfChannel.EffectOf(Resolved(connection, before ?? ""), Resolved(connection, row.Value));
         if (row.Property != TopicKinds.Channel || effect == Effect.None)
             return effect;
         before ??= connection.ExecuteScalar<string?>("SELECT HEX(channel_id) FROM topic WHERE id = @Subject", new { row.Subject });
         return (AudienceOf(connection, before), AudienceOf(connection, row.Value)) is ({ } from, { } to)
-            ? AudienceValues.OfMove(from, to)
+            ? AudienceValues.OfMove(Resolved(connection, from), Resolved(connection, to))
             : effect;
+    }
+
+    /// <summary>An audience without its parent, if that one names nobody and so can be compared.</summary>
+    private static string Resolved(DbConnection connection, string audience)
+    {
+        var (own, parent) = AudienceValues.Parse(audience);
+        if (AudienceOf(connection, parent?.ToString()) is not (("" or AudienceValues.Everybody or AudienceValues.Members) and var above))
+            return audience;
+        return AudienceValues.Plain.EffectOf(above, own) == Effect.Grants ? above : own;
     }
 
     /// <summary>Null if the server lacks the channel.</summary>

@@ -35,9 +35,6 @@ public sealed record DecisionKind(string Name, Right Right, Values Values)
     /// <summary>The values for which <see cref="Step"/> and <see cref="Restriction"/> count.</summary>
     public Func<string, bool> NeedsRelease { get; init; } = value => value.Length > 0;
 
-    /// <summary>An import that must refuse it also refuses the rows that come with it, because they would be published.</summary>
-    public bool StopsImport { get; init; }
-
     /// <summary>If it names a person or group: the property with the audience in which that counts.</summary>
     public string? NamesFor { get; init; }
 

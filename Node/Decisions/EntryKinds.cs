@@ -1,3 +1,6 @@
+using System.Text.Json;
+using Connect.Node.Settings;
+
 namespace Connect.Node.Decisions;
 
 /// <summary>Decisions on who can read and join the board.</summary>
@@ -31,7 +34,6 @@ public static class EntryKinds
                 Question = _ => Line.Of("Rewind.Ask.Board"),
                 Step = MembersOnlyStep,
                 Restriction = ClosedBoard,
-                StopsImport = true,
             },
             new(SignUp, Right.ChangeSettings, Values.OneOf("Everybody", "Invitation", "Approval", "Everybody"))
             {
@@ -67,7 +69,7 @@ public static class EntryKinds
                 Step = 20,
                 Restriction = Requirements,
             },
-            new(NewMembers, Right.ChangeSettings, Values.Unordered)
+            new(NewMembers, Right.ChangeSettings, new(CompareLimits))
             {
                 Log = SettingKinds.Changed,
                 Undo = Undo.Plain,
@@ -89,4 +91,25 @@ public static class EntryKinds
                 WhyFinal = Line.Of("Rewind.Not.Invitations"),
             },
         ];
+
+    /// <summary>The empty value stands for the settings of each node, which are not known here.</summary>
+    private static Effect CompareLimits(string before, string value, DateTimeOffset now) =>
+        (RanksIn(before), RanksIn(value)) is ({ } old, { } next)
+            ? next.Zip(old, (a, b) => Values.OfGain(a.CompareTo(b))).Aggregate((a, b) => a | b)
+            : Values.Unordered.EffectOf(before, value, now);
+
+    /// <summary>Higher numbers allow new members more; null if the value has no valid limits.</summary>
+    private static int[]? RanksIn(string json)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<NewMemberSettings>(json) is { } limits && !limits.Faults().Any()
+                ? [-limits.Days, -limits.Posts, -limits.Wait, limits.PostsPerHour, limits.Links, limits.Mentions, limits.Files ? 1 : 0]
+                : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
 }

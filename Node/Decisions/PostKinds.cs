@@ -62,7 +62,6 @@ public static class PostKinds
                 Step = 19,
                 Restriction = StaffNotes,
                 NeedsRelease = value => RankOfReview(value) < RankOfReview(Rejected),
-                StopsImport = true,
             },
             new(Handled, Right.CloseReport, Values.Text)
             {

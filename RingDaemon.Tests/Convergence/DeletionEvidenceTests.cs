@@ -141,6 +141,7 @@ public sealed class DeletionEvidenceTests(TestServers servers)
             ("banned", "2029-01-01T00:00:00.0000000Z", true),
             ("banned", "2031-01-01T00:00:00.0000000Z", false),
             ("banned", "", true),
+            ("audience", $"everybody in {Key(71)}", false),
             ("audience", "members", false),
             ("audience", "people", false),
             ("audience", "members", true),

@@ -48,6 +48,14 @@ public sealed class ProfileWriter(
             change.About?.ReplaceLineEndings(" ").Replace('\t', ' ').Trim(),
             account.State.Text(DecisionProperty.About) ?? ""
         );
+        // Otherwise a rewind of the moderator who has removed the text would bring it back.
+        if (
+            change.About is ""
+            && Identity.AccountOf(user) == account.Id
+            && account.State[DecisionProperty.About] is { } last
+            && last.ById != account.Id
+        )
+            about = "";
         if (name is not null && writes.WhyNotWritable(Erasure.StepOf(Erasure.Account)) is { } why)
             throw new NodeBusyException(why);
         var refusal = Refusal.OfFields(

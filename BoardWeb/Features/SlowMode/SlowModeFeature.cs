@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Pages;
+using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Publishing;
 
 namespace Connect.BoardWeb.Features.SlowMode;
@@ -11,8 +12,12 @@ internal sealed class SlowModeFeature : Feature
     {
         services.AddSingleton<SlowModeWriter>().AddSingleton<IReplyPace, SlowPace>();
         services.AddSingleton(new PagePart(PageSlot.TopicSettings, "/Features/SlowMode/_SlowModeRow.cshtml"));
-        services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/SlowMode/_SlowModeNotice.cshtml"));
-        services.AddSingleton(new PagePart(PageSlot.Composer, "/Features/SlowMode/_SlowModeHint.cshtml"));
+        services.AddSingleton(
+            new PagePart(PageSlot.AboveThePosts, "/Features/SlowMode/_SlowModeNotice.cshtml")
+            {
+                Applies = (model, _) => model is TopicPage { Topic.IsLocked: false } page && SlowPace.SecondsOf(page.Topic) > 0,
+            }
+        );
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => SlowModeEndpoints.Map(api);

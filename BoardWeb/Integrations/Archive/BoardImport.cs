@@ -109,6 +109,7 @@ public sealed class BoardImport(
                     refused.Add(new(rows[(row.Table, row.Id)].Line, why));
             }
         }
+        // Refusing only the line of a decision would import what it restricts without it.
         if (missing.Exists(row => !writes.AllHave(StepOf(row))))
             throw new FormatException(T["NeedsUpgrade"]);
         refused.Sort((a, b) => a.Line - b.Line);
@@ -169,7 +170,7 @@ public sealed class BoardImport(
         try
         {
             var row = ArchivedObject.Read(table, id, item);
-            return writes.AllHave(StepOf(row)) || KindOf(row) is { StopsImport: true }
+            return writes.AllHave(table == CoreTables.Decision ? row.SchemaStep : StepOf(row))
                 ? row
                 : throw new RefusedException(T["NeedsUpgrade"]);
         }
