@@ -78,6 +78,7 @@ public sealed partial class ArchitectureTests
     [
         ("It is in a layer below the rights.", ["Accounts/AccountLanguageMiddleware", "Accounts/Identity", "Accounts/RateLimits"]),
         ("It reads as a reader with another role.", ["Features/Tags/TagWriter", "Publishing/RepeatedForms"]),
+        ("It finds the lowest role that a stored grant needed.", ["Moderation/Holds/HoldRule"]),
         (
             "It is a part of the rule for reading, or shares results between equal readers.",
             [
