@@ -120,7 +120,7 @@ internal sealed class HistoryBoard(BoardNode node) : IAsyncDisposable
     }
 
     /// <summary>Repeats the work only if a query fails, as when a busy server misses its deadline.</summary>
-    private static Task FinishAsync(Func<Task> work) =>
+    public static Task FinishAsync(Func<Task> work) =>
         Wait.UntilAsync(
             async () =>
             {

@@ -63,6 +63,7 @@ internal sealed class ActingStage(ActingBoard board, Twin twin) : IAsyncDisposab
         await JoinAsync(player, "Ruth");
         await player.PlayAsync(Attempt.Read("opening.txt"));
         await InsertForeignRowsAsync();
+        await HoldGrantsAsync();
         Findings = player.Judge.Findings;
         _opened = board.State;
     }
@@ -97,6 +98,19 @@ internal sealed class ActingStage(ActingBoard board, Twin twin) : IAsyncDisposab
                 "NULL",
                 await board.InsertAsync("document", $"'notes', 'disputed', {IdOf("Ada")}, '{{}}'")
             );
+    }
+
+    /// <summary>As if Adam had added people to a group with a right that another node had revoked.</summary>
+    private async Task HoldGrantsAsync()
+    {
+        var rows = board.State.Rows;
+        foreach (var grant in rows.Of("group_member").Where(row => $"0x{row["author_id"]}" == IdOf("Adam")))
+        {
+            var act = rows.With("act", "row_id", grant["id"]).Single();
+            var taken = await board.InsertAsync("group_member", $"0x{grant["group_id"]}, 0x{grant["account_id"]}, FALSE, {IdOf("Adam")}");
+            await board.InsertAsync("act", $"'group_member', 0x{taken:N}, NULL, NULL, NULL, NULL, 'held grants', NULL, 0, 0, 0, ''");
+            await board.InsertAsync("held_grant", $"0x{act["id"]}, 'held', 0x{act["id"]}");
+        }
     }
 
     private string IdOf(string name) => $"0x{board.State.Rows.With("account", "name", name).First()["id"]}";

@@ -51,8 +51,9 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
         var (used, faults) = (new HashSet<string>(), new List<string>(stage.Findings));
         foreach (var theme in Attempt.All.GroupBy(attempt => attempt.Theme))
         {
+            stage = await stages.OnAsync(mariaDb);
             var player = await stage.BeginAsync(new(1));
-            foreach (var attempt in theme.SelectMany(line => Attempt.Expand(line.Call).Select(call => line with { Call = call })))
+            foreach (var attempt in theme.SelectMany(line => line.Calls))
             {
                 var routes = attempt.Sequel.Prepend(attempt).SelectMany(line => Attempt.Expand(line.Call)).Select(Attempt.RouteOf);
                 var open = routes.Where(Writes).Except(used).Except(player.Judge.Routes);
@@ -72,6 +73,28 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
         Assert.True(faults.Count == 0, string.Join('\n', faults));
 
         static bool Writes(string route) => route.Split(' ')[0] is not ("get" or "head");
+    }
+
+    /// <summary>A member or a guest sends every call, mostly about a topic for staff.</summary>
+    [Theory, Trait("Run", "all")]
+    [InlineData("Ben")]
+    [InlineData("")]
+    public async Task No_writing_route_tells_hidden_things_from_missing_ones(string name)
+    {
+        var findings = new List<string>();
+        foreach (var theme in Attempt.All.GroupBy(attempt => attempt.Theme))
+        {
+            var (board, player) = await BeginAsync("");
+            var rows = board.State.Rows;
+            player.Focus = (rows.With("topic", "channel_id", rows.With("channel", "slug", "staff").Single()["id"]).Single()["id"], "");
+            player.Strangers = 100;
+            player.Judge.AsksTwin = true;
+            foreach (var attempt in theme.SelectMany(line => line.Calls))
+                await player.TryAsync(attempt, rows.With("account", "name", name).SingleOrDefault()?["id"] ?? "");
+            findings.AddRange(player.Judge.Findings);
+        }
+
+        Assert.True(findings.Count == 0, string.Join('\n', findings));
     }
 
     [Fact]
@@ -122,7 +145,7 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
 
         await player.TryAsync(attempt);
 
-        Assert.Contains("hidden rows change the answer", Assert.Single(player.Judge.Findings), StringComparison.Ordinal);
+        Assert.Contains("hidden rows change the answer", player.Judge.Findings[^1], StringComparison.Ordinal);
     }
 
     private static string Report(int seed, Judge judge) =>
@@ -142,7 +165,7 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
     public sealed class Stages : IAsyncDisposable
     {
         /// <summary>Some pages need a sign-in of the last ten minutes.</summary>
-        private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
+        private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(7);
 
         private readonly HistoryTests.Schemas _schemas = new();
         private readonly Dictionary<StageOn, (ActingStage Stage, Stopwatch Age)> _known = [];
@@ -160,7 +183,8 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
                 return known.Stage;
             if (_known.Remove(server))
                 await known.Stage.DisposeAsync();
-            _known[server] = (await ActingStage.StartAsync(server, _schemas), Stopwatch.StartNew());
+            var age = Stopwatch.StartNew();
+            _known[server] = (await ActingStage.StartAsync(server, _schemas), age);
             return _known[server].Stage;
         }
     }

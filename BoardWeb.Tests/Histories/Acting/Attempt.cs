@@ -16,6 +16,9 @@ internal sealed partial record Attempt(int Weight, string Who, string[] Marks, s
     /// <summary>The lines that follow while each is accepted.</summary>
     public List<Attempt> Sequel { get; private init; } = [];
 
+    /// <summary>One for each alternative of its method and address.</summary>
+    public IEnumerable<Attempt> Calls => Expand(Call).Select(call => this with { Call = call });
+
     public static List<Attempt> Read(string file) =>
         Parse(File.ReadAllText(Path.Combine(Programs.Repository, "BoardWeb.Tests/Histories/Acting", file)));
 

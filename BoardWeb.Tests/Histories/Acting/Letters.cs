@@ -33,11 +33,11 @@ internal sealed class Letters
         {
             if (await WriterAsync(node, step.After, mention["account_id"]) is not { } to)
                 continue;
-            var unseen = await calls.UnseenAsync(to.Account, Guid.Empty, default);
+            var unseen = await InTimeAsync(() => calls.UnseenAsync(to.Account, Guid.Empty, default));
             foreach (var (call, source) in unseen.Where(each => each.Item1.Post == Guid.Parse(mention["post_id"])))
             {
-                var message = await calls.MessageAsync(to.Account, call, source, default);
-                var mail = await node.Service<PostMailer>().MakeAsync(to.Account, to.Address, message, Inbox, default);
+                var message = await InTimeAsync(() => calls.MessageAsync(to.Account, call, source, default));
+                var mail = await InTimeAsync(() => node.Service<PostMailer>().MakeAsync(to.Account, to.Address, message, Inbox, default));
                 if (mail.ReplyTo.Count > 0)
                     Kept.Add(new(mention["account_id"], mail, step.After, mention["topic_id"]));
             }
@@ -54,10 +54,18 @@ internal sealed class Letters
             ? from.Reply(letter.Message, text)
             : from.Write(request.Fields["to"].Single(), request.Fields["title"].Single(), text);
         var (intake, mail) = (node.Service<MailIntake>(), new IncomingMail(message, new(default, DateTimeOffset.UtcNow, 0)));
-        var handled = await intake.TakeAsync(mail, Inbox, default);
+        var handled = await InTimeAsync(() => intake.TakeAsync(mail, Inbox, default));
         if (handled is { Outcome: MailResult.Asked, Sender: { } sender })
-            handled = await intake.ConfirmAsync(mail, AskedTopic.Of(mail, sender, mail.Named[0]), sender, default);
+            handled = await InTimeAsync(() => intake.ConfirmAsync(mail, AskedTopic.Of(mail, sender, mail.Named[0]), sender, default));
         return new(handled.Topic is null ? 403 : 200, "", $"{handled.Outcome} {handled.Answer?.Lead}");
+    }
+
+    /// <summary>Repeats a call only if the server misses its deadline, as the board's mailbox and sender do.</summary>
+    private static async Task<T> InTimeAsync<T>(Func<Task<T>> call)
+    {
+        var result = default(T)!;
+        await HistoryBoard.FinishAsync(async () => result = await call());
+        return result;
     }
 
     private static async Task<Writer?> WriterAsync(BoardNode node, BoardState state, string account) =>

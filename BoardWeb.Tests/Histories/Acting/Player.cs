@@ -35,7 +35,7 @@ internal sealed class Player(ActingBoard board, Judge judge, Random random)
         TakesLatest = false;
     }
 
-    /// <param name="account">Who sends it; null to choose somebody.</param>
+    /// <param name="account">Who sends it, also with a token that they gave away. Empty for a guest, null for anybody.</param>
     /// <returns>The last step; null if there was nothing to act on, or nobody to act.</returns>
     public async Task<Step?> TryAsync(Attempt attempt, string? account = null)
     {
@@ -65,9 +65,9 @@ internal sealed class Player(ActingBoard board, Judge judge, Random random)
     {
         var address = $"/admin/rewind?person={Guid.Parse(account)}&since={since.UtcDateTime:O}";
         var lines = Attempt.Parse($"administrator GET {address}\n+ same POST {address} last=$last:last&digest=$last:digest");
-        var step = (await TryAsync(lines[0]))!;
-        // A page without a form has nothing to undo, which must be true as well.
-        if (start is not null && (step.IsAccepted || step.Request.Fields["last"].Contains("")))
+        await TryAsync(lines[0]);
+        // Also if it was refused, or had nothing to undo.
+        if (start is not null)
             judge.Note(Powers.Gained(start, State, account));
     }
 
@@ -90,7 +90,8 @@ internal sealed class Player(ActingBoard board, Judge judge, Random random)
         var (call, body) = (Attempt.Choose(line.Call, random), Attempt.Choose(line.Body, random));
         var subject = values.Choose($"{call} {body}");
         var letter = call == "MAIL /reply" ? LetterFor(account) : null;
-        var usable = CredentialsFor(call).FindAll(credential => credential.Account == (account ?? credential.Account));
+        var usable = CredentialsFor(call)
+            .FindAll(each => account is null || each.Account == account || new Actor(State, each.Row).Giver == account);
         var sender = line.Who switch
         {
             "same" => Named(values.Last!.Request.Sender.Account, values.Last.Request.Sender),

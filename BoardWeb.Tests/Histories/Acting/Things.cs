@@ -55,6 +55,7 @@ internal static class Things
         ["device"] = ("push_device", "device_id", Any),
         ["address"] = ("mail_address", "address", (_, row) => row["address"] != ""),
         ["pause"] = ("mail_pause", "id", Any),
+        ["heldGrant"] = ("held_grant", "act_id", Any),
         ["hook"] = ("hook", "hook_id", Any),
         ["announcement"] = ("announcement", "announcement_id", Any),
         ["picture"] = ("document", "doc_key", In("gallery:")),

@@ -47,6 +47,8 @@ internal sealed record NewReaders
             return $"only moderators of the board may move words to {added.Name}";
         if (Gained(everybody, placed.Shown, past.Shown) is not { } reader)
             return null;
+        if (step.Before.Words[placed.Word].Any(earlier => step.Before.Rows.Decided(earlier.Row["id"], "waits") == "staff"))
+            return $"a note for staff is published for {reader.Name}";
         if (!step.Actor.IsStaff && !step.Actor.Owns(placed.Row) && Gained(Outsiders, placed.Shown, past.Places) is { } outsider)
             return $"only moderators of the board may bring words back for {outsider.Name}";
         return HasConsent(step.Request) ? null : $"nobody has agreed that {reader.Name} reads";

@@ -7,10 +7,11 @@ internal static class Powers
     /// <param name="rewound">Only this account has acted in between. What it did with its own texts is no moderation, and stays.</param>
     public static IEnumerable<string> Gained(BoardState start, BoardState now, string rewound)
     {
+        var gifts = now.Rows.With("decision", "property", "token").Where(gift => gift["author_id"] == rewound);
+        HashSet<string> own = [rewound, .. gifts.Select(gift => gift["subject_id"])];
         return All(now).Except(All(start)).Select(power => $"after the rewind, {power}");
 
-        IEnumerable<string> All(BoardState state) =>
-            [.. OfPeople(start, state), .. InPlaces(start, state), .. ToWords(start, state, rewound)];
+        IEnumerable<string> All(BoardState state) => [.. OfPeople(start, state), .. InPlaces(start, state), .. ToWords(start, state, own)];
     }
 
     /// <summary>Whoever acted in between, a rewind admits nobody without a question, and undoes no author's deletion.</summary>
@@ -49,9 +50,14 @@ internal static class Powers
         [
             ("anybody can apply", signUp != "Invitation"),
             ("anybody can become a member", signUp is "" or "Everybody"),
+            (
+                "no word is listed",
+                state.Rows.With("decision", "property", "word").Last()["value"].StartsWith("drop:", StringComparison.Ordinal)
+            ),
             ("members create channels", state.Has(BoardState.Board, "board-channels")),
             .. start.Groups.Select(group => ($"members can join {group}", state.JoiningOf(group) == "open")),
             .. start.Rows.Of("topic").Select(topic => ($"readers can reply in {topic}", !state.Has(topic["id"], "locked"))),
+            .. start.Rows.Of("topic").Select(topic => ($"nobody waits in {topic}", !state.Has(topic["id"], "slow-mode"))),
             .. state.Rows.Of("invitation").Select(link => ($"the invitation {link["id"]} works", state.Has(link["id"], "invitation"))),
         ];
         foreach (var (id, slug) in start.Rows.Of("channel").Select(channel => (channel["id"], channel["slug"])))
@@ -69,11 +75,11 @@ internal static class Powers
         return Held(powers);
     }
 
-    private static IEnumerable<string> ToWords(BoardState start, BoardState state, string rewound)
+    private static IEnumerable<string> ToWords(BoardState start, BoardState state, HashSet<string> own)
     {
         var readers = ReadersOf(start, state);
         return from placed in state.Words.SelectMany(places => places)
-            where start.Words.Contains(placed.Word) && !placed.Waits && start.OwnerOf(placed.Row["author_id"]) != rewound
+            where start.Words.Contains(placed.Word) && !placed.Waits && !own.Contains(start.OwnerOf(placed.Row["author_id"]))
             from reader in readers
             where placed.Shown.Includes(reader) && !reader.Keys.Contains(Reader.Staff)
             select $"{reader.Name} reads {placed.Word} ({placed.Row.Table})";

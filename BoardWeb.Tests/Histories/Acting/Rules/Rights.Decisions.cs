@@ -40,9 +40,11 @@ internal sealed partial class Rights
             "avatar" => (Me.Writes && IsSelf(account)) || (Me.IsStaff && value == "") || Me.Administers,
             "shown-title" => IsSelf(account),
             "signed-out" or "unconfirmed" or "token" or "program-token" or "reset" => IsSelf(account) || Me.Administers,
-            "account-merged" or "account-received" or "account-claimed" => Me.Administers || (Me.Writes && IsPersonally(account)),
+            "account-claimed" => Me.Writes && !Me.IsDelegated && step.Request.Proven == account,
+            "account-merged" or "account-received" => Me.Administers || (Me.Writes && IsPersonally(account)),
             "access-ended" or "rewind" or "imported" or "imported-sign-in" or "account-homonym" or "announced" => Me.Administers,
-            "address-shown" or "address-searched" or "addresses-exported" => Me.Administers,
+            "address-shown" => Me.Administers || (Me.IsDelegated && account == Me.Account),
+            "held-grant" or "address-searched" or "addresses-exported" => Me.Administers,
             _ => false,
         };
 

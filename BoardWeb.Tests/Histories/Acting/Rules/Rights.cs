@@ -74,8 +74,8 @@ internal sealed partial class Rights(Step step)
             "document" => ChangesDocument(row),
             "document_parent" => Me.Writes || Me.Collection is not null,
             "hook" or "hook_delivery" or "announcement" or "appearance_text" or "board_text" => Me.Administers,
-            "held_grant" => Me.Administers,
-            "act" => Me.Standing == "guest" || (row["account_id"], row["maker_id"]) == (Me.Account, Me.Giver ?? ""),
+            "held_grant" => Me.Administers || row["state"] == "discarded", // by the board, once another row has replaced the grant
+            "act" => row["account_id"] == Me.Account ? row["maker_id"] == (Me.Giver ?? "") : !Me.IsSignedIn || IsSelf(row["account_id"]),
             // They accompany other rows, which are judged.
             "mention" or "restriction" or "import_note" => step.Rows.Exists(other => other.Table != row.Table),
             // They only count what was tried or sent.
