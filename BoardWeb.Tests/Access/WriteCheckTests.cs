@@ -1,13 +1,18 @@
 using System.Net;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Api;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Publishing.Gate;
 using Connect.BoardWeb.Tests.Pages;
+using Connect.Node.Database;
 using Connect.Node.Tables;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.HttpResults;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Access;
@@ -28,6 +33,15 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
     {
         using var nobody = new ActorScope(null);
         await Assert.ThrowsAsync<InvalidOperationException>(() => _board.Node.Service<WriteBatcher>().WriteAsync(Write.Nothing));
+    }
+
+    [Fact]
+    public async Task A_question_of_the_writer_names_its_field_in_the_API()
+    {
+        var call = EndpointFilterInvocationContext.Create(new DefaultHttpContext());
+        var answer = await WriterQuestions.AskAsync(call, _ => throw new NotAllowedException("More?", isQuestion: true));
+        var problem = Assert.IsType<HttpValidationProblemDetails>(Assert.IsType<ProblemHttpResult>(answer).ProblemDetails);
+        Assert.Equal((422, "More?"), (problem.Status, problem.Errors["allowMoreReaders"].Single()));
     }
 
     [Fact]
@@ -106,6 +120,52 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
         await _board.CallAsync($"DELETE accounts/{ann.Id}/removal");
     }
 
+    [Fact]
+    public async Task Words_that_an_undoing_writes_again_reach_new_readers_only_with_consent()
+    {
+        var (ada, tag) = (await _board.PersonAsync(Roles.Administrator), $"w{PageTests.Unique()}".ToLowerInvariant());
+        var (topic, post) = await _board.TopicAsync("general", "Hello", audience: "moderators");
+        foreach (var text in "Secret Plain".Split(' '))
+        {
+            await _board.CallAsync($"PATCH topics/{topic}", new { title = text });
+            await _board.CallAsync($"PUT posts/{post}", new { body = text });
+            await _board.CallAsync($"PUT topics/{topic}/tags", new { tags = new[] { text == "Secret" ? tag : $"{tag}x" } });
+        }
+        Func<Guid, NewRow>[] earlier =
+        [
+            Decision(topic, DecisionProperty.Title, "Secret"),
+            id => new NewPostRevision(id, post, ada.Id, RevisionKind.Edit, "", "Secret"),
+            id => new(id, CoreTables.TopicTag, [topic, ada.Id, tag, null, true]),
+        ];
+        var (readers, began) = (_board.Node.Service<RowReaders>(), _board.Node.Service<Uuid7>().Next());
+        Assert.False(await readers.WasOpenedAsync([.. earlier.Select(row => row(began))], began));
+        await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody" });
+        foreach (var row in earlier)
+        {
+            Assert.True(await readers.WasOpenedAsync([row(began)], began));
+            Assert.True((await Assert.ThrowsAsync<NotAllowedException>(() => WriteAsync(ada, row, undoes: true))).IsQuestion);
+            await WriteAsync(ada, row, allows: true, undoes: true);
+            await WriteAsync(ada, row, undoes: true); // these readers have had it now
+        }
+    }
+
+    [Theory, InlineData("channels", "title", "audience"), InlineData("groups", "description", "visibility")]
+    public async Task A_rewind_asks_before_the_words_of_a_channel_or_a_group_return(string kind, string words, string readers)
+    {
+        var (ada, eve) = (await _board.PersonAsync(Roles.Administrator), await _board.PersonAsync(Roles.Administrator));
+        var group = new { name = $"g{PageTests.Unique()}", visibility = "moderators" };
+        var id = kind == "groups" ? $"{(await _board.CallAsync("POST groups", group))["id"]}" : await _board.ChannelAsync("moderators");
+        await _board.CallAsync($"PATCH {kind}/{id}", new Dictionary<string, string> { [words] = $"Secret {id}" });
+        await _board.CallAsync($"PATCH {kind}/{id}", new Dictionary<string, string> { [words] = "Plain" }, eve.Token);
+        await _board.CallAsync($"PATCH {kind}/{id}", new Dictionary<string, string> { [readers] = "members" });
+        await ada.Browser.GoAsync($"/admin/rewind?person={eve.Id}&since=2020-01-01T00:00");
+        await ada.Browser.SendAsync("#rewind");
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, ada.Browser.Status);
+        await ada.Browser.SendAsync("#more-readers", ("AllowMoreReaders", "true"));
+        await _board.Node.StepAsync();
+        Assert.Contains($"Secret {id}", await _board.TextAsync(kind == "groups" ? $"GET groups/{id}" : "GET channels"));
+    }
+
     [Theory]
     [InlineData("file", "rewind")]
     [InlineData("file", "page")]
@@ -163,12 +223,12 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
     private async Task<bool> IsAskedAsync(Person person, Func<Guid, NewRow> row, bool allows = false) =>
         (await Assert.ThrowsAsync<NotAllowedException>(() => WriteAsync(person, row, allows))).IsQuestion;
 
-    private async Task WriteAsync(Person person, Func<Guid, NewRow> row, bool allows = false)
+    private async Task WriteAsync(Person person, Func<Guid, NewRow> row, bool allows = false, bool undoes = false)
     {
         await _board.Node.StepAsync();
         _author = person.Id;
         var user = Identity.Of(await _board.AccountAsync(person.Name), "test", DateTimeOffset.UtcNow);
-        using var acting = (Actors.Of(user) with { AllowsMoreReaders = allows }).Begin();
+        using var acting = (Actors.Of(user) with { AllowsMoreReaders = allows, Undoes = undoes }).Begin();
         await _board.WriteAsync(row);
     }
 }

@@ -79,19 +79,24 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
     }
 
     [Fact]
-    public async Task Moving_a_post_reveals_no_report_that_is_only_for_the_staff()
+    public async Task Moving_a_post_reveals_no_report_that_is_only_for_the_staff_whose_queue_follows_it()
     {
         using var bob = await Reader.NewAsync(stage);
         var topic = await stage.TopicInAsync(await stage.ChannelWithAsync());
         var report = await ReportAsync(await bob.PostAsync(topic));
         await stage.AdminAsync($"PATCH topics/{topic}", $"{{'channel':'{_own}'}}");
-        await SplitAsync(topic, _own);
+        var split = await SplitAsync(topic, _own);
         Assert.Empty(await _ann.ItemsAsync("reports"));
-        await CloseAsync(report);
+
+        await stage.AdminAsync($"PATCH topics/{topic}", "{'hidden':true}");
+        var live = (await stage.AdminAsync("GET reports"))["items"]!.AsArray().Single(r => (string?)r!["reason"] == report)!["post"];
+        Assert.Contains($"{live}", (await stage.AdminAsync($"GET topics/{split}/posts")).ToJsonString());
+        await stage.AdminAsync("POST decisions", $"{{'action':'delete','ids':['{live}']}}");
+        Assert.Null(await FindAsync(report));
     }
 
     [Fact]
-    public async Task They_bring_nothing_back_after_further_people_were_named()
+    public async Task They_bring_things_back_after_further_people_were_named()
     {
         using var bob = await Reader.NewAsync(stage);
         await stage.AdminAsync($"PATCH channels/{_own}", $"{{'audience':'people','people':['{_ann.Name}']}}");
@@ -100,9 +105,23 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
         await _ann.CallAsync($"DELETE posts/{post}");
         await _ann.CallAsync($"PATCH topics/{hidden}", new { hidden = true });
         await stage.AdminAsync($"PATCH channels/{_own}", $"{{'people':['{_ann.Name}','{bob.Name}']}}");
-        await _ann.Api.ExpectAsync(403, $"PATCH topics/{hidden}", "{'hidden':false}");
-        await _ann.Api.ExpectAsync(403, $"POST topics/{hidden}/move", $"{{'to':'{other}',{Allow}}}");
-        await _ann.Api.ExpectAsync(403, $"POST posts/{post}/restore", "{}");
+        await _ann.Api.ExpectAsync(422, "POST decisions", $"{{'action':'show','ids':['{hidden}']}}");
+        await _ann.Api.ExpectAsync(422, "POST decisions", $"{{'action':'restore','ids':['{post}']}}");
+        await _ann.Api.ExpectAsync(200, $"PATCH topics/{hidden}", "{'hidden':false}");
+        await _ann.Api.ExpectAsync(200, $"POST posts/{post}/restore", "{}");
+    }
+
+    [Fact]
+    public async Task A_post_of_a_hidden_topic_returns_to_them_only_after_the_question()
+    {
+        var topic = await stage.TopicInAsync(await stage.ChannelWithAsync("'audience':'moderators'"));
+        var post = (await stage.AdminAsync($"POST topics/{topic}/posts", "{'body':'About Ann'}"))["id"];
+        await stage.AdminAsync($"DELETE posts/{post}");
+        await stage.AdminAsync($"PATCH topics/{topic}", $"{{'hidden':true,'channel':'{_own}'}}");
+        using var mia = await Reader.NewAsync(stage);
+        await stage.AdminAsync($"PUT accounts/{mia.Account.Id}/role", "{'role':'moderator'}");
+        await stage.A.StepAsync();
+        Assert.Contains("allowMoreReaders", await mia.Api.ExpectAsync(422, "POST decisions", $"{{'action':'restore','ids':['{post}']}}"));
     }
 
     [Fact]

@@ -24,6 +24,7 @@ public static class ApiEndpoints
             .ProducesProblem(429)
             .ProducesProblem(503)
             .AddEndpointFilter(TokenLimits.ExplainAsync)
+            .AddEndpointFilter(WriterQuestions.AskAsync)
             .AddEndpointFilter(
                 (context, next) =>
                     !HttpMethods.IsGet(context.HttpContext.Request.Method)

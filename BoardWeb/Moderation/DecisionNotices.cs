@@ -45,6 +45,7 @@ public sealed class DecisionNotices(TopicDirectory directory, ChannelReader chan
         var latest = below
             .Prepend(change.Subject)
             .SelectMany(c => table.Pinned(c, staff, MaxTopics).Concat(table.Recent(c, staff, null, MaxTopics)));
+        // Moderators count as members, because their digests must contain only what members can see.
         return latest
             .Take(MaxTopics)
             .OrderByDescending(p => p.Topic)
@@ -52,6 +53,4 @@ public sealed class DecisionNotices(TopicDirectory directory, ChannelReader chan
             .Where(n => table.IsSeenBy(Viewer.Member(n.Account), n.Topic))
             .DistinctBy(n => n.Account);
     }
-
-    /// <summary>Also for moderators, because their digests must contain only what members can see.</summary>
 }

@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Notifications;
@@ -51,16 +52,25 @@ public sealed class Reports(
     public async Task<List<Report>> OpenAsync(Viewer viewer, CancellationToken cancel)
     {
         var sql = $"{Columns} WHERE {(await backlog.CurrentAsync(viewer, cancel)).IsOpenReport} ORDER BY r.id LIMIT {MaxShown}";
-        return await database.ReadAsync(c => c.QueryOnce<dynamic>(sql, viewer.Account).ConvertAll<Report>(View), cancel);
+        var open = await database.ReadAsync(c => c.QueryOnce<dynamic>(sql, viewer.Account).ConvertAll<Report>(View), cancel);
+        var moved = open.Count == 0 ? [] : await LeftBehindAsync(viewer, cancel);
+        return open.ConvertAll(report => moved.TryGetValue(report.Id, out var post) ? report with { Post = post.Id } : report);
     }
 
     /// <summary>The ids of the open reports that have one of these ids, or are about a post with one.</summary>
-    public Task<List<Guid>> OpenAmongAsync(IEnumerable<Guid> ids, Viewer viewer, CancellationToken cancel) =>
-        IdsAsync($"(r.id IN @ids OR r.post_id IN @ids) AND {IsOpen}", ids, viewer, cancel);
+    public async Task<List<Guid>> OpenAmongAsync(IReadOnlyCollection<Guid> ids, Viewer viewer, CancellationToken cancel)
+    {
+        var left = (await LeftBehindAsync(viewer, cancel)).Where(report => ids.Contains(report.Value.Id)).Select(report => report.Key);
+        return await IdsAsync($"(r.id IN @ids OR r.post_id IN @ids) AND {IsOpen}", ids.Concat(left), viewer, cancel);
+    }
 
     /// <summary>The ids of the open reports that the reader handles in a topic.</summary>
-    public Task<List<Guid>> OpenInAsync(Guid topic, Viewer viewer, CancellationToken cancel) =>
-        IdsAsync($"r.post_id IN (SELECT p.id FROM {AllPosts.From} WHERE p.topic_id IN @ids) AND {IsOpen}", [topic], viewer, cancel);
+    public async Task<List<Guid>> OpenInAsync(Guid topic, Viewer viewer, CancellationToken cancel)
+    {
+        var isThere = $"r.post_id IN (SELECT p.id FROM {AllPosts.From} WHERE p.topic_id IN @ids) AND {IsOpen}";
+        var (found, left) = (await IdsAsync(isThere, [topic], viewer, cancel), await LeftBehindAsync(viewer, cancel));
+        return [.. found.Except(left.Keys), .. left.Keys.Where(report => left[report].Topic == topic)];
+    }
 
     /// <summary>The rows that close those open reports of a post which the moderator handles, for a write that does not use
     /// <see cref="DecisionWriter"/>.</summary>
@@ -117,6 +127,26 @@ public sealed class Reports(
                 return rows;
             })
         );
+    }
+
+    /// <summary>Where the posts are now whose open reports a move has not taken along, by report. Only moderators of the board follow
+    /// them, because they can read both places.</summary>
+    private async Task<Dictionary<Guid, StoredPost>> LeftBehindAsync(Viewer viewer, CancellationToken cancel)
+    {
+        if (!viewer.May(Right.ReadWholeQueue))
+            return [];
+        var isLeft = $"{(await backlog.RecentAsync(viewer, cancel)).IsOpenReport} AND {PostFamilies.WasMoved("r.post_id")}";
+        var sql = $"SELECT r.id, r.post_id FROM report r WHERE {isLeft} ORDER BY r.id LIMIT {MaxShown}";
+        var reports = await database.ReadAsync(c => c.QueryOnce<(byte[] Id, byte[] Post)>(sql, viewer.Account), cancel);
+        var families = await database.ReadAsync(c => PostFamilies.Of(c, reports.Select(report => Ids.Of(report.Post))), cancel);
+        var left =
+            from report in reports
+            let family = families.GetValueOrDefault(Ids.Of(report.Post))
+            where family is { IsHere: false }
+            from post in family.Posts
+            where post.Id == family.Current
+            select (Ids.Of(report.Id), post);
+        return left.ToDictionary();
     }
 
     private async Task<List<Guid>> IdsAsync(string where, IEnumerable<Guid> ids, Viewer viewer, CancellationToken cancel)

@@ -65,6 +65,7 @@ public sealed class DecisionUndoing(
         var (found, current) = await database.ReadAsync(c => Read(c, entries), cancel);
         if (entries.Except(found).ToList() is [var missing, ..])
             return Refusal.Invalid("decisions", T["Selection.NotFound", missing]);
+        using var undoing = ActorScope.Undo();
         var plan = new ModerationPlan(editing, readers, writer);
         return await PlanAsync(plan, user, current, reason, cancel) ?? await plan.SaveAsync(user, reason, allowMoreReaders);
     }

@@ -23,6 +23,9 @@ public sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, De
     /// <summary>Each gets the source of ids, and makes rows that include their entry in the log.</summary>
     public List<Func<Func<Guid>, IReadOnlyList<NewRow>>> Rows { get; } = [];
 
+    /// <summary>What another writer will save. It is only in the <see cref="Draft"/>, so that its question comes first.</summary>
+    public List<Change> Announced { get; } = [];
+
     public async Task ChangeAsync(ClaimsPrincipal user, TopicView topic, TopicChanges wanted, CancellationToken cancel)
     {
         var (changes, question) = await editing.PlanAsync(user, topic, wanted, cancel);
@@ -41,14 +44,9 @@ public sealed class ModerationPlan(TopicEditing editing, MoreReaders readers, De
     /// <summary>Its rows with ids that are not saved, for a comparison of readers before anything is written.</summary>
     public IEnumerable<NewRow> Draft() =>
         [
-            .. Changes.Select(change => new NewDecision(
-                Guid.CreateVersion7(),
-                change.Subject,
-                change.Property,
-                change.Value,
-                Guid.Empty,
-                ""
-            )),
+            .. Changes
+                .Concat(Announced)
+                .Select(change => new NewDecision(Guid.CreateVersion7(), change.Subject, change.Property, change.Value, Guid.Empty, "")),
             .. Rows.SelectMany(rows => rows(Guid.CreateVersion7)),
         ];
 

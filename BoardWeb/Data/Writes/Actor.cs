@@ -59,6 +59,9 @@ public sealed record Actor(Guid? Account, Credential Credential)
     /// <summary>They agree that existing words get further readers. That replaces no right.</summary>
     public bool AllowsMoreReaders { get; init; }
 
+    /// <summary>They undo something, so the words in their rows are earlier ones, which were written for the readers of then.</summary>
+    public bool Undoes { get; init; }
+
     public static Actor OfJob(string name) => new(null, new(CredentialKind.Job)) { Job = name };
 
     /// <summary>Applies to all writes of the calling method and of those that it calls, until the result is disposed.</summary>
@@ -81,6 +84,9 @@ public sealed class ActorScope : IDisposable
 
     /// <summary>Sets <see cref="Actor.AllowsMoreReaders"/> until the result is disposed. False changes nothing.</summary>
     public static ActorScope? AllowMoreReaders(bool isAllowed = true) => isAllowed ? new(Current with { AllowsMoreReaders = true }) : null;
+
+    /// <summary>Sets <see cref="Actor.Undoes"/> until the result is disposed.</summary>
+    public static ActorScope Undo() => new(Current with { Undoes = true });
 
     public void Dispose() => Named.Value = _outer;
 }

@@ -124,6 +124,7 @@ internal sealed class GroupUndoing(
         );
         if (all.Exists(undo => undo.Grants))
             work.AddsRights(T["Rewind.Ask.Group", group.Name]);
+        work.Plan.Announced.AddRange(all.Select(undo => undo.ToChange()));
         work.Calls.Add(() => settings.SaveAsync(work.User, group.Id, wanted, CancellationToken.None));
         return Task.CompletedTask;
 

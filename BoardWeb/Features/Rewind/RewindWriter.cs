@@ -8,6 +8,7 @@ using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Gate;
 using Connect.BoardWeb.Publishing.Undoing;
+using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Features.Rewind;
 
@@ -22,6 +23,7 @@ public sealed class RewindWriter(
     MoreReaders readers,
     RowReaders rowReaders,
     DecisionWriter decisions,
+    Uuid7 ids,
     IServiceProvider services
 ) : IDisposable
 {
@@ -44,6 +46,8 @@ public sealed class RewindWriter(
         await _turn.WaitAsync(cancel);
         try
         {
+            using var undoing = ActorScope.Undo();
+            var began = ids.Next();
             var preview = await rewinding.PreviewAsync(user, order.Person, order.Since, order.Last, cancel);
             if (preview is null || preview.Digest != order.Digest)
                 return Refusal.Conflict(T["Rewind.Outdated"]);
@@ -59,7 +63,7 @@ public sealed class RewindWriter(
             var questions = all.Select(work => work.Plan.Question?.Reason).OfType<string>().ToList();
             if (questions.Count > 0 && !order.AllowMoreReaders)
                 return MoreReaders.OfRights(Named(questions));
-            return all.Count == 0 ? await decisions.DecideAsync(user, null, []) : await WriteAsync(user, order, all);
+            return all.Count == 0 ? await decisions.DecideAsync(user, null, []) : await WriteAsync(user, order, all, began);
         }
         finally
         {
@@ -69,8 +73,9 @@ public sealed class RewindWriter(
 
     public void Dispose() => _turn.Dispose();
 
-    /// <summary>It goes on if the browser stops waiting, and past steps that a writer refuses.</summary>
-    private async Task<Outcome> WriteAsync(ClaimsPrincipal user, RewindOrder order, List<UndoWork> all)
+    /// <summary>It goes on if the browser stops waiting, and past calls that their writer refuses.</summary>
+    /// <param name="began">An id from before the plans were compared with their readers.</param>
+    private async Task<Outcome> WriteAsync(ClaimsPrincipal user, RewindOrder order, List<UndoWork> all, Guid began)
     {
         var last = await decisions.DecideAsync(user, order.Reason, [new(order.Person, Rewinding.Logged, Times.Iso(order.Since))]);
         var refusals = new List<Refusal>();
@@ -81,16 +86,30 @@ public sealed class RewindWriter(
             // What could not be closed must not get content back.
             if (refusals.Exists(refusal => refusal.Status == StatusCodes.Status503ServiceUnavailable))
                 break;
-            // These rows were compared with the readers before the rewind. Its earlier stages can have taken some away for a moment.
             foreach (var some in Transactions(stage))
-                using (ActorScope.AllowMoreReaders())
-                    Note(await decisions.DecideAsync(user, order.Reason, [.. some.SelectMany(p => p.Changes)], next => RowsOf(some, next)));
+            {
+                var outcome = await SaveAsync(some, order.AllowMoreReaders);
+                // Earlier stages can have taken readers away for a moment. Giving them back needs no consent.
+                if (
+                    outcome.Refusal is { IsQuestion: true }
+                    && !await rowReaders.WasOpenedAsync([.. some.SelectMany(p => p.Draft())], began)
+                )
+                    outcome = await SaveAsync(some, allowMoreReaders: true);
+                if (outcome.Refusal is { } stopped)
+                    return Refusal.Conflict(T["Rewind.Partly", stopped.Reason]);
+                Note(outcome);
+            }
             foreach (var call in stage.SelectMany(work => work.Calls))
                 Note(await Outcome.OfAsync(order.AllowMoreReaders, call));
         }
         if (refusals.Find(refusal => refusal.Errors is [(MoreReaders.Field, _)]) is { } question)
             return question;
         return refusals.Count == 0 ? last : Refusal.Conflict(T["Rewind.Partly", Named(refusals.Select(refusal => refusal.Reason))]);
+
+        Task<Outcome> SaveAsync(List<ModerationPlan> some, bool allowMoreReaders) =>
+            Outcome.OfAsync(allowMoreReaders, async () =>
+                await decisions.DecideAsync(user, order.Reason, [.. some.SelectMany(p => p.Changes)], next => RowsOf(some, next))
+            );
 
         void Note(Outcome outcome)
         {

@@ -42,9 +42,8 @@ internal sealed class TopicUndoing(TopicReader topics) : IUndoRule
     private static async Task PlanAsync(UndoWork work, TopicView topic, List<Reversal> all)
     {
         work.Stage = UndoStage.Topics;
-        var title = Of(DecisionProperty.Title);
         var wanted = new TopicChanges(
-            title?.Before,
+            Of(DecisionProperty.Title)?.Before,
             Flag(DecisionProperty.Locked),
             Flag(DecisionProperty.Pinned),
             Flag(DecisionProperty.Hidden),
@@ -52,8 +51,6 @@ internal sealed class TopicUndoing(TopicReader topics) : IUndoRule
             Of(DecisionProperty.TopicAudience) is { } audience ? Audiences.Of(audience.Before) : null
         );
         await work.Plan.ChangeAsync(work.User, topic, wanted, CancellationToken.None);
-        if (title is not null && !work.IsAllowed)
-            await work.Plan.BringsBackAsync(topic.Id, title.Rows.First, CancellationToken.None);
 
         Reversal? Of(string property) => all.Find(undo => undo.Property == property);
 

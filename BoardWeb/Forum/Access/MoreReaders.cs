@@ -13,7 +13,13 @@ namespace Connect.BoardWeb.Forum.Access;
 /// <summary>The only check whether a change shows existing content to people who have not seen it (docs/private-places.md). Its methods
 /// return the question that the user must confirm, or null. Pages show it with a button, and the API answers 422. An actor without
 /// <see cref="Right.AddReaders"/> gets 403 instead, which no confirmation ends. The writer asks it about all rows.</summary>
-public sealed class MoreReaders(ChannelReader channels, ReadAccess access, BoardDatabase database, ChangeFeed feed)
+public sealed class MoreReaders(
+    ChannelReader channels,
+    ReadAccess access,
+    DecisionReader decisions,
+    BoardDatabase database,
+    ChangeFeed feed
+)
 {
     /// <summary>The field of forms and requests that confirms it.</summary>
     public const string Field = "allowMoreReaders";
@@ -54,7 +60,7 @@ public sealed class MoreReaders(ChannelReader channels, ReadAccess access, Board
             : new(Audience.Moderators);
 
     /// <summary>For deleted posts of one topic. Their authors can always agree.</summary>
-    /// <param name="shows">The same write shows the topic. Otherwise a hidden one asks when it is shown.</param>
+    /// <param name="shows">The same write shows the topic. Otherwise only the moderators of a hidden one count.</param>
     public async Task<Refusal?> OfRestoredAsync(Viewer actor, IReadOnlyList<PostView> posts, bool shows, CancellationToken cancel)
     {
         var history = await access.HistoryAsync(posts[0].Topic, cancel);
@@ -62,11 +68,11 @@ public sealed class MoreReaders(ChannelReader channels, ReadAccess access, Board
         {
             if (await access.WasDeletedUnseenAsync(post, actor, cancel))
                 return Refusal.Forbidden(T["ChannelModerators.DeletedUnseen"]);
-            if (history.When(post.State.Deleted!.Id).Any(history.Now.IsMoreOpenThan))
+            if (history.When(post.State.Deleted!.Id).Any(history.Now.IsPublishedSince))
                 return NoRight;
         }
-        var gains = posts.SelectMany(post => history.When(post.State.Deleted!.Id)).Any(history.Now.Exceeds);
-        return gains && (shows || history.Now.HiddenBy is null) ? OfRights(T["MoreReadersOfRestored"]) : null;
+        Func<TopicReaders, bool> gains = shows || history.Now.HiddenBy is null ? history.Now.Exceeds : history.Now.HasModeratorsBeyond;
+        return posts.SelectMany(post => history.When(post.State.Deleted!.Id)).Any(gains) ? OfRights(T["MoreReadersOfRestored"]) : null;
     }
 
     /// <summary>For anything that an undoing brings back into a topic, such as a text, a title or a tag.</summary>
@@ -75,6 +81,25 @@ public sealed class MoreReaders(ChannelReader channels, ReadAccess access, Board
     {
         var history = await access.HistoryAsync(topic, cancel);
         return gone.SelectMany(history.When).Any(history.Now.Exceeds) ? OfRights(T["MoreReadersOfRestored"]) : null;
+    }
+
+    /// <summary>True if a topic or a channel has got further readers after the time of an id.</summary>
+    public async Task<bool> WasOpenedAsync(Guid place, Guid since, CancellationToken cancel)
+    {
+        var history = await access.HistoryAsync(place, cancel);
+        return history.When(since).Any(history.Now.IsMoreOpenThan);
+    }
+
+    /// <summary>For the earlier name, title or description of a group.</summary>
+    /// <param name="after">The group after the write.</param>
+    /// <param name="gone">The id of the row that replaced the words.</param>
+    public async Task<Refusal?> OfGroupWordsAsync(Group after, Guid gone, CancellationToken cancel)
+    {
+        var then = (await decisions.HistoryAsync(after.Id, GroupProperty.Visibility, cancel)).FindLast(d => d.Id < gone);
+        var gains =
+            after.Visibility < Group.AudienceNamed(then?.Value)
+            || (after.Visibility == Audience.Everybody && await WasOpenedAsync(after.Id, gone, cancel));
+        return gains ? OfRights(T["MoreReadersOf", after.Name]) : null;
     }
 
     /// <summary>For a deleted file, which has the readers of all its places.</summary>
@@ -186,8 +211,10 @@ public sealed class MoreReaders(ChannelReader channels, ReadAccess access, Board
             return NoRight;
         if (topic is not { IsHidden: true, IsMerged: false })
             return null;
-        var gains = shows ? WasOpenedWhileHiddenAsync(topic, cancel) : GetsModeratorsAsync(topic, channel, cancel);
-        return await gains ? NoRight : null;
+        if (!shows)
+            return await GetsModeratorsAsync(topic, channel, cancel) ? NoRight : null;
+        var history = await access.HistoryAsync(topic.Id, cancel);
+        return history.When(topic.State[DecisionProperty.Hidden]!.Id).Any(history.Now.IsPublishedSince) ? NoRight : null;
     }
 
     /// <summary>For a hidden topic that is shown again. If nothing was added, its readers only get back what they had.</summary>
@@ -196,16 +223,10 @@ public sealed class MoreReaders(ChannelReader channels, ReadAccess access, Board
         var since = topic.State[DecisionProperty.Hidden]!.Id;
         var isChanged =
             topic.State[DecisionProperty.Title]?.Id > since
-            || await WasOpenedWhileHiddenAsync(topic, cancel)
+            || await WasOpenedAsync(topic.Id, since, cancel)
             || await HasRowsAfterAsync(topic.Id, since, cancel);
         var readers = await ReadersAsync(topic.Channel, topic.Audience, cancel);
         return isChanged ? Of(new(Audience.Moderators), readers, T["MoreReadersOfHidden", topic.Title]) : null;
-    }
-
-    private async Task<bool> WasOpenedWhileHiddenAsync(TopicView topic, CancellationToken cancel)
-    {
-        var history = await access.HistoryAsync(topic.Id, cancel);
-        return history.When(topic.State[DecisionProperty.Hidden]!.Id).Any(history.Now.IsMoreOpenThan);
     }
 
     /// <summary>The moderators of the new channel get a hidden topic and deleted posts. Held posts and reports do not follow.</summary>

@@ -15,8 +15,17 @@ internal sealed record TopicReaders(Guid Channel, ChannelAudience IfShown, Chann
     /// <summary>It has further readers, if it counts as shown at both times.</summary>
     public bool IsMoreOpenThan(TopicReaders then) => IfShown.Exceeds(then.IfShown) || Reach.Exceeds(then.Reach);
 
+    /// <summary>Those further readers are all members, or guests. People who were admitted by name or group do not count.</summary>
+    public bool IsPublishedSince(TopicReaders then) => IsPublished(then.IfShown, IfShown) || IsPublished(then.Reach, Reach);
+
+    /// <summary>It is hidden, and the moderators of its channel can include somebody who was no reader then.</summary>
+    public bool HasModeratorsBeyond(TopicReaders then) => Actual.Lists?.All(list => list.Count > 0) == true && Actual.Exceeds(then.Reach);
+
     /// <summary>What was taken away then would get further readers, at the latest when the topic is shown. If the same decision still
     /// hides it, that is left to the question for showing it.</summary>
     public bool Exceeds(TopicReaders then) =>
         IsMoreOpenThan(then) || (then.HiddenBy is not null && then.HiddenBy != HiddenBy && IfShown.Audience < Audience.Moderators);
+
+    private static bool IsPublished(ChannelAudience before, ChannelAudience after) =>
+        after.Audience <= Audience.Members && after.Exceeds(before);
 }

@@ -27,13 +27,14 @@ public sealed class RowReaders(
     ReturningFiles files,
     GroupDirectory groups,
     BoardSettingsReader settings,
+    BoardDatabase database,
     IEnumerable<IReturningWords> features
 )
 {
     /// <summary>A refusal that no confirmation ends, else the first question, else null. New posts need no query.</summary>
     public async ValueTask<Refusal?> OfAsync(Viewer actor, IReadOnlyList<NewRow> rows)
     {
-        if (!rows.Any(row => row.Table == CoreTables.Decision || IsRestoration(row)))
+        if (!ActorScope.Current.Undoes && !rows.Any(row => row.Table == CoreTables.Decision || IsRestoration(row)))
             return null;
         Refusal? question = null;
         await foreach (var refusal in AllAsync(actor, rows))
@@ -43,6 +44,24 @@ public sealed class RowReaders(
             question ??= refusal;
         }
         return question;
+    }
+
+    /// <summary>True if a place that the rows change, or bring something to, has got further readers after the time of an id.</summary>
+    public async Task<bool> WasOpenedAsync(IReadOnlyList<NewRow> rows, Guid since)
+    {
+        var subjects = rows.Select(row => IsRestoration(row) ? row.IdIn("post_id") : EarlierWords.In(row)?.Subject).OfType<Guid>().ToList();
+        foreach (var row in rows.Where(row => row.Table == CoreTables.Decision))
+        {
+            var (subject, property, value) = (row.IdIn("subject_id"), (string)row["property"]!, (string)row["value"]!);
+            subjects.AddRange(subject, property == DecisionProperty.Channel ? DecisionProperty.ChannelOf(value, subject) : subject);
+            foreach (var feature in features)
+            await foreach (var (topic, _) in feature.OfAsync(subject, property, value))
+                subjects.Add(topic);
+        }
+        foreach (var place in (await PlacesAsync(subjects)).Values.Distinct())
+            if (await readers.WasOpenedAsync(place, since, default))
+                return true;
+        return false;
     }
 
     private static bool IsRestoration(NewRow row) => row.Table == CoreTables.PostRevision && row["kind"] is RevisionKind.Restore;
@@ -83,6 +102,37 @@ public sealed class RowReaders(
         var restored = await posts.UncheckedAsync([.. rows.Where(IsRestoration).Select(row => row.IdIn("post_id"))], default);
         foreach (var ofTopic in restored.Values.Where(post => post.State.Deleted is { Other: null }).GroupBy(post => post.Topic))
             yield return await readers.OfRestoredAsync(actor, [.. ofTopic], Shows(decided.GetValueOrDefault(ofTopic.Key)), default);
+        // The words of a move are the present ones.
+        if (ActorScope.Current.Undoes && !decided.Values.Any(values => values.ContainsKey(DecisionProperty.PostsMoved)))
+            yield return await OfEarlierWordsAsync([.. rows.Select(EarlierWords.In).OfType<EarlierWords>()], decided);
+    }
+
+    private async Task<Refusal?> OfEarlierWordsAsync(List<EarlierWords> all, Dictionary<Guid, Dictionary<string, string>> decided)
+    {
+        var places = await PlacesAsync(all.ConvertAll(words => words.Subject));
+        foreach (var there in all.GroupBy(words => places[words.Subject]))
+        {
+            if (await database.ReadAsync(c => there.Select(words => words.ReadGone(c)).OfType<Guid>().ToList()) is not [_, ..] gone)
+                continue;
+            if (groups.Known.Find(there.Key) is { } group)
+            {
+                foreach (var row in gone)
+                    if (await readers.OfGroupWordsAsync(With(group, decided[group.Id]), row, default) is { } question)
+                        return question;
+            }
+            else if (await readers.OfReturningAsync(there.Key, gone, default) is { } question)
+                return await channels.FindAsync(there.Key, Viewer.Staff, default) is { } channel
+                    ? MoreReaders.OfRights(T["MoreReadersOf", channel.Title])
+                    : question;
+        }
+        return null;
+    }
+
+    /// <summary>By subject: the topic of a post, or else the subject itself.</summary>
+    private async Task<Dictionary<Guid, Guid>> PlacesAsync(List<Guid> subjects)
+    {
+        var found = await posts.UncheckedAsync([.. subjects.Distinct()], default);
+        return subjects.Distinct().ToDictionary(id => id, id => found.GetValueOrDefault(id)?.Topic ?? id);
     }
 
     private static Group With(Group group, Dictionary<string, string> values) =>
