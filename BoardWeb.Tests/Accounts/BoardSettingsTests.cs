@@ -16,7 +16,7 @@ namespace Connect.BoardWeb.Tests.Accounts;
 /// <summary>The settings page, and who can sign up and create channels. These tests have a ring of their own.</summary>
 public sealed class BoardSettingsTests : IAsyncLifetime
 {
-    private readonly MariaDbStage _stage = new();
+    private readonly OwnStage _stage = new(Node.Settings.Engine.MariaDB);
 
     public ValueTask InitializeAsync() => _stage.InitializeAsync();
 

@@ -27,7 +27,7 @@ public sealed class OwnTextTests(MariaDbStage shared) : IAsyncLifetime
         msgstr "العربية"
         """;
 
-    private readonly MariaDbStage _stage = new();
+    private readonly OwnStage _stage = new(Node.Settings.Engine.MariaDB);
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 

@@ -23,7 +23,7 @@ public sealed class AppearanceTests : IAsyncLifetime
         <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 400 100"><text y="60" font-size="40">Sailing Club</text></svg>
         """;
 
-    private readonly MariaDbStage _stage = new();
+    private readonly OwnStage _stage = new(Node.Settings.Engine.MariaDB);
     private readonly List<PlainBrowser> _browsers = [];
     private PlainBrowser _admin = null!,
         _member = null!,

@@ -20,6 +20,7 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
     private static readonly RSA IssuerKey = FakeIssuer.NewKey();
 
     private readonly Lock _lock = new();
+    private readonly Stack<IAsyncDisposable> _started = [];
     private Task<Parts>? _start;
 
     public Server Server => Running.Server;
@@ -56,13 +57,13 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
 
     private async Task<Parts> StartAsync()
     {
-        var server = await Server.StartAsync(engine);
-        var (issuer, asleep) = (await FakeIssuer.StartAsync(IssuerKey), await FakeIssuer.StartAsync(IssuerKey));
-        var facebook = await FakeFacebook.StartAsync();
+        var server = Keep(await Server.StartAsync(engine));
+        var (issuer, asleep) = (Keep(await FakeIssuer.StartAsync(IssuerKey)), Keep(await FakeIssuer.StartAsync(IssuerKey)));
+        var facebook = Keep(await FakeFacebook.StartAsync());
         asleep.Sleeps = true;
         var token = await BoardNode.CreateRingAsync(server);
-        var a = await BoardNode.StartAsync(server, "n1", s => s.Web.SignIn = SignIn(issuer, asleep, facebook));
-        var b = await BoardNode.StartAsync(server, "n2", s => s.Web.SignIn = SignIn(issuer, asleep, facebook));
+        var a = Keep(await BoardNode.StartAsync(server, "n1", s => s.Web.SignIn = SignIn(issuer, asleep, facebook)));
+        var b = Keep(await BoardNode.StartAsync(server, "n2", s => s.Web.SignIn = SignIn(issuer, asleep, facebook)));
         a.Daemon.Meet((b.Settings.Name, b.Daemon.Url));
         b.Daemon.Meet((a.Settings.Name, a.Daemon.Url));
         await a.ReadyAsync();
@@ -70,16 +71,17 @@ public abstract class StageOn(Engine engine) : IAsyncLifetime
         return new(server, a, b, issuer, asleep, facebook, token);
     }
 
+    private T Keep<T>(T part)
+        where T : IAsyncDisposable
+    {
+        _started.Push(part);
+        return part;
+    }
+
     public async ValueTask DisposeAsync()
     {
-        if (_start is not { IsCompletedSuccessfully: true })
-            return;
-        await A.DisposeAsync();
-        await B.DisposeAsync();
-        await Server.DisposeAsync();
-        await Issuer.DisposeAsync();
-        await Asleep.DisposeAsync();
-        await Facebook.DisposeAsync();
+        while (_started.TryPop(out var part))
+            await part.DisposeAsync();
         GC.SuppressFinalize(this);
     }
 

@@ -675,6 +675,7 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
         var (good, threads) = MboxMaker.Write(file, mails, seed: 7);
         foreach (var run in new[] { "first", "second" })
         {
+            await mariaDb.A.ReadyAsync();
             var began = Stopwatch.GetTimestamp();
             var answer = await ImportAsync(mariaDb.A, mariaDb.TokenFile, file, "--channel", slug);
             var took = Stopwatch.GetElapsedTime(began);
