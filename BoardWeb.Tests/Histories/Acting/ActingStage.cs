@@ -85,7 +85,7 @@ internal sealed class ActingStage(ActingBoard board, Twin twin) : IAsyncDisposab
     /// <summary>Linked sites, passkeys, a bounce, and a document that two sides of a partition have created.</summary>
     private async Task InsertForeignRowsAsync()
     {
-        foreach (var (number, account) in "Ann Ben Olga".Split(' ').Select(IdOf).Index())
+        foreach (var (number, account) in "Ann Ben Olga Cleo Carl Max".Split(' ').Select(IdOf).Index())
         {
             await board.InsertAsync("external_login", $"{account}, 'example', 0x0{number}, TRUE");
             await board.InsertAsync("passkey", $"{account}, UNHEX(SHA2(0x0{number}, 256)), 0x0{number}, 0x01, 'A key', TRUE");
