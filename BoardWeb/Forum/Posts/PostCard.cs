@@ -32,13 +32,10 @@ internal readonly record struct PostCard(PostView Post, string Text, string Belo
         var id = Post.Id;
         if (Post.State.Deleted is { Other: not null } moved)
         {
-            var where = T.Markup(
-                Post.DeletionReason.Length > 0 ? "PostMovedBecause" : "PostMoved",
-                Post.Author,
-                id,
-                moved.By,
-                Post.DeletionReason
-            );
+            var where =
+                Post.DeletionReason.Length > 0
+                    ? T.Markup("PostMovedBecause", Post.Author, id, moved.By, Post.DeletionReason)
+                    : T.Markup("PostMoved", Post.Author, id, moved.By);
             html.Add($"<article class=\"post moved\" id=\"p-{id}\" data-id=\"{id}\"><p class=\"gone\">{where}</p></article>");
             return;
         }
