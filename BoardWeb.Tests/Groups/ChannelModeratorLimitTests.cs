@@ -202,6 +202,22 @@ public sealed class ChannelModeratorLimitTests(MariaDbStage stage) : IAsyncLifet
     }
 
     [Fact]
+    public async Task They_approve_nothing_that_was_rejected_before_its_channel_was_opened()
+    {
+        using var bob = await Reader.NewAsync(stage);
+        await stage.AdminAsync($"PATCH channels/{_own}", "{'audience':'members'}");
+        var (topic, word) = (await stage.TopicInAsync(_own), $"w{PageTests.Unique().ToLowerInvariant()}");
+        await stage.AdminAsync("PUT words", $"{{'word':'{word}','effect':'wait'}}");
+        await stage.A.StepAsync();
+        var post = (await bob.CallAsync($"POST topics/{topic}/posts", new { body = word }))["id"];
+        await stage.AdminAsync($"DELETE words?word={word}");
+        await stage.AdminAsync($"POST waiting/{post}/reject", "{}");
+        await stage.AdminAsync($"PATCH channels/{_own}", "{'audience':'everybody'}");
+        await _ann.Api.ExpectAsync(403, $"POST waiting/{post}/approve", "{}");
+        await stage.AdminAsync($"POST waiting/{post}/approve", "{}");
+    }
+
+    [Fact]
     public async Task They_undo_no_deletion_from_before_the_topic_was_opened()
     {
         using var bob = await Reader.NewAsync(stage);

@@ -75,6 +75,16 @@ public sealed class MoreReaders(
         return posts.SelectMany(post => history.When(post.State.Deleted!.Id)).Any(gains) ? OfRights(T["MoreReadersOfRestored"]) : null;
     }
 
+    /// <summary>For an approval without the right to add readers. After a rejection it is like a restoration.</summary>
+    /// <param name="subject">The topic, or one of its posts.</param>
+    public async Task<Refusal?> WhyNotApproveAsync(Guid subject, Guid topic, CancellationToken cancel)
+    {
+        if (await decisions.HistoryAsync(subject, DecisionProperty.Review, cancel) is not [.., { Value: Approval.Rejected } rejection])
+            return null;
+        var history = await access.HistoryAsync(topic, cancel);
+        return history.When(rejection.Id).Any(history.Now.IsPublishedSince) ? NoRight : null;
+    }
+
     /// <summary>For anything that an undoing brings back into a topic, such as a text, a title or a tag.</summary>
     /// <param name="gone">The ids of the rows that took it away.</param>
     public async Task<Refusal?> OfReturningAsync(Guid topic, IReadOnlyList<Guid> gone, CancellationToken cancel)
