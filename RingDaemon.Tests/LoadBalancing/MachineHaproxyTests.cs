@@ -226,11 +226,17 @@ public abstract class MachineHaproxyTests : IAsyncDisposable
         (await _haproxy.GetAsync(from, Https, headers)).IsSuccessStatusCode;
 
     /// <summary>Sends requests that the board does not answer before its release.</summary>
-    private Task HoldAsync(int requests, params string[] headers)
+    /// <remarks>One after the other, because many handshakes at once can exceed HAProxy's time-outs on a busy machine.</remarks>
+    private async Task HoldAsync(int requests, params string[] headers)
     {
-        var (client, all) = (_haproxy.Client("127.0.0.1", headers), _haproxy.Board.Bodies.Count + requests);
+        var client = _haproxy.Client("127.0.0.1", headers);
         for (var i = 0; i < requests; i++)
-            _ = client.GetAsync(Https + "/held");
-        return Eventually.IsTrueAsync(() => _haproxy.Board.Bodies.Count == all);
+        {
+            var before = _haproxy.Board.Bodies.Count;
+            var held = client.GetAsync(Https + "/held");
+            await Eventually.IsTrueAsync(() => held.IsCompleted || _haproxy.Board.Bodies.Count > before);
+            if (held.IsCompleted)
+                Assert.Fail($"Request {i} got {(await held).StatusCode}.");
+        }
     }
 }
