@@ -114,7 +114,7 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         await A.CallAsync($"DELETE tokens/{stolen.Id}");
         await UseAsync($"PATCH channels/{named}", $$"""{"people":["Ann","{{friend.Name}}"],"allowMoreReaders":true}""");
         await UseAsync($"PATCH channels/{opened}", """{"audience":"members","allowMoreReaders":true}""");
-        await UseAsync($"PATCH topics/{topics[2]}", """{"channel":"general","allowMoreReaders":true}""");
+        await UseAsync($"PATCH topics/{topics[2]}", """{"channel":"general"}""");
         await UseAsync($"PATCH topics/{closed}", """{"channel":"staff"}""");
         await UseAsync($"PATCH groups/{group}/members", $$"""{"add":["{{friend.Name}}"]}""");
         await UseAsync($"PUT accounts/{banned.Id}/ban", "{}");

@@ -112,6 +112,9 @@ public static class Standings
         var role = account.State[DecisionProperty.Role];
         if (account.State[DecisionProperty.Refused] is { } refusal && !RowOrder.IsAfter(role?.Id ?? Guid.Empty, refusal.Id))
             return refusal;
+        // Several nodes can make somebody an applicant again.
+        if (IsApplication(role))
+            return null;
         // Releases before schema step 12 refuse an applicant by confirming the role of a reader.
         return account.RoleHistory is [var first, _, ..] all && IsApplication(first) && all.All(d => d.Value == Roles.Reader) ? role : null;
     }
