@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using Connect.LoadTests.Load;
 using Connect.LoadTests.Pages;
 using Connect.LoadTests.Posting;
@@ -75,7 +76,7 @@ public sealed class SpeedRun(RingUnderTest ring, TextWriter progress, Cancellati
             SpeedNumbers.MemberTopicWhilePosting,
             SpeedNumbers.MemberFrontWhilePosting,
         ];
-        foreach (var kind in compared.Select(name => kinds.Single(k => k.Name == name)))
+        foreach (var kind in compared.Select(name => kinds.Single(k => k.Name == name)).Append(await WholeTopicAsync()))
         {
             // An empty list would be fast.
             if ((await CopyAsync(kind, "identity")).AsSpan().Count("person"u8) < FewestNames)
@@ -104,6 +105,19 @@ public sealed class SpeedRun(RingUnderTest ring, TextWriter progress, Cancellati
                 return;
         }
         await progress.WriteLineAsync($"{Url} is still busy, which slows the next turn");
+    }
+
+    /// <summary>Unlike the first page of the big topic, it has a position for its live stream.</summary>
+    private async Task<Kind> WholeTopicAsync()
+    {
+        const int Posts = 50;
+        var topic = (await BoardTopic.CreateAsync(_api, "One full page", cancel)).Id;
+        for (var i = 1; i < Posts; i++)
+        {
+            using var answer = await _api.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = $"To person{i}: {Text}" }, cancel);
+            answer.EnsureSuccessStatusCode();
+        }
+        return new($"topic of {Posts} posts, one member", $"{Url}/t/{topic}", _cookies[..1]);
     }
 
     /// <summary>Fills the board, and signs its members in.</summary>
