@@ -76,22 +76,17 @@ public sealed partial class ArchitectureTests
     /// <summary>The files outside of <c>Forum/Access</c> that test the role or standing of a user.</summary>
     private static readonly (string Reason, string[] Files)[] MayTestRoles =
     [
-        ("It is in a layer below the rights.", ["Accounts/AccountLanguageMiddleware", "Accounts/Identity", "Accounts/RateLimits"]),
+        ("It is in a layer below the rights.", ["Accounts/AccountLanguageMiddleware", "Accounts/AccountReader", "Accounts/Identity", "Accounts/OperatorAccess", "Accounts/RateLimits", "Accounts/Standing", "Accounts/TokenScopes", "Data/Acts/ActRecording"]),
+        ("It tells an admission from other changes of a role.", ["Moderation/AccountModeration", "Publishing/Gate/SubjectRights"]),
+        ("It shows or lists people by their standing.", ["Features/Groups/MemberReader", "Moderation/People/MemberEntry", "Pages/Accounts/Person", "Pages/Administration/MemberWords", "Pages/Administration/_PersonPanel"]),
         ("It reads as a reader with another role.", ["Features/Tags/TagWriter", "Publishing/RepeatedForms"]),
         ("It finds the lowest role that a stored grant needed.", ["Moderation/Holds/HoldRule"]),
         (
             "It is a part of the rule for reading, or shares results between equal readers.",
             [
-                "Forum/ModerationBacklog",
                 "Forum/Posts/PostPages",
                 "Integrations/Archive/ExportGate",
                 "Pages/MemberParts",
-                "Reading/Live/LiveEvents",
-                "Reading/Messages/ModeratorMessages",
-                "Reading/Notifications/ModerationCount",
-                "Reading/Notifications/NotificationQueries",
-                "Reading/Notifications/NotificationReader",
-                "Reading/Notifications/NotificationScopes",
                 "Reading/Notifications/TopicNews",
             ]
         ),
@@ -174,6 +169,15 @@ public sealed partial class ArchitectureTests
     [InlineData(false, "ORDER BY p.topic_id DESC, p.id DESC LIMIT 1")]
     public void A_pasted_choice_of_the_latest_row_is_found(bool isFound, string code) => Assert.Equal(isFound, LatestRow().IsMatch(code));
 
+    [Theory]
+    [InlineData(true, "account.Role == Roles.Administrator")]
+    [InlineData(true, "role is not (Roles.Reader or Roles.Member)")]
+    [InlineData(true, "account is { Role: Roles.Moderator }")]
+    [InlineData(true, "role switch { Roles.Moderator => true }")]
+    [InlineData(true, "Standings.Of(account, now) != Standing.Member")]
+    [InlineData(false, "new Change(id, DecisionProperty.Role, Roles.Reader)")]
+    public void A_comparison_with_a_role_or_standing_is_found(bool isFound, string code) => Assert.Equal(isFound, RoleTest().IsMatch(code));
+
     private static bool Queries(string code) =>
         NamedTable().IsMatch(code) || (VariableTable().IsMatch(code) && PassedDeclaration().IsMatch(code));
 
@@ -201,7 +205,13 @@ public sealed partial class ArchitectureTests
     [GeneratedRegex(@"^\s*//.*", RegexOptions.Multiline)]
     private static partial Regex Comment();
 
-    [GeneratedRegex(@"MayModerate|MayAdminister|ReadOnlyReason|IsModerator|Moderates|IsModeratedBy|IsInRole|\bHolders\.|\(Roles =")]
+    [GeneratedRegex(
+        """
+            MayModerate | MayAdminister | ReadOnlyReason | IsModerator | Moderates | IsModeratedBy | IsInRole | \bHolders\. | \(Roles\ =
+            | ([=!]= | \b(is|not|or|case))\s+\(?(Roles|Standing)\. | \bRole:\ Roles\. | \bRoles\.\w+\s+(when|=>|[=!]=)
+            """,
+        RegexOptions.IgnorePatternWhitespace
+    )]
     private static partial Regex RoleTest();
 
     [GeneratedRegex(

@@ -51,12 +51,11 @@ public sealed class AccountCache(AccountReader accounts, ChangeFeed feed, TimePr
         await FindAsync(id, cancel) is not { } account
         || (Standings.Backs(account, program, time.GetUtcNow()) && !await IsCutOffAsync(account, at, default, cancel));
 
-    /// <summary>As <see cref="BacksAsync"/>, for what always needs a role: this one, or that of an administrator.</summary>
-    public async Task<bool> HasRoleAsync(Guid id, Guid at, string role, CancellationToken cancel) =>
+    /// <summary>As <see cref="BacksAsync"/>, for what always needs a role with this right.</summary>
+    public async Task<bool> StillMayAsync(Guid id, Guid at, Right right, CancellationToken cancel) =>
         await FindAsync(id, cancel) is not { } account
         || (
-            Standings.RoleOf(account, time.GetUtcNow()) is var own
-            && (own == role || own == Roles.Administrator)
+            Standings.RoleHas(Standings.RoleOf(account, time.GetUtcNow()), right)
             && !await IsCutOffAsync(account, at, default, cancel)
         );
 

@@ -39,7 +39,7 @@ public sealed record TokenOwner(AccountView Account, bool Unlimited, TokenScopes
     public bool IsCutOffAt(DateTimeOffset now) =>
         Giver is not null
         && (
-            (IsDelegated && Standings.RoleOf(Giver, now) != Roles.Administrator)
+            (IsDelegated && !Standings.RoleHas(Standings.RoleOf(Giver, now), Right.GiveAccess))
             || !Standings.Backs(Giver, Scopes?.RoleOf(Account.Role) ?? Account.Role, now)
             || Sources.Any(source => !Standings.Backs(source, null, now))
         );

@@ -2,7 +2,6 @@ using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Text;
 using Connect.BoardWeb.Data;
-using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.Node.Database;
 using Microsoft.AspNetCore.DataProtection;
@@ -69,7 +68,7 @@ public sealed class Invitations(
     {
         var (code, now) = (CodeOf(stored), time.GetUtcNow());
         var creator = await accounts.FindAsync(stored.Creator, cancel);
-        var hasCreator = creator is not null && await accounts.HasRoleAsync(creator.Id, stored.Id, Roles.Moderator, cancel);
+        var hasCreator = creator is not null && await accounts.StillMayAsync(creator.Id, stored.Id, Right.Invite, cancel);
         var state = stored switch
         {
             _ when stored.IsRevoked || code is null || stored.Revocation < settings.Current.Revocation => InvitationState.Revoked,

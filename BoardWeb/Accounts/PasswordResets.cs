@@ -108,7 +108,7 @@ public sealed class PasswordResets(
         if (nearest?.Any(d => dates.IsOlderThan(d.Id, Lifetime)) == true)
             return null;
         foreach (var entry in nearest?.Where(d => d.ById != account) ?? [])
-            if (!await creators.HasRoleAsync(entry.ById, entry.Id, Roles.Administrator, cancel))
+            if (!await creators.StillMayAsync(entry.ById, entry.Id, Right.GiveAccess, cancel))
                 return null;
         foreach (var entry in nearest?.AsEnumerable() ?? [])
             if (await acts.StateOfAsync(entry.Id, cancel) is not null)

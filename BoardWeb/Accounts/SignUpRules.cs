@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Connect.BoardWeb.Data.Changes;
-using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.KeyRing;
 using Connect.BoardWeb.Data.Settings;
 using Connect.Node.Database;
@@ -70,7 +69,7 @@ public sealed class SignUpRules(
             return Uuid7.LowestAt(end - Validity) <= Uuid7.Horizon(time.GetUtcNow())
                 && known.CompareTo(settings.Current.Revocation) >= 0
                 && await accounts.FindAsync(Guid.Parse(parts[0]), cancel) is { } creator
-                && await accounts.HasRoleAsync(creator.Id, Uuid7.LowestAt(end - Validity), Roles.Moderator, cancel);
+                && await accounts.StillMayAsync(creator.Id, Uuid7.LowestAt(end - Validity), Right.Invite, cancel);
         }
         catch (Exception e) when (e is CryptographicException or FormatException)
         {

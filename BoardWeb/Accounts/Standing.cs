@@ -1,6 +1,7 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Languages;
+using Connect.Node.Decisions;
 
 namespace Connect.BoardWeb.Accounts;
 
@@ -67,6 +68,15 @@ public static class Standings
 
     /// <summary>The role whose permissions the account has now.</summary>
     public static string RoleOf(AccountView account, DateTimeOffset now) => Of(account, now).IsMember() ? account.Role : Roles.Reader;
+
+    /// <summary>The role is one of staff, and has the right on the whole board.</summary>
+    public static bool RoleHas(string? role, Right right) =>
+        role switch
+        {
+            Roles.Administrator => (right.Holders & Holders.Staff) != Holders.None,
+            Roles.Moderator => right.Holders.HasFlag(Holders.Moderators),
+            _ => false,
+        };
 
     /// <summary>Whether what an administrator has set up still works. A ban stops all of it. A demotion stops what has more rights than a
     /// member.</summary>

@@ -79,7 +79,7 @@ public sealed record Undecided(UndecidedIds Held, UndecidedIds Reports, Undecide
     /// <param name="post">A column with its id: a constant, never input.</param>
     /// <param name="row">A column with the id of the held post or the report.</param>
     public string IsModerated(string post, string row) =>
-        Viewer.IsModerator
+        Viewer.May(Right.ReadWholeQueue)
             ? "TRUE"
             : $"""
                 ({Topics.Shows(new(Viewer, PostFacts.Absence & ~PostFacts.Duplicate), post)} AND {row} NOT IN ({ReportsForOthers})
@@ -133,7 +133,7 @@ public sealed class ModerationBacklog(
     {
         await feed.IncludeAsync(feed.Own.Of(CoreTables.Decision, CoreTables.Report), cancel);
         var all = (await _known.GetAsync(0, LoadAsync, cancel)).Undecided;
-        if (viewer.IsModerator)
+        if (viewer.May(Right.ReadWholeQueue))
             return all;
         return new(all.Held, all.Reports, new([]), await access.SqlAsync(viewer, cancel))
         {

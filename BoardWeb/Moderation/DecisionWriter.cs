@@ -171,8 +171,8 @@ public sealed class DecisionWriter(
             var isBan = property == DecisionProperty.Banned && value.Length > 0;
             foreach (var program in isBan ? await people.SignedInThroughAsync(account, CancellationToken.None) : [])
                 ends.Add(new(program, DecisionProperty.SignedOut, ""));
-            var losesRights = isBan || (property == DecisionProperty.Role && value != Roles.Administrator);
-            if (losesRights && await people.FindAsync(account, CancellationToken.None) is { Role: Roles.Administrator })
+            var losesRights = isBan || (property == DecisionProperty.Role && !Standings.RoleHas(value, Right.GiveAccess));
+            if (losesRights && await people.FindAsync(account, CancellationToken.None) is { } person && person.HasByRole(Right.GiveAccess))
                 ends.Add(new(account, AccountProperty.AccessEnded, ""));
         }
         return ends;

@@ -33,7 +33,7 @@ public sealed class MergedRemovals(AccountReader accounts, WriteBatcher writes, 
             );
     }
 
-    private static bool IsStaff(AccountView account) => account.Role is Roles.Moderator or Roles.Administrator;
+    private static bool IsStaff(AccountView account) => account.HasByRole(Right.Ban);
 
     /// <summary>A moderator has restored the account or changed its ban since it came together with the removed one.</summary>
     private static bool WasDecidedAfter(AccountView account, AccountView removed) =>

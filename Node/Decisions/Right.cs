@@ -73,6 +73,7 @@ public sealed record Right(string Name, Holders Holders)
     public static readonly Right ReadQueue = new("read reports and held posts", InChannel);
     public static readonly Right ReadWholeQueue = new("read the queue of the whole board, with its reasons", Staff);
     public static readonly Right ReadHidden = new("read hidden topics", InChannel);
+    public static readonly Right ReadStaffNotes = new("read notes for staff", Staff);
     public static readonly Right ReadLog = new("read the moderation log", Staff);
     public static readonly Right ReadPast = new("read what was there before a place was opened", Staff);
     public static readonly Right ReadRemoved = new("read deleted files and removed content", Staff);

@@ -38,7 +38,7 @@ public sealed class AccountClosing(
         {
             _ when !user.May(Right.CloseAccount, account) => T["Closing.NotYours"],
             { IsClosed: true } => T["Closing.IsClosed"],
-            { Role: Roles.Administrator } => T["Closing.Administrator"],
+            _ when account.HasByRole(Right.GiveRole) => T["Closing.Administrator"],
             _ => null,
         };
 

@@ -106,6 +106,6 @@ public sealed class AccountMerging(
             if (merged.Into(one.Id) is { } earlier)
                 return T["AccountWasMerged", one.Name, earlier.Name];
         // So that the board always has an administrator.
-        return account.Role == Roles.Administrator ? T["Merging.Administrator"] : null;
+        return account.HasByRole(Right.GiveRole) ? T["Merging.Administrator"] : null;
     }
 }

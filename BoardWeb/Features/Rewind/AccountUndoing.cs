@@ -75,7 +75,7 @@ internal sealed class AccountUndoing(AccountReader accounts, DecisionWriter deci
 
     private async Task<string?> WhyNotAsync(UndoScope scope, AccountView account, CancellationToken cancel) =>
         !scope.User.May(Right.GiveRole, account)
-        || (account.Role == Roles.Administrator && await decisions.LocksOutAsync(scope.User, account.Id, cancel))
+        || (account.HasByRole(Right.GiveRole) && await decisions.LocksOutAsync(scope.User, account.Id, cancel))
             ? T["Rewind.Not.Yours"]
             : null;
 

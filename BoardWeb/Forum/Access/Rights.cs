@@ -62,8 +62,7 @@ public static class Rights
     }
 
     /// <summary>The role of somebody else has the right, whatever their standing.</summary>
-    public static bool HasByRole(this AccountView person, Right right) =>
-        IsFor(right, If(person.Role == Roles.Administrator, Holders.Staff) | If(person.Role == Roles.Moderator, Holders.Moderators));
+    public static bool HasByRole(this AccountView person, Right right) => Standings.RoleHas(person.Role, right);
 
     /// <summary>The author has the rights of an owner until moderation takes the topic over.</summary>
     public static bool Owns(this Viewer viewer, TopicView topic) =>

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
@@ -36,7 +37,7 @@ public sealed class ExpectedReaders(
     {
         var account = sender.Account.Id;
         var roles = (await decisions.HistoryAsync(account, DecisionProperty.Role, cancel)).Select(decision => decision.Value);
-        var wasStaff = roles.Any(role => role is Roles.Moderator or Roles.Administrator);
+        var wasStaff = roles.Any(role => Standings.RoleHas(role, Right.ReadStaffNotes));
         // The email can be about a note. Former staff must not learn whether the topic has one.
         if (wasStaff && !answered.IsCertain)
             return T["Inbox.NeedsPost"];

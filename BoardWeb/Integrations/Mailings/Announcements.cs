@@ -38,7 +38,7 @@ public sealed class Announcements(
     /// <summary>False if it has ended. It is stopped here if its author is no administrator any more.</summary>
     public async Task<bool> ContinuesAsync(Announcement announcement, CancellationToken cancel)
     {
-        if (!await accounts.HasRoleAsync(announcement.Author, announcement.Row, Roles.Administrator, cancel))
+        if (!await accounts.StillMayAsync(announcement.Author, announcement.Row, Right.Announce, cancel))
             await EndAsync(announcement, AnnouncementState.Stopped, cancel);
         return (await RunningAsync(cancel)).Exists(a => a.Id == announcement.Id);
     }

@@ -66,6 +66,9 @@ public static class HoldRule
         };
     }
 
+    /// <summary>Its author had no role that moderates, so a decision on a topic can depend on moderating its channel.</summary>
+    public static bool NeedsChannel(Act grant) => grant.Role == Roles.Member;
+
     /// <summary>The holder of a credential has used it and then ended it, as when a token is replaced, or the other way round within a
     /// request.</summary>
     private static bool IsInOrder(Act revocation, Act grant)

@@ -1,6 +1,5 @@
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Acts;
-using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
@@ -87,7 +86,8 @@ public sealed class HoldSearch(ActReader acts, GrantReversal reversal, AccountCa
     }
 
     private async Task<bool> HasLostChannelAsync(Act grant, CancellationToken cancel) =>
-        grant is { Role: Roles.Member, Subject: { } topic, Account: { } id }
+        HoldRule.NeedsChannel(grant)
+        && grant is { Subject: { } topic, Account: { } id }
         && directory.Known.Contains(topic)
         && await accounts.FindAsync(id, cancel) is { } account
         && !directory

@@ -36,7 +36,7 @@ internal sealed class LiveEvents : IDisposable
         presence?.Pushed += Wake;
         header.Pushed += Wake;
         header.AccessChanged += CheckAccess;
-        var every = header.Viewer.ModeratesAny ? ModeratorPingEvery : PingEvery;
+        var every = header.Viewer.MaySomewhere(Right.ReadQueue) ? ModeratorPingEvery : PingEvery;
         _pings = new(_ => Ping(), null, every, every);
         _onEnd = end.Register(Ping);
     }

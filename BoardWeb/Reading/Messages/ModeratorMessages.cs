@@ -42,7 +42,7 @@ public sealed class ModeratorMessages(
 
     /// <summary>Those with posts that this moderator has not read, also of people whom they ignore. The newest topic is first.</summary>
     public async ValueTask<IReadOnlyList<Guid>> UnreadAsync(ClaimsPrincipal user, CancellationToken cancel) =>
-        Viewer.Of(user) is { IsModerator: true, Account: not null } viewer
+        Viewer.Of(user) is { Account: not null } viewer && viewer.May(Right.ReadMessagesToStaff)
             ? (await _known.GetAsync(viewer, () => ReadAsync(viewer), cancel)).Unread
             : [];
 

@@ -25,11 +25,11 @@ public sealed class ModerationCount(BoardDatabase database, ChangeFeed feed, Mod
 
     /// <summary>Null for users who cannot moderate, and if the database does not answer.</summary>
     public async Task<int?> OfAsync(ClaimsPrincipal user, CancellationToken cancel) =>
-        feed.IsRecent && Viewer.Of(user).ModeratesAny ? await NotificationCount.OrNullAsync(CountAsync(user, cancel)) : null;
+        feed.IsRecent && user.MaySomewhere(Right.ReadQueue) ? await NotificationCount.OrNullAsync(CountAsync(user, cancel)) : null;
 
     private async ValueTask<int> CountAsync(ClaimsPrincipal user, CancellationToken cancel)
     {
-        var viewer = Viewer.Of(user) is { IsModerator: false } ofChannels ? ofChannels : Viewer.Staff;
+        var viewer = user.May(Right.ReadWholeQueue) ? Viewer.Staff : Viewer.Of(user);
         return await _known.GetAsync(viewer, () => ReadAsync(viewer), cancel) + (await messages.UnreadAsync(user, cancel)).Count;
     }
 

@@ -126,7 +126,7 @@ internal sealed class NotificationQueries(
         {
             var latest = RowOrder.Latest("a.id");
             var chosen = $"(SELECT {latest} FROM attention a WHERE a.account_id = @me AND a.topic_id = t.id AND {ValidId.Is("a.id")})";
-            var toModerators = scope.Viewer.IsModerator
+            var toModerators = scope.Viewer.May(Right.ReadMessagesToStaff)
                 ? "(SELECT MIN(w.id) FROM mention w WHERE w.account_id = @moderators AND w.id > t.id AND w.topic_id = t.id)"
                 : "NULL";
             List<string> parts =
@@ -264,7 +264,7 @@ internal sealed class NotificationQueries(
         const string NotNamed =
             "NOT EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post) WHERE e.post_id = a.post_id AND e.account_id = @me)";
         List<string> parts = ["account_id = @me"];
-        if (scope.Viewer.IsModerator)
+        if (scope.Viewer.May(Right.ReadMessagesToStaff))
             parts.Add($"account_id = @moderators AND {NotNamed}");
         if (scope.Groups.Count > 0)
             parts.Add(

@@ -346,7 +346,7 @@ public sealed class NotificationReader(
         var counted = page.Where(f => f.Kind == NotificationKind.Topic).Select(f => followed[f.Topic]).ToList();
         // Staff notes are news for moderators, although they are never unread.
         var counts =
-            scope.Viewer.IsModerator && counted.Count > 0
+            scope.Viewer.May(Right.ReadStaffNotes) && counted.Count > 0
                 ? await database.ReadAsync(c => CountWithNotes(c, sql, counted), cancel)
                 : await unread.OfNewsAsync(scope.Viewer.Account!.Value, counted, cancel);
         return (

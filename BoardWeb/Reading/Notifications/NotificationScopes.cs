@@ -48,7 +48,7 @@ public sealed class NotificationScopes(
         // Without LINQ, because it runs for each open page every second.
         var me = viewer.Account!.Value;
         var latest = Math.Max(versions.Of(me, CoreTables.Mention, CoreTables.Attention, CoreTables.Participant), ignoring.VersionOf(me));
-        if (viewer.IsModerator)
+        if (viewer.May(Right.ReadMessagesToStaff))
             latest = Math.Max(latest, versions.Of(Conversations.Moderators, CoreTables.Mention));
         foreach (var conversation in directory.Known.ConversationsOf(viewer, null, Unread.MaxConversations))
             latest = Math.Max(latest, versions.Of(conversation.Topic, CoreTables.Post, CoreTables.Participant));

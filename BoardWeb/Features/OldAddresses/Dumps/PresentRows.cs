@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
@@ -42,7 +43,7 @@ internal sealed class PresentRows(BoardDatabase database, DecisionReader reader)
                 later.LastOrDefault(row.Name),
                 [row.Key, .. later.Select(AccountName.KeyOf)],
                 decisions.Contains((id, AccountProperty.Homonym)),
-                decisions[(id, DecisionProperty.Role)].LastOrDefault() is Roles.Moderator or Roles.Administrator
+                Standings.RoleHas(decisions[(id, DecisionProperty.Role)].LastOrDefault(), Right.ReadWholeQueue)
             );
         return new(
             after is null ? PrivatePlaces(connection, forum) : 0,
