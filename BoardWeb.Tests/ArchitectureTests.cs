@@ -76,19 +76,35 @@ public sealed partial class ArchitectureTests
     /// <summary>The files outside of <c>Forum/Access</c> that test the role or standing of a user.</summary>
     private static readonly (string Reason, string[] Files)[] MayTestRoles =
     [
-        ("It is in a layer below the rights.", ["Accounts/AccountLanguageMiddleware", "Accounts/AccountReader", "Accounts/Identity", "Accounts/OperatorAccess", "Accounts/RateLimits", "Accounts/Standing", "Accounts/TokenScopes", "Data/Acts/ActRecording"]),
+        (
+            "It is in a layer below the rights.",
+            [
+                "Accounts/AccountLanguageMiddleware",
+                "Accounts/AccountReader",
+                "Accounts/Identity",
+                "Accounts/OperatorAccess",
+                "Accounts/RateLimits",
+                "Accounts/Standing",
+                "Accounts/TokenScopes",
+                "Data/Acts/ActRecording",
+            ]
+        ),
         ("It tells an admission from other changes of a role.", ["Moderation/AccountModeration", "Publishing/Gate/SubjectRights"]),
-        ("It shows or lists people by their standing.", ["Features/Groups/MemberReader", "Moderation/People/MemberEntry", "Pages/Accounts/Person", "Pages/Administration/MemberWords", "Pages/Administration/_PersonPanel"]),
+        (
+            "It shows or lists people by their standing.",
+            [
+                "Features/Groups/MemberReader",
+                "Moderation/People/MemberEntry",
+                "Pages/Accounts/Person",
+                "Pages/Administration/MemberWords",
+                "Pages/Administration/_PersonPanel",
+            ]
+        ),
         ("It reads as a reader with another role.", ["Features/Tags/TagWriter", "Publishing/RepeatedForms"]),
         ("It finds the lowest role that a stored grant needed.", ["Moderation/Holds/HoldRule"]),
         (
             "It is a part of the rule for reading, or shares results between equal readers.",
-            [
-                "Forum/Posts/PostPages",
-                "Integrations/Archive/ExportGate",
-                "Pages/MemberParts",
-                "Reading/Notifications/TopicNews",
-            ]
+            ["Forum/Posts/PostPages", "Integrations/Archive/ExportGate", "Pages/MemberParts", "Reading/Notifications/TopicNews"]
         ),
     ];
 

@@ -1,7 +1,10 @@
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Accounts.TwoFactor;
+using Connect.BoardWeb.Data.Acts;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Integrations.Mail;
 using Connect.BoardWeb.Moderation.Holds;
 using Connect.BoardWeb.Tests.Histories.Model;
 using Connect.BoardWeb.Tests.Histories.TwoSides;
@@ -157,21 +160,56 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         }
     }
 
-    [Fact]
-    public async Task After_new_passwords_on_both_sides_a_thief_of_the_old_one_has_no_way_in()
+    [Theory]
+    [InlineData("password")]
+    [InlineData("everywhere")]
+    public async Task After_a_new_password_a_thief_of_the_old_one_keeps_no_way_in_through_the_other_side(string form)
     {
         var person = await A.PersonAsync("administrator");
         await MeetAsync();
         await A.FormAsync(person.Browser, "/account?handler=password", ("old", SideCalls.Password), ("new", "the owner has chosen it"));
         _sides.AgreeOnTime();
         var thief = (await B.SignInAsync(person.Name))!;
-        await B.FormAsync(thief, "/account?handler=password", ("old", SideCalls.Password), ("new", "the thief has chosen it"));
+        await B.FormAsync(thief, $"/account?handler={form}", ("old", SideCalls.Password), ("new", "the thief has chosen it"));
 
         Assert.Equal("sign-in", (string?)Assert.Single(await MeetAsync())["kind"]);
 
         await AssertAdministerAsync(false, thief);
         Assert.Null(await B.SignInAsync(person.Name, "the thief has chosen it"));
         Assert.Null(await B.SignInAsync(person.Name));
+    }
+
+    [Theory, Trait("Run", "all")]
+    [InlineData("address", "address", "thief@example.invalid")]
+    [InlineData("sign-in", "secret", "of the thief")]
+    public async Task An_address_or_a_second_factor_from_a_revoked_credential_waits_for_confirmation(
+        string kind,
+        string column,
+        string value
+    )
+    {
+        var (person, stolen) = (await A.PersonAsync(), await A.TokenAsync(null));
+        await MeetAsync();
+        await A.CallAsync($"DELETE tokens/{stolen.Id}");
+        using (new Actor(person.Id, new(CredentialKind.Token, stolen.Id)) { Role = "member" }.Begin())
+            await B.WriteAsync(next => [Row(next())]);
+
+        var held = Assert.Single(await MeetAsync());
+
+        Assert.Equal((kind, person.Name), ((string?)held["kind"], (string?)held["about"]));
+        await AssertStoredAsync("");
+        await A.CallAsync($"POST held-grants/{held["id"]}/confirm");
+        Assert.Empty(await MeetAsync());
+        await AssertStoredAsync(value);
+
+        NewRow Row(Guid id) =>
+            kind == "address" ? new NewMailAddress(id, person.Id, value, true) : new NewSecondFactor(id, person.Id, value);
+
+        async Task AssertStoredAsync(string expected)
+        {
+            foreach (var side in _sides.Both)
+                Assert.Equal(expected, (await side.Board.Node.Service<ActReader>().HistoryAsync(Row(default), default))[^1].Row[column]);
+        }
     }
 
     [Fact]

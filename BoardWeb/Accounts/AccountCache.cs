@@ -54,10 +54,7 @@ public sealed class AccountCache(AccountReader accounts, ChangeFeed feed, TimePr
     /// <summary>As <see cref="BacksAsync"/>, for what always needs a role with this right.</summary>
     public async Task<bool> StillMayAsync(Guid id, Guid at, Right right, CancellationToken cancel) =>
         await FindAsync(id, cancel) is not { } account
-        || (
-            Standings.RoleHas(Standings.RoleOf(account, time.GetUtcNow()), right)
-            && !await IsCutOffAsync(account, at, default, cancel)
-        );
+        || (Standings.RoleHas(Standings.RoleOf(account, time.GetUtcNow()), right) && !await IsCutOffAsync(account, at, default, cancel));
 
     /// <summary>After <see cref="IsCutOffAsync"/>: who had last given a token to an account without another way in.</summary>
     internal Guid? KnownGiverOf(AccountView account, Guid at) =>

@@ -41,11 +41,11 @@ internal static class ActRecording
         return acts;
     }
 
-    /// <summary>People often hand access on, and then give up their own through another node. That node must have seen the grant.</summary>
+    /// <summary>People often set up new access, and then end the old one through another node. That node must have seen it.</summary>
     public static bool MustSpread(Act act) =>
         act
             is { Gives: true, Credential: not null, Row.IsImported: false }
-                and ({ Kind: "api_token" } or { Kind: AccountKinds.Role, Value: Roles.Administrator });
+                and ({ Kind: "api_token" or "login_key" } or { Kind: AccountKinds.Role, Value: Roles.Administrator });
 
     /// <summary>The highest turn of each origin on this server. Those that cannot be counted on are from no board.</summary>
     public static Dictionary<long, long> Turns(DbConnection connection) =>

@@ -51,13 +51,8 @@ public sealed class GrantReversal(
             return null;
         if (IsReplaced(row, history))
             return [];
-        // Two new passwords have ended each other's sessions. Either can be a thief's, who also knows the old one.
-        if (
-            row.Table == CoreTables.LoginKey
-            && history.Exists(past =>
-                (past.WasHeld || held.Contains(past.Row.Id)) && past.Act is { } other && !other.Saw(grant) && !grant.Saw(other)
-            )
-        )
+        // Either a thief has changed the password, or its owner because of a thief. Both times the thief knows the old one.
+        if (row.Table == CoreTables.LoginKey && WasChangedInSession(earlier, history))
             return [row.With("password_hash", "")];
         // Each new role ends a refusal.
         var refusal = grant.Kind == AccountKinds.Role ? await LatestAsync(row, AccountKinds.Refused, cancel) : null;
@@ -92,6 +87,16 @@ public sealed class GrantReversal(
 
     private static bool IsReplaced(NewRow row, List<PastRow> history) =>
         history.Exists(past => past.IsChosen && RowOrder.IsAfter(past.Row.Id, row.Id));
+
+    /// <summary>Unlike a reset, such a change needs the password that it replaces.</summary>
+    private static bool WasChangedInSession(NewRow password, List<PastRow> history) =>
+        history.Exists(past =>
+            past.Act is { Credential: not null } change
+            && change.Account == change.Subject
+            && history.FindLast(old => RowOrder.IsAfter(past.Row.Id, old.Row.Id) && (old.Act is null || change.Saw(old.Act)))
+                is { } replaced
+            && Equals(replaced.Row["password_hash"], password["password_hash"])
+        );
 
     /// <summary>The grant as a row that a later one can replace.</summary>
     private static NewRow StateOf(Act grant) =>
