@@ -23,6 +23,9 @@ public sealed class BoardDatabase : IDisposable
     /// <summary>Connections that are not used for pages: one each for the writer, the checks, the heartbeats and temporary rows.</summary>
     private const int Reserved = 4;
 
+    /// <summary>MariaDB's cache makes a temporary table for each subquery, which does not pay for the few rows of a request.</summary>
+    private const string NoSubqueryCache = "SET SESSION optimizer_switch = 'subquery_cache=off'";
+
     private readonly Database _reads;
     private readonly AsyncLocal<bool> _goesFirst = new();
     private readonly AsyncLocal<bool> _isForGuest = new();
@@ -41,16 +44,17 @@ public sealed class BoardDatabase : IDisposable
         {
             Patience = Patience,
             // The server goes on after the driver has given up. A slow query that is repeated would take all of its connections.
-            SessionSql = Engine == Engine.MariaDB ? "SET SESSION max_statement_time = 4" : "SET SESSION max_execution_time = 4000",
+            SessionSql = Engine == Engine.MariaDB ? $"{NoSubqueryCache}, max_statement_time = 4" : "SET SESSION max_execution_time = 4000",
         };
         _ofGuests = new(Math.Max(1, readers * 2 / 3));
-        Writer = Open(1, (int)WriteTimeout.TotalSeconds);
+        Writer = Open(1, (int)WriteTimeout.TotalSeconds, Engine == Engine.MariaDB ? NoSubqueryCache : null);
         Watch = Open(1, 1);
         Heartbeat = Open(1, 2);
         TemporaryRows = Open(1, 2);
         LongReads = Open(1, (int)LongDeadline.TotalSeconds);
 
-        Database Open(int threads, int driverSeconds) => new(Server, account, settings.Database.Schema, tls, threads, driverSeconds);
+        Database Open(int threads, int driverSeconds, string? sessionSql = null) =>
+            new(Server, account, settings.Database.Schema, tls, threads, driverSeconds) { SessionSql = sessionSql };
     }
 
     public Engine Engine { get; }

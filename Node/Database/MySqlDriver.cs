@@ -22,9 +22,6 @@ internal static class MySqlDriver
         "sql_mode = 'STRICT_TRANS_TABLES,NO_ENGINE_SUBSTITUTION', autocommit = 1, sql_select_limit = 18446744073709551615, "
         + "sql_big_selects = 1, group_concat_max_len = 1048576; SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ WRITE";
 
-    /// <summary>Only MariaDB runs this comment. Its cache makes a temporary table for each subquery, which seldom pays.</summary>
-    private const string NoSubqueryCache = "/*M! optimizer_switch = 'subquery_cache=off', */";
-
     /// <summary>Opens a connection. If the server refuses the password, the account's other passwords are tried, because it may be
     /// changed just now.</summary>
     /// <inheritdoc cref="OpenWith"/>
@@ -102,8 +99,7 @@ internal static class MySqlDriver
             // The server goes on waiting for a lock after the client has given up. While a table stays locked, such sessions would pile up.
             using var settings = connection.CreateCommand();
             settings.CommandText =
-                $"SET SESSION lock_wait_timeout = {timeoutSeconds}, innodb_lock_wait_timeout = {timeoutSeconds}, "
-                + $"{NoSubqueryCache} {SessionDefaults}"
+                $"SET SESSION lock_wait_timeout = {timeoutSeconds}, innodb_lock_wait_timeout = {timeoutSeconds}, {SessionDefaults}"
                 + (sessionSql is null ? "" : $"; {sessionSql}");
             settings.ExecuteNonQuery();
             return connection;
