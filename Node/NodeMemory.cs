@@ -25,6 +25,10 @@ public readonly record struct NodeMemory(long MiB)
     /// <summary>Room for the largest email or upload beside the caches.</summary>
     private const int MinHeapMiB = 384;
 
+    /// <summary>A board keeps about 1.3 KB for each topic, with the words of its title. It cannot drop them like a cache.</summary>
+    private const int TopicsPerStep = 50_000,
+        HeapStepMiB = 64;
+
     /// <summary>More than the queue of a board's guests, so that the board decides who is turned away.</summary>
     private const int MinOpenRequests = 400;
 
@@ -55,6 +59,9 @@ public readonly record struct NodeMemory(long MiB)
 
     /// <summary>Uploads at the same time. Each can take 50 MiB, and all get half of the heap.</summary>
     public int Uploads => (int)Math.Clamp(BoardHeapMiB / 100, 3, 8);
+
+    /// <summary><see cref="BoardHeapMiB"/> with room for the topics of a large board.</summary>
+    public long BoardHeapMiBWith(int topics) => Math.Min(MiB, BoardHeapMiB + (topics / TopicsPerStep * HeapStepMiB));
 
     /// <summary>The limit for one of the board's caches.</summary>
     /// <param name="bytes">Its limit on a large machine.</param>

@@ -16,4 +16,11 @@ public sealed class NodeMemoryTests
         Assert.Equal((cache << 20, 10_000), (memory.CacheOf(32 << 20), memory.CacheOf(10_000)));
         Assert.InRange(memory.BufferPoolMiB + memory.BoardHeapMiB + (memory.OpenRequests * 3 * 112 / 1024), 0, total * 0.9);
     }
+
+    [Theory]
+    [InlineData(10_000, 384)]
+    [InlineData(100_000, 512)]
+    [InlineData(1_000_000, 768)]
+    public void The_heap_grows_with_the_topics_up_to_the_whole_budget(int topics, long heap) =>
+        Assert.Equal(heap, new NodeMemory(768).BoardHeapMiBWith(topics));
 }

@@ -13,6 +13,11 @@ public static class MemoryBudget
     private const int MinOwnMiB = 128,
         MaxOwnMiB = 1 << 20;
 
+    private static readonly Lock Raising = new();
+
+    /// <summary>The limit of the heap; null unless it follows the budget.</summary>
+    private static long? _heapMiB;
+
     /// <inheritdoc cref="NodeMemory.CacheOf"/>
     public static long Of(long bytes) => NodeMemory.Here.CacheOf(bytes);
 
@@ -27,6 +32,25 @@ public static class MemoryBudget
         var chosen = Environment.GetEnvironmentVariable(Variable);
         if (!string.IsNullOrEmpty(chosen) && !(long.TryParse(chosen, out mebibytes) && mebibytes is >= MinOwnMiB and <= MaxOwnMiB))
             throw new SettingsException($"{Variable} is '{chosen}'. It must be a number of MiB from {MinOwnMiB} to {MaxOwnMiB}.");
+        _heapMiB = string.IsNullOrEmpty(chosen) ? mebibytes : null;
+        SetLimit(mebibytes);
+    }
+
+    /// <summary>Raises the limit of the heap as the board grows. Otherwise a large board could not start on a small machine.</summary>
+    public static void MakeRoomFor(int topics)
+    {
+        var needed = NodeMemory.Here.BoardHeapMiBWith(topics);
+        lock (Raising)
+        {
+            if (_heapMiB is null || needed <= _heapMiB)
+                return;
+            _heapMiB = needed;
+            SetLimit(needed);
+        }
+    }
+
+    private static void SetLimit(long mebibytes)
+    {
         AppContext.SetData("GCHeapHardLimit", (ulong)mebibytes << 20);
         GC.RefreshMemoryLimit();
     }

@@ -192,6 +192,7 @@ public sealed class TopicDirectory(
     /// <param name="isRange">The ids are sorted, and few other topics lie between them.</param>
     internal async Task ReadAsync(IEnumerable<Guid> topics, bool isRange = false)
     {
+        MemoryBudget.MakeRoomFor(Known.Count);
         foreach (var some in topics.Chunk(isRange ? ReadAtOnce : ListedAtOnce))
             try
             {
