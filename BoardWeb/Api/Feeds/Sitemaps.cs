@@ -23,7 +23,7 @@ public static class Sitemaps
 
     public static void MapSitemaps(this WebApplication app)
     {
-        // After a change, it looks at all public topics in memory.
+        // After a new topic or a decision, it looks at all public topics in memory.
         app.MapGet("/sitemap.xml", IndexAsync).WithMetadata(new UsesAttribute(SharedResource.Searches)).ExcludeFromDescription();
         app.MapGet("/sitemap/{month}.xml", MonthAsync).ExcludeFromDescription();
     }

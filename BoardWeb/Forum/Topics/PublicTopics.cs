@@ -25,7 +25,13 @@ public sealed class PublicTopics(BoardDatabase database, TopicDirectory director
         versions.Of(topic, CoreTables.Post, CoreTables.Topic)
     );
 
-    private readonly Cache<DateTimeOffset, DateTimeOffset?> _months = new(MaxMonths, versions, (_, _) => directory.VersionOfAll);
+    /// <summary>A reply or an edit outdates only the month of its topic.</summary>
+    private readonly Cache<DateTimeOffset, Month> _months = new(MaxMonths, versions, (_, month) =>
+        Math.Max(versions.Of(CoreTables.Channel, CoreTables.Topic, CoreTables.Decision), versions.OfAny(month.Topics, CoreTables.Post))
+    )
+    {
+        ChecksOnce = true,
+    };
 
     /// <summary>As of the feed's last step, the oldest topic first.</summary>
     /// <param name="month">Its first moment.</param>
@@ -42,8 +48,14 @@ public sealed class PublicTopics(BoardDatabase database, TopicDirectory director
     }
 
     /// <summary>The latest change in the topics of a month; null if it has none.</summary>
-    public ValueTask<DateTimeOffset?> ChangedAsync(DateTimeOffset month, CancellationToken cancel) =>
-        _months.GetAsync(month, async () => (await OfAsync(month, CancellationToken.None)).Max(t => (DateTimeOffset?)t.Changed), cancel);
+    public async ValueTask<DateTimeOffset?> ChangedAsync(DateTimeOffset month, CancellationToken cancel) =>
+        (await _months.GetAsync(month, () => ReadMonthAsync(month), cancel)).Changed;
+
+    private async Task<Month> ReadMonthAsync(DateTimeOffset month)
+    {
+        var topics = await OfAsync(month, CancellationToken.None);
+        return new(topics.ConvertAll(each => each.Topic.Id), topics.Max(each => (DateTimeOffset?)each.Changed));
+    }
 
     private async Task<Dictionary<Guid, Guid>> ReadAsync(List<Guid> topics)
     {
@@ -59,4 +71,6 @@ public sealed class PublicTopics(BoardDatabase database, TopicDirectory director
             revised[Ids.Of(topic)] = Ids.Of(revision);
         return revised;
     }
+
+    private sealed record Month(List<Guid> Topics, DateTimeOffset? Changed);
 }
