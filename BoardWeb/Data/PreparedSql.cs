@@ -38,10 +38,13 @@ public static class PreparedSql
     {
         if (ids.Count == 0)
             return [];
-        var length = Lengths.FirstOrDefault(each => each >= ids.Count, ids.Count);
+        if (ids.Count > Lengths[^1])
+            return Query(connection, With(ids.Select(id => $"x'{id:N}'")), [], read, prepares: false);
+        var length = Lengths.First(each => each >= ids.Count);
         Guid[] filled = [.. ids, .. Enumerable.Repeat(ids.First(), length - ids.Count)];
-        sql = sql.Replace(List, $"({string.Join(',', Enumerable.Repeat('?', length))})", StringComparison.Ordinal);
-        return length > Lengths[^1] ? Query(connection, sql, filled, read, prepares: false) : connection.QueryPrepared(sql, filled, read);
+        return connection.QueryPrepared(With(Enumerable.Repeat("?", length)), filled, read);
+
+        string With(IEnumerable<string> values) => sql.Replace(List, $"({string.Join(',', values)})", StringComparison.Ordinal);
     }
 
     /// <summary>The id with which a column begins.</summary>

@@ -11,8 +11,6 @@ internal sealed record WithheldReason;
 /// <summary>Keeps the reasons on placeholders with their <see cref="EarlierReaders"/>.</summary>
 internal sealed class DeletionReasons(EarlierReaders readers) : IPostPart
 {
-    public string Condition => "FALSE";
-
     public async ValueTask<IEnumerable<(Guid Post, object Detail)>> ReadShownAsync(
         ClaimsPrincipal? reader,
         IReadOnlyList<PostView> posts,
