@@ -38,6 +38,9 @@ internal static class CrowdVerb
             try
             {
                 var own = await SideAsync("checkout", Path.Combine(Provenance.Repository, "artifacts/bin/Cli/release"), null);
+                // A release can break down so that no report is written.
+                if (run.Get(beside) is not null)
+                    Console.Write(own?.Body());
                 var release = run.Get(beside) is { } commit ? await SideAsync(commit, BoardPair.ProgramsOf(commit), own?.Capacity) : null;
                 if (own is null)
                     return null;

@@ -115,7 +115,10 @@ public sealed class BoardPair(RingUnderTest ring, BoardSize size, string program
     }
 
     /// <summary>Waits until no program compiles code or indexes posts any more.</summary>
-    public Task RestAsync(CancellationToken cancel)
+    public Task RestAsync(CancellationToken cancel) => RestAsync([], cancel);
+
+    /// <param name="others">Further processes that must rest.</param>
+    public Task RestAsync(int[] others, CancellationToken cancel)
     {
         return Poll.UntilAsync("the boards, the daemon and the database server rest", RestsAsync, cancel);
 
@@ -126,7 +129,8 @@ public sealed class BoardPair(RingUnderTest ring, BoardSize size, string program
             return Ticks() - before < ProcessUsage.TicksPerSecond * Look.TotalSeconds * RestingShare;
         }
 
-        long Ticks() => Board.Node.Processes.Select(p => p.Pid).Append(ReleasePid).Sum(pid => ProcessUsage.TryRead(pid)?.CpuTicks ?? 0);
+        long Ticks() =>
+            Board.Node.Processes.Select(p => p.Pid).Append(ReleasePid).Concat(others).Sum(pid => ProcessUsage.TryRead(pid)?.CpuTicks ?? 0);
     }
 
     /// <summary>The share of the generated posts that are in channels for moderators.</summary>

@@ -102,7 +102,7 @@ internal sealed class OldPagesRun(BoardPair pair, MeasuredBoard? large, int roun
         new Random(side.Url == pair.ReleaseUrl ? 1 : 2).Shuffle(paths);
         var script = Wrk.Walking(paths, side.Asked, kind.AsMembers ? side.Cookies : []);
         var server = side.Board.Node.Running(["mysql"])[0].Pid;
-        await pair.RestAsync(cancel);
+        await pair.RestAsync(large is null ? [] : [large.Node.Running(["web"])[0].Pid], cancel);
         var (web, database, statements) = (Milliseconds(side.Pid), Milliseconds(server), await StatementsAsync());
         var result = await Wrk.RunAsync(side.Url, script, Connections, length, cancel);
         side.Asked += result.Requests + (2 * Connections);
