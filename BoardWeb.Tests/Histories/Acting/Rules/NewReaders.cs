@@ -22,7 +22,8 @@ internal sealed record NewReaders
                 past = new(past?.Shown ?? [], With(past?.Places ?? [], placed.Place));
             else if (FaultOf(step, placed, past) is { } fault)
                 faults.Add($"{fault}: {placed.Word} in {placed.Row}");
-            _past = _past.SetItem(placed.Word, new(With(past.Shown, placed.Shown), With(past.Places, placed.Shown)));
+            var agreed = IsRestoredWithConsent(step, placed) ? placed.Place : placed.Shown;
+            _past = _past.SetItem(placed.Word, new(With(past.Shown, agreed), With(past.Places, agreed)));
         }
         return faults;
     }
@@ -32,6 +33,14 @@ internal sealed record NewReaders
         request.Agrees
         || request.Is("chooses")
         || (request.IsApi && (request.Method == "PATCH" || request.Path.EndsWith("/restore", StringComparison.Ordinal)));
+
+    /// <summary>That consent holds also if a removal still keeps the post from the readers of its topic.</summary>
+    private static bool IsRestoredWithConsent(Step step, PlacedWord placed) =>
+        step.Actor.IsStaff
+        && HasConsent(step.Request)
+        && step.Rows.Exists(row => row["kind"] == "restore" && row["post_id"] == placed.Row["id"])
+        && !step.After.Has(placed.Row["id"], "waits")
+        && !step.After.IsHidden(placed.Row["topic_id"]);
 
     /// <summary>The actor has put it there, as a word or as the address of their own file.</summary>
     private static bool IsTyped(Step step, PlacedWord placed) =>

@@ -75,8 +75,9 @@ internal sealed partial class Rights(Step step)
             "document_parent" => Me.Writes || Me.Collection is not null,
             "hook" or "hook_delivery" or "announcement" or "appearance_text" or "board_text" => Me.Administers,
             "held_grant" => Me.Administers || row["state"] == "discarded", // by the board, once another row has replaced the grant
-            // The board itself ends what a closed account has left.
+            // The board itself ends what a closed account has left, and discards replaced grants.
             "act" when row["account_id"] == "" && row["gives"] == "0" && State.Accounts.Exists(Closes) => true,
+            "act" when row["table_name"] == "held_grant" && row["gives"] == "0" => true,
             "act" => row["account_id"] == Me.Account ? row["maker_id"] == (Me.Giver ?? "") : !Me.IsSignedIn || IsSelf(row["account_id"]),
             // They accompany other rows, which are judged.
             "mention" or "restriction" or "import_note" => step.Rows.Exists(other => other.Table != row.Table),
