@@ -2,6 +2,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
