@@ -9,11 +9,11 @@ namespace Connect.BoardWeb.Features.Removals;
 /// <summary>The end of a removal brings posts back into all topics in which their author has written.</summary>
 internal sealed class ReturningPosts(DecisionReader decisions, ClosedAccounts authors, BoardDatabase database) : IReturningWords
 {
-    public async IAsyncEnumerable<(Guid Topic, Guid Gone)> OfAsync(Guid subject, string property, string value)
+    public async IAsyncEnumerable<(Guid Topic, Guid Gone)> OfAsync(Guid subject, string kind, string value)
     {
-        if (property != Removal.Property || value.Length > 0)
+        if (kind != Removal.Property || value.Length > 0)
             yield break;
-        var history = await decisions.HistoryAsync(subject, property, CancellationToken.None);
+        var history = await decisions.HistoryAsync(subject, kind, CancellationToken.None);
         if (history.Skip(history.FindLastIndex(decision => decision.Value.Length == 0) + 1).FirstOrDefault() is not { } removal)
             yield break;
         var topics = new HashSet<Guid>();

@@ -5,8 +5,8 @@ namespace Connect.BoardWeb.Features.Tags;
 /// <summary>Undoing the removal or the renaming of a tag gives its topics the earlier name back.</summary>
 internal sealed class ReturningTags(TagDirectory tags) : IReturningWords
 {
-    public IAsyncEnumerable<(Guid Topic, Guid Gone)> OfAsync(Guid subject, string property, string value) =>
-        (property == TagQueries.Undone ? OfUndoing(subject) : []).ToAsyncEnumerable();
+    public IAsyncEnumerable<(Guid Topic, Guid Gone)> OfAsync(Guid subject, string kind, string value) =>
+        (kind == TagQueries.Undone ? OfUndoing(subject) : []).ToAsyncEnumerable();
 
     /// <param name="subject">The id of the change.</param>
     public IEnumerable<(Guid Topic, Guid Gone)> OfUndoing(Guid subject)

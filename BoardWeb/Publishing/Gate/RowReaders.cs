@@ -16,7 +16,7 @@ namespace Connect.BoardWeb.Publishing.Gate;
 public interface IReturningWords
 {
     /// <summary>The topics that get words back by a new decision, each with the id of the row that took them away.</summary>
-    IAsyncEnumerable<(Guid Topic, Guid Gone)> OfAsync(Guid subject, string property, string value);
+    IAsyncEnumerable<(Guid Topic, Guid Gone)> OfAsync(Guid subject, string kind, string value);
 }
 
 /// <summary>Finds what new rows would open, move or bring back, and lets <see cref="MoreReaders"/> compare the readers of each.</summary>
