@@ -267,8 +267,7 @@ public sealed class TopicReader(
         var table = await directory.DecidedAsync(cancel);
         if (table.Places([id], viewer) is not [var place])
             return await FindAsync(id, viewer, cancel);
-        var topic = Known(place)
-            ?? await _toWrite.GetAsync(id, () => database.ReadAsync(c => Views(c, [place]).GetValueOrDefault(place)), cancel);
+        var topic = await _toWrite.GetAsync(id, () => database.ReadAsync(c => Views(c, [place]).GetValueOrDefault(place)), cancel);
         return topic is not null && IsSeenBy(topic, viewer) ? await WithLockReasonAsync(topic, viewer, cancel) : null;
     }
 

@@ -22,8 +22,8 @@ public sealed class GzipPart
     /// <summary>Higher levels save little, and the first reader has to wait for them.</summary>
     private static readonly ZLibCompressionOptions Small = new() { CompressionLevel = 4 };
 
-    /// <summary>For a page that is probably sent once. It gets a third larger, in less than half of the time.</summary>
-    internal static readonly ZLibCompressionOptions Quick = new() { CompressionLevel = 1 };
+    /// <summary>For a page that is probably sent once. Level 1 would make it a third larger.</summary>
+    internal static readonly ZLibCompressionOptions Quick = new() { CompressionLevel = 2 };
 
     private static readonly uint[] ByteChecksums = [.. Enumerable.Range(0, 256).Select(each => Multiply((uint)each, OneByte))];
 
