@@ -26,7 +26,7 @@ public static class HoldRule
         return revocation.Kind switch
         {
             "api_token_grant" or EntryKinds.Invitation => revocation.Subject == grant.Credential,
-            "ended_session" => revocation.Subject == grant.Credential && revocation.Row.IdIn("account_id") == grant.Account,
+            "ended_session" => revocation.Subject == grant.Credential && OwnerOfSession(revocation) == grant.Account,
             CredentialKinds.SignedOut when grant.Kind == "begun_session" => isOwn && isBeside,
             CredentialKinds.SignedOut => isOwn && SessionStart(grant) <= Uuid7.TimeOf(revocation.Row.Id),
             CredentialKinds.AccessEnded => isGiven && isBeside && Rank(grant.Role) > Rank(Roles.Member),
@@ -90,6 +90,9 @@ public static class HoldRule
             ("group_member" or ChannelKinds.OfModerators or GroupKinds.Deleted, _) => hasLostChannel,
             _ => false,
         };
+
+    /// <summary>Closing an account erases it from the row, but not from the act.</summary>
+    private static Guid? OwnerOfSession(Act end) => end.Row.IdIn("account_id") is var owner && owner != end.Row.Id ? owner : end.Account;
 
     private static bool IsWayIn(Act act) =>
         act.Kind is "login_key" or "second_factor" or "mail_address" or "passkey" or "external_login" or CredentialKinds.Reset;
