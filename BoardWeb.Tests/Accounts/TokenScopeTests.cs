@@ -46,7 +46,8 @@ public sealed class TokenScopeTests(MariaDbStage mariaDb, MySqlStage mysql)
                 continue;
             }
             var problem = await ApiContractTests.AssertProblemAsync(await reader.SendAsync(request), 403);
-            Assert.Contains("This token has the scopes 'read'", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
+            var cause = path == Node.Security.OperatorProof.Route ? "not the cluster key" : "This token has the scopes 'read'";
+            Assert.Contains(cause, problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
             writing++;
         }
         Assert.True(writing > 15, $"only {writing} endpoints write");
