@@ -199,7 +199,9 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
             _ => ("/tags", "#undo"),
         };
         var latest = (await ada.Browser.GoAsync(page)).QuerySelector("button[name=change]")?.GetAttribute("value");
-        await ada.Browser.SendAsync(form, ("change", latest ?? ""));
+        var question = await ada.Browser.SendAsync(form, ("change", latest ?? ""));
+        if (what == "tag")
+            Assert.Contains(word, question.QuerySelector("main .notice")!.TextContent);
         Assert.Equal(HttpStatusCode.UnprocessableEntity, ada.Browser.Status);
         Assert.DoesNotContain(word, await ForGuestsAsync());
         await ada.Browser.SendAsync("#more-readers", ("AllowMoreReaders", "true"));

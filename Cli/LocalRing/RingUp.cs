@@ -152,7 +152,7 @@ internal sealed class RingUp(UpOptions options, IRingProgress progress)
         var processes = new NodeProcesses(_folder, ring, binaries, programs);
         var haproxy = new HaproxyProcess(_folder, ring);
 
-        progress.Doing($"Preparing {ring.Nodes.Count} {binaries.Engine} {binaries.Version} servers");
+        progress.Doing($"Preparing {ring.Nodes.Count} {binaries.Engine} {binaries.Version} server{(ring.Nodes.Count == 1 ? "" : "s")}");
         haproxy.Start();
         var shared = SharedAccounts(ring);
         await Task.WhenAll(ring.Nodes.Select(node => NodePreparation.RunAsync(_folder, ring, node, binaries, shared, cancel)));

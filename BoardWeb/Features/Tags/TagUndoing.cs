@@ -2,6 +2,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing.Undoing;
@@ -109,8 +110,14 @@ internal sealed class TagUndoing(TagDirectory tags, TagModeration moderation, Ta
                 work.Stage = UndoStage.Posts;
                 var possible = all.FindAll(undo => undo.State == UndoState.Possible);
                 work.Calls.Add(() => SetAsync(work, topic, possible));
+                var questions = new List<string>();
                 foreach (var undo in possible.Where(undo => undo.Before.Length > 0 && !work.IsAllowed))
-                    await work.Plan.BringsBackAsync(topic.Id, undo.Rows.First, CancellationToken.None);
+                {
+                    if (await work.Service<MoreReaders>().OfReturningAsync(topic.Id, [undo.Rows.First], CancellationToken.None) is not null)
+                        questions.Add(T["MoreReadersOf", undo.Before]);
+                }
+                if (questions.Count > 0)
+                    work.AddsRights(string.Join(' ', questions));
             };
             steps.AddRange(all.Select(undo => undo.ToStep(plan) with { Note = T["Rewind.Tag", undo.Property, topic.Title] }));
         }
