@@ -24,15 +24,17 @@ internal static class BusyPage
         response.Headers.RetryAfter = Ticket.Of(context).Rank == Rank.Crawler ? CrawlersReturnAfter : GuestsReturnAfter;
         if (ErrorResponses.IsForPrograms(context))
             return ErrorResponses.WriteAsync(context, response.StatusCode, T["NodeTooManyRequests"]);
-        if (HttpMethods.IsGet(request.Method))
+        var reloads = HttpMethods.IsGet(request.Method);
+        if (reloads)
             response.Headers["Refresh"] = response.Headers.RetryAfter;
-        var page = Encoding.UTF8.GetBytes(Html($"/signin?returnUrl={Uri.EscapeDataString(request.GetEncodedPathAndQuery())}&amp;{Mark}=1"));
+        var signIn = $"/signin?returnUrl={Uri.EscapeDataString(request.GetEncodedPathAndQuery())}&amp;{Mark}=1";
+        var page = Encoding.UTF8.GetBytes(Html(reloads ? T["Busy.Advice"] : T["NodeTooManyRequests"], signIn));
         response.ContentType = "text/html; charset=utf-8";
         response.ContentLength = page.Length;
         return response.Body.WriteAsync(page).AsTask();
     }
 
-    private static string Html(string signIn) =>
+    private static string Html(string advice, string signIn) =>
         $"""
             <!DOCTYPE html>
             <html lang="{Language.Current}" dir="{Language.InUse.Direction}">
@@ -40,7 +42,7 @@ internal static class BusyPage
             <meta name="color-scheme" content="light dark">
             <title>{Encoded(T["Busy.Title"])}</title>
             <h1>{Encoded(T["Busy.Title"])}</h1>
-            <p>{Encoded(T["Busy.Advice"])}</p>
+            <p>{Encoded(advice)}</p>
             <p><a rel="nofollow" href="{signIn}">{Encoded(T["SignIn"])}</a></p>
             """;
 
