@@ -5,6 +5,8 @@ namespace Connect.BoardWeb.Tests.Histories.Acting;
 /// <summary>One generated history of acting (docs/histories.md): short episodes, each about one topic and one account.</summary>
 internal sealed class ActingHistory(ActingBoard board, Player player, Random random)
 {
+    private static readonly List<string> ThemesInTopic = ["Topics", "Posts of others", "Files", "Tags and answers", "Polls"];
+
     /// <summary>Each history prefers some themes, so that their steps follow each other.</summary>
     private readonly List<Attempt> _deck =
     [
@@ -48,7 +50,8 @@ internal sealed class ActingHistory(ActingBoard board, Player player, Random ran
         return (number % 8) switch
         {
             0 => ProbeLimitsAsync(),
-            1 or 4 or 7 => TakeAwayAndOpenAsync(),
+            1 => PublishAndRewindAsync(),
+            4 or 7 => TakeAwayAndOpenAsync(),
             2 or 5 => ActAndRewindAsync(),
             3 => CompareAsync(),
             _ => MingleAsync(),
@@ -92,6 +95,25 @@ internal sealed class ActingHistory(ActingBoard board, Player player, Random ran
             await player.RewindAsync(account, since, null);
         else
             await ActAsync(4, attempt => attempt.Is("returns"));
+    }
+
+    /// <summary>One thing leaves a private topic, others open the topic, and a rewind brings it back. With several things, the question
+    /// about one would cover all.</summary>
+    private async Task PublishAndRewindAsync()
+    {
+        var placed = State.Words.SelectMany(places => places).Where(word => !word.Place.Includes(Reader.Guest));
+        var topics = placed.Select(word => State.TopicOf(word.Row)).Where(id => id != "" && !State.IsConversation(id)).ToList();
+        if (topics.Count == 0)
+            return;
+        var (topic, account, since) = (OneOf(topics), Somebody(actor => actor.IsStaff), board.MarkTime());
+        var (theme, other) = (OneOf(ThemesInTopic), Somebody(actor => actor.IsStaff && actor.Account != account));
+        var outside = State.Readers.FindAll(reader => !State.OfTopic(topic).Includes(reader));
+        player.Focus = (topic, player.Focus.Account);
+        player.StaysInTopic = true;
+        await ActAsync(1, attempt => attempt.Is("takes") && attempt.Theme == theme, account);
+        for (var tries = 0; tries < 6 && !outside.Exists(State.OfTopic(topic).Includes); tries++)
+            await ActAsync(1, attempt => attempt.Is("opens") && attempt.Theme == "Topics", other);
+        await player.RewindAsync(account, since, null);
     }
 
     /// <summary>One person writes to the twin too.</summary>
