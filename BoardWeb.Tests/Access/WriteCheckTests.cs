@@ -121,6 +121,18 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Removed_rides_return_to_new_readers_only_with_consent()
+    {
+        var (mia, ann) = (await _board.PersonAsync(Roles.Moderator), await _board.PersonAsync());
+        var (channel, departure) = (await _board.ChannelAsync("members", kind: "rides"), $"{DateTime.UtcNow.AddDays(3):s}"[..16]);
+        await _board.CallAsync($"POST channels/{channel}/rides", new { from = "Bonn", to = "Ulm", departure, seats = 2 }, ann.Token);
+        await _board.CallAsync($"PUT accounts/{ann.Id}/removal", new { reason = "Spam" });
+        await _board.CallAsync($"PATCH channels/{channel}", new { audience = "everybody" });
+        Assert.True(await IsAskedAsync(mia, Decision(ann.Id, Removal.Property, "")));
+        await _board.CallAsync($"DELETE accounts/{ann.Id}/removal");
+    }
+
+    [Fact]
     public async Task Words_that_an_undoing_writes_again_reach_new_readers_only_with_consent()
     {
         var (ada, tag) = (await _board.PersonAsync(Roles.Administrator), $"w{PageTests.Unique()}".ToLowerInvariant());
