@@ -9,9 +9,10 @@ internal static class Powers
     {
         var gifts = now.Rows.With("decision", "property", "token").Where(gift => gift["author_id"] == rewound);
         HashSet<string> own = [rewound, .. gifts.Select(gift => gift["subject_id"])];
-        return All(now).Except(All(start)).Select(power => $"after the rewind, {power}");
+        return All(now, own).Except(All(start, [])).Select(power => $"after the rewind, {power}");
 
-        IEnumerable<string> All(BoardState state) => [.. OfPeople(start, state), .. InPlaces(start, state), .. ToWords(start, state, own)];
+        IEnumerable<string> All(BoardState state, HashSet<string> notBy) =>
+            [.. OfPeople(start, state), .. InPlaces(start, state), .. ToWords(start, state, notBy)];
     }
 
     /// <summary>Whoever acted in between, a rewind admits nobody without a question, and undoes no author's deletion.</summary>
