@@ -71,7 +71,7 @@ internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncD
             [0-9a-f]{8}(-?[0-9a-f]{4}){3}-?[0-9a-f]{12,}    # an id or a hash
             | \d{12}-[0-9a-f]{12}                           # the id of a ride
             | \d{4}-\d\d-\d\dT[\d:.]+                       # a time
-            | (connect\w*|whsec)_[\w+/=\\-]{30,}            # a token or a secret
+            | (connect\w*|whsec)_([\w+/=\\-]|&\#x2B;){30,}  # a token or a secret
             | /invite/\w{16}                                # the code of an invitation
             | "version":\d+                                 # the time of a draft
             | "(code|ticket)":"[^"]*
