@@ -9,6 +9,7 @@ internal sealed class Actor
     private static readonly string[] AllScopes = ["read", "write", "moderate", "administer"];
 
     private readonly BoardState _state;
+    private readonly bool _isConfirmed;
 
     /// <param name="credential">The row of a session, of a token, or of an account itself; null for a guest.</param>
     public Actor(BoardState state, Row? credential)
@@ -22,6 +23,7 @@ internal sealed class Actor
             Giver = Rows.With("decision", "value", credential["id"])
                 .FirstOrDefault(gift => gift["property"] is "token" or "program-token" && gift["author_id"] != Account)
                 ?["author_id"];
+            _isConfirmed = Rows.Decisions(Account, "token-confirmed").Any(confirmation => confirmation["value"] == credential["id"]);
         }
         if (credential is null || HasEnded(credential))
             Account = "nobody";
@@ -51,6 +53,9 @@ internal sealed class Actor
     public string? Collection { get; }
 
     public bool IsDelegated => Giver is not null && Rows.With("login_key", "account_id", Account).Any();
+
+    /// <summary>A delegated token has them only after the person has confirmed it.</summary>
+    public bool HasConversations => !IsDelegated || _isConfirmed;
 
     /// <summary>It is the person themselves, with all scopes.</summary>
     public bool IsWhole => IsSignedIn && Giver is null && Scopes.Length == AllScopes.Length;
@@ -113,7 +118,7 @@ internal sealed class Actor
         var isStaff = Role is "moderator" or "administrator";
         if (!_state.IsConversation(key))
             return key != Reader.Staff || isStaff;
-        return !IsDelegated || (isStaff && _state.AsMember(Sight.Moderators).Keys.Contains(key));
+        return HasConversations || (isStaff && _state.AsMember(Sight.Moderators).Keys.Contains(key));
     }
 
     private bool HasEnded(Row credential) =>

@@ -46,8 +46,9 @@ internal sealed partial class Rights(Step step)
             "account" => Me.Administers || SignsUp(row["id"]),
             "login_key" or "passkey" or "external_login" or "second_factor" or "mail_address" or "mail_pause" or "begun_session" =>
                 IsPersonally(row["account_id"]),
-            "ended_session" or "push_device" or "sign_up_answer" or "bookmark" or "account_block" or "here_choice" or "draft" =>
+            "ended_session" or "push_device" or "sign_up_answer" or "bookmark" or "account_block" or "draft" =>
                 IsPersonally(row["account_id"]),
+            "here_choice" => IsSelf(row["account_id"]) && Me.HasConversations,
             "mail_choice" or "mail_subscription" or "digest_choice" or "language_choice" or "read_mark" => IsSelf(row["account_id"]),
             "attention" => IsSelf(row["account_id"])
                 || step.Rows.Exists(other => other.Table == "participant" || other["property"] == "waits"),
@@ -58,7 +59,7 @@ internal sealed partial class Rights(Step step)
             "invitation" => Me.IsStaff && (row["group_id"] == "" || Me.AddsToGroup(row["group_id"])),
             "group_member" => ChangesMembership(row),
             "channel" => Me.IsStaff || (Me.Writes && State.Has(BoardState.Board, "board-channels")),
-            "topic" when row["channel_id"] == Sight.Conversations => Me.Writes && !Me.IsDelegated,
+            "topic" when row["channel_id"] == Sight.Conversations => Me.Writes && Me.HasConversations,
             "topic" => IsMove ? Me.ModeratesChannel(row["channel_id"]) : StartsIn(row["channel_id"]),
             "post" or "drawing_edit" => step.Creates("topic", row["topic_id"]) || RepliesIn(row["topic_id"]),
             "post_revision" => Revises(row),
@@ -201,8 +202,8 @@ internal sealed partial class Rights(Step step)
         var isIn = Me.Writes && Me.Sees(Rows.Find("topic", topic));
         return (last?["present"], row["present"]) switch
         {
-            ("1", "0") => IsPersonally(State.OwnerOf(account)) || IsPersonally(account),
-            ("0", "1") => IsPersonally(account) && last!["author_id"] != account,
+            ("1", "0") => Me.HasConversations && (IsSelf(State.OwnerOf(account)) || IsSelf(account)),
+            ("0", "1") => Me.HasConversations && IsSelf(account) && last!["author_id"] != account,
             _ => isIn || step.Creates("topic", topic),
         };
     }
