@@ -125,11 +125,41 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
     {
         var (mia, ann) = (await _board.PersonAsync(Roles.Moderator), await _board.PersonAsync());
         var (channel, departure) = (await _board.ChannelAsync("members", kind: "rides"), $"{DateTime.UtcNow.AddDays(3):s}"[..16]);
-        await _board.CallAsync($"POST channels/{channel}/rides", new { from = "Bonn", to = "Ulm", departure, seats = 2 }, ann.Token);
+        await _board.CallAsync(
+            $"POST channels/{channel}/rides",
+            new
+            {
+                from = "Bonn",
+                to = "Ulm",
+                departure,
+                seats = 2,
+            },
+            ann.Token
+        );
         await _board.CallAsync($"PUT accounts/{ann.Id}/removal", new { reason = "Spam" });
         await _board.CallAsync($"PATCH channels/{channel}", new { audience = "everybody" });
         Assert.True(await IsAskedAsync(mia, Decision(ann.Id, Removal.Property, "")));
         await _board.CallAsync($"DELETE accounts/{ann.Id}/removal");
+    }
+
+    [Fact]
+    public async Task A_rewind_asks_before_a_rejected_post_waits_for_new_readers()
+    {
+        var (ada, mia) = (await _board.PersonAsync(Roles.Administrator), await _board.PersonAsync(Roles.Moderator));
+        var (ann, word) = (await _board.PersonAsync(), $"w{PageTests.Unique()}");
+        var (topic, _) = await _board.TopicAsync("general", "Hello", audience: "members");
+        await _board.CallAsync("PUT words", new { word, effect = "wait" });
+        await _board.Node.StepAsync();
+        var post = (await _board.CallAsync($"POST topics/{topic}/posts", new { body = word }, ann.Token))["id"];
+        await _board.CallAsync($"POST waiting/{post}/reject", new { reason = "Private" }, mia.Token);
+        await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody" });
+        await ada.Browser.GoAsync($"/admin/rewind?person={mia.Id}&since=2020-01-01T00:00");
+        await ada.Browser.SendAsync("#rewind");
+        Assert.Equal(HttpStatusCode.UnprocessableEntity, ada.Browser.Status);
+        Assert.DoesNotContain($"{post}", await _board.TextAsync("GET waiting"));
+        await ada.Browser.SendAsync("#more-readers", ("AllowMoreReaders", "true"));
+        await _board.Node.StepAsync();
+        Assert.Contains($"{post}", await _board.TextAsync("GET waiting"));
     }
 
     [Fact]

@@ -104,7 +104,7 @@ public sealed class DecisionUndoing(
             else if (property == DecisionProperty.Review && before is not null && TopicOf(subject) is { } place)
             {
                 plan.Changes.Add(new(subject, property, before));
-                if (before == Approval.Approved)
+                if (before == Approval.Approved || decision.Value == Approval.Rejected)
                     await plan.BringsBackAsync(place, decision.Id, cancel);
             }
             else if (property == DecisionProperty.Post && ofPosts.TryGetValue(subject, out var post))

@@ -46,8 +46,9 @@ internal sealed partial class Rights(Step step)
             "account" => Me.Administers || SignsUp(row["id"]),
             "login_key" or "passkey" or "external_login" or "second_factor" or "mail_address" or "mail_pause" or "begun_session" =>
                 IsPersonally(row["account_id"]),
-            "ended_session" or "push_device" or "sign_up_answer" or "bookmark" or "account_block" or "draft" =>
-                IsPersonally(row["account_id"]),
+            "ended_session" or "push_device" or "sign_up_answer" or "bookmark" or "account_block" or "draft" => IsPersonally(
+                row["account_id"]
+            ),
             "here_choice" => IsSelf(row["account_id"]) && Me.HasConversations,
             "mail_choice" or "mail_subscription" or "digest_choice" or "language_choice" or "read_mark" => IsSelf(row["account_id"]),
             "attention" => IsSelf(row["account_id"])
