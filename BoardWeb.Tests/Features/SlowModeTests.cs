@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Text.Json.Nodes;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Tests.Moderation;
@@ -99,7 +100,8 @@ public sealed class SlowModeTests(MariaDbStage ring)
         using var early = node.Client(ada.Api.DefaultRequestHeaders.Authorization!.Parameter, retries: false);
         var refused = await early.PutAsJsonAsync($"/api/v1/topics/{topic}/slow-mode", new { seconds = 90 });
         Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
-        var imported = await early.PostAsync("/api/v1/import", new StringContent(line, null, "application/jsonl"));
+        var unknown = line.Replace((string)JsonNode.Parse(line)!["id"]!, $"{Guid.CreateVersion7()}");
+        var imported = await early.PostAsync("/api/v1/import", new StringContent(unknown, null, "application/jsonl"));
         Assert.Contains("Upgrade them first", await imported.Content.ReadAsStringAsync());
     }
 }
