@@ -23,7 +23,8 @@ internal static partial class Attribution
             if (line.Length == 0 || lines[first].Depth != lines[last].Depth || (first < last && SentenceEnd().IsMatch(line)))
                 break;
             text = $"{line} {text}".TrimEnd();
-            var (verb, date, time, address) = (Verb().IsMatch(text), Date().IsMatch(text), Time().IsMatch(text), Address().IsMatch(text));
+            var words = Address().Replace(text, " ");
+            var (verb, date, time, address) = (Verb().IsMatch(text), Date().IsMatch(words), Time().IsMatch(words), words != text);
             var signs = (verb ? 1 : 0) + (date ? 1 : 0) + (time ? 1 : 0) + (address ? 1 : 0);
             var opens = Opening().IsMatch(line);
             if (signs <= best || !(first == last || opens || Address().IsMatch(line) || Verb().IsMatch(line)))
@@ -59,7 +60,12 @@ internal static partial class Attribution
     [GeneratedRegex(@"^(?:[-*> ]*(?:On|Am|At|Le|El|Il|Em|Op|Den|På|Dne|Dnia|W dniu)\s|在|\d|\p{L}{2,12}\.?,? \d)", AnyCase)]
     private static partial Regex Opening();
 
-    [GeneratedRegex(@"(?<!\d)(?:(?:19|20)\d\d|\d\d?[./-]\d\d?[./-]\d\d)(?!\d)|\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun),", AnyCase)]
+    /// <summary>The digits in a name like ann1985 are no year. Those in "03May2026" and in the Polish "2026r." are.</summary>
+    [GeneratedRegex(
+        @"(?<![a-z\d_])(?:\d\d(?-i:[A-Z])[a-z]{2})?(?:19|20)\d\d(?:r\.|(?![a-z\d_]))"
+            + @"|(?<!\d)\d\d?[./-]\d\d?[./-]\d\d(?!\d)|\b(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun),",
+        AnyCase
+    )]
     private static partial Regex Date();
 
     [GeneratedRegex(@"\d[:h]\d\d|\b(?:kl\.?|klo|alle) \d", RegexOptions.CultureInvariant)]
@@ -69,6 +75,6 @@ internal static partial class Attribution
     [GeneratedRegex(@"\d\D+\d", RegexOptions.CultureInvariant)]
     private static partial Regex TwoNumbers();
 
-    [GeneratedRegex(@"\w@\w", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"[A-Za-z\d._+-]{0,64}\w@\w[A-Za-z\d.-]*", RegexOptions.CultureInvariant)]
     private static partial Regex Address();
 }
