@@ -25,7 +25,11 @@ public sealed class AttributionTests
     private static string Read(string lines)
     {
         var text = $"Monday.\n\n{lines}\n\nhttps://board.example/mail/unsubscribe?token=1";
-        using var mail = new MimeMessage { Subject = "Re: Our trip", Body = new TextPart { Text = text } };
+        using var mail = new MimeMessage
+        {
+            Subject = "Re: Our trip",
+            Body = new TextPart { Text = text },
+        };
         return WrittenMail.Of(mail, isReply: true).Markdown;
     }
 }
