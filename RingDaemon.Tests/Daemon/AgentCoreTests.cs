@@ -410,6 +410,36 @@ public class AgentCoreTests
         Assert.Equal(expected, _n3.Report.Phase);
     }
 
+    [Theory]
+    [InlineData(true, Phase.Joining)]
+    [InlineData(false, Phase.Resyncing)]
+    public void A_node_that_has_just_served_gives_its_server_id_up_only_if_the_later_name_keeps_it(bool otherYields, Phase expected)
+    {
+        Serving();
+        Tell(new AgentInput.Rejoin(), SharedWithN4("n1 n2 n3~ n4", Phase.Serving));
+        After(2);
+        Assert.Equal(Phase.Joining, _n3.Report.Phase);
+        Tell(SharedWithN4("n1 n2 n3~ n4", otherYields ? Phase.Resyncing : Phase.Serving));
+        After(4);
+        Assert.Equal(expected, _n3.Report.Phase);
+    }
+
+    [Theory]
+    [InlineData(true, Phase.Serving)]
+    [InlineData(false, Phase.Resyncing)]
+    public void The_node_that_keeps_a_shared_server_id_goes_on_serving_unless_it_has_skipped_transactions(bool hasAll, Phase expected)
+    {
+        Serving();
+        Assert.Null(Done<AgentEffect.Compare>(SharedWithN4("n1 n2 n3 n4", Phase.Serving)));
+        Assert.NotNull(Done<AgentEffect.Compare>(SharedWithN4("n1 n2 n3 n4", Phase.Resyncing)));
+        var result = new AgentInput.Compared(new CatchUpResult(hasAll, null, hasAll ? 0 : 3, 0, Sent: !hasAll));
+        Assert.Equal(hasAll, Done<AgentEffect.Compare>(result) is null);
+        After(61);
+        Assert.Equal(Phase.Serving, _n3.Report.Phase);
+        Tell(Server("n2"), result);
+        Assert.Equal(expected, _n3.Report.Phase);
+    }
+
     [Fact]
     public void A_serving_node_keeps_its_identity_if_a_new_node_has_the_same()
     {
@@ -862,6 +892,14 @@ public class AgentCoreTests
                 ),
             ],
         };
+    }
+
+    private static AgentInput.ViewChanged SharedWithN4(string members, Phase phase)
+    {
+        var view = FollowedBy("n1", members);
+        var twin = view.Find("n4")!;
+        var facts = twin.Facts with { ServerId = Mine.ServerId, Phase = phase };
+        return new(view with { Members = view.Members.Replace(twin, twin with { Facts = facts }) }, Complete: true);
     }
 
     private static GtidSet Donors { get; } = GtidSet.Parse(Connect.Node.Settings.Engine.MariaDB, "1-1-5,2-2-9");

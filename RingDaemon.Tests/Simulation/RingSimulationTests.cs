@@ -177,6 +177,10 @@ public class RingSimulationTests
             + "at 22.089 stop-replica n1; at 22.495 lose-disk n2; at 24.088 freeze-daemon n2 for 3.823; "
             + "at 26.533 power-loss n2 for 0.264; at 28.351 share-identity n1 n2; at 28.889 leave n3; at 30.386 join n1"
     )]
+    // Both serve with one server id during a partition. Afterwards, the one that keeps it skips the posts of the other.
+    [InlineData(
+        "seed 1; nodes 4; engine MySQL; lasts 60; post-every 0.200; at 2 cut-before n3 for 40; at 12 clone-identity n3 n1; at 13 recover n3"
+    )]
     public async Task A_story_that_broke_a_rule_no_longer_does(string story) =>
         Assert.Null((await Task.Run(() => RingSimulation.Run(StoryText.Read(story)), TestContext.Current.CancellationToken)).Violation);
 

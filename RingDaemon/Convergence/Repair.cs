@@ -34,9 +34,9 @@ public sealed class Repair(
     public Func<CancellationToken, Task> Copied { get; set; } = _ => Task.CompletedTask;
 
     /// <summary>The reason for the audit log; null if an operator requested the repair.</summary>
-    /// <param name="afterReset">True for the repair that follows the resync of a server whose binary log was reset.</param>
+    /// <param name="afterReset">True for the repair that follows the resync of a server whose binary log or identity was reset.</param>
     public static string? Reason(bool afterReset) =>
-        afterReset ? "the binary log of a member was reset, so replication may have skipped rows" : null;
+        afterReset ? "the binary log or the identity of a member was reset, so replication may have skipped rows" : null;
 
     /// <summary>Asks every member, including this one, to repair itself.</summary>
     /// <param name="afterReset">As for <see cref="Reason"/>.</param>

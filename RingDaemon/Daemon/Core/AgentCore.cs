@@ -39,6 +39,7 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
     private readonly RingController _controller = new(me, timings);
     private readonly NodeLifecycle _life = new();
     private readonly DamageDetector _detector = new(me);
+    private readonly SharedIdentityRule _shared = new(me);
     private readonly OwnReplication _own = new();
     private readonly CatchUpState _catchUp = new(me);
     private readonly WriteGate _gate = new();
@@ -121,6 +122,9 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
                 _own.SourceChanged(_now);
                 Control(ended);
                 OnSourceRefused(ended);
+                break;
+            case AgentInput.Compared(var result) when _catchUp.IsInService:
+                OnComparedInService(result);
                 break;
             case AgentInput.Compared(var result):
                 OnCompared(result);
@@ -287,6 +291,17 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
         ReportDamage(_detector.Confirmed(_now, result.Damage));
     }
 
+    private void OnComparedInService(CatchUpResult? result)
+    {
+        (_catchUp.IsComparing, _catchUp.IsInService) = (false, false);
+        if (result is null || _life.Phase != Phase.Serving)
+            return;
+        if (result.Done)
+            _shared.Cleared();
+        ReportDamage(_detector.SkippedTransactions(_now, result, _own.IsIdle));
+        ReportDamage(_detector.Confirmed(_now, result.Damage));
+    }
+
     private void OnResyncEnded(ResyncResult result)
     {
         _detector.ResyncEnded(_now, result);
@@ -299,7 +314,8 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
             SaveHistory(_detector.History!); // save it now: without it, the next daemon would take the server for a copy of another one
         _catchUp.MustReach = result.MustReach;
         // On MariaDB, a replica that continues in the new log counts the transactions that it missed as executed. No node sends them again.
-        if (_condition.Damage is { Kind: DamageKind.LogReset })
+        // The same holds for two transactions that servers with one identity gave the same number.
+        if (_condition.Damage is { Kind: DamageKind.LogReset or DamageKind.SharedIdentity })
             _effects.Add(new AgentEffect.RepairAll());
         _own.Repaired(_now);
         _condition = _condition with { Damage = null, ResyncFault = null, MysqlFault = "not checked yet after its repair" };
@@ -395,7 +411,9 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
     /// <summary>Decides this node's phase, reports it to the other members, and starts what the phase needs.</summary>
     private void Decide()
     {
-        ReportDamage(_detector.WrongIdentity(_own.Identity, _view));
+        if (Report.Phase == Phase.Serving)
+            _detector.Serves(_now);
+        ReportDamage(_detector.WrongIdentity(_now, _own.Identity, _view));
         _condition = _condition with
         {
             MaintenanceWanted = _draining.Requests.Maintenance,
@@ -418,6 +436,7 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
                 new AgentEffect.Compare([.. _view.TrustworthyExcept(me)], _own.Source, _catchUp.MustReach, _controller.Plan.Apart)
             );
         }
+        DecideSharedIdentity();
         DecideResync();
         DecideWrites();
         if (_condition.MysqlFault is null && _draining.Ask(_now) is { } holders)
@@ -440,6 +459,16 @@ public sealed class AgentCore(string me, RingTimings timings, MinorityPolicy min
             SaveHistory(_detector.History?.Next(mine) ?? ServerHistory.First(mine));
         if (_life.Phase == Phase.Maintenance)
             CompareAgain("returned from maintenance"); // compare again when it returns, because it will have missed data
+    }
+
+    private void DecideSharedIdentity()
+    {
+        if (_shared.Judge(_own.Identity, _view))
+            _effects.Add(new AgentEffect.ForgetGoal());
+        if (!_shared.IsInDoubt || _life.Phase != Phase.Serving || _catchUp.IsComparing)
+            return;
+        (_catchUp.IsComparing, _catchUp.IsInService) = (true, true);
+        _effects.Add(new AgentEffect.Compare([.. _shared.Witnesses(_view)], _own.Source, null, _controller.Plan.Apart));
     }
 
     private void DecideResync()

@@ -15,6 +15,9 @@ internal sealed class CatchUpState(string me)
     /// <summary>A comparison is running.</summary>
     public bool IsComparing { get; set; }
 
+    /// <summary>The last comparison was begun for the <see cref="SharedIdentityRule"/>, while the node served.</summary>
+    public bool IsInService { get; set; }
+
     /// <summary>The position that the server must reach because of a resync; null if there is none.</summary>
     public GtidSet? MustReach { get; set; }
 

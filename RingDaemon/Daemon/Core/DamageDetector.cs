@@ -30,8 +30,12 @@ public sealed class DamageDetector(string me)
     /// server.</summary>
     private static readonly TimeSpan FirstNodeTimeout = TimeSpan.FromSeconds(60);
 
+    /// <summary>Enough for gossip to reach a member and to bring its reaction back.</summary>
+    private static readonly TimeSpan GossipTakes = TimeSpan.FromSeconds(5);
+
     private readonly SortedSet<string> _purgedBy = new(StringComparer.Ordinal);
     private bool _joined;
+    private TimeSpan? _servedAt;
     private TimeSpan? _refusedSince;
     private TimeSpan? _purgedSince;
     private bool _isResyncing;
@@ -58,6 +62,9 @@ public sealed class DamageDetector(string me)
 
     /// <summary>The record is being saved.</summary>
     public void HistorySaved(ServerHistory history) => (History, HasUnsavedHistory) = (history, false);
+
+    /// <summary>The other members are told that this node serves.</summary>
+    public void Serves(TimeSpan now) => _servedAt = now;
 
     /// <summary>Damage was found. The waiting times start now.</summary>
     public void DamageFound(TimeSpan now) => _damagedAt = now;
@@ -153,7 +160,7 @@ public sealed class DamageDetector(string me)
     /// member, or from this server's own past. Only the daemon changes the identity, so if it changed in another way, it may belong to a
     /// server that cannot be reached now.
     /// </summary>
-    public Damage? WrongIdentity(ServerIdentity? identity, View view)
+    public Damage? WrongIdentity(TimeSpan now, ServerIdentity? identity, View view)
     {
         if (identity is not { } mine || !_joined)
             return null;
@@ -169,8 +176,9 @@ public sealed class DamageDetector(string me)
                     + $"{mine.Origin} without its daemon: it may be the identity of another server"
             );
         var isMine = History is not null;
-        bool YieldsTo(Member m) =>
-            (view.Find(me)?.Facts.Phase == Phase.Joining && view.HasHeard(m.Name)) || string.CompareOrdinal(me, m.Name) > 0;
+        // A later name that has just seen this node serve gives the identity up itself.
+        var isKnownToJoin = view.Find(me)?.Facts.Phase == Phase.Joining && !(now - _servedAt <= GossipTakes);
+        bool YieldsTo(Member m) => view.HasHeard(m.Name) && (isKnownToJoin || string.CompareOrdinal(me, m.Name) > 0);
         var other = view.Members.FirstOrDefault(m =>
             m.Name != me
             && (m.Facts.ServerId == mine.ServerId || m.Facts.Origin == mine.Origin)

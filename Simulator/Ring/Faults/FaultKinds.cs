@@ -137,6 +137,7 @@ internal static class FaultKinds
         new(StopReplica, (ring, f) => ring[f.Node].Server.Replica.StopApplier()) { Weight = 0 },
         new(BreakApplier, (ring, f) => ring[f.Node].Server.Replica.FailNext()) { Weight = 0 },
         new("share-identity", ShareIdentity) { OnTwo = true },
+        new("clone-identity", CloneIdentity) { OnTwo = true, Weight = 0 },
         new("maintain", (ring, f) => ring[f.Node].Request(new OperatorRequests(Maintenance: true, Leave: false)))
         {
             Longest = Medium,
@@ -262,6 +263,15 @@ internal static class FaultKinds
                     }
             )
         );
+    }
+
+    /// <summary>As <see cref="ShareIdentity"/>, but its daemon also takes that identity for its own, as on a cloned machine.</summary>
+    private static void CloneIdentity(SimulatedRing ring, Fault fault)
+    {
+        var node = ring[fault.Node];
+        node.Kill(Power.Down);
+        ShareIdentity(ring, fault);
+        node.State.Server.Write(ServerHistory.First(node.Server.Identity));
     }
 
     /// <summary>A DELETE on a node that takes writes, of the oldest rows that all nodes have.</summary>
