@@ -258,17 +258,36 @@ public sealed class RepairedRowsTests(MariaDbStage mariaDb)
         await Wait.UntilAsync(() => Task.FromResult(board.Service<Readiness>().MayBeOutdated), "the board has the report");
         await RefusesAsync();
 
+        async Task<bool> SaysWhyAsync(string path)
+        {
+            using var answer = await admin.GetAsync(path);
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
+            return (await answer.Content.ReadAsStringAsync()).Contains("catching up", StringComparison.Ordinal);
+        }
+
         async Task RefusesAsync()
         {
             string[] paths = ["/", $"/t/{topic}", $"/t/{topic}/feed", $"/api/v1/topics/{topic}/posts", $"/f/{topic}/a", "/live", "/ops"];
             foreach (var path in paths)
-            {
-                using var answer = await admin.GetAsync(path);
-                Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
-                Assert.Contains("catching up", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
-            }
+                await Wait.UntilAsync(() => SaysWhyAsync(path), "the board has a recent report of its daemon");
             Assert.Equal(HttpStatusCode.ServiceUnavailable, (await guest.GetAsync("/health/readable")).StatusCode);
         }
+    }
+
+    [Fact]
+    public async Task A_board_that_starts_without_its_daemon_names_that_cause()
+    {
+        await using var board = await BoardNode.StartAsync(mariaDb.Server, "n7", prepare: daemon => daemon.Broken = true);
+        using var guest = board.Client(retries: false);
+        await Wait.UntilAsync(
+            async () =>
+            {
+                using var answer = await guest.GetAsync("/");
+                Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
+                return (await answer.Content.ReadAsStringAsync()).Contains("ring daemon does not respond", StringComparison.Ordinal);
+            },
+            "the page names the daemon"
+        );
     }
 
     [Fact]

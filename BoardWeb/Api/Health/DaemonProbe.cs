@@ -34,6 +34,7 @@ public sealed class DaemonProbe(
     /// <summary>Creates the message in the language of the request.</summary>
     private volatile Func<string>? _closed = () => T["NodeJustStarted"];
     private volatile Func<string>? _readOnly;
+    private volatile NodeReport? _report;
     private volatile string _lastError = "";
     private volatile int _schemaStep = 1;
     private volatile int _writableSchemaStep = 1;
@@ -71,6 +72,16 @@ public sealed class DaemonProbe(
     /// <summary>The <see cref="RowsVersion.Number"/> with which the node caught up after this board or its database server had started.
     /// Until then it is the greatest number: the rows can be an old copy, with texts that have since been erased or made private.</summary>
     public long CaughtUpWith => Interlocked.Read(ref _caughtUpWith);
+
+    /// <summary>What keeps the node from catching up, for readers.</summary>
+    public string WhyNotCaughtUp =>
+        _report switch
+        {
+            _ when !IsFresh && _lastError.Length > 0 => T["NodeLacksDaemon"],
+            { Refused: not null } or { State: NodeState.Maintenance or NodeState.Leaving or NodeState.Left } => T["NodeLeftOut"],
+            { MysqlUp: false, Phase: not NodePhase.Resyncing } => T["NodeLacksDatabase"],
+            _ => T["NodeCatchesUp"],
+        };
 
     /// <summary>The daemon's last answer was that the database server has the data of another board.</summary>
     public bool HoldsOtherRing => _holdsOtherRing;
@@ -129,6 +140,7 @@ public sealed class DaemonProbe(
             var report = await daemon.NodeAsync(cancel);
             var moved = settings.Clock.Follow(report.Now, asked); // before writes are allowed
             NoteRows(report, timeWentBack: -moved > Uuid7.MaxDrift);
+            _report = report;
             NoteCatchUp(report);
             names.Update(report);
             sender.Update(report);

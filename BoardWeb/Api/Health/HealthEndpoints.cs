@@ -101,11 +101,12 @@ public static class HealthEndpoints
     public static void UseCurrentRowsOnly(this WebApplication app)
     {
         var readiness = app.Services.GetRequiredService<Readiness>();
+        var daemon = app.Services.GetRequiredService<DaemonProbe>();
         PathString[] open = ["/health", "/metrics", "/error"];
         app.Use(
             (context, next) =>
                 readiness.MayBeOutdated && !open.Any(path => context.Request.Path.StartsWithSegments(path))
-                    ? throw new NodeBusyException(T["NodeCatchesUp"])
+                    ? throw new NodeBusyException(daemon.WhyNotCaughtUp)
                     : next(context)
         );
     }
