@@ -48,6 +48,7 @@ public static class ArchiveEndpoints
             .AddSingleton<IImportRule, ImportedReadMarks>()
             .AddSingleton<IImportRule, ImportedFiles>()
             .AddSingleton<IImportRule, ImportedParts>()
+            .AddSingleton<IImportRule, ImportedPictures>()
             .AddSingleton<ImportedContents>()
             .AddSingleton<ExportedContents>()
             .AddSingleton<BoardImport>()

@@ -13,6 +13,7 @@ internal static class ExportVerb
     /// <summary>Operators take an export for a complete copy.</summary>
     public const string LeftOut =
         "An export has no passwords, email addresses, private conversations, bookmarks, or what people follow and have read. "
+        + "Of the originals in galleries, it has only your own. "
         + "To move a whole board to a new ring, use 'connect backup' and 'connect restore'.";
 
     /// <summary>More than the last line of an export has.</summary>

@@ -57,7 +57,7 @@ internal sealed class ContentSender(BoardClient board, bool send, Func<string, S
                 continue;
             foreach (var (content, size) in contents)
                 await DeliverAsync(content, size, cancel);
-            foreach (var rest in contents.Count > 0 ? _spool.TakeAll() : [])
+            foreach (var rest in contents.Count > 0 || IsDocument(item) ? _spool.TakeAll() : [])
                 yield return rest;
             if (_sentBytes >= BatchBytes)
                 (held[^1], _sentBytes) = (item with { EndsBatch = true }, 0);
@@ -70,6 +70,9 @@ internal sealed class ContentSender(BoardClient board, bool send, Func<string, S
     }
 
     public void Dispose() => _spool.Dispose();
+
+    /// <summary>The thumbnail and the original of a picture must arrive before the document that names them.</summary>
+    private static bool IsDocument(ArchiveItem item) => item.Line.Span.IndexOf("\"type\":\"document\""u8) >= 0;
 
     /// <summary>A valid part, or the contents of a file, or neither. The board says what is wrong with other lines.</summary>
     private static ((Guid Content, int Number, int Bytes)? Part, List<(Guid Id, long Size)> Contents) Parse(ArchiveItem item)

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Publishing;
@@ -140,7 +141,9 @@ internal static class GalleryEndpoints
         );
         if (picture is null)
             return Failure(404, "There is no picture with this key.");
-        var original = Identity.AccountOf(context.User) == picture.File.AuthorId ? picture.Entry.Original : null;
+        // An import merges the earlier administrator without a proof. What it has brought is no secret from those who import.
+        var owner = picture.File.Origin == ImportedRow.Origin && context.User.May(Right.Import) ? picture.File.OwnerId : picture.File.AuthorId;
+        var original = Identity.AccountOf(context.User) == owner ? picture.Entry.Original : null;
         // The writer is created with the first part, so that an earlier error can still be the answer.
         Utf8JsonWriter? json = null;
         await serving.CopyAsync(context, original ?? picture.File.Whole, async (bytes, cancel) =>

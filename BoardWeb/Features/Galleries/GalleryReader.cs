@@ -86,7 +86,7 @@ public sealed class GalleryReader(DocumentStore store, ChangeFeed feed, FileRead
             ? (await CompleteAsync(EntriesOf([document]), CancellationToken.None)).FirstOrDefault().Entry
             : null;
 
-    /// <summary>Exports contain neither thumbnails nor originals, so an imported gallery does without them.</summary>
+    /// <summary>An export can lack thumbnails and originals. The imported gallery does without them.</summary>
     private async Task<List<(string Key, PictureEntry Entry)>> CompleteAsync(
         List<(string Key, PictureEntry Entry)> entries,
         CancellationToken cancel

@@ -13,7 +13,7 @@ namespace Connect.BoardWeb.Features.Galleries;
 public sealed record PictureEntry(Guid File, Content? Thumbnail = null, string? ThumbnailType = null, Content? Original = null)
 {
     /// <summary>How the names of the collections of galleries start.</summary>
-    public const string Collections = "gallery:";
+    public const string Collections = PictureVersions.Collections;
 
     /// <summary>The file that its writer found under the key; the empty id if there was none. Null from earlier releases.</summary>
     public Guid? Replaces { get; init; }

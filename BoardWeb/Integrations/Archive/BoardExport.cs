@@ -95,7 +95,9 @@ public sealed class BoardExport(
             header["account"] = author;
         await LineAsync(header);
         var objects = 0L;
-        HashSet<Guid> incomplete = [];
+        HashSet<Guid> incomplete = [],
+            versions = [];
+        Dictionary<Guid, bool> pictures = [];
         var mergedParts = author is { } own ? merged.PartsOf(own) : [];
         var uploaders = !onlyShared && (author ?? reader.Participant) is { } me ? merged.WithParts(me, isPrivate: true) : [];
         foreach (var table in First.Union(tables.OrderBy(t => (t.Step, t.Name))))
@@ -125,6 +127,8 @@ public sealed class BoardExport(
             var page = await ExportRetry.ReadAsync(() => database.ReadAsync(read, cancel), cancel);
             var rows = await ExportRetry.ReadAsync(() => gate.FilterAsync([.. page.Rows], owner, cancel), cancel);
             rows = await ExportRetry.ReadAsync(() => unsent.FilterAsync(rows, uploaders, cancel), cancel);
+            if (rows is [var document, ..] && document.Table == CoreTables.Document)
+                await VersionsAsync(rows);
             if (rows is [var first, ..] && first.Table == CoreTables.File)
                 foreach (var file in rows)
                     await FileAsync(file);
@@ -136,14 +140,29 @@ public sealed class BoardExport(
         // Each file follows its own parts, so that an import needs to keep only these.
         async Task FileAsync(NewRow file)
         {
-            await foreach (var page in contents.PagesAsync(file, cancel))
+            if (((string)file["type"]!).StartsWith("image/", StringComparison.Ordinal))
+                pictures[file.Id] = uploaders.Contains(file.IdIn("author_id"));
+            await ContentsAsync(file.Id, ContentClaims.Named(file));
+            await RowsAsync([file]);
+        }
+
+        async Task VersionsAsync(List<NewRow> documents)
+        {
+            var named = await ExportRetry.ReadAsync(() => contents.OfPicturesAsync(documents, pictures, author is null, cancel), cancel);
+            foreach (var (file, content) in named)
+                if (versions.Add(content.Id))
+                    await ContentsAsync(file, [(content.Id, content.Size)]);
+        }
+
+        async Task ContentsAsync(Guid file, List<(Guid Id, long Size)> named)
+        {
+            await foreach (var page in contents.PagesAsync(file, named, cancel))
             {
                 if (page is null)
-                    incomplete.Add(file.Id);
+                    incomplete.Add(file);
                 else
                     await RowsAsync(page);
             }
-            await RowsAsync([file]);
         }
 
         ValueTask RowsAsync(List<NewRow> rows)

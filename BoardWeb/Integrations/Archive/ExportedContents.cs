@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.BoardWeb.Publishing.Files.Stores;
@@ -11,15 +12,45 @@ using Dapper;
 namespace Connect.BoardWeb.Integrations.Archive;
 
 /// <summary>The contents of files as the parts of an export, from either store.</summary>
-public sealed class ExportedContents(BoardDatabase database, ContentStores stores, NodeSettings settings)
+public sealed class ExportedContents(BoardDatabase database, ChangeFeed feed, FileReader files, ContentStores stores, NodeSettings settings)
 {
     /// <summary>The number of parts in a page: 1 MiB. Each page is a request of its own, so no store waits for a slow client.</summary>
     private const int PageParts = 16;
 
-    /// <summary>The pages of a file's contents. Null stands for the rest of a content that its store lacks.</summary>
-    public async IAsyncEnumerable<List<NewRow>?> PagesAsync(NewRow file, [EnumeratorCancellation] CancellationToken cancel)
+    /// <summary>The thumbnails and originals that these documents name, and that this board has.</summary>
+    /// <param name="exported">The files in the export, each with whether its reader has uploaded it.</param>
+    /// <param name="withImported">Also the originals that an import has brought, which are no secret from administrators.</param>
+    public async Task<List<(Guid File, Content Content)>> OfPicturesAsync(
+        IEnumerable<NewRow> documents,
+        IReadOnlyDictionary<Guid, bool> exported,
+        bool withImported,
+        CancellationToken cancel
+    )
     {
-        foreach (var (content, size) in ContentClaims.Named(file))
+        var named = documents
+            .Select(ImportedPictures.PictureIn)
+            .OfType<PictureVersions>()
+            .Where(picture => exported.ContainsKey(picture.File))
+            .SelectMany(p => p.Contents(), (p, content) => (p.File, Content: content, IsPrivate: content == p.Original))
+            .ToList();
+        if (named.Count == 0)
+            return [];
+        var complete = await files.CompleteAsync(named.ConvertAll(one => one.Content), cancel);
+        // Earlier releases have imported documents that name the content of any file.
+        var claims = await database.ReadAsync(c => new ContentClaims(c, feed, named.Select(one => one.Content.Id)), cancel);
+        return
+        [
+            .. named
+                .Where(one => complete.Contains(one.Content) && !claims.FilesOf(one.Content.Id).Any())
+                .Where(one => !one.IsPrivate || exported[one.File] || (withImported && !claims.IsClosed(one.Content.Id)))
+                .Select(one => (one.File, one.Content)),
+        ];
+    }
+
+    /// <summary>The pages of a file's contents. Null stands for the rest of a content that its store lacks.</summary>
+    public async IAsyncEnumerable<List<NewRow>?> PagesAsync(Guid file, List<(Guid Id, long Size)> contents, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        foreach (var (content, size) in contents)
         {
             var stored = await ExportRetry.ReadAsync(() => PartIdsAsync(content, cancel), cancel);
             for (var first = 0; first < FileRules.PartsOf(size); first += PageParts)
@@ -36,7 +67,7 @@ public sealed class ExportedContents(BoardDatabase database, ContentStores store
                 {
                     // A part without a row has the same id in every export.
                     if (!stored.TryGetValue(number, out var id))
-                        id = NamedId.Of(Uuid7.TimeOf(file.Id), "file-part", FormattableString.Invariant($"{content:N} {number}"));
+                        id = NamedId.Of(Uuid7.TimeOf(file), "file-part", FormattableString.Invariant($"{content:N} {number}"));
                     page.Add(new NewFilePart(id, content, number, FileRules.Part(bytes, number - first)));
                 }
                 yield return page;

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Publishing.Files;
 using Connect.Node.Database;
@@ -58,19 +57,8 @@ internal static class ContentList
         }
     }
 
-    private static List<ListedContent> OfPicture(string? body)
-    {
-        try
-        {
-            var picture = JsonSerializer.Deserialize<Picture>(body ?? "{}", JsonSerializerOptions.Web);
-            Content?[] contents = [picture?.Thumbnail, picture?.Original];
-            return [.. contents.OfType<Content>().Select(content => new ListedContent(content.Id, content.Size, null))];
-        }
-        catch (JsonException)
-        {
-            return []; // galleries skip it too
-        }
-    }
+    private static IEnumerable<ListedContent> OfPicture(string? body) =>
+        PictureVersions.In(body)?.Contents().Select(content => new ListedContent(content.Id, content.Size, null)) ?? [];
 
     /// <param name="query">A constant that ends before a condition.</param>
     private static async IAsyncEnumerable<List<T>> PagesAsync<T>(
@@ -89,6 +77,4 @@ internal static class ContentList
             after = idOf(last);
         }
     }
-
-    private sealed record Picture(Content? Thumbnail, Content? Original);
 }

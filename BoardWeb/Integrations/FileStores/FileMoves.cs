@@ -92,7 +92,7 @@ public sealed class FileMoves(
             var histories = await rows.HistoriesAsync(Array.ConvertAll(some, content => content.Id), _ => to == FileStoreName.S3, cancel);
             foreach (var (content, history) in some.Zip(histories).Where(pair => ContentMove.IsNeeded(pair.Second, to)))
             {
-                // An imported gallery names thumbnails and originals that no export contains.
+                // An imported gallery can name thumbnails and originals that its export lacked.
                 if (content.File is null && history is { Key: "", Parts.Last: null })
                     continue;
                 if (to == FileStoreName.Database && content.Size > FileRules.MaxDatabaseBytes)
