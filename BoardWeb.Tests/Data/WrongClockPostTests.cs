@@ -1,6 +1,10 @@
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
+using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Reading.Search;
 using Connect.BoardWeb.Tests.Reading;
 using Connect.BoardWeb.Tests.Stage;
@@ -60,12 +64,12 @@ public sealed class WrongClockPostTests
         Assert.Equal([future, old, later], await ListedAsync(ann));
         Assert.Equal((reply, answers[0]), (await FirstUnreadAsync(old), await FirstUnreadAsync(future)));
         Assert.Equal([answers[0], reply], (await NewAsync()).Select(n => (Guid)n["post"]!));
-        await ReadAsync(old, stray);
+        await ReadAsync(old, reply);
         await ReadAsync(future, answers[1]);
         Assert.Empty(await NewAsync());
 
         // A board that starts with these rows shows the same.
-        Guid[] all = [opening, reply, stray, question, .. answers, last];
+        Guid[] all = [opening, stray, reply, question, .. answers, last];
         foreach (var board in new[] { one, await stage.AddAsync("n3") })
         {
             using var http = board.Node.Client(stage.Token);
@@ -87,6 +91,68 @@ public sealed class WrongClockPostTests
             (Guid?)(await JsonAsync(ann.GetAsync($"/api/v1/topics/{topic}/attention")))["firstUnread"];
 
         async Task<List<JsonNode>> NewAsync() => (await ItemsAsync(ann, "/api/v1/notifications")).FindAll(n => (bool)n["new"]!);
+    }
+
+    [Theory, InlineData(Engine.MariaDB), InlineData(Engine.MySQL, Traits = ["Run", "all"])]
+    public async Task Lists_and_their_pages_follow_the_dates_that_they_show(Engine engine)
+    {
+        await using var stage = await ClockStage.StartAsync(engine);
+        var (one, other) = (await stage.AddAsync("n1"), await stage.AddAsync("n2", error: 12 * Month));
+        using var admin = one.Node.Client(stage.Token);
+        using var wrong = other.Node.Client(stage.Token);
+        var wanted = new { account = "Ann", label = "test", unlimited = true };
+        using var ann = one.Node.Client((string)(await JsonAsync(admin.PostAsJsonAsync("/api/v1/tokens", wanted), 201))["token"]!);
+        var (topic, opening) = await TopicAsync(ann);
+        List<Guid> posts = [opening];
+        // The first page ends with the second post from the wrong clock.
+        for (var i = 1; i < PostReader.PageSize + 3; i++)
+            posts.Add(await DatedAsync(await ReplyAsync(i is 2 or PostReader.PageSize - 1 ? wrong : admin, topic, i < 5 ? opening : null)));
+
+        Assert.Equal(posts, (await PagedAsync($"/api/v1/topics/{topic}/posts?limit=3")).Select(post => (Guid)post["id"]!));
+        var told = (await PagedAsync("/api/v1/notifications?limit=1")).Where(n => (string?)n["kind"] == "reply");
+        Assert.Equal(posts[1..5], told.Select(n => (Guid)n["post"]!).Reverse());
+        await JsonAsync(ann.PutAsJsonAsync($"/api/v1/topics/{topic}/read", new { upTo = posts[1] }));
+        Assert.Equal(posts[2], (Guid?)(await JsonAsync(ann.GetAsync($"/api/v1/topics/{topic}/attention")))["firstUnread"]);
+
+        var edge = PostReader.PageSize - 1;
+        Assert.Equal(posts[..(edge + 1)], await PageAsync(PageFrom.Start, null));
+        Assert.Equal(posts[..(edge + 1)], await PageAsync(PageFrom.Before, posts[edge]));
+        Assert.Equal(posts[edge..], await PageAsync(PageFrom.After, posts[edge]));
+        Assert.Equal(posts[3..], await PageAsync(PageFrom.End, null));
+        Assert.Equal(posts[1..^2], await PageAsync(PageFrom.At, posts[2]));
+        var positions = (await one.Node.Service<PostPositionReader>().OfAsync(topic, default))!;
+        Assert.Equal(posts, posts.Select((_, i) => positions[i + 1]));
+        Assert.Equal(3, positions.NumberOf(posts[2]));
+
+        await one.Node.Service<SearchIndexer>().CatchUpAsync(default);
+        var query = SearchQuery.Parse("quince").Query!;
+        var found = await one.Node.Service<BoardSearch>().FindAsync(query, SearchScope.Everything, posts[edge], 99, Identity.Guest, default);
+        Assert.Equal(posts[..edge], found.Hits.Select(hit => hit.Post.Id).Reverse());
+
+        var (future, later) = (await DatedAsync((await TopicAsync(wrong)).Topic), (await TopicAsync(admin)).Topic);
+        var channel = (Guid)(await JsonAsync(admin.GetAsync($"/api/v1/topics/{topic}")))["channel"]!;
+        Assert.Equal([later, future, topic], await NewestAsync(null));
+        Assert.Equal([future, topic], await NewestAsync(later));
+        Assert.Equal([topic], await NewestAsync(future));
+
+        async Task<Guid> DatedAsync(Guid row)
+        {
+            var dates = one.Node.Service<RowDates>();
+            await Wait.UntilAsync(() => Task.FromResult(dates.Of(row) <= dates.Horizon), "the row has a date");
+            return row;
+        }
+
+        async Task<IEnumerable<Guid>> PageAsync(PageFrom from, Guid? post) =>
+            (await one.Node.Service<PostPages>().ReadAsync(topic, from, post, Viewer.Guest, default)).Posts.Select(p => p.Id);
+
+        async Task<IEnumerable<Guid>> NewestAsync(Guid? before) =>
+            (await one.Node.Service<TopicReader>().NewestAsync(channel, Viewer.Guest, before, 9, default)).Select(t => t.Id);
+
+        async Task<List<JsonNode>> PagedAsync(string address, string? after = null)
+        {
+            var page = await JsonAsync(ann.GetAsync(after is null ? address : $"{address}&after={after}"));
+            return [.. page["items"]!.AsArray().OfType<JsonNode>(), .. (string?)page["next"] is { } next ? await PagedAsync(address, next) : []];
+        }
     }
 
     [Theory, Trait("Run", "all"), InlineData(Engine.MariaDB), InlineData(Engine.MySQL)]

@@ -177,7 +177,7 @@ public sealed class PostMoving(
                 break;
             last = page[^1].Id;
         }
-        return found;
+        return [.. found.OrderBy(p => p.Id)];
     }
 
     /// <summary>The audience that a topic in the target channel needs, so that it has no more readers than this topic.</summary>

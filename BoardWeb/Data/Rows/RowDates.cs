@@ -50,6 +50,10 @@ public sealed class RowDates(BoardDatabase database, Versions versions, Uuid7 id
     /// <summary>The date of a row while its id is ahead, else its id. So dates from a clock that was behind end with that fault.</summary>
     public Guid Of(Guid id) => _dates.TryGetValue(id, out var date) && id > Horizon ? date : id;
 
+    /// <summary>What orders a post in its topic: its date, unless that would put it before the first post. So a topic that is ahead
+    /// itself keeps the order of its ids, which all its replies follow.</summary>
+    public Guid PlaceOf(Guid post, Guid topic) => Any && Of(post) is var date && date > topic ? date : post;
+
     /// <summary>The date of a row, also after the time of its id; else its id. For what must not become valid again then.</summary>
     public Guid Earliest(Guid id) => _dates.GetValueOrDefault(id, id);
 
@@ -62,6 +66,12 @@ public sealed class RowDates(BoardDatabase database, Versions versions, Uuid7 id
     /// <summary><see cref="Of"/> in SQL. The query needs <see cref="Horizon"/> as <c>@horizon</c>.</summary>
     /// <param name="column">A constant with an alias, never input.</param>
     public string Sql(string column) => Any ? $"IF({column} <= @horizon, {column}, {EarliestSql(column)})" : column;
+
+    /// <summary>Splits a query that pages by <see cref="Sql"/>, so that the rows with right times are still read from an index.</summary>
+    /// <inheritdoc cref="Sql" path="/param"/>
+    /// <returns>For each part its dates, and a further condition or an empty string.</returns>
+    public (string Date, string Which)[] Parts(string column) =>
+        Any ? [(column, $"AND {column} <= @horizon"), (EarliestSql(column), $"AND {column} > @horizon")] : [(column, "")];
 
     /// <summary><see cref="Earliest"/> in SQL.</summary>
     /// <inheritdoc cref="Sql" path="/param"/>

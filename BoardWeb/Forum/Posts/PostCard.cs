@@ -36,10 +36,11 @@ internal readonly record struct PostCard(PostView Post, string Text, string Belo
                 Post.DeletionReason.Length > 0
                     ? T.Markup("PostMovedBecause", Post.Author, id, moved.By, Post.DeletionReason)
                     : T.Markup("PostMoved", Post.Author, id, moved.By);
-            html.Add($"<article class=\"post moved\" id=\"p-{id}\" data-id=\"{id}\"><p class=\"gone\">{where}</p></article>");
+            AddStart(html, "post moved");
+            html.Add($"<p class=\"gone\">{where}</p></article>");
             return;
         }
-        html.Add($"<article class=\"{Class}\" id=\"p-{id}\" data-id=\"{id}\">");
+        AddStart(html, Class);
         AddHead(html, parts, now);
         if (Post.IsHeld)
             html.Add($"<p class=\"waits\">{WhyHeld}</p>");
@@ -54,6 +55,14 @@ internal readonly record struct PostCard(PostView Post, string Text, string Belo
             AddFoot(html, parts);
         }
         html.Add($"</article>");
+    }
+
+    private void AddStart(HtmlBuilder html, string classes)
+    {
+        html.Add($"<article class=\"{classes}\" id=\"p-{Post.Id}\" data-id=\"{Post.Id}\"");
+        if (Post.Place != Post.Id)
+            html.Add($" data-at=\"{Post.Place}\"");
+        html.Add($">");
     }
 
     private void AddHead(HtmlBuilder html, IPostPart[] parts, DateTimeOffset now)

@@ -1,4 +1,6 @@
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Tables;
@@ -21,15 +23,16 @@ public sealed class PostPages
     private readonly PostReader _posts;
     private readonly TopicDirectory _directory;
     private readonly Versions _versions;
+    private readonly RowDates _dates;
     private readonly TopicDemand _demand;
     private readonly Cache<(Guid Topic, PageFrom From, Guid? Post, Viewer Viewer), Kept> _known;
 
     /// <summary>The tables whose rows change only the post that they name, such as reactions and votes.</summary>
     private readonly Table[] _attached;
 
-    public PostPages(PostReader posts, TopicDirectory directory, ChangeFeed feed, TimeProvider time)
+    public PostPages(PostReader posts, TopicDirectory directory, ChangeFeed feed, RowDates dates, TimeProvider time)
     {
-        (_posts, _directory, _versions) = (posts, directory, feed.Versions);
+        (_posts, _directory, _versions, _dates) = (posts, directory, feed.Versions, dates);
         _demand = new(directory.Known, time);
         _attached =
         [
@@ -78,7 +81,7 @@ public sealed class PostPages
         {
             if (last is null && await _posts.EndsSoonAsync(topic, id, cancel))
                 last = await GetAsync(PageFrom.End, null);
-            if (last is not null && (!last.HasEarlier || id > last.Posts[0].Id))
+            if (last is not null && (!last.HasEarlier || _dates.PlaceOf(id, topic) > last.Posts[0].Place))
                 return last;
         }
         return await GetAsync(from, post);
@@ -97,7 +100,7 @@ public sealed class PostPages
         var page = await _posts.UncheckedPageAsync(topic, from, post, reader, isKept: true, CancellationToken.None);
         if (page is not { HasLater: true, Posts.Count: PostReader.PageSize })
             return new(page, since, null);
-        return new(page, since, post > page.Posts[^1].Id ? post : page.Posts[^1].Id);
+        return new(page, since, Ids.Highest(_dates.PlaceOf(post ?? Guid.Empty, topic), page.Posts[^1].Place));
     }
 
     private long VersionOf(Guid topic, Kept kept)
@@ -106,12 +109,12 @@ public sealed class PostPages
         if (ofTopic <= kept.Since || kept.End is not { } end)
             return ofTopic;
         // A reply from a clock that is behind can belong on the page.
-        return _directory.AddedSince(topic, kept.Since) is { Count: <= MaxReplies } added && added.TrueForAll(post => post.Id > end)
+        return _directory.AddedSince(topic, kept.Since) is { Count: <= MaxReplies } added && added.TrueForAll(post => _dates.PlaceOf(post.Id, topic) > end)
             ? kept.Page.Posts.Max(post => _versions.Of(post.Id, _attached))
             : ofTopic;
     }
 
     /// <param name="Since">The time of the versions before the page was read.</param>
-    /// <param name="End">Replies with higher ids do not change the page. Null if it is the last one, or not full.</param>
+    /// <param name="End">Replies with later places do not change the page. Null if it is the last one, or not full.</param>
     private sealed record Kept(PostPage Page, long Since, Guid? End);
 }

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.Node.Database;
@@ -9,31 +10,50 @@ using Dapper;
 namespace Connect.BoardWeb.Forum.Posts;
 
 /// <summary>The public posts of a topic in their order. The first post has the number 1.</summary>
-/// <param name="posts">Their ids, in ascending order.</param>
-public sealed class PostPositions(Guid[] posts)
+/// <param name="places">Their <see cref="PostView.Place"/>, in ascending order.</param>
+/// <param name="dated">The places that are not the id of their post, by that id.</param>
+public sealed class PostPositions(Guid[] places, Dictionary<Guid, Guid>? dated = null)
 {
-    public int Count => posts.Length;
+    private readonly Dictionary<Guid, Guid>? _posts = dated?.DistinctBy(d => d.Value).ToDictionary(d => d.Value, d => d.Key);
+
+    public int Count => places.Length;
 
     /// <summary>The post with this number, or the nearest one.</summary>
     /// <exception cref="InvalidOperationException">There are no posts.</exception>
-    public Guid this[int number] =>
-        Count > 0 ? posts[Math.Clamp(number, 1, Count) - 1] : throw new InvalidOperationException("There are no posts.");
+    public Guid this[int number] => PlaceAt(number) is var place && _posts?.TryGetValue(place, out var post) == true ? post : place;
+
+    /// <summary>When the post with this number was written.</summary>
+    public DateTimeOffset TimeOf(int number) => Uuid7.TimeOf(PlaceAt(number));
 
     /// <summary>The number of a post; null if it is not public.</summary>
-    public int? NumberOf(Guid post) => Array.BinarySearch(posts, post) is >= 0 and var index ? index + 1 : null;
+    public int? NumberOf(Guid post) => IndexOf(post) is >= 0 and var index ? index + 1 : null;
 
     /// <summary>The number of the first post with this id or a later one; <see cref="Count"/> + 1 if there is none.</summary>
-    public int NumberFrom(Guid id) => Array.BinarySearch(posts, id) is var index && index >= 0 ? index + 1 : ~index + 1;
+    public int NumberFrom(Guid id) => IndexOf(id) is var index && index >= 0 ? index + 1 : ~index + 1;
 
     /// <summary>Replaces the posts from this id on.</summary>
-    public PostPositions With(Guid from, Guid[] later) => new([.. posts.AsSpan(0, NumberFrom(from) - 1), .. later]);
+    /// <param name="from">Not ahead of the clock.</param>
+    /// <param name="placeOf">Null if all places are ids.</param>
+    public PostPositions With(Guid from, Guid[] later, Func<Guid, Guid>? placeOf = null)
+    {
+        if (_posts is null && (placeOf is null || Array.TrueForAll(later, id => placeOf(id) == id)))
+            return new([.. places.AsSpan(0, NumberFrom(from) - 1), .. later]);
+        var added = later.Distinct().ToDictionary(id => id, id => placeOf?.Invoke(id) ?? id);
+        var kept = places.Where(place => place < from && _posts?.ContainsKey(place) != true);
+        return new([.. kept.Concat(added.Values).Order()], added.Where(post => post.Key != post.Value).ToDictionary());
+    }
+
+    private Guid PlaceAt(int number) =>
+        Count > 0 ? places[Math.Clamp(number, 1, Count) - 1] : throw new InvalidOperationException("There are no posts.");
+
+    private int IndexOf(Guid post) => Array.BinarySearch(places, dated?.GetValueOrDefault(post, post) ?? post);
 }
 
 /// <summary>
 /// Counts the posts of long topics. After a reply, only the end of the topic is read again. Duplicates from repeated requests are rare,
 /// and are counted, because finding them takes too long.
 /// </summary>
-public sealed class PostPositionReader(BoardDatabase database, TopicDirectory directory, Versions versions, TimeProvider time)
+public sealed class PostPositionReader(BoardDatabase database, TopicDirectory directory, Versions versions, RowDates dates, TimeProvider time)
 {
     /// <summary>The maximum number of posts in a topic with numbers. Longer topics have only links to other pages.</summary>
     public const int MaxPosts = 50_000;
@@ -57,7 +77,7 @@ public sealed class PostPositionReader(BoardDatabase database, TopicDirectory di
     {
         var (state, end) = (versions.Of(topic, CoreTables.Topic), Uuid7.LowestAt(time.GetUtcNow() - (2 * TopicDirectory.LateAfter)));
         var before = _known.Last(topic) is { } last && last.State == state && last.End <= end ? last : new(new([]), ValidId.First, state);
-        var posts = before.Posts?.With(before.End, await ReadAsync(topic, before.End));
+        var posts = before.Posts?.With(before.End, await ReadAsync(topic, before.End), dates.Any ? id => dates.PlaceOf(id, topic) : null);
         return new(posts?.Count > MaxPosts ? null : posts, end, state);
     }
 

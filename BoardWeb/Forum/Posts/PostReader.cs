@@ -138,8 +138,9 @@ public sealed class PostReader(
     {
         var viewer = request.Viewer;
         var backwards = from is PageFrom.Before or PageFrom.End;
+        var ahead = PostsAhead.Of(connection, dates, topic);
         if (from == PageFrom.At)
-            id = Neighbour(connection, topic, id, isLater: false, viewer)?.Id ?? id;
+            id = Beside(id, isLater: false)?.Id ?? id;
         var bound = from switch
         {
             PageFrom.At or PageFrom.After => "AND p.id >= @id",
@@ -147,27 +148,48 @@ public sealed class PostReader(
             _ => "",
         };
         var parameters = new { topic = Ids.Bytes(topic), id = Ids.Bytes(id) };
-        var plain = request.TriesPlain ? Plain.OfPage(connection, topic, bound, id, backwards) : null;
-        var read = Query(connection, isTopic: true, $"p.topic_id = @topic {bound}", backwards, PageSize + 1, parameters, request, plain);
+        var plain = request.TriesPlain && ahead is null ? Plain.OfPage(connection, topic, bound, id, backwards) : null;
+        var read = ahead is not null
+            ? ByDate(bound.Length == 0 ? null : id, withIt: true, backwards, PageSize + 1)
+            : Query(connection, isTopic: true, $"p.topic_id = @topic {bound}", backwards, PageSize + 1, parameters, request, plain);
         var count = CountFitting(backwards ? Enumerable.Reverse(read) : read, PageSize);
         var (posts, more) = (backwards ? read[^count..] : read[..count], count < read.Count);
         // Fewer posts than a page: show the full first or last page instead.
         if (bound.Length > 0 && (count == 0 || (!more && count < PageSize && from != PageFrom.After)))
             return Page(connection, topic, backwards ? PageFrom.Start : PageFrom.End, Guid.Empty, request);
         var edge = backwards ? ^1 : 0;
-        var neighbour = bound.Length == 0 ? null : Neighbour(connection, topic, posts[edge].Id, isLater: backwards, viewer);
+        var neighbour = bound.Length == 0 ? null : Beside(posts[edge].Id, isLater: backwards);
         var dependsOnReader = neighbour?.IsHeld == true || read.Exists(p => p.IsHeld);
         return backwards
             ? new(posts, more, neighbour is not null, dependsOnReader)
             : new(posts, neighbour is not null, more, dependsOnReader);
+
+        List<PostView> ByDate(Guid? start, bool withIt, bool back, int limit) =>
+            ahead.Read(start, withIt, back, limit, QueryOf(connection, topic, back, limit, request));
+
+        (Guid Id, bool IsHeld)? Beside(Guid post, bool isLater)
+        {
+            if (ahead is null)
+                return Neighbour(connection, topic, post, isLater, viewer);
+            return ByDate(post, withIt: false, !isLater, 1) is [var next] ? (next.Id, next.IsHeld) : null;
+        }
     }
+
+    private PostsAhead.Query QueryOf(DbConnection connection, Guid topic, bool backwards, int limit, Request request) =>
+        (which, values) =>
+        {
+            var parameters = new DynamicParameters(values);
+            parameters.Add("topic", Ids.Bytes(topic));
+            return Query(connection, isTopic: true, $"p.topic_id = @topic AND {which}", backwards, limit, parameters, request);
+        };
 
     /// <summary>Reads up to <paramref name="limit"/> posts after a cursor, oldest first.</summary>
     public async Task<List<PostView>> AfterAsync(Guid topic, Guid? after, int limit, Viewer viewer, CancellationToken cancel)
     {
         var found = await database.ReadAsync(
             c =>
-                Query(
+                PostsAhead.Of(c, dates, topic)?.Read(after, withIt: false, false, limit, QueryOf(c, topic, false, limit, new(viewer)))
+                ?? Query(
                     c,
                     isTopic: true,
                     $"p.topic_id = @topic {(after is null ? "" : "AND p.id > @after")}",
@@ -452,6 +474,7 @@ public sealed class PostReader(
         )
         {
             CreatedAt = Uuid7.TimeOf(dates.Of(row.Id)),
+            Place = dates.PlaceOf(row.Id, row.Topic),
             StoredAuthor = row.AuthorId,
             Channel = approval is { IsHeld: true } ? directory.Known.ChannelOfHeld(row.Topic, row.Id) : channel,
             StaffRole = remaining is null ? row.StaffRole : remaining.StaffRole,

@@ -64,6 +64,9 @@ public sealed record PostView(
 
     public DateTimeOffset CreatedAt { get; init; } = Uuid7.TimeOf(Id);
 
+    /// <summary>Orders the posts of a topic (<see cref="Data.Rows.RowDates.PlaceOf"/>).</summary>
+    public Guid Place { get; init; } = Id;
+
     /// <summary>The address of the post in its topic.</summary>
     public string Address => $"/t/{Topic}?at={Id}#p-{Id}";
 

@@ -154,7 +154,7 @@ public sealed class TopicReader(
         int limit,
         CancellationToken cancel,
         bool withSubchannels = false
-    ) => ViewsAsync(t => t.Newest(channel, viewer, before, limit, withSubchannels), viewer, cancel);
+    ) => ViewsAsync(t => t.Newest(channel, viewer, before, limit, withSubchannels, dates), viewer, cancel);
 
     /// <summary>The pinned topics of a channel, latest activity first.</summary>
     public Task<List<TopicView>> PinnedAsync(Guid channel, Viewer viewer, CancellationToken cancel, bool withSubchannels = false) =>

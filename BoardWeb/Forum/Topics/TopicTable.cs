@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
 
 namespace Connect.BoardWeb.Forum.Topics;
@@ -225,13 +226,24 @@ public sealed class TopicTable
 
     /// <summary>The topics of a channel that are not pinned, the newest topic first.</summary>
     /// <param name="before">The last topic on the previous page; null for the first page.</param>
-    public List<TopicPlace> Newest(Guid channel, Viewer viewer, Guid? before, int limit, bool withSubchannels = false)
+    /// <param name="dates">Null for the order of the ids.</param>
+    public List<TopicPlace> Newest(Guid channel, Viewer viewer, Guid? before, int limit, bool withSubchannels = false, RowDates? dates = null)
     {
+        var (end, horizon) = (DateOf(before ?? Guid.AllBitsSet), dates is { Any: true } ? dates.Horizon : Guid.AllBitsSet);
+        var order = Comparer<TopicPlace>.Create((a, b) => DateOf(b.Topic).CompareTo(DateOf(a.Topic)));
         lock (_gate)
-            return FirstOf(ChannelsOf(channel, viewer, withSubchannels), Rest, NewestTopicFirst, viewer, limit);
+            return [.. First(OnTime).Union(First(Ahead)).Order(order).Take(limit)];
 
-        IEnumerable<TopicPlace> Rest(Lists lists) =>
-            lists.Newest.GetViewBetween(new(before ?? Guid.AllBitsSet, Guid.Empty), Last).Where(p => p.Topic != before);
+        Guid DateOf(Guid topic) => dates is { Any: true } ? dates.Of(topic) : topic;
+
+        List<TopicPlace> First(Func<Lists, IEnumerable<TopicPlace>> list) =>
+            FirstOf(ChannelsOf(channel, viewer, withSubchannels), list, order, viewer, limit);
+
+        IEnumerable<TopicPlace> OnTime(Lists lists) =>
+            lists.Newest.GetViewBetween(new(end < horizon ? end : horizon, Guid.Empty), Last).Where(p => p.Topic != before);
+
+        IEnumerable<TopicPlace> Ahead(Lists lists) =>
+            lists.Newest.TakeWhile(p => p.Topic > horizon).Where(p => DateOf(p.Topic) < end).Order(order);
     }
 
     /// <summary>The topics in a reader's lists of channels with ids from <paramref name="first"/> to below <paramref name="end"/>, in any

@@ -29,7 +29,7 @@ public static class Timeline
     {
         if (posts.Count == 0)
             return [];
-        var span = Uuid7.TimeOf(posts[posts.Count]) - Uuid7.TimeOf(posts[1]);
+        var span = posts.TimeOf(posts.Count) - posts.TimeOf(1);
         var (format, next) =
             span <= MaxForDays ? (T["Format.Day"], (Func<DateTime, DateTime>)(t => t.Date.AddDays(1)))
             : span <= MaxForMonths ? (T["Format.Month"], t => new DateTime(t.Year, t.Month, 1).AddMonths(1))
@@ -37,7 +37,7 @@ public static class Timeline
         var marks = new List<TimelineMark>();
         for (var number = 1; number <= posts.Count; )
         {
-            var time = Uuid7.TimeOf(posts[number]).UtcDateTime;
+            var time = posts.TimeOf(number).UtcDateTime;
             // West of Greenwich, the first hours of a month belong to the one before.
             var at = span > MaxForDays && time.Day == 1 ? time.Date.AddDays(1) : time;
             marks.Add(new(time.ToString(format, CultureInfo.CurrentCulture), posts[number], number, new(at, TimeSpan.Zero), format));

@@ -25,6 +25,9 @@ internal sealed class NotificationQueries(
     /// <summary>The maximum number of mentions and replies that are counted for the page header.</summary>
     public const int MaxNew = 100;
 
+    /// <summary>Stands for the <see cref="RowDates.Of"/> of a row in a condition.</summary>
+    public const string Date = "{date}";
+
     private const string Columns = "id, node, text_id, post_id, topic_id, account_id, author_id, kind, named";
 
     /// <summary>The row has a <see cref="NoticeKind"/>.</summary>
@@ -208,10 +211,13 @@ internal sealed class NotificationQueries(
 
     /// <summary><see cref="AccountNotices"/>, with the columns and parameters of <see cref="Addressed"/>.</summary>
     public string OfAccount(string before, int limit) =>
+        UnionOf(dates.Parts("d.id").Select(part => OfAccount(Dated(before, part), part.Date, limit)));
+
+    private string OfAccount(string condition, string date, int limit) =>
         $"""
             SELECT d.id, d.id AS text_id, d.subject_id AS post_id, d.subject_id AS topic_id, d.author_id,
               '{NotificationKind.Account}' AS kind, NULL AS item, 1 AS closing, 1 AS shown, {dates.Sql("d.id")} <= {SeenUpTo} AS seen
-            FROM decision d WHERE {AccountNotices.IsMine} {before} ORDER BY d.id DESC LIMIT {limit}
+            FROM decision d WHERE {AccountNotices.IsMine} {condition} ORDER BY {date} DESC LIMIT {limit}
             """;
 
     /// <summary>Tables and conditions: the post <c>p</c> can be a new one in a followed topic, unless the user wrote it.</summary>
@@ -274,14 +280,20 @@ internal sealed class NotificationQueries(
                     OR e.account_id = @me AND e.kind IN ('{NotificationKind.Reply}', '{NotificationKind.Mention}')))
                 """
             );
-        return parts is [var only] ? Of(only) : string.Join(" UNION ALL ", parts.Select(part => $"({Of(part)})"));
+        return UnionOf(dates.Parts("a.id").SelectMany(_ => parts, Of));
 
-        string Of(string which) =>
+        string Of((string Date, string Which) part, string which) =>
             $"""
                 SELECT {Columns} FROM mention a FORCE INDEX (by_account)
-                WHERE {which} {condition} AND {Counts} ORDER BY id DESC LIMIT {limit}
+                WHERE {which} {Dated(condition, part)} AND {Counts} ORDER BY {part.Date} DESC LIMIT {limit}
                 """;
     }
+
+    private static string Dated(string condition, (string Date, string Which) part) =>
+        $"{condition.Replace(Date, part.Date, StringComparison.Ordinal)} {part.Which}";
+
+    private static string UnionOf(IEnumerable<string> queries) =>
+        queries.ToList() is var all && all is [var only] ? only : string.Join(" UNION ALL ", all.Select(query => $"({query})"));
 
     /// <summary>The row mentions a group that the user was in already.</summary>
     /// <param name="row">The alias of its table.</param>

@@ -304,8 +304,8 @@ public sealed class NotificationReader(
             return isSteady && known.Watched is { } same && known.Conversations.SequenceEqual(scope.Conversations)
                 ? (known, same)
                 : (known, await database.ReadAsync(c => c.QueryOnce<(byte[], byte[]?)>(sql.Watched, sql.Parameters()), cancel));
-        var filter = new MentionFilter("AND id > @bound", seen, NotificationQueries.MaxNew);
-        var ofAccount = sql.OfAccount($"AND {dates.Sql("d.id")} > @bound", filter.Limit);
+        var filter = new MentionFilter($"AND {NotificationQueries.Date} > @bound", seen, NotificationQueries.MaxNew);
+        var ofAccount = sql.OfAccount(filter.Condition, filter.Limit);
         var rows = await database.ReadAsync(c => Read(c, sql, scope.Viewer, filter, ofAccount), cancel);
         var found = rows.Addressed.Where(r => r.Shown && !r.Seen);
         var unseen = new Unseen(
@@ -326,8 +326,8 @@ public sealed class NotificationReader(
         CancellationToken cancel
     )
     {
-        var (after, limit) = (key.After, key.Limit);
-        var before = after is null ? "" : "AND id < @bound";
+        var (after, limit) = (key.After is { } last ? dates.Of(last) : (Guid?)null, key.Limit);
+        var before = after is null ? "" : $"AND {NotificationQueries.Date} < @bound";
         var condition = before + (key.WithGrouped ? "" : " AND kind NOT IN @grouped");
         var filter = new MentionFilter(condition, after ?? Guid.Empty, limit + 1, Spare: limit / 2);
         var (addressed, watched, addressedIn) = await database.ReadAsync(
@@ -339,8 +339,8 @@ public sealed class NotificationReader(
         var found = followed
             .Values.Select(n => new Candidate(n.Id, NotificationKind.Topic, n.Topic, n.Id, Guid.Empty, n.Author, n.Mark, 1, true, n.IsSeen))
             .Concat(addressed)
-            .Where(f => after is null || f.Id.CompareTo(after.Value) < 0)
-            .OrderByDescending(f => f.Id)
+            .Where(f => after is null || dates.Of(f.Id) < after)
+            .OrderByDescending(f => dates.Of(f.Id))
             .ToList();
         var page = found.Take(limit).Where(f => f.Shown).ToList();
         var counted = page.Where(f => f.Kind == NotificationKind.Topic).Select(f => followed[f.Topic]).ToList();
@@ -396,8 +396,8 @@ public sealed class NotificationReader(
         {
             found = CandidatesOf(connection.QueryOnce<dynamic>(sql.Addressed(condition, limit), Parameters()));
             var parameters = Parameters();
-            parameters.Add("last", Ids.Bytes(found.Select(f => f.Id).OrderDescending().ElementAtOrDefault(limit - 1)));
-            var later = sql.Sources($"{condition} AND id > @last", MaxSources);
+            parameters.Add("last", Ids.Bytes(found.Select(f => dates.Of(f.Id)).OrderDescending().ElementAtOrDefault(limit - 1)));
+            var later = sql.Sources($"{condition} AND {NotificationQueries.Date} > @last", MaxSources);
             rows = SourcesOf(connection.QueryOnce<(byte[], long, byte[], string)>(later, parameters));
         }
         return ([.. found, .. own], watched, rows.ConvertAll(r => r.Topic));

@@ -17,16 +17,25 @@ public sealed class PublicNotifications(BoardDatabase database, ReadAccess acces
     /// <param name="after">The id of the last notification on the previous page; null for the first page.</param>
     public async Task<NotificationPage> PageAsync(Viewer viewer, Guid? after, int limit, CancellationToken cancel)
     {
-        var sql = $"""
-            SELECT m.id, m.post_id, m.kind FROM mention m FORCE INDEX (by_account)
-            WHERE m.account_id = @me AND m.id < 0x{after ?? Guid.AllBitsSet:N} AND {ValidId.Is("m.id")} AND m.kind IN {Kinds}
-              AND m.author_id <> @me AND (m.node <> {ImportedRow.Origin} OR {PostRevisions.IsCopy("m.post_id")})
-              AND NOT EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post)
-                WHERE e.post_id = m.post_id AND e.account_id = @me AND e.kind IN {Kinds} AND e.id < m.id)
-              AND {(await access.SqlAsync(viewer, cancel)).Shows(PostSql.Public, "m.post_id")}
-            ORDER BY m.id DESC LIMIT {limit + 1}
-            """;
-        var found = await database.ReadAsync(c => c.QueryOnce<(byte[] Id, byte[] Post, string Kind)>(sql, viewer.Account), cancel);
+        var isShown = (await access.SqlAsync(viewer, cancel)).Shows(PostSql.Public, "m.post_id");
+        var parts = dates
+            .Parts("m.id")
+            .Select(part =>
+                $"""
+                    (SELECT m.id, m.post_id, m.kind FROM mention m FORCE INDEX (by_account)
+                    WHERE m.account_id = @me AND {part.Date} < 0x{dates.Of(after ?? Guid.AllBitsSet):N} {part.Which}
+                      AND {ValidId.Is("m.id")} AND m.kind IN {Kinds}
+                      AND m.author_id <> @me AND (m.node <> {ImportedRow.Origin} OR {PostRevisions.IsCopy("m.post_id")})
+                      AND NOT EXISTS (SELECT 1 FROM mention e FORCE INDEX (by_post)
+                        WHERE e.post_id = m.post_id AND e.account_id = @me AND e.kind IN {Kinds} AND e.id < m.id)
+                      AND {isShown}
+                    ORDER BY {part.Date} DESC LIMIT {limit + 1})
+                    """
+            );
+        var sql = string.Join(" UNION ALL ", parts);
+        var values = new Dictionary<string, object?> { ["me"] = Ids.Bytes(viewer.Account!.Value), ["horizon"] = Ids.Bytes(dates.Horizon) };
+        var found = await database.ReadAsync(c => c.QueryOnce<(byte[] Id, byte[] Post, string Kind)>(sql, values), cancel);
+        found = [.. found.OrderByDescending(row => dates.Of(Ids.Of(row.Id)))];
         var rows = found.Take(limit).Select(row => (Id: Ids.Of(row.Id), Post: Ids.Of(row.Post), row.Kind)).ToList();
         var written = (await posts.FindAsync(rows.ConvertAll(row => row.Post), viewer, cancel)).Values;
         var places = await topics.FindAsync([.. written.Select(post => post.Topic).Distinct()], viewer, cancel);

@@ -126,9 +126,9 @@ public sealed class ReaderTopics(BoardDatabase database, ChangeFeed feed, TopicD
     /// <summary>The mark for a reader who has got to this row. One in the future would hide new posts, so it is never ahead.</summary>
     internal Guid MarkAt(Guid subject, Guid upTo)
     {
-        if (upTo <= dates.Horizon)
-            return upTo;
-        // Posts with right times come before it on the page.
+        if (dates.PlaceOf(upTo, subject) is var place && place <= dates.Horizon)
+            return place;
+        // It has no place by its date, so posts with right times come before it on the page.
         var latest = directory.Known.ListedEntryOf(subject)?.Latest ?? Guid.AllBitsSet;
         var mark = dates.RowOf(latest) == latest ? latest : dates.Of(upTo);
         return mark <= dates.Horizon ? mark : Uuid7.LowestAt(time.GetUtcNow());

@@ -365,7 +365,7 @@ public sealed class Unread(
         {
             if (post <= topic.Mark || dates.Of(post) <= topic.Mark || author == topic.Account || (ignores && ignored.Contains(author)))
                 continue;
-            if (++count == 1)
+            if (++count == 1 || dates.PlaceOf(post, topic.Topic) < dates.PlaceOf(first, topic.Topic))
                 first = post;
             if (count == MaxCounted)
                 break;
@@ -456,6 +456,7 @@ public sealed class Unread(
             ["ignored"] = ignored.Parameter,
             ["horizon"] = Ids.Bytes(dates.Horizon),
         };
+        var first = dates.Any ? $"RIGHT(MIN(CONCAT({dates.Sql("u.post")}, u.post)), 16)" : "MIN(u.post)";
         var each = topics.Select(
             (topic, i) =>
             {
@@ -463,7 +464,7 @@ public sealed class Unread(
                 parameters.Add($"m{i}", Ids.Bytes(topic.Mark));
                 parameters.Add($"v{i}", Ids.Bytes(topic.MovedMark));
                 return $"""
-                    (SELECT {i}, MIN(u.post), MAX(u.post), COUNT(*) FROM (
+                    (SELECT {i}, {first}, MAX(u.post), COUNT(*) FROM (
                       SELECT p.topic_id, p.id AS post FROM {PostSql.Public.From} WHERE p.topic_id = @t{i} AND p.id > @m{i}
                         AND p.author_id <> @account AND p.author_id NOT IN @ignored AND (p.node <> {ImportedRow.Origin} OR p.id > @v{i})
                         AND {dates.Sql("p.id")} > @m{i} AND {PostSql.Public.Condition}

@@ -1,9 +1,11 @@
 using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Reading.Search;
 
@@ -37,6 +39,7 @@ public sealed class BoardSearch(
     TopicDirectory directory,
     AccountReader accounts,
     MergedAccounts merged,
+    RowDates dates,
     IEnumerable<ISearchFilter> topicFilters
 )
 {
@@ -138,7 +141,7 @@ public sealed class BoardSearch(
             // One turn, unless a match was deleted or hidden a moment ago.
             do
             {
-                found = await index.FindAsync(query, gated, before, limit + 1, soon);
+                found = await NewestAsync(index, query, gated, before, limit + 1, soon);
                 hits.AddRange(await HitsAsync(gated, found, soon));
                 before = found.LastOrDefault();
             } while (found.Count > limit && hits.Count <= limit);
@@ -186,6 +189,26 @@ public sealed class BoardSearch(
             if (read.GetValueOrDefault(id) is { IsDeleted: false } post && gated.TopicOf(post.Topic) is { } topic)
                 hits.Add(new(post, topic.Title, ""));
         return hits;
+    }
+
+    /// <summary>The index has the order of the ids, so posts from a clock that was ahead are merged in by their dates.</summary>
+    private async Task<List<Guid>> NewestAsync(
+        SearchIndex index,
+        SearchQuery query,
+        SearchScope scope,
+        Guid? before,
+        int limit,
+        CancellationToken cancel
+    )
+    {
+        if (!dates.Any)
+            return await index.FindAsync(query, scope, before, limit, cancel);
+        var (horizon, end) = (dates.Horizon, dates.Of(before ?? Guid.AllBitsSet));
+        var onTime = await index.FindAsync(query, scope, end < horizon ? end : horizon, limit, cancel);
+        var ahead = await index.FindAsync(query, scope with { From = Uuid7.TimeOf(horizon), Until = null }, null, RowDates.MaxAhead, cancel);
+        return [.. ahead.Where(id => IsWanted(dates.Of(id))).Union(onTime).OrderByDescending(dates.Of).Take(limit)];
+
+        bool IsWanted(Guid date) => date < end && !(Uuid7.TimeOf(date) < scope.From || Uuid7.TimeOf(date) >= scope.Until);
     }
 
     private List<Guid> WithParts(Guid account) => [account, .. merged.PartsOf(account)];

@@ -1,11 +1,12 @@
 using System.Numerics;
 using System.Security.Claims;
+using Connect.BoardWeb.Data.Rows;
 
 namespace Connect.BoardWeb.Reading.Search;
 
 /// <summary>Searches with the best topics first, and one post for each (docs/search.md). The score of a topic depends only on its own
 /// title and visible matches. The statistics of FTS5 are not used, because they cover hidden posts too.</summary>
-public sealed class RankedSearch(BoardSearch search, TopicTitles titles)
+public sealed class RankedSearch(BoardSearch search, TopicTitles titles, RowDates dates)
 {
     /// <summary>The values of the parameter <c>order</c>.</summary>
     public const string Best = "best",
@@ -103,16 +104,16 @@ public sealed class RankedSearch(BoardSearch search, TopicTitles titles)
         return (matches, false);
     }
 
-    private static IOrderedEnumerable<Row> Rank(SearchQuery query, HashSet<IndexEntry> matches, List<TitleMatch> inTitles)
+    private IOrderedEnumerable<Row> Rank(SearchQuery query, HashSet<IndexEntry> matches, List<TitleMatch> inTitles)
     {
         var titleOf = inTitles.ToDictionary(title => title.Topic.Id);
         return matches
             .GroupBy(match => match.Topic)
             .Select(posts =>
             {
-                var (best, count) = (posts.MaxBy(post => (post.IsFirst, post.Id)), posts.Count());
+                var (best, count) = (posts.MaxBy(post => (post.IsFirst, dates.Of(post.Id))), posts.Count());
                 var score = query.Wanted.Count == 0 ? 0 : ScoreOf(query, titleOf.GetValueOrDefault(posts.Key), best.IsFirst, count);
-                return new Row(best.Id, count, score, posts.Max(post => post.Id));
+                return new Row(best.Id, count, score, posts.Max(post => dates.Of(post.Id)));
             })
             .OrderByDescending(row => (row.Score, row.Latest));
     }

@@ -161,7 +161,9 @@ function startLiveUpdates(list) {
     }
     const wasAtEnd = atEnd();
     // Ids increase with time. Posts from another side of a partition can belong further up.
-    const later = [...list.children].find(other => other.dataset.id > post.dataset.id);
+    // A post from a wrong clock has its date as another id.
+    const at = ({ dataset }) => dataset.at ?? dataset.id;
+    const later = [...list.children].find(other => at(other) > at(post));
     // A changed post of an earlier page.
     if (later === list.firstElementChild && document.getElementById('earlier')) return;
     const height = document.documentElement.scrollHeight;

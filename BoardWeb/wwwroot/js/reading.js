@@ -64,7 +64,7 @@ document.getElementById('date')?.form.addEventListener('submit', event => {
 function goTo(time) {
   const id = `${Math.max(0, time).toString(16).padStart(12, 0).replace(/.{8}/, '$&-')}-0000-0000-000000000000`;
   const all = [...posts.querySelectorAll('article.post')];
-  const post = all.find(each => each.dataset.id > id);
+  const post = all.find(each => (each.dataset.at ?? each.dataset.id) > id);
   if (post && (post !== all[0] || numberOf(post) === 1)) go(post);
   else location.assign(`?after=${id}`);
 }

@@ -28,6 +28,12 @@ async function load(address) {
 }
 
 /**
+ * Orders posts. Ids increase with time, and a post from a wrong clock has its date as another id.
+ * @param {Element} post
+ */
+const at = post => post.getAttribute('data-at') ?? post.getAttribute('data-id') ?? '';
+
+/**
  * The posts from the first to the last one that the page shows, or to the end of the topic if it shows that.
  * @param {Element[]} shown
  * @returns {Promise<Element[] | null>} Null if they are too many.
@@ -41,12 +47,11 @@ async function loadPosts(shown) {
   for (let pages = 0; pages < maxPages; pages++) {
     const page = await load(address);
     const found = [...page.querySelectorAll('#posts > article')];
-    // Ids increase with time.
-    for (const post of found) if (post.id >= (first ?? post).id && post.id <= (last ?? post).id) posts.set(post.id, post);
+    for (const post of found) if (at(post) >= at(first ?? post) && at(post) <= at(last ?? post)) posts.set(post.id, post);
     const title = page.querySelector('h1');
     if (title) document.querySelector('h1')?.replaceWith(title);
     const next = page.querySelector('#later [rel=next]')?.getAttribute('href');
-    if (!next || (last && found.some(post => post.id >= last.id))) return [...posts.values()];
+    if (!next || (last && found.some(post => at(post) >= at(last)))) return [...posts.values()];
     address = next;
   }
   return null;
