@@ -49,6 +49,7 @@ public static class DaemonHost
     public static async Task<int> RunAsync(string settingsPath, CancellationToken cancel = default)
     {
         var settings = NodeSettings.Load(settingsPath);
+        DamagedState.Review(settings.Resolve(settings.StateFolder));
         await using var app = Build(settings);
         var members = new MembershipStore(settings.Resolve(settings.StateFolder)).Load(out _);
         await app.Services.GetRequiredService<ClockCheck>().CompareAtStartAsync(members, cancel);

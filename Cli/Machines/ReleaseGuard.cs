@@ -9,6 +9,7 @@ using Connect.Node.Security;
 using Connect.Node.Settings;
 using Connect.Node.Tables;
 using Connect.RingDaemon.Api;
+using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Gossip;
 using Connect.RingDaemon.Membership;
 
@@ -37,6 +38,7 @@ internal static class ReleaseGuard
         if (!InstalledNode.Exists)
             return;
         var node = NodeSettings.Load(Installation.SettingsFile);
+        DamagedState.Review(Installation.StateFolder);
         Require(node, [], await MembersAsync(node, cancel));
     }
 

@@ -17,7 +17,7 @@ public sealed class StateFile<T> : IStateFile<T>
 
     /// <param name="folder">The state folder. It is created with the first write.</param>
     /// <param name="name">The name of the file.</param>
-    /// <exception cref="SettingsException">The file cannot be read.</exception>
+    /// <exception cref="SettingsException">The file cannot be read, and is not disposable.</exception>
     public StateFile(string folder, string name)
     {
         _path = Path.Combine(folder, name);
@@ -25,13 +25,9 @@ public sealed class StateFile<T> : IStateFile<T>
         {
             Current = File.Exists(_path) ? JsonSerializer.Deserialize<T>(File.ReadAllText(_path), Json) : null;
         }
-        catch (JsonException e)
+        catch (JsonException)
         {
-            throw new SettingsException(
-                $"{_path} cannot be read ({e.Message}). The daemon needs this file. "
-                    + "Restore it, or delete it if you are sure that its content is not needed.",
-                e
-            );
+            DamagedState.Review(folder, name);
         }
     }
 
