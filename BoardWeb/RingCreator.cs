@@ -113,8 +113,9 @@ public static class RingCreator
         {
             try
             {
-                return await database.ReadAsync(c =>
-                    c.QueryFirstOrDefault<string>($"SELECT name FROM ring WHERE {ValidId.Is("id")} ORDER BY id LIMIT 1")
+                return await database.LongReads.RunAsync(
+                    c => c.QueryFirstOrDefault<string>($"SELECT name FROM ring WHERE {ValidId.Is("id")} ORDER BY id LIMIT 1"),
+                    BoardDatabase.LongDeadline
                 );
             }
             catch (DatabaseUnavailableException) when (Stopwatch.GetElapsedTime(began) < StartTimeout)
@@ -128,7 +129,7 @@ public static class RingCreator
     private static async Task WaitUntilWritableAsync(BoardDatabase database)
     {
         var began = Stopwatch.GetTimestamp();
-        while (await database.ReadAsync(c => c.ExecuteScalar<bool>("SELECT @@GLOBAL.read_only")))
+        while (await database.LongReads.RunAsync(c => c.ExecuteScalar<bool>("SELECT @@GLOBAL.read_only"), BoardDatabase.LongDeadline))
         {
             if (Stopwatch.GetElapsedTime(began) > StartTimeout)
                 throw new DatabaseUnavailableException(

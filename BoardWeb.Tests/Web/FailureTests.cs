@@ -163,6 +163,16 @@ public sealed class FailureTests(MariaDbStage ring)
         Assert.StartsWith("Created the ring", await created, StringComparison.Ordinal);
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task Creating_a_ring_waits_for_a_server_that_answers_later_than_a_page_may()
+    {
+        await using var server = await Server.StartAsync(Engine.MariaDB);
+        using var administrator = new Database(new("127.0.0.1", server.Port), new("tester", "Aa1_tester"), "connect", tls: false, 1, 60);
+        await administrator.RunAsync(c => c.Execute("SET GLOBAL init_connect = 'DO SLEEP(4)'"), TimeSpan.FromSeconds(60));
+        var settings = BoardNode.SettingsFor(server, "n1", server.Folder);
+        Assert.StartsWith("Created", await RingCreator.CreateAsync(settings, Path.Combine(server.Folder, "token")), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Creating_a_ring_twice_changes_nothing_and_another_ring_is_rejected()
     {

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Connect.Cli.Daemons;
 using Connect.Cli.Local;
 using Connect.Importers.Transfer;
 using Connect.Node;
@@ -15,33 +14,31 @@ internal sealed class DemoImport(string url, string token, string ring)
     /// <summary>The only channel of a new board.</summary>
     private const string FirstChannel = "general";
 
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
-
     /// <summary>Adds what is missing.</summary>
     /// <returns>The result of the import; null if the board has content of its own, which is left alone.</returns>
     /// <exception cref="DaemonUnreachableException">The board did not answer.</exception>
     /// <exception cref="LocalRingException">The board refused a part of the demonstration.</exception>
     public async Task<ImportReport?> RunAsync(DateTimeOffset now, CancellationToken cancel)
     {
-        var channels = (await ItemsAsync("/api/v1/channels", cancel)).ToDictionary(c => (string)c["slug"]!, c => (Guid)c["id"]!);
+        using var client = new BoardClient(url, token) { RetryFor = RingFounding.Patience };
+        var channels = (await ItemsAsync(client, "/api/v1/channels", cancel)).ToDictionary(c => (string)c["slug"]!, c => (Guid)c["id"]!);
         var content = DemoContent.Load();
         var start = DemoSource.StartOf(content, ring, channels);
-        if (start is null && !await IsNewAsync(channels, cancel))
+        if (start is null && !await IsNewAsync(client, channels, cancel))
             return null;
         // A later run reads the start from an id, which has whole milliseconds. Both runs must derive their ids from the same time.
         start ??= DateTimeOffset.FromUnixTimeMilliseconds(now.ToUnixTimeMilliseconds());
         var report = new ImportReport();
-        using var client = new BoardClient(url, token);
         await new ImportRun(client).RunAsync(new DemoSource(content, ring, start.Value, channels), report, send: true, cancel);
         return report.Bad == 0
             ? report
             : throw new LocalRingException($"The board refused {report.Bad} objects of the demonstration: {report.BadOnes[0].Why}");
     }
 
-    private async Task<bool> IsNewAsync(Dictionary<string, Guid> channels, CancellationToken cancel) =>
+    private static async Task<bool> IsNewAsync(BoardClient client, Dictionary<string, Guid> channels, CancellationToken cancel) =>
         channels.Keys.All(c => c == FirstChannel)
-        && (channels.Count == 0 || !(await ItemsAsync($"/api/v1/channels/{FirstChannel}/topics?limit=1", cancel)).Any());
+        && (channels.Count == 0 || !(await ItemsAsync(client, $"/api/v1/channels/{FirstChannel}/topics?limit=1", cancel)).Any());
 
-    private async Task<IEnumerable<JsonNode>> ItemsAsync(string path, CancellationToken cancel) =>
-        (await new DaemonClient(url, token).GetAsync(path, cancel, Deadline))["items"]!.AsArray().OfType<JsonNode>();
+    private static async Task<IEnumerable<JsonNode>> ItemsAsync(BoardClient client, string path, CancellationToken cancel) =>
+        (await client.FindAsync(path, cancel))?["items"]!.AsArray().OfType<JsonNode>() ?? [];
 }

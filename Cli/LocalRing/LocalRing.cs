@@ -51,7 +51,7 @@ public sealed record UpOptions(string Folder)
     public Func<IReadOnlyList<NodeSettings>, CancellationToken, Task>? Fill { get; init; }
 
     /// <summary>How long to wait until the ring is closed and the board answers.</summary>
-    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(120);
+    public TimeSpan Timeout { get; init; } = RingFounding.Patience;
 }
 
 /// <summary>The part of a node to kill.</summary>

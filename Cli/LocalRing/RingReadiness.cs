@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Connect.Cli.Daemons;
 using Connect.Node;
 using Connect.Node.Ring;
@@ -10,9 +11,10 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan StatusPause = TimeSpan.FromMilliseconds(150); // each check asks every member
+    private static readonly TimeSpan RemindEvery = TimeSpan.FromSeconds(30); // longer than a usual start
     private static readonly HttpClient Http = new(new SocketsHttpHandler { UseProxy = false }.WrapSocketErrors())
     {
-        Timeout = TimeSpan.FromSeconds(2),
+        Timeout = DaemonClient.Deadline,
     };
 
     /// <summary>
@@ -50,6 +52,7 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
     public async Task ClosedAsync(TimeSpan timeout, IRingProgress progress, CancellationToken cancel)
     {
         var refused = new HashSet<string>();
+        var reminded = Stopwatch.GetTimestamp();
         var last = "no daemon has answered yet";
         var done = await Eventually.TrueAsync(
             async c =>
@@ -64,6 +67,11 @@ internal sealed class RingReadiness(RingFolder folder, RingDescription ring)
                 if (await StatusAsync(ring.Nodes, c) is not { } status)
                     return false;
                 last = Missing(status);
+                if (last.Length > 0 && Stopwatch.GetElapsedTime(reminded) > RemindEvery)
+                {
+                    progress.Doing($"Still waiting: {last}");
+                    reminded = Stopwatch.GetTimestamp();
+                }
                 foreach (var node in Waiting(status))
                 {
                     // Continue to wait, because the daemon checks again every second and an operator can fix the problem.

@@ -3,7 +3,9 @@ using Connect.Cli.Local;
 using Connect.Cli.Targets;
 using Connect.Node.Security;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.Gossip;
+using Connect.RingDaemon.Replication;
 
 namespace Connect.Cli.Machines;
 
@@ -36,6 +38,8 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
         using var turn = TakeTurn(cancel: cancel);
         progress.Doing("Checking this machine");
         var current = InstalledNode.Exists ? NodeSettings.Load(Installation.SettingsFile) : null;
+        if (current is not null && !request.DryRun)
+            DamagedState.Review(Installation.StateFolder);
         if (inviter is not null && current is not null)
             RequireSameRing(inviter, current);
         var (plan, writeSecrets) = await PlanAsync(inviter, current, cancel);
@@ -193,9 +197,21 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
     private static async Task CreateRingAsync(MachineChanges changes, CancellationToken cancel)
     {
         string[] found = ["found", "--settings", Installation.SettingsFile, "--token-file", Installation.TokenFile];
-        await changes.DoAsync("Create the board", () => Services.RunAsync([Programs.Runtime, Programs.Find().Board, .. found], cancel));
+        await changes.DoAsync("Create the board", FoundAsync);
         // Otherwise the node would start a new board after it has lost its data.
         await MachineSettings.SetAsync(changes, "daemon", "founder", false);
+
+        async Task FoundAsync()
+        {
+            var before = await RestartsAsync();
+            string[] command = [Programs.Runtime, Programs.Find().Board, .. found];
+            if (await RingFounding.RunAsync(command, async () => await RestartsAsync() == before, cancel) is { } fault)
+                throw new ToolException($"'{string.Join(' ', command)}' failed:\n{fault}\n{Services.TryAgain}");
+        }
+
+        async Task<int> RestartsAsync() =>
+            await Services.RestartsAsync(Installation.DatabaseService, cancel)
+            + await Services.RestartsAsync(Installation.DaemonService, cancel);
     }
 
     private static void RequireSameRing(Inviter inviter, NodeSettings current)

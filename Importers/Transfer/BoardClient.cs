@@ -22,9 +22,6 @@ internal sealed class BoardClient(string url, string token) : IDisposable
     /// <summary>The longest time without data during a response. 60 s.</summary>
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(60);
 
-    /// <summary>How long a request is repeated. 2 minutes.</summary>
-    private static readonly TimeSpan RetryFor = TimeSpan.FromMinutes(2);
-
     private readonly HttpClient _http = new(
         new SocketsHttpHandler
         {
@@ -38,6 +35,9 @@ internal sealed class BoardClient(string url, string token) : IDisposable
     };
 
     private FileTerms? _fileStore;
+
+    /// <summary>How long a request is repeated.</summary>
+    public TimeSpan RetryFor { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>Sends a batch. Sending it twice is harmless.</summary>
     /// <exception cref="DaemonUnreachableException">The board was not available for two minutes.</exception>

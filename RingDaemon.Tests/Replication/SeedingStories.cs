@@ -125,6 +125,20 @@ public abstract class SeedingStories(TestServers servers, ITestOutputHelper outp
     protected TestServers Servers => servers;
 
     [Fact, Trait("Run", "all")]
+    public async Task A_copy_waits_for_a_slow_server_and_does_not_begin_again()
+    {
+        using var donor = await servers.StartAsync(engine);
+        using var newcomer = await servers.StartAsync(engine);
+        await donor.AdminAsync("INSERT INTO connect.ring VALUES (UNHEX('0190000000007000800000000000000A'), 1, 'test')");
+        using var seeding = Seeding.For(newcomer.Settings, newcomer.Accounts);
+        newcomer.Freeze();
+        var copy = seeding.SeedAsync(donor, donor.Accounts.Seed, Soon);
+        await Task.Delay(TimeSpan.FromSeconds(7));
+        newcomer.Thaw();
+        Assert.Equal(engine == Engine.MariaDB ? SeedOutcome.Done : SeedOutcome.RestartServer, (await copy).Outcome);
+    }
+
+    [Fact, Trait("Run", "all")]
     public async Task A_new_node_copies_a_busy_donor_without_missing_or_repeated_rows()
     {
         var donor = await servers.StartAsync(engine);

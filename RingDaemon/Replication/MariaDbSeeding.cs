@@ -21,7 +21,7 @@ public sealed class MariaDbSeeding(NodeSettings settings, Account daemon) : Seed
 
     /// <summary>MariaDB needs no restart, so this only reads the position.</summary>
     public override Task<GtidSet> AfterRestartAsync(CancellationToken cancel = default) =>
-        Own.RunAsync(connection => GtidSet.Parse(Engine.MariaDB, MariaDbDialect.ExecutedText(connection)), OwnServer.Deadline, cancel);
+        Own.RunAsync(connection => GtidSet.Parse(Engine.MariaDB, MariaDbDialect.ExecutedText(connection)), StepDeadline, cancel);
 
     private protected override GtidSet SettledPosition(DbConnection donor)
     {

@@ -20,7 +20,7 @@ public sealed class MySqlSeeding(NodeSettings settings, Account daemon) : Seedin
                 connection.Execute("RESET REPLICA ALL");
                 return GtidSet.Parse(Engine.MySQL, connection.ExecuteScalar<string>("SELECT @@GLOBAL.gtid_executed"));
             },
-            OwnServer.Deadline,
+            StepDeadline,
             cancel
         );
 

@@ -43,7 +43,14 @@ public sealed record DataOwner(Ownership Ownership, string? Ring, Guid? RingId, 
 /// <summary>Copies a member's data to a new node's own server.</summary>
 public abstract class Seeding : IDisposable
 {
+    /// <summary>For the steps before and after a copy. Checking an empty server takes two queries for each table, and an overloaded
+    /// machine is no faster at the next attempt.</summary>
+    private protected static readonly TimeSpan StepDeadline = TimeSpan.FromMinutes(2);
+
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
+
+    /// <summary>Shorter than <see cref="StepDeadline"/>, because another member can replace a frozen donor.</summary>
+    private static readonly TimeSpan DonorDeadline = TimeSpan.FromSeconds(30);
 
     private readonly string _cluster;
 
@@ -83,8 +90,8 @@ public abstract class Seeding : IDisposable
     /// <summary>A position of the donor whose rows are all visible to new connections.</summary>
     public async Task<GtidSet> SettledPositionAsync(ServerAddress donor, Account seed, CancellationToken cancel = default)
     {
-        using var source = new Database(donor, seed, schema: null, Tls, maxThreads: 1, driverSeconds: 10);
-        return await source.RunAsync(SettledPosition, Deadline, cancel);
+        using var source = new Database(donor, seed, schema: null, Tls, maxThreads: 1, (int)DonorDeadline.TotalSeconds);
+        return await source.RunAsync(SettledPosition, DonorDeadline, cancel);
     }
 
     /// <summary>After <see cref="SeedOutcome.RestartServer"/>: removes the donor's replication source and reads the position.</summary>
@@ -92,7 +99,7 @@ public abstract class Seeding : IDisposable
 
     /// <summary>Finds out to whom the own server's data belongs.</summary>
     public Task<DataOwner> DataOwnerAsync(CancellationToken cancel = default) =>
-        Own.RunAsync(connection => DataOwnerQuery.Read(connection, Schema, _cluster), Deadline, cancel);
+        Own.RunAsync(connection => DataOwnerQuery.Read(connection, Schema, _cluster), StepDeadline, cancel);
 
     /// <summary>Lists the data on the own server that does not belong to the board.</summary>
     public Task<ForeignData> ForeignDataAsync(CancellationToken cancel = default) =>

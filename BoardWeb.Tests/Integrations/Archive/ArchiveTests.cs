@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Api;
+using Connect.BoardWeb.Api.Health;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
@@ -152,7 +153,13 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
         var demo = new DemoImport(other.Node.Url, other.Token, "ring");
         // The last tick of a millisecond: ids cannot store it.
         var now = DateTimeOffset.FromUnixTimeMilliseconds(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()).AddTicks(-1);
-        Assert.True((await demo.RunAsync(now, default))!.Written > 0);
+        // The board answers 503 at first, as on an overloaded machine.
+        (other.Node.Daemon.Serving, other.Node.Daemon.OwnPhase) = (false, Node.Ring.NodePhase.Resyncing);
+        await Wait.UntilAsync(() => Task.FromResult(other.Node.Service<Readiness>().MayBeOutdated), "the board refuses requests");
+        var filling = demo.RunAsync(now, default);
+        await Task.WhenAny(filling, Task.Delay(TimeSpan.FromSeconds(1)));
+        (other.Node.Daemon.OwnPhase, other.Node.Daemon.Serving) = (Node.Ring.NodePhase.Serving, true);
+        Assert.True((await filling)!.Written > 0);
 
         using var http = other.Node.Client(other.Token);
         var content = DemoContent.Load();

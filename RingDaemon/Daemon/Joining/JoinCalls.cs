@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using Connect.Node.Security;
 using Connect.Node.Settings;
@@ -30,6 +31,11 @@ public sealed class JoinCalls(NodeSettings settings, IClusterKeys keys, HttpClie
     /// <summary>For one answer. A member that is alive answers within a second.</summary>
     private static readonly TimeSpan Answer = TimeSpan.FromSeconds(3);
 
+    /// <summary>For a member that was too slow before. A node without data cannot do without an answer.</summary>
+    private static readonly TimeSpan SlowAnswer = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<string, bool> _slow = new();
+
     // Different purposes, so that nobody can replay a captured request as an answer. Requests with a wrong time are accepted here, so that
     // Admission can tell the node that its clock is wrong.
     private readonly SealedPackets _questions = new(keys, settings.Cluster, "join", MaxBody, time) { Tolerance = UnlimitedTolerance };
@@ -56,7 +62,7 @@ public sealed class JoinCalls(NodeSettings settings, IClusterKeys keys, HttpClie
     public async Task<JoinCallResult> AskAsync(string member, JoinRequest request, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(Answer);
+        deadline.CancelAfter(request.HoldsRing is null && _slow.TryRemove(member, out _) ? SlowAnswer : Answer);
         try
         {
             using var content = new ByteArrayContent(_questions.Seal(JsonSerializer.SerializeToUtf8Bytes(request, Json)));
@@ -75,6 +81,7 @@ public sealed class JoinCalls(NodeSettings settings, IClusterKeys keys, HttpClie
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
+            _slow[member] = true;
             return new(TimedOut: true);
         }
         catch (Exception e) when (e is HttpRequestException or IOException or JsonException)
