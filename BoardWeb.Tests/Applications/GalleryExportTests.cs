@@ -26,7 +26,18 @@ public sealed class GalleryExportTests(MariaDbStage ring)
     {
         await using var from = await NewBoard.StartAsync(engine);
         using var admin = from.Node.Client(from.Token);
-        var token = await JsonAsync(admin.PostAsJsonAsync("/api/v1/tokens", new { account = "Ann", label = "test", unlimited = true }), 201);
+        var token = await JsonAsync(
+            admin.PostAsJsonAsync(
+                "/api/v1/tokens",
+                new
+                {
+                    account = "Ann",
+                    label = "test",
+                    unlimited = true,
+                }
+            ),
+            201
+        );
         using var ann = from.Node.Client((string)token["token"]!);
         var (own, anns) = (Photo(450), Photo());
         await UploadAsync(admin, "cat", own);
@@ -39,7 +50,9 @@ public sealed class GalleryExportTests(MariaDbStage ring)
         var picture = JsonNode.Parse((string)document["body"]!)!;
         picture["thumbnail"] = picture["original"]!.DeepClone();
         (document["id"], document["body"]) = (Guid.CreateVersion7(), picture.ToJsonString());
-        var answer = await JsonAsync(admin.PostAsync("/api/v1/import", new StringContent(document.ToJsonString(), null, "application/jsonl")));
+        var answer = await JsonAsync(
+            admin.PostAsync("/api/v1/import", new StringContent(document.ToJsonString(), null, "application/jsonl"))
+        );
         Assert.Contains("belongs to another file", answer["refused"]!.ToJsonString(), StringComparison.Ordinal);
 
         await using var to = await NewBoard.StartAsync();
@@ -54,11 +67,16 @@ public sealed class GalleryExportTests(MariaDbStage ring)
 
     private static async Task UploadAsync(HttpClient who, string key, byte[] bytes)
     {
-        using var form = new MultipartFormDataContent { { new StringContent(key), "key" }, { new ByteArrayContent(bytes), "file", "a.png" } };
+        using var form = new MultipartFormDataContent
+        {
+            { new StringContent(key), "key" },
+            { new ByteArrayContent(bytes), "file", "a.png" },
+        };
         await JsonAsync(who.PostAsync("/api/upload", form));
     }
 
-    private static async Task<List<string?>> PartsAsync(HttpClient who, string path) => PartsIn(await who.GetStringAsync($"/api/v1/{path}"));
+    private static async Task<List<string?>> PartsAsync(HttpClient who, string path) =>
+        PartsIn(await who.GetStringAsync($"/api/v1/{path}"));
 
     private static List<string?> PartsIn(string export) =>
         [.. export.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => (string?)JsonNode.Parse(line)!["bytes"])];

@@ -100,7 +100,12 @@ public sealed class WrongClockPostTests
         var (one, other) = (await stage.AddAsync("n1"), await stage.AddAsync("n2", error: 12 * Month));
         using var admin = one.Node.Client(stage.Token);
         using var wrong = other.Node.Client(stage.Token);
-        var wanted = new { account = "Ann", label = "test", unlimited = true };
+        var wanted = new
+        {
+            account = "Ann",
+            label = "test",
+            unlimited = true,
+        };
         using var ann = one.Node.Client((string)(await JsonAsync(admin.PostAsJsonAsync("/api/v1/tokens", wanted), 201))["token"]!);
         var (topic, opening) = await TopicAsync(ann);
         List<Guid> posts = [opening];
@@ -126,7 +131,9 @@ public sealed class WrongClockPostTests
 
         await one.Node.Service<SearchIndexer>().CatchUpAsync(default);
         var query = SearchQuery.Parse("quince").Query!;
-        var found = await one.Node.Service<BoardSearch>().FindAsync(query, SearchScope.Everything, posts[edge], 99, Identity.Guest, default);
+        var found = await one
+            .Node.Service<BoardSearch>()
+            .FindAsync(query, SearchScope.Everything, posts[edge], 99, Identity.Guest, default);
         Assert.Equal(posts[..edge], found.Hits.Select(hit => hit.Post.Id).Reverse());
 
         var (future, later) = (await DatedAsync((await TopicAsync(wrong)).Topic), (await TopicAsync(admin)).Topic);
@@ -151,7 +158,11 @@ public sealed class WrongClockPostTests
         async Task<List<JsonNode>> PagedAsync(string address, string? after = null)
         {
             var page = await JsonAsync(ann.GetAsync(after is null ? address : $"{address}&after={after}"));
-            return [.. page["items"]!.AsArray().OfType<JsonNode>(), .. (string?)page["next"] is { } next ? await PagedAsync(address, next) : []];
+            return
+            [
+                .. page["items"]!.AsArray().OfType<JsonNode>(),
+                .. (string?)page["next"] is { } next ? await PagedAsync(address, next) : [],
+            ];
         }
     }
 

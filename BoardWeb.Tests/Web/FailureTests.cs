@@ -170,7 +170,11 @@ public sealed class FailureTests(MariaDbStage ring)
         using var administrator = new Database(new("127.0.0.1", server.Port), new("tester", "Aa1_tester"), "connect", tls: false, 1, 60);
         await administrator.RunAsync(c => c.Execute("SET GLOBAL init_connect = 'DO SLEEP(4)'"), TimeSpan.FromSeconds(60));
         var settings = BoardNode.SettingsFor(server, "n1", server.Folder);
-        Assert.StartsWith("Created", await RingCreator.CreateAsync(settings, Path.Combine(server.Folder, "token")), StringComparison.Ordinal);
+        Assert.StartsWith(
+            "Created",
+            await RingCreator.CreateAsync(settings, Path.Combine(server.Folder, "token")),
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Connect.RingDaemon.Replication;
 
 namespace Connect.Cli.Local;
@@ -32,16 +31,6 @@ internal sealed class NodeProcesses(RingFolder folder, RingDescription ring, Ser
     /// each collection moves more cached posts, and delays a page noticeably.</summary>
     internal static readonly Dictionary<string, string> BoardEnvironment = new(SharedEnvironment) { [NewObjects] = "1000000" };
 
-    /// <summary>The exit code of <c>BoardWeb found</c> if the database server did not answer in time.</summary>
-    private const int ServerNotReady = 3;
-
-    /// <summary><c>BoardWeb found</c> waits up to 30 s for its server, 30 s for its daemon, and 60 s for each of two attempts to save the
-    /// ring.</summary>
-    private static readonly TimeSpan OneCreation = TimeSpan.FromMinutes(3);
-
-    private static readonly TimeSpan CreateTimeout = TimeSpan.FromSeconds(60),
-        FoundAgainAfter = TimeSpan.FromSeconds(2);
-
     /// <summary>Starts one part of a node, unless it runs.</summary>
     public ProcessHandle Start(RingNode node, NodePart part)
     {
@@ -61,7 +50,7 @@ internal sealed class NodeProcesses(RingFolder folder, RingDescription ring, Ser
         var own = Programs.OfNode(folder, node.Name) ?? programs;
         IReadOnlyList<string> command = part switch
         {
-            NodePart.Mysql => [binaries.Start(place.OptionFile).Executable, .. binaries.Start(place.OptionFile).Arguments],
+            NodePart.Mysql => ServerCommand(place),
             NodePart.Daemon => ["dotnet", own.Daemon, "--settings", place.SettingsFile],
             _ => ["dotnet", own.Board, "--settings", place.SettingsFile],
         };
@@ -80,25 +69,24 @@ internal sealed class NodeProcesses(RingFolder folder, RingDescription ring, Ser
         );
     }
 
-    /// <summary>
-    /// Creates the ring's keys, administrator and token. It is repeated if the database server does not answer in time on a busy machine,
-    /// which is harmless.
-    /// </summary>
+    /// <summary>Creates the ring's keys, administrator and token.</summary>
     public async Task CreateRingAsync(RingNode first, CancellationToken cancel)
     {
+        var place = folder.Node(first.Name);
         var environment = new Dictionary<string, string>(DaemonEnvironment) { [ProcessTable.Mark] = folder.Path };
-        for (var began = Stopwatch.GetTimestamp(); ; await Task.Delay(FoundAgainAfter, cancel))
-        {
-            var result = await Tool.RunAsync(
-                ["dotnet", programs.Board, "found", "--settings", folder.Node(first.Name).SettingsFile, "--token-file", folder.TokenFile],
-                OneCreation,
-                cancel,
-                environment
-            );
-            if (result.ExitCode == 0)
-                return;
-            if (result.ExitCode != ServerNotReady || Stopwatch.GetElapsedTime(began) > CreateTimeout)
-                throw new LocalRingException($"The ring could not be created on {first.Name}:\n{result.Output.Trim()}");
-        }
+        string[] found = ["dotnet", programs.Board, "found", "--settings", place.SettingsFile, "--token-file", folder.TokenFile];
+        NodePart[] needed = [NodePart.Mysql, NodePart.Daemon];
+        Task<bool> RunsAsync() => Task.FromResult(needed.All(part => place.Process(part).Running is not null));
+        if (await RingFounding.RunAsync(found, RunsAsync, cancel, environment) is { } fault)
+            throw new LocalRingException($"The ring could not be created on {first.Name}:\n{fault}");
+    }
+
+    /// <summary>The daemon of a release without the script does not know that it must let the binary logs expire.</summary>
+    private string[] ServerCommand(NodeFolder place)
+    {
+        var call = binaries.Start(place.OptionFile);
+        string[] server = [call.Executable, .. call.Arguments];
+        var hasScript = place.Release is null || File.Exists(Path.Combine(folder.Release(place.Release), "config/start-database"));
+        return hasScript ? ServerPrograms.OfNode(place.Data, server) : server;
     }
 }

@@ -47,6 +47,11 @@ internal static partial class ServerPrograms
         return wanted is null or Engine.MariaDB ? await InstalledMariaDbAsync(cancel) : null;
     }
 
+    /// <summary>The command that starts the server of a node. Its binary logs do not expire until its daemon allows that.</summary>
+    /// <param name="server">The server's own command.</param>
+    public static string[] OfNode(string dataFolder, params IEnumerable<string> server) =>
+        ["/bin/sh", Programs.Configuration("start-database"), dataFolder, .. server];
+
     /// <summary>The full path of a program; null if it is neither in PATH nor in a system folder.</summary>
     public static string? OnPath(string name) =>
         (Environment.GetEnvironmentVariable("PATH") ?? "")

@@ -79,7 +79,14 @@ internal sealed record NodeOnDisk(NodeSettings Settings, LocalRing? Ring)
     public async Task<RescueReport> RecoverAsync(IRingProgress progress, CancellationToken cancel)
     {
         using var rescue = await PrepareAsync(deleted: null, progress, cancel);
-        return await ReportAsync(rescue, rescue.FromLogsAsync(Data, isOurs: true, cancel));
+        return await ReportAsync(rescue, RunAsync());
+
+        async Task RunAsync()
+        {
+            await rescue.FromLogsAsync(Data, isOurs: true, cancel);
+            if (Loss is { } loss)
+                await rescue.VerifyAsync(loss, cancel);
+        }
     }
 
     private async Task<RowRescue> PrepareAsync(DeletedRowFilter? deleted, IRingProgress progress, CancellationToken cancel) =>

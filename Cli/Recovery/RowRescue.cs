@@ -21,6 +21,9 @@ internal sealed record RescueReport(string Node, long Rows, IReadOnlyList<string
 
     /// <summary>The number of rows that the node holds back, because they may have been deleted.</summary>
     public int Held { get; init; }
+
+    /// <summary>Rows from before a loss are known to be missing still.</summary>
+    internal bool LacksRows { get; init; }
 }
 
 /// <summary>Gives the ring the rows that it lacks and a data folder has. They are read through a temporary server, and inserted on a node
@@ -40,8 +43,9 @@ internal sealed class RowRescue(NodeSettings node, ServerBinaries binaries, Dele
     private readonly Database _ring = BoardServer.Of(node).Open();
     private readonly List<string> _notRead = [];
     private long _rows;
+    private bool _lacksRows;
 
-    public RescueReport Report => new(node.Name, _rows, [.. _notRead.Distinct()]) { Held = deleted?.Held ?? 0 };
+    public RescueReport Report => new(node.Name, _rows, [.. _notRead.Distinct()]) { Held = deleted?.Held ?? 0, LacksRows = _lacksRows };
 
     private TableRows RingRows => new(_ring, node);
 
@@ -90,6 +94,22 @@ internal sealed class RowRescue(NodeSettings node, ServerBinaries binaries, Dele
             if (!isOurs && !await SharesPostsAsync(server, cancel))
                 throw new BackupException("Nothing shows that the binary logs are this ring's, so no rows were taken from them.");
             await CopyAsync(server, cancel);
+        }
+    }
+
+    /// <summary>Reports the tables that still lack one of the <see cref="RowLoss.Samples"/>.</summary>
+    public async Task VerifyAsync(RowLoss loss, CancellationToken cancel)
+    {
+        foreach (var table in loss.Samples.GroupBy(sample => sample.Table, sample => sample.Id))
+        {
+            string[] ids = [.. table.Distinct()];
+            if ((await RingRows.KeysAsync(table.Key, ids, cancel)).Count == ids.Length)
+                continue;
+            _lacksRows = true;
+            _notRead.Add(
+                $"lost rows of {table.Key}: they are not in the binary logs of {node.Name}. "
+                    + "Use the logs of another node, or a backup (docs/runbook/rows-deleted.md)"
+            );
         }
     }
 

@@ -61,6 +61,8 @@ internal static class RecoverVerb
                 var reported = status.Problems.FirstOrDefault(p => p.Problem == ProblemKind.RowsLost.Name);
                 if (reported is not null && WhyLogsLackRows(node, report) is { } why)
                     report = report with { NotRead = [.. report.NotRead, $"the lost rows: {why}. Instead: {reported.Fix}"] };
+                if (report.LacksRows)
+                    await SettleAsync(ring, nodes.Where(n => n.Name == node.Name), new() { ["lacksLogs"] = true }, cancel);
                 if (report.NotRead.Count == 0)
                     await SettleAsync(ring, nodes, new() { ["accepted"] = false, ["foundNone"] = report.Rows == 0 }, cancel);
                 var advice = status.Healthy
@@ -77,7 +79,7 @@ internal static class RecoverVerb
     private static string? WhyLogsLackRows(NodeOnDisk node, RescueReport report) =>
         node.Loss switch
         {
-            { LacksLogs: true } => $"a resync or rebuild of {node.Name} has discarded the binary logs that had them",
+            { LacksLogs: true } => $"a resync, rebuild, purge or expiry on {node.Name} has discarded the binary logs that had them",
             null when report.Rows == 0 => $"{node.Name} has not noticed the loss, so its binary logs probably begin after it",
             _ => null,
         };

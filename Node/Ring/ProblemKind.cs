@@ -40,6 +40,8 @@ public sealed class ProblemKind
         RowsLost = Add("rows were lost", "rows-deleted"),
         RowsRecovered = Add("lost rows were recovered from the binary logs", "rows-deleted"),
         RowsNotInLogs = Add("the binary logs have no lost rows", "rows-deleted"),
+        MixedServers = Add("the database servers have different versions", "server-versions"),
+        OldSystemTables = Add("its system tables are not upgraded", "server-versions"),
         TablesDiffer = Add(TableDifferences.Problem, "tables-differ"),
         TableSwapped = Add("a table was replaced", "tables-differ"),
         WrongSetting = Add(RingProblem.WrongSetting, "wrong-setting"),

@@ -3,6 +3,8 @@ using System.Text;
 using Connect.Cli.Local;
 using Connect.Cli.Output;
 using Connect.Node.Ring;
+using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Ring;
 
 namespace Connect.RingDaemon.Tests.Cluster;
@@ -132,7 +134,7 @@ public abstract class WrongDataStories(TestRing ring)
         await ring.RunAsync("status", ExitCodes.Unhealthy);
 
         await RecoverAndAcceptAsync(); // the restart can have caused a resync, so status may name another node now
-        Assert.Equal(604_800, await ExpiryAsync());
+        await Eventually.IsTrueAsync(async () => await ExpiryAsync() == 604_800, () => "its logs do not expire");
     }
 
     [Fact, Trait("Run", "all")]
@@ -159,6 +161,65 @@ public abstract class WrongDataStories(TestRing ring)
         var refusal = await ring.RunAsync($"recover {first}", ExitCodes.Failed);
         Assert.Contains($"discarded the binary logs that had them. Instead: ./connect recover {other}", refusal, StringComparison.Ordinal);
         await RecoverAndAcceptAsync();
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Old_logs_with_lost_rows_survive_a_restart_and_recover_fails_where_they_were_purged()
+    {
+        await ring.BeginAsync();
+        var key = $"{Guid.CreateVersion7():N}".ToUpperInvariant();
+        await ring.Administrator("n1").ExecuteAsync($"DELETE FROM upload_end; INSERT INTO upload_end VALUES (0x{key}, 1, 0x{key})");
+        foreach (var node in ring.Names)
+            await Eventually.IsTrueAsync(() => Task.FromResult(Note<LogNote>(node, LogNote.File)?.Samples.Any(s => s.Id == key) == true));
+        await PurgeAsync("n2");
+        await ring.Administrator("n1").ExecuteAsync("TRUNCATE upload_end");
+        foreach (var node in ring.Names)
+            await Eventually.IsTrueAsync(() => Task.FromResult(Note<RowLoss>(node, RowLoss.File)?.Logs is not null));
+        await PurgeAsync("n3");
+        await Eventually.IsTrueAsync(() => Task.FromResult(Note<RowLoss>("n3", RowLoss.File)!.LacksLogs));
+        Assert.Contains("lost rows of upload_end", await ring.RunAsync("recover n2", ExitCodes.Failed), StringComparison.Ordinal);
+        Assert.Contains("recover n1", (await ring.FindingAsync(ProblemKind.RowsLost)).Fix, StringComparison.Ordinal);
+        Assert.True(Note<RowLoss>("n2", RowLoss.File)!.LacksLogs);
+
+        await ring.KillAsync("n1", Target.Mysql, Signal.Term);
+        foreach (var log in LogsOf("n1"))
+            File.SetLastWriteTimeUtc(log, DateTime.UtcNow.AddDays(-8));
+        await ring.StartAsync("n1");
+        await ring.RunAsync("recover n1");
+        Assert.Equal(1, await ring.Administrator("n1").ScalarAsync<int>($"SELECT COUNT(*) FROM upload_end WHERE id = 0x{key}"));
+        await ring.RunAsync("recover --accept");
+        await ring.UntilAsync(s => s.Healthy, "no problem is left");
+
+        T? Note<T>(string node, string file)
+            where T : class => new StateFile<T>(ring.Local.Folder.Node(node).State, file).Current;
+
+        string[] LogsOf(string node) => Directory.GetFiles(ring.Local.Folder.Node(node).Data, "binlog.0*");
+
+        async Task PurgeAsync(string node)
+        {
+            await ring.Administrator(node).ExecuteAsync("FLUSH LOCAL BINARY LOGS");
+            await Eventually.IsTrueAsync(async () =>
+            {
+                await ring.Administrator(node).ExecuteAsync($"PURGE BINARY LOGS TO '{Path.GetFileName(LogsOf(node).Max())}'");
+                return LogsOf(node).Length == 1;
+            });
+        }
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task A_node_whose_state_files_were_emptied_starts_after_the_one_command_that_it_names()
+    {
+        await ring.BeginAsync();
+        await ring.KillAsync("n3");
+        foreach (var file in Directory.GetFiles(ring.Local.Folder.Node("n3").State))
+            await File.WriteAllTextAsync(file, "", Cancel);
+        var refusal = await Assert.ThrowsAsync<LocalRingException>(() =>
+            ring.Local.StartAsync("n3", SilentProgress.Instance, TimeSpan.FromMinutes(2), Cancel)
+        );
+        var command = refusal.Message[refusal.Message.LastIndexOf("(cd ", StringComparison.Ordinal)..];
+        Assert.Equal(0, (await Tool.RunAsync(["sh", "-c", command], TimeSpan.FromMinutes(2), Cancel)).ExitCode);
+        await ring.StartAsync("n3");
+        await ring.WholeAsync();
     }
 
     [Fact, Trait("Run", "all")]

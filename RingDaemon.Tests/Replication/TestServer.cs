@@ -54,6 +54,9 @@ public sealed partial class TestServer : IDisposable
     /// <summary>The next start uses the init file of a machine.</summary>
     public bool NeedsCertificates { get; set; }
 
+    /// <summary>The next start is that of a node: with an upgrade of old system tables, and without an expiry of logs.</summary>
+    public bool StartsAsNode { get; set; }
+
     /// <summary>The server as the daemon uses it, with short deadlines.</summary>
     public OwnServer Own { get; }
 
@@ -92,9 +95,9 @@ public sealed partial class TestServer : IDisposable
         };
         OptionFile.Write(plan, $"{_folder}/my.cnf");
         var call = _binaries.Start($"{_folder}/my.cnf");
-        var start = new ProcessStartInfo(call.Executable) { RedirectStandardError = true, RedirectStandardOutput = true };
-        foreach (var argument in call.Arguments)
-            start.ArgumentList.Add(argument);
+        string[] own = [call.Executable, .. call.Arguments];
+        var command = StartsAsNode ? Connect.Cli.Local.ServerPrograms.OfNode(DataFolder, own) : own;
+        var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardError = true, RedirectStandardOutput = true };
         _process = Process.Start(start)!;
         _process.OutputDataReceived += (_, _) => { };
         _process.ErrorDataReceived += (_, _) => { };

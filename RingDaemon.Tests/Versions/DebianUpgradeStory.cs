@@ -138,7 +138,8 @@ public sealed class DebianUpgradeStory(ITestOutputHelper output) : MachineStory(
         await machine.KillAsync();
         await machine.BootAsync();
         await UntilAsync(async () => (await machine.TryAsync($"{Sql} 'DO 0'")).ExitCode == 0);
-        await machine.RunAsync($"mariadb-upgrade --no-defaults --socket={Socket}");
+        var noted = await machine.RunAsync($"cat {Path.GetDirectoryName(Socket)}/mariadb_upgrade_info");
+        Assert.StartsWith("11.8", noted, StringComparison.Ordinal);
         Assert.Contains("version 3.0", await machine.RunAsync("haproxy -v"), StringComparison.Ordinal);
     }
 

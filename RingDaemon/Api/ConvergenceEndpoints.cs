@@ -41,9 +41,12 @@ internal static class ConvergenceEndpoints
             check.CompareSoon();
             return new object();
         });
-        v1.MapPost("/repair/loss", async (LostRows lost, LossRequest request, CancellationToken cancel) =>
+        v1.MapPost("/repair/loss", (LostRows lost, LossRequest request) =>
         {
-            await lost.SettleAsync(request.Accepted, request.FoundNone, cancel);
+            if (request.LacksLogs)
+                lost.LogsDiscarded();
+            else
+                lost.Settle(request.Accepted, request.FoundNone);
             return new object();
         });
         v1.MapPost("/repair/trust", TrustAsync);
@@ -174,7 +177,7 @@ internal static class ConvergenceEndpoints
 
     internal sealed record ReplaceRequest(string Trusted, ReplacedRow[]? Rows);
 
-    internal sealed record LossRequest(bool Accepted, bool FoundNone = false);
+    internal sealed record LossRequest(bool Accepted, bool FoundNone = false, bool LacksLogs = false);
 
     /// <param name="Lacking">The name of the member that asks because it lacks the rows. Earlier releases do not send it.</param>
     internal sealed record RowsRequest(string Table, string[]? Keys, string? Lacking = null);

@@ -133,11 +133,13 @@ internal static class NodeCheckServices
             .AddSingleton<INodeCheck>(p => ActivatorUtilities.CreateInstance<BinaryLogCheck>(p, server))
             .AddSingleton<INodeCheck>(p => new LogExpiryCheck(
                 server,
-                new(new StateFile<PausedExpiry>(settings.Resolve(settings.StateFolder), PausedExpiry.File)),
+                settings,
                 p.GetRequiredService<LostRows>(),
                 p.GetRequiredService<IAudit>(),
-                settings.Clock
+                () => p.GetRequiredService<OwnServerWatch>() is { FaultBesidesTables: null, Identity: not null, Data.Damage: null },
+                p.GetRequiredService<OwnServerWatch>().ReadLogsAgain
             ))
+            .AddSingleton<INodeCheck>(p => new ServerVersionCheck(settings, () => p.GetRequiredService<IMembership>().Current))
             .AddSingleton<INodeCheck>(p => ActivatorUtilities.CreateInstance<LagCheck>(p, server));
     }
 

@@ -46,8 +46,7 @@ public sealed class OwnDataCheck(
         // The nodes that create a ring join before it has an id.
         if (ring.Current is null && join.HasJoined && data.Rings is [var id])
             ring.Write(new(id));
-        if (lost.Current is not null)
-            await lost.KeepLogsAsync(cancel);
+        await lost.CheckLogsAsync(cancel);
         return CheckResult.Passed;
     }
 

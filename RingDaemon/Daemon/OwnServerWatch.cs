@@ -55,6 +55,9 @@ public sealed class OwnServerWatch(IReplicationServer server, DatabaseSettings s
     /// <summary>Its purged transactions, and how long it keeps logs; null while that is unknown.</summary>
     public OwnLogs? Logs { get; private set; }
 
+    /// <summary>Makes the next check renew <see cref="Logs"/>.</summary>
+    public void ReadLogsAgain() => Volatile.Write(ref _logsReadAt, 0);
+
     /// <summary>The end of its binary log at the last check; null if that check did not read it.</summary>
     public LogEnd? LogEnd { get; private set; }
 

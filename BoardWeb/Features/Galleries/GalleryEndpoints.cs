@@ -142,7 +142,8 @@ internal static class GalleryEndpoints
         if (picture is null)
             return Failure(404, "There is no picture with this key.");
         // An import merges the earlier administrator without a proof. What it has brought is no secret from those who import.
-        var owner = picture.File.Origin == ImportedRow.Origin && context.User.May(Right.Import) ? picture.File.OwnerId : picture.File.AuthorId;
+        var owner =
+            picture.File.Origin == ImportedRow.Origin && context.User.May(Right.Import) ? picture.File.OwnerId : picture.File.AuthorId;
         var original = Identity.AccountOf(context.User) == owner ? picture.Entry.Original : null;
         // The writer is created with the first part, so that an earlier error can still be the answer.
         Utf8JsonWriter? json = null;

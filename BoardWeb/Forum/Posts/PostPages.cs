@@ -109,7 +109,9 @@ public sealed class PostPages
         if (ofTopic <= kept.Since || kept.End is not { } end)
             return ofTopic;
         // A reply from a clock that is behind can belong on the page.
-        return _directory.AddedSince(topic, kept.Since) is { Count: <= MaxReplies } added && added.TrueForAll(post => _dates.PlaceOf(post.Id, topic) > end)
+        return
+            _directory.AddedSince(topic, kept.Since) is { Count: <= MaxReplies } added
+            && added.TrueForAll(post => _dates.PlaceOf(post.Id, topic) > end)
             ? kept.Page.Posts.Max(post => _versions.Of(post.Id, _attached))
             : ofTopic;
     }

@@ -53,7 +53,13 @@ public sealed class PostPositions(Guid[] places, Dictionary<Guid, Guid>? dated =
 /// Counts the posts of long topics. After a reply, only the end of the topic is read again. Duplicates from repeated requests are rare,
 /// and are counted, because finding them takes too long.
 /// </summary>
-public sealed class PostPositionReader(BoardDatabase database, TopicDirectory directory, Versions versions, RowDates dates, TimeProvider time)
+public sealed class PostPositionReader(
+    BoardDatabase database,
+    TopicDirectory directory,
+    Versions versions,
+    RowDates dates,
+    TimeProvider time
+)
 {
     /// <summary>The maximum number of posts in a topic with numbers. Longer topics have only links to other pages.</summary>
     public const int MaxPosts = 50_000;

@@ -227,7 +227,14 @@ public sealed class TopicTable
     /// <summary>The topics of a channel that are not pinned, the newest topic first.</summary>
     /// <param name="before">The last topic on the previous page; null for the first page.</param>
     /// <param name="dates">Null for the order of the ids.</param>
-    public List<TopicPlace> Newest(Guid channel, Viewer viewer, Guid? before, int limit, bool withSubchannels = false, RowDates? dates = null)
+    public List<TopicPlace> Newest(
+        Guid channel,
+        Viewer viewer,
+        Guid? before,
+        int limit,
+        bool withSubchannels = false,
+        RowDates? dates = null
+    )
     {
         var (end, horizon) = (DateOf(before ?? Guid.AllBitsSet), dates is { Any: true } ? dates.Horizon : Guid.AllBitsSet);
         var order = Comparer<TopicPlace>.Create((a, b) => DateOf(b.Topic).CompareTo(DateOf(a.Topic)));

@@ -48,7 +48,11 @@ public sealed class ExportedContents(BoardDatabase database, ChangeFeed feed, Fi
     }
 
     /// <summary>The pages of a file's contents. Null stands for the rest of a content that its store lacks.</summary>
-    public async IAsyncEnumerable<List<NewRow>?> PagesAsync(Guid file, List<(Guid Id, long Size)> contents, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<List<NewRow>?> PagesAsync(
+        Guid file,
+        List<(Guid Id, long Size)> contents,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
         foreach (var (content, size) in contents)
         {

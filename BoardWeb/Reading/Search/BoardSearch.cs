@@ -205,7 +205,17 @@ public sealed class BoardSearch(
             return await index.FindAsync(query, scope, before, limit, cancel);
         var (horizon, end) = (dates.Horizon, dates.Of(before ?? Guid.AllBitsSet));
         var onTime = await index.FindAsync(query, scope, end < horizon ? end : horizon, limit, cancel);
-        var ahead = await index.FindAsync(query, scope with { From = Uuid7.TimeOf(horizon), Until = null }, null, RowDates.MaxAhead, cancel);
+        var ahead = await index.FindAsync(
+            query,
+            scope with
+            {
+                From = Uuid7.TimeOf(horizon),
+                Until = null,
+            },
+            null,
+            RowDates.MaxAhead,
+            cancel
+        );
         return [.. ahead.Where(id => IsWanted(dates.Of(id))).Union(onTime).OrderByDescending(dates.Of).Take(limit)];
 
         bool IsWanted(Guid date) => date < end && !(Uuid7.TimeOf(date) < scope.From || Uuid7.TimeOf(date) >= scope.Until);

@@ -163,7 +163,11 @@ internal sealed class ProgramKeeper(string unit, TextWriter output)
         var haproxy = ServerPrograms.OnPath("haproxy") ?? "haproxy";
         string[] command = unit switch
         {
-            Installation.DatabaseService => [MachineDatabase.Executable, $"--defaults-file={MachineDatabase.Options}"],
+            Installation.DatabaseService => ServerPrograms.OfNode(
+                Installation.DataFolder,
+                MachineDatabase.Executable,
+                $"--defaults-file={MachineDatabase.Options}"
+            ),
             Installation.BalancerService => [haproxy, "-W", "-db", "-f", MachineBalancer.Configuration],
             Installation.DaemonService => [Programs.Runtime, Programs.Find().Daemon, "--settings", Installation.SettingsFile],
             _ => [Programs.Runtime, Programs.Find().Board, "--settings", Installation.SettingsFile],

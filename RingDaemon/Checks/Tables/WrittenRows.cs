@@ -60,7 +60,7 @@ public sealed class WrittenRows(TableRows rows, OwnServerWatch own, DataWatch da
             return;
         var known = lost.Current is { IsRecovered: false } loss ? loss.Tables : [];
         if (missing.Select(row => row.Table).Except(known).ToArray() is [_, ..] tables)
-            lost.Add(tables);
+            log.ReportLoss(tables);
         lock (_gate)
             _latest = new(_latest.Where(row => !missing.Contains(new(row.Table, row.Id))));
     }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using Connect.Node.Database;
+using Connect.Node.Settings;
 using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Replication;
 using Connect.RingDaemon.Replication.Logs;
@@ -27,6 +28,9 @@ public sealed record LogNote(
 {
     /// <summary>The name of the file in the state folder.</summary>
     public const string File = "log.json";
+
+    /// <summary>For <see cref="RowLoss.Samples"/>.</summary>
+    public IReadOnlyList<RowSample> Samples { get; init; } = [];
 }
 
 /// <summary>
@@ -76,13 +80,20 @@ public sealed class LogWatch(
     public void NeedsResync(string why, IEnumerable<string> emptied, DamageKind kind = DamageKind.ChangedByHand) =>
         Change(known => known with { Harm = known.Harm ?? new(kind, why), Emptied = [.. known.Emptied.Union(emptied)] });
 
+    /// <summary>These tables have lost rows that no other node has.</summary>
+    public void ReportLoss(IReadOnlyCollection<string> tables)
+    {
+        lost.Add(tables, note.Current?.Samples.Where(sample => tables.Contains(sample.Table)) ?? []);
+        ForgetSamples(tables);
+    }
+
     /// <summary>Starts again after a resync or seeding.</summary>
     /// <param name="hadDonor">False if no other node could give this one its rows.</param>
     public void Restart(bool hadDonor)
     {
         _restartedAt = time.GetTimestamp();
         if (!hadDonor && note.Current?.Emptied is { Count: > 0 } emptied)
-            lost.Add(emptied);
+            ReportLoss(emptied);
         // A resync keeps the log only after changes by hand, and only if there is no donor.
         if (hadDonor || note.Current?.Harm is not { Kind: DamageKind.ChangedByHand })
             lost.LogsDiscarded();
@@ -122,6 +133,8 @@ public sealed class LogWatch(
         );
         if (part.IsAtEnd && (withTables || from is null || isInMaintenance()))
             FindEmptied(connection, server);
+        var all = part.IsAtEnd && (withTables || from is null);
+        TakeSamples(connection, server.Engine, all ? TablesOf(server) : [.. part.Changes.Select(c => c.Table).Distinct()], part);
         return part.IsAtEnd;
     }
 
@@ -138,8 +151,9 @@ public sealed class LogWatch(
                     + "Its binary log would do the same on all nodes",
                 Emptied(held: true)
             );
+        ForgetSamples(isHeld[false].Where(c => c.Effect == LogEffect.Deleted).Select(c => c.Table));
         if (Emptied(held: false) is { Length: > 0 } everywhere)
-            lost.Add(everywhere);
+            ReportLoss(everywhere);
         foreach (var change in isHeld[false].Where(c => c.Effect == LogEffect.Deleted))
             _deletedAt[change.Table] = time.GetTimestamp();
         version.Raise();
@@ -150,7 +164,7 @@ public sealed class LogWatch(
     private void FindEmptied(DbConnection connection, ServerIdentity server)
     {
         // A server without the row of its ring does not join.
-        string[] tables = [.. BoardSchema.Tables.Intersect(ExpectedTables.NamesAfter(server.SchemaStep)).Except(["ring"])];
+        string[] tables = [.. TablesOf(server).Except(["ring"])];
         var queries = tables.Select(table => $"SELECT '{table}', HEX(MAX(id)) FROM `{table}`");
         try
         {
@@ -167,6 +181,27 @@ public sealed class LogWatch(
             // Other checks report a missing or corrupt table.
         }
     }
+
+    private static string[] TablesOf(ServerIdentity server) =>
+        [.. BoardSchema.Tables.Intersect(ExpectedTables.NamesAfter(server.SchemaStep))];
+
+    private void TakeSamples(DbConnection connection, Engine engine, string[] tables, LogPart part)
+    {
+        if (tables.Length == 0)
+            return;
+        try
+        {
+            var found = RowSamples.Read(connection, engine, tables, part.Next.File);
+            Change(known => known with { Samples = RowSamples.Merge(known.Samples, found, part.Files) }, save: false);
+        }
+        catch (DbException e) when (Database.ErrorNumber(e) > 0)
+        {
+            // Other checks report a missing, locked or corrupt table.
+        }
+    }
+
+    private void ForgetSamples(IEnumerable<string> tables) =>
+        Change(known => known with { Samples = [.. known.Samples.Where(sample => !tables.Contains(sample.Table))] });
 
     private void Change(Func<LogNote, LogNote> change, bool save = true) =>
         note.Change(known => known is null ? null : change(known), save);

@@ -13,7 +13,11 @@ public sealed record LogPlace(string File, long Bytes);
 /// <param name="IsAtEnd">Everything was read that the log had at the start of the call.</param>
 /// <param name="Continues">The log still has the place from which it was to be read. An old copy of the data folder does not.</param>
 /// <param name="HasAllFiles">There was no sign that a file of the log is missing.</param>
-public sealed record LogPart(IReadOnlySet<LogChange> Changes, LogPlace Next, bool IsAtEnd, bool Continues, bool HasAllFiles);
+public sealed record LogPart(IReadOnlySet<LogChange> Changes, LogPlace Next, bool IsAtEnd, bool Continues, bool HasAllFiles)
+{
+    /// <summary>The names of all logs that the server lists.</summary>
+    public IReadOnlySet<string> Files { get; init; } = new HashSet<string>();
+}
 
 /// <summary>Reads which of the board's tables the events of the own binary log change, and how. The server sends no rows for it.</summary>
 public sealed class LogReader(string schema)
@@ -32,11 +36,12 @@ public sealed class LogReader(string schema)
         var at = from is null ? -1 : ends.FindIndex(end => Number(end) > Number(from) || (end.File == from.File && end.Bytes > from.Bytes));
         var continues = ends.Exists(end => end.File == from?.File && end.Bytes >= from.Bytes);
         var hasAllFiles = ends.Where(end => end.Bytes > 0).DistinctBy(end => end.File).Count() == ends.Count;
+        var files = ends.Select(end => end.File).ToHashSet();
         if (at < 0)
-            return new(changes, ends[^1], IsAtEnd: true, continues, hasAllFiles);
+            return new(changes, ends[^1], IsAtEnd: true, continues, hasAllFiles) { Files = files };
         var read = ReadEvents(connection, ends[at].File == from!.File ? from.Bytes : 0, ends[at], changes);
         var next = read ?? ends[at];
-        return new(changes, next, next == ends[^1], continues, hasAllFiles && read is not null);
+        return new(changes, next, next == ends[^1], continues, hasAllFiles && read is not null) { Files = files };
     }
 
     private static long Number(LogPlace place) => long.Parse(Path.GetExtension(place.File)[1..], CultureInfo.InvariantCulture);
