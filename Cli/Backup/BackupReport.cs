@@ -52,6 +52,9 @@ internal sealed record BackupReport(
     /// <summary>What <c>--binary-logs</c> added; null without this option.</summary>
     public ReplayResult? FromLogs { get; init; }
 
+    /// <summary>What the continuous backup added; null if there is none, or if one file was named.</summary>
+    public ChainResult? FromPieces { get; init; }
+
     public static BackupReport Of(BackupFile backup) => Of(backup.Header, backup.Name, backup.Bytes);
 
     public static BackupReport Of(BackupHeader header, string file, long bytes) =>

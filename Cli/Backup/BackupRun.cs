@@ -20,17 +20,24 @@ internal sealed class BackupRun(NodeSettings node, IBackupStore store, Passphras
     /// <summary>Also restores the backup into a temporary server.</summary>
     public bool Verify { get; init; }
 
+    /// <summary>The time of the ring, if it is known.</summary>
+    public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    /// <summary>Also writes its <see cref="Checkpoint"/> if the ring has no continuous backup yet.</summary>
+    public bool BeginsChain { get; init; }
+
     /// <summary>Reads the digests, but writes and deletes nothing.</summary>
     public async Task<BackupReport> DryRunAsync(CancellationToken cancel)
     {
-        var files = await store.ListAsync(cancel);
+        var earlier = await EarlierAsync(cancel);
         progress.Doing($"Reading the board of {node.Name}");
         var header = await BoardServer.Of(node).RunAsync(c => WithObjects(Snapshot(c, cancel), BucketContent.On(c), _ => true), cancel);
-        var name = BackupName.Of(header);
+        var name = BackupName.Of(header, earlier);
+        var expired = await PruningAsync(name, header, cancel) is { } pruning ? await pruning.ExpiredAsync(cancel) : [];
         return BackupReport.Of(header, store.Locate(name.Text), 0) with
         {
             DryRun = true,
-            Deleted = [.. Expired(name, files).Select(store.Locate)],
+            Deleted = [.. expired.Select(old => store.Locate(old.Text))],
         };
     }
 
@@ -38,23 +45,24 @@ internal sealed class BackupRun(NodeSettings node, IBackupStore store, Passphras
     public async Task<BackupReport> RunAsync(CancellationToken cancel)
     {
         progress.Doing($"Checking {store.Locate("")}");
-        await store.ListAsync(cancel);
+        var earlier = await EarlierAsync(cancel);
         var temporary = store.NewTemporaryFile();
         var objects = new ObjectBackup(node, store, rereads: Verify, progress);
-        await WriteAsync(temporary, objects, cancel);
+        var name = await WriteAsync(temporary, earlier, objects, cancel);
 
         progress.Doing("Reading it back");
         var backup = BackupFile.Open(temporary, temporary, passphrase, cancel);
-        var name = BackupName.Of(backup.Header);
+        var chain = await Chain.OpenAsync(store, name.Ring, passphrase, cancel);
+        if (BeginsChain || chain.AllRuns.Count > 0)
+            await chain.WriteIndexAsync(name, backup, cancel);
         progress.Doing($"Storing {store.Locate(name.Text)}");
         backup = backup with { Path = await store.PublishAsync(temporary, name.Text, cancel), Name = store.Locate(name.Text) };
         if (Verify)
             await VerifyAsync(backup, cancel);
         await RequireCompleteAsync(backup, cancel);
 
-        var expired = Expired(name, await store.ListAsync(cancel));
-        foreach (var old in expired)
-            await store.DeleteAsync(old, cancel);
+        var deleted = await PruningAsync(name, backup.Header, cancel) is { } pruning ? await pruning.RunAsync(cancel) : [];
+        var expired = deleted.ConvertAll(old => old.Text);
         var lists = new ObjectLists(store, backup.Header.RingId, progress);
         return BackupReport.Of(backup) with
         {
@@ -67,14 +75,15 @@ internal sealed class BackupRun(NodeSettings node, IBackupStore store, Passphras
     }
 
     /// <summary>Objects are copied after the snapshot has ended, because that can take hours.</summary>
-    private async Task WriteAsync(string path, ObjectBackup objects, CancellationToken cancel)
+    private async Task<BackupName> WriteAsync(string path, List<BackupName> earlier, ObjectBackup objects, CancellationToken cancel)
     {
         for (var attempt = 0; attempt < MaxSnapshots; attempt++)
         {
             progress.Doing($"Writing the board of {node.Name}");
             var (header, contents) = await BoardServer.Of(node).RunAsync(c => Write(c, path, objects, cancel), cancel);
-            if (await objects.TryCopyAsync(header, contents, cancel))
-                return;
+            var name = BackupName.Of(header, earlier);
+            if (await objects.TryCopyAsync(name, header, contents, cancel))
+                return name;
             File.Delete(path);
         }
         throw new BackupException($"No backup was taken, because files left the bucket during {MaxSnapshots} attempts. Try again later.");
@@ -99,7 +108,7 @@ internal sealed class BackupRun(NodeSettings node, IBackupStore store, Passphras
         };
 
     private BoardSnapshot Snapshot(DbConnection connection, CancellationToken cancel) =>
-        new(connection, node.Name, node.Database.Engine, ClusterKeys.Load(node.Resolve(node.KeyFile)), cancel);
+        new(connection, node.Name, node.Database.Engine, ClusterKeys.Load(node.Resolve(node.KeyFile)), Clock, cancel);
 
     private (BackupHeader, List<BucketContent>) Write(DbConnection connection, string path, ObjectBackup objects, CancellationToken cancel)
     {
@@ -130,6 +139,15 @@ internal sealed class BackupRun(NodeSettings node, IBackupStore store, Passphras
         }
     }
 
-    private List<string> Expired(BackupName name, IEnumerable<string> files) =>
-        Keep is { } keep ? [.. name.Expired(files, keep).Select(old => old.Text)] : [];
+    /// <summary>Also the backups that were deleted by hand, if their pieces are left.</summary>
+    private async Task<List<BackupName>> EarlierAsync(CancellationToken cancel)
+    {
+        var names = BackupName.In(await store.ListAsync(cancel));
+        foreach (var ring in await BackupStores.RingsAsync(store, cancel))
+            names.AddRange((await Run.AllAsync(store, ring, cancel)).Select(run => run.Full));
+        return names;
+    }
+
+    private async Task<ChainPruning?> PruningAsync(BackupName name, BackupHeader header, CancellationToken cancel) =>
+        Keep is { } keep ? new(await Chain.OpenAsync(store, name.Ring, passphrase, cancel), name, header, keep) : null;
 }

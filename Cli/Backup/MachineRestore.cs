@@ -55,6 +55,17 @@ internal sealed class MachineRestore(NodeSettings node, INodeServices services, 
         return node.Web.LinksBegin;
     }
 
+    /// <summary>The rings that this node has had. A new node can back up its empty board before the restore.</summary>
+    public Task<Guid[]> OwnRingsAsync(CancellationToken cancel) => AsSuperuser().RunAsync(RingsOf, cancel);
+
+    private Guid[] RingsOf(DbConnection connection) =>
+        [
+            .. DataOwnerQuery
+                .Rings(connection, node.Database.Schema)
+                .Select(ring => Uuid7.FromBytes(ring.Id))
+                .Union(Note().Current?.Replaced ?? []),
+        ];
+
     private RestoredBoard NewBoard(BackupFile backup)
     {
         var files = backup.Header.Objects is null ? null : ObjectBackup.SettingsOf(node);
@@ -90,10 +101,10 @@ internal sealed class MachineRestore(NodeSettings node, INodeServices services, 
     /// <summary>The table <c>ring</c> is first, so that the daemon refuses what an interruption leaves.</summary>
     private void Empty(DbConnection connection, RestoreNote note)
     {
-        Note().Write(note);
+        Note().Write(note with { Replaced = RingsOf(connection) });
         // The daemon adopts the restored ring and its tables at its next start.
         foreach (
-            var file in new[] { OwnRing.File, LogNote.File, TableIds.File }
+            var file in new[] { OwnRing.File, LogNote.File, TableIds.File, "backup-target.json" }
                 .Select(name => Path.Combine(node.Resolve(node.StateFolder), name))
                 .Where(File.Exists)
         )
@@ -152,5 +163,9 @@ internal sealed class MachineRestore(NodeSettings node, INodeServices services, 
     /// <summary>An unfinished restore.</summary>
     /// <param name="RingId">The id that the ring has when all rows are written.</param>
     /// <param name="CreatedAt">The time of the backup.</param>
-    private sealed record RestoreNote(Guid RingId, DateTimeOffset CreatedAt);
+    private sealed record RestoreNote(Guid RingId, DateTimeOffset CreatedAt)
+    {
+        /// <summary>The rings that the node had before.</summary>
+        public Guid[]? Replaced { get; init; }
+    }
 }

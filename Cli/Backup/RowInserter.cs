@@ -15,6 +15,9 @@ internal sealed class RowInserter(DbConnection connection)
     private BackupTable? _table;
     private long _bytes;
 
+    /// <summary>A row whose id exists is left out. Unlike <c>IGNORE</c>, this hides no other error.</summary>
+    public bool KeepsExisting { get; init; }
+
     /// <param name="row">The bytes of each column of the table, or null.</param>
     public void Add(BackupTable table, byte[]?[] row)
     {
@@ -33,6 +36,8 @@ internal sealed class RowInserter(DbConnection connection)
         var tuple = $"({string.Join(',', _table.Columns.Select(_ => '?'))})";
         using var insert = connection.CreateCommand();
         insert.CommandText = $"INSERT INTO `{_table.Name}` ({columns}) VALUES {string.Join(',', Enumerable.Repeat(tuple, _rows.Count))}";
+        if (KeepsExisting)
+            insert.CommandText += " ON DUPLICATE KEY UPDATE id = id";
         foreach (var value in _rows.SelectMany(row => row))
         {
             var parameter = insert.CreateParameter();

@@ -2,6 +2,8 @@ using System.CommandLine;
 using Connect.Cli.Backup;
 using Connect.Cli.Local;
 using Connect.Cli.Output;
+using Connect.Node;
+using Connect.Node.Ring;
 using Connect.Node.Settings;
 
 namespace Connect.Cli.Verbs;
@@ -16,7 +18,11 @@ internal static class BackupVerb
             Description = $"A folder, or s3://bucket/prefix. Without it, target and options come from {BackupOptions.EnvironmentOption}.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var keep = new Option<int?>("--keep") { Description = "Then delete all but the N newest backups of this ring", HelpName = "N" };
+        var keep = new Option<int?>("--keep")
+        {
+            Description = "Then delete all but the N newest full backups of this ring, and their pieces",
+            HelpName = "N",
+        };
         var verify = new Option<bool>("--verify") { Description = "Also restore it into a temporary server and compare the digests" };
         var force = new Option<bool>("--force") { Description = "Do not ask the daemon whether the node has the current data" };
         var maxAge = new Option<int?>("--max-age")
@@ -24,6 +30,10 @@ internal static class BackupVerb
             Description = "For scheduled backups: status warns if this one fails, or if no other one follows within HOURS",
             HelpName = "HOURS",
         };
+        var list = new Option<bool>("--list") { Description = "Only show each ring in TARGET, and the times that can be restored" };
+        var continuous = new Option<bool>("--continuous") { Description = "Keep running, and send new rows and files within seconds" };
+        // For measurements, which need many pieces.
+        var interval = new Option<double>("--interval") { Hidden = true, DefaultValueFactory = _ => ContinuousBackup.Every.TotalSeconds };
         foreach (var number in (Option<int?>[])[keep, maxAge])
         {
             number.Validators.Add(result =>
@@ -39,18 +49,46 @@ internal static class BackupVerb
             verify,
             force,
             maxAge,
+            list,
+            continuous,
+            interval,
         };
         var options = new BackupOptions(command);
         Examples.Add(
             command,
             ("./connect backup backups --passphrase-file secret", "write a new file into the folder backups"),
-            ("./connect backup s3://bucket/board --verify --keep 14", "prove that it can be restored, and keep 14 backups")
+            ("./connect backup s3://bucket/board --verify --keep 14", "prove that it can be restored, and keep 14 backups"),
+            ("./connect backup s3://bucket/board --list", "show the times that can be restored")
         );
         command.SetAction(
             async (parse, cancel) =>
             {
                 var messages = parse.InvocationConfiguration.Error;
+                Option[] modes = [list, continuous, keep, verify, force, maxAge];
+                var given = Array.FindAll(modes, option => parse.GetResult(option) is { Implicit: false });
+                if ((parse.GetValue(list) || parse.GetValue(continuous)) && given is [var one, var other, ..])
+                    throw new UsageException($"{one.Name} and {other.Name} cannot be used together. Run two commands.");
+                if (parse.GetValue(list))
+                    return await ListAsync(parse, options.ReadPassphrase(parse), Place(), cancel);
                 var machine = options.Machine(parse);
+                if (parse.GetValue(continuous))
+                {
+                    if (options.DryRun(parse))
+                        throw new UsageException("--continuous has no dry run. Leave out one of the two options.");
+                    if (parse.GetValue(interval) is not (> 0 and <= 10 and var seconds))
+                        throw new UsageException("--interval must be more than 0, and at most 10 seconds.");
+                    var passphrase = options.ReadPassphrase(parse);
+                    await ContinuousBackup.RunAsync(
+                        Nodes()[0],
+                        Place(),
+                        passphrase,
+                        report: null,
+                        messages,
+                        TimeSpan.FromSeconds(seconds),
+                        cancel
+                    );
+                    return ExitCodes.Done;
+                }
                 if (parse.GetValue(target) is null)
                     return await (await ScheduledCommand.ParseAsync(parse, options)).InvokeAsync(parse.InvocationConfiguration, cancel);
                 var report =
@@ -59,6 +97,12 @@ internal static class BackupVerb
                         : await BackUpAsync();
                 options.Print(parse, report, Lines(report));
                 return ExitCodes.Done;
+
+                // Reading the passphrase has set the variables of the file.
+                string Place() =>
+                    (parse.GetValue(target) ?? Environment.GetEnvironmentVariable(EnvironmentFile.Target)) is { Length: > 0 } place
+                        ? place
+                        : throw new UsageException("TARGET is missing. Name a folder or s3://bucket/prefix.");
 
                 List<NodeSettings> Nodes() => machine is null ? NodesOf(options.Folder(parse)) : [machine];
 
@@ -72,8 +116,11 @@ internal static class BackupVerb
                         var node = parse.GetValue(force)
                             ? Nodes()[0]
                             : await BackupSource.ChooseAsync(Nodes(), Patience.Default, progress, cancel);
+                        var clock = new NodeView(node, TimeProvider.System);
+                        await clock.RefreshAsync(withLag: false, cancel);
                         var run = new BackupRun(node, store, passphrase, progress)
                         {
+                            Clock = clock,
                             Keep = parse.GetValue(keep),
                             Verify = parse.GetValue(verify),
                         };
@@ -83,6 +130,21 @@ internal static class BackupVerb
             }
         );
         return command;
+    }
+
+    private static async Task<int> ListAsync(ParseResult parse, Passphrase passphrase, string place, CancellationToken cancel)
+    {
+        using var store = BackupStores.Open(place, SilentProgress.Instance);
+        List<RingListing> rings = [];
+        foreach (var ring in await BackupStores.RingsAsync(store, cancel))
+            rings.Add(await RingListing.OfAsync(await Chain.OpenAsync(store, ring, passphrase, cancel), cancel));
+        var output = parse.InvocationConfiguration.Output;
+        var lines = rings.SelectMany(ring => ring.Describe()).DefaultIfEmpty($"{store.Locate("")} contains no backup.");
+        if (parse.GetValue<bool>("--json"))
+            Terminal.WriteJson(output, DaemonJson.Write(new { rings }));
+        else
+            await output.WriteLineAsync(string.Join('\n', lines));
+        return ExitCodes.Done;
     }
 
     private static List<NodeSettings> NodesOf(RingFolder folder) =>

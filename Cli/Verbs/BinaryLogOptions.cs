@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Connect.Cli.Backup;
+using Connect.Cli.Local;
 using Connect.Cli.Output;
 using Connect.Node;
 
@@ -10,7 +11,7 @@ namespace Connect.Cli.Verbs;
 internal sealed class BinaryLogOptions
 {
     /// <summary>A time must name its zone, because machines and operators often have different ones.</summary>
-    private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ss'Z'", "yyyy-MM-dd'T'HH:mm:sszzz"];
+    private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
 
     private readonly Option<string?> _folder = new("--binary-logs")
     {
@@ -22,26 +23,49 @@ internal sealed class BinaryLogOptions
         Description = "Only rows written before this time, like 2026-12-25T14:30:00Z (default: all)",
         HelpName = "TIME",
     };
-    private readonly Option<bool> _allowGaps = new("--allow-gaps") { Description = "Continue if transactions are missing in the logs" };
+    private readonly Option<bool> _allowGaps = new("--allow-gaps")
+    {
+        Description = "Continue if pieces, or transactions in the logs, are missing",
+    };
+    private readonly Option<bool> _drop = new(LaterRestrictions.DropOption)
+    {
+        Description = "With --until: also undo later bans, deletions, erasures and changed passwords, as after a vandal",
+    };
 
     /// <summary>Adds the options to a command.</summary>
     public BinaryLogOptions(Command command)
     {
-        foreach (var option in (Option[])[_folder, _until, _allowGaps])
+        foreach (var option in (Option[])[_folder, _until, _drop, _allowGaps])
             command.Options.Add(option);
     }
 
     /// <returns>Null if no binary logs are named.</returns>
     /// <exception cref="UsageException">An option is wrong.</exception>
-    public LogReplay? Read(ParseResult parse)
+    public LogReplay? Read(ParseResult parse, bool isFile)
     {
-        var (until, allowGaps) = (parse.GetValue(_until), parse.GetValue(_allowGaps));
+        var (until, allowGaps) = (Until(parse), parse.GetValue(_allowGaps));
+        if (parse.GetValue(_drop) && until is null)
+            throw new UsageException($"{LaterRestrictions.DropOption} needs a time. Name it with --until TIME.");
         if (parse.GetValue(_folder) is { } folder)
-            return new(folder) { Until = until is null ? null : TimeOf(until), AllowGaps = allowGaps };
-        if (until is not null || allowGaps)
-            throw new UsageException("--until and --allow-gaps need binary logs. Name their folder with --binary-logs DIR.");
+            return new(folder) { Until = until, AllowGaps = allowGaps };
+        if (isFile && (until is not null || allowGaps))
+            throw new UsageException(
+                "With one file, --until and --allow-gaps need binary logs. Name its folder instead, or add --binary-logs DIR."
+            );
         return null;
     }
+
+    public ChainRestore RestoreOf(ParseResult parse, Chain chain, IRingProgress progress) =>
+        new(chain, progress)
+        {
+            Until = Until(parse),
+            AllowGaps = parse.GetValue(_allowGaps),
+            DropLaterRestrictions = parse.GetValue(_drop),
+        };
+
+    public bool KeepsRestrictions(ParseResult parse) => Until(parse) is not null && !parse.GetValue(_drop);
+
+    private DateTimeOffset? Until(ParseResult parse) => parse.GetValue(_until) is { } text ? TimeOf(text) : null;
 
     private static DateTimeOffset TimeOf(string text) =>
         DateTimeOffset.TryParseExact(text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)

@@ -13,19 +13,23 @@ internal static class RestoreVerb
 {
     public static Command Create()
     {
-        var source = new Argument<string>("SOURCE") { Description = "A file, or a folder or s3://bucket/prefix for its newest backup" };
+        var source = new Argument<string>("SOURCE") { Description = "A file, or a folder or s3://bucket/prefix for its latest state" };
+        var ring = new Option<string?>("--ring") { Description = "The ring, if SOURCE has several (see backup --list)", HelpName = "ID" };
         var verifyOnly = new Option<bool>("--verify-only") { Description = "Only restore it into a temporary server and compare digests" };
         var forRun = new Option<bool>("--for-run") { Description = "Fill the empty folder in --data for connect run, and start nothing" };
         var (nodes, port) = (UpVerb.NodesOption(), UpVerb.PortOption());
         var engine = EngineOption.Create("Database server of a local ring: auto, mysql or mariadb (default: auto)");
+        var namespaces = new Option<bool>("--namespaces") { Description = "As for up", Hidden = true };
         var command = new Command("restore", "Restore a backup: as a new local ring, or on the first node of a new ring.")
         {
             source,
+            ring,
             verifyOnly,
             forRun,
             nodes,
             engine,
             port,
+            namespaces,
         };
         var options = new BackupOptions(command);
         var logOptions = new BinaryLogOptions(command);
@@ -34,6 +38,7 @@ internal static class RestoreVerb
             ("./connect restore backups --data /tmp/restored --passphrase-file secret", "start a local ring from the newest backup"),
             ("./connect restore s3://bucket/board", "as root on a new first node: replace its empty board"),
             ("./connect restore backups --data board --for-run", "then serve it with connect run --data board"),
+            ("./connect restore backups --until 2026-12-25T14:30:00Z", "go back to this time, but keep later bans and erasures"),
             ("./connect restore backups --binary-logs old/n1/data", "also restore what was written after the backup"),
             ("./connect restore backups --verify-only", "prove that the newest backup can be restored")
         );
@@ -50,18 +55,32 @@ internal static class RestoreVerb
                     throw new UsageException("--nodes, --engine and --port describe a local ring. Name its folder with --data DIR.");
                 if (fillsFolder && local is not (null, _, null))
                     throw new UsageException("--nodes and --port describe a local ring. Give the port to connect run afterwards.");
-                using var logs = logOptions.Read(parse);
                 var (place, name) = BackupStores.Split(parse.GetValue(source)!);
+                using var logs = logOptions.Read(parse, isFile: name is not null);
+                var wanted = RingOf(parse.GetValue(ring));
+                if (wanted is not null && name is not null)
+                    throw new UsageException("--ring chooses among the backups in a folder or bucket. Name that instead of one file.");
+                ChainResult? pieces = null;
                 var passphrase = options.ReadPassphrase(parse);
                 var (report, lines) = await ProgressDisplay.RunAsync(parse.InvocationConfiguration.Error, async shown =>
                 {
                     await using var progress = new RepeatedProgress(shown, TimeProvider.System);
                     using var store = BackupStores.Open(place, progress);
-                    name ??= await BackupStores.NewestAsync(store, cancel);
-                    progress.Doing($"Checking {store.Locate(name)}");
-                    var backup = BackupFile.Open(await store.FetchAsync(name, cancel), store.Locate(name), passphrase, cancel);
-                    backup = backup with { Store = store };
-                    await (ObjectCopies.Of(backup)?.RequireAllAsync(cancel) ?? Task.CompletedTask);
+                    if (name is null && machine is not null && !parse.GetValue(verifyOnly))
+                        wanted ??= await OtherRingAsync(store, new(machine, new NodeServices(), progress), cancel);
+                    using var chain =
+                        name is null && logs is null
+                            ? logOptions.RestoreOf(parse, await ChainAsync(store, wanted, passphrase, cancel), progress)
+                            : null;
+                    var backup = chain is null
+                        ? await OpenAsync(
+                            store,
+                            name ?? await BackupStores.NewestAsync(store, wanted, cancel),
+                            passphrase,
+                            progress,
+                            cancel
+                        )
+                        : await chain.OpenAsync(cancel);
                     IRestoreTarget target = machine switch
                     {
                         not null => new MachineRestore(machine, new NodeServices(), progress),
@@ -72,24 +91,62 @@ internal static class RestoreVerb
                                 Nodes = local.Nodes,
                                 Engine = local.Engine,
                                 Port = local.Port,
+                                Namespaces = parse.GetValue(namespaces),
                             },
                             progress
                         ),
                     };
                     if (!parse.GetValue(verifyOnly))
                         await target.CheckAsync(backup, cancel);
+                    if (chain is not null)
+                    {
+                        backup = await chain.CombineAsync(machine?.Database.Engine ?? local.Engine, cancel);
+                        pieces = chain.Result;
+                        // The pieces can bring files and server ids.
+                        if (pieces is { Rows: > 0 } && !parse.GetValue(verifyOnly))
+                            await target.CheckAsync(backup, cancel);
+                    }
                     if (logs is not null)
                         backup = await logs.ExtendAsync(backup, passphrase, progress, cancel);
                     if (parse.GetValue(verifyOnly))
                         return await VerifyAsync(backup, machine?.Database.Engine ?? local.Engine, progress, cancel);
                     return await RestoreAsync(backup, target, options.DryRun(parse), cancel);
                 });
-                report = report with { FromLogs = logs?.Result };
-                options.Print(parse, report, [lines[0], report.Describe(), .. logs?.Result?.Describe() ?? [], .. lines[1..]]);
+                report = report with { FromLogs = logs?.Result, FromPieces = pieces };
+                var added = logs?.Result?.Describe() ?? pieces?.Describe(logOptions.KeepsRestrictions(parse)) ?? [];
+                if (logs is not null && logOptions.KeepsRestrictions(parse))
+                    added = added.Append("With --binary-logs, later restrictions and erasures are not kept. Repeat them.");
+                options.Print(parse, report, [lines[0], report.Describe(), .. added, .. lines[1..]]);
                 return ExitCodes.Done;
             }
         );
         return command;
+    }
+
+    private static string? RingOf(string? text) => Guid.TryParse(text, out var id) ? BackupName.RingOf(id) : text?.ToLowerInvariant();
+
+    /// <summary>The only ring besides the node's own; null if there is none, or more.</summary>
+    private static async Task<string?> OtherRingAsync(IBackupStore store, MachineRestore node, CancellationToken cancel) =>
+        await BackupStores.RingsAsync(store, cancel) is { Count: > 1 } rings
+        && rings.Except((await node.OwnRingsAsync(cancel)).Select(BackupName.RingOf)).ToList() is [var only]
+            ? only
+            : null;
+
+    private static async Task<Chain> ChainAsync(IBackupStore store, string? ring, Passphrase passphrase, CancellationToken cancel) =>
+        await Chain.OpenAsync(store, await BackupStores.ChooseRingAsync(store, ring, cancel), passphrase, cancel);
+
+    private static async Task<BackupFile> OpenAsync(
+        IBackupStore store,
+        string name,
+        Passphrase passphrase,
+        RepeatedProgress progress,
+        CancellationToken cancel
+    )
+    {
+        progress.Doing($"Checking {store.Locate(name)}");
+        var backup = BackupFile.Open(await store.FetchAsync(name, cancel), store.Locate(name), passphrase, cancel) with { Store = store };
+        await (ObjectCopies.Of(backup)?.RequireAllAsync(cancel) ?? Task.CompletedTask);
+        return backup;
     }
 
     private static async Task<(BackupReport, string[])> VerifyAsync(

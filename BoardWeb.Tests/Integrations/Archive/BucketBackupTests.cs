@@ -77,6 +77,45 @@ public sealed class BucketBackupTests
         await Assert.ThrowsAsync<BackupException>(() => copies.RequireAllAsync(default));
     }
 
+    [Fact]
+    public async Task A_new_object_follows_its_piece_into_a_bucket_outlasts_pruning_and_is_missed_if_its_copy_is_lost()
+    {
+        await using var bucket = await TestBucket.StartAsync();
+        await using var board = await NewBoard.StartAsync();
+        board.Node.Settings.Files = bucket.Settings;
+        await board.SqlAsync(c => c.Execute(StepView));
+        await bucket.Client.PutBucketAsync("backups");
+        using var store = StoreOf(bucket, Path.Combine(board.Server.Folder, "backups"));
+        var (node, silent) = (ReaderOf(board, bucket), SilentProgress.Instance);
+        await using var sender = new ChainSender(node, store, Words, new(node, TimeProvider.System), _ => Task.CompletedTask, silent);
+        await sender.StepAsync(default);
+        var file = await AddAsync(board, 70_000);
+        await Wait.UntilAsync(IsCopiedAsync, "a piece names the copy");
+        await DeleteAsync(bucket, file);
+
+        using var restore = new ChainRestore(await ChainAsync(), silent);
+        var ring = (await restore.OpenAsync(default)).Header.RingId;
+        Assert.Equal(0, await new ObjectLists(store, ring, silent).PruneAsync([], DateTimeOffset.UtcNow, default));
+        var backup = await restore.CombineAsync(Engine.MariaDB, default);
+        await RestoreAsync(backup, null, file);
+
+        var copy = $"{BackupObjects.FolderOf(ring)}/{backup.Header.Objects!.NameOf(file.Content)}";
+        await store.DeleteAsync(copy, default);
+        await store.DeleteAsync((await ChainAsync()).AllRuns[0].At(Run.Head), default);
+        using var second = new ChainRestore(await ChainAsync(), silent);
+        await second.OpenAsync(default);
+        var refusal = await Assert.ThrowsAsync<BackupException>(() => second.CombineAsync(Engine.MariaDB, default));
+        Assert.Contains($"{copy} is missing", refusal.Message, StringComparison.Ordinal);
+
+        Task<Chain> ChainAsync() => Chain.OpenAsync(store, sender.Report().Ring, Words, default);
+
+        async Task<bool> IsCopiedAsync()
+        {
+            await sender.StepAsync(default);
+            return (await (await ChainAsync()).OpenRunsAsync(_ => true, default))[0].Head!.Bytes > file.Bytes.Length;
+        }
+    }
+
     private static (int Objects, int Copied, int Deleted) Counts(BackupReport r) => (r.Objects, r.CopiedObjects, r.DeletedObjects);
 
     private static IBackupStore StoreOf(TestBucket? server, string folder)

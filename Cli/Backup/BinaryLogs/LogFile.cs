@@ -37,14 +37,22 @@ internal sealed class LogFile : IDisposable
 
     /// <summary>All events of a file. If its server has not closed it, it can end in the middle of an event.</summary>
     /// <exception cref="BackupException">It is damaged or encrypted. The events before that place were returned.</exception>
-    public static IEnumerable<LogEvent> Events(string path)
+    public static IEnumerable<LogEvent> Events(string path) => After(path, 0).Select(read => read.Event);
+
+    /// <summary>The format and the events from a position on, each with the position of its end.</summary>
+    /// <inheritdoc cref="Events" path="/exception"/>
+    public static IEnumerable<(LogEvent Event, long End)> After(string path, long position)
     {
         using var log = new LogFile(path);
+        if (position > log._length)
+            throw log.Unreadable("it has become shorter");
         log.SkipMagic();
         while (log.Next() is { } next)
         {
             foreach (var one in next.Kind == LogEventKind.MySqlCompressedTransaction ? CompressedTransaction.Events(next) : [next])
-                yield return one;
+                yield return (one, log._file.Position);
+            if (log._file.Position < position)
+                log._file.Position = position;
         }
     }
 

@@ -12,7 +12,7 @@ internal sealed record BackupFile
     private const int MaxValueBytes = 16 << 20;
 
     /// <summary>Enough for the names of five million contents. 256 MiB.</summary>
-    private const int MaxHeaderBytes = 256 << 20;
+    public const int MaxHeaderBytes = 256 << 20;
 
     private const int BufferBytes = 64 << 10;
 
@@ -92,7 +92,7 @@ internal sealed record BackupFile
         return header;
     }
 
-    private static byte[]?[] ReadRow(BinaryReader input, int columns)
+    public static byte[]?[] ReadRow(BinaryReader input, int columns)
     {
         var row = new byte[]?[columns];
         for (var i = 0; i < columns; i++)
@@ -100,7 +100,7 @@ internal sealed record BackupFile
         return row;
     }
 
-    private static byte[]? ReadValue(BinaryReader input, int maxBytes)
+    public static byte[]? ReadValue(BinaryReader input, int maxBytes)
     {
         var length = input.ReadInt32();
         if (length == BackupWriter.Null)

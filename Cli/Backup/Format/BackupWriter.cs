@@ -58,7 +58,7 @@ internal static class BackupWriter
             );
     }
 
-    private static void WriteValue(BinaryWriter output, byte[]? value)
+    public static void WriteValue(BinaryWriter output, byte[]? value)
     {
         output.Write(value?.Length ?? Null);
         output.Write(value ?? []);

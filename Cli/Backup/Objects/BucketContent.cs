@@ -1,12 +1,13 @@
 using System.Data.Common;
 using Connect.Node.Database;
+using Connect.Node.Files;
 using Connect.Node.Tables;
 using Connect.RingDaemon.Replication.Tables;
 using Dapper;
 
 namespace Connect.Cli.Backup;
 
-/// <summary>A content whose latest row says that it is in the bucket.</summary>
+/// <summary>A content that is in the bucket.</summary>
 /// <param name="Key">That of its object.</param>
 /// <param name="After">New rows of the content count only if their ids are later than this one.</param>
 internal sealed record BucketContent(Guid Id, string Key, long Size, Guid After, bool IsErased)
@@ -17,22 +18,32 @@ internal sealed record BucketContent(Guid Id, string Key, long Size, Guid After,
         if (TableReader.SchemaStep(connection, connection.Database) < CoreTables.ContentPlace.Step)
             return [];
         var rows = connection
-            .Query<(byte[] Content, string Key, long Size, byte[] Id, byte[]? LastPart)>(
+            .Query<(byte[] Content, string Key, long Size, byte[] Id, byte[]? LastPart, bool IsRemoved)>(
                 $"""
-                SELECT m.content_id, m.object_key, m.size, m.id,
-                  (SELECT MAX(d.last_part) FROM content_place d WHERE d.content_id = m.content_id AND {ValidId.Is("d.last_part")})
-                FROM {ContentPlaces.InBucket} ORDER BY m.content_id
+                SELECT m.content_id, m.object_key, m.size, m.id, IF({ValidId.Is("m.last_part")}, m.last_part, NULL),
+                  EXISTS (SELECT 1 FROM removed_object r WHERE r.content_id = m.content_id AND r.object_key = m.object_key)
+                FROM content_place m WHERE {ValidId.Is("m.id")}
+                  AND EXISTS (SELECT 1 FROM content_place b WHERE b.content_id = m.content_id AND b.object_key <> '')
+                ORDER BY m.content_id, m.id DESC
                 """,
                 commandTimeout: BoardServer.TableSeconds
             )
             .AsList();
         var erased = rows.Count == 0 ? [] : Erased(connection);
-        return rows.ConvertAll(row =>
+        List<BucketContent> contents = [];
+        foreach (var places in rows.GroupBy(row => Uuid7.FromBytes(row.Content)))
         {
-            var content = Uuid7.FromBytes(row.Content);
-            var (place, part) = (Uuid7.FromBytes(row.Id), Uuid7.FromBytes(row.LastPart ?? row.Id));
-            return new BucketContent(content, row.Key, row.Size, place > part ? place : part, erased.Contains(content));
-        });
+            var (latest, isErased) = (places.First(), erased.Contains(places.Key));
+            var stored = places.Where(place => place.Key.Length > 0 && !place.IsRemoved).Select(place => place.Key).FirstOrDefault();
+            var key = latest.Key;
+            // After two moves have crossed, the latest row names a copy that the other move has dropped.
+            if (!isErased && key != (stored ?? ""))
+                key = HasAllParts(connection, latest.Content, latest.Size) ? "" : stored ?? key;
+            var after = places.SelectMany(place => new[] { place.Id, place.LastPart ?? place.Id }).Max(Uuid7.FromBytes);
+            if (key.Length > 0)
+                contents.Add(new(places.Key, key, latest.Size, after, isErased));
+        }
+        return contents;
     }
 
     /// <summary>The addresses of some of the files with these contents, for people.</summary>
@@ -45,6 +56,15 @@ internal sealed record BucketContent(Guid Id, string Key, long Size, Guid After,
                 )
                 .Select(id => $"/f/{Uuid7.FromBytes(id)}"),
         ];
+
+    public IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(Bucket bucket, CancellationToken cancel) =>
+        Size == 0 ? AsyncEnumerable.Empty<ReadOnlyMemory<byte>>() : bucket.ReadAsync(Key, 0, Size, cancel);
+
+    private static bool HasAllParts(DbConnection connection, byte[] content, long size) =>
+        connection.ExecuteScalar<long>(
+            $"SELECT COUNT(DISTINCT p.number) FROM file_part p WHERE p.content_id = @content AND {ContentPlaces.Keeps("p")}",
+            new { content }
+        ) == FileRules.PartsOf(size);
 
     /// <summary>An object is erased by the rules for parts.</summary>
     private static HashSet<Guid> Erased(DbConnection connection) =>

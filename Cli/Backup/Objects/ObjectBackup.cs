@@ -51,11 +51,16 @@ internal sealed class ObjectBackup(NodeSettings node, IBackupStore store, bool r
 
     /// <returns>False if an object is gone. It may have been erased or moved since the snapshot, so another one is needed.</returns>
     /// <exception cref="BackupException">The bucket or the store has failed.</exception>
-    public async Task<bool> TryCopyAsync(BackupHeader header, IReadOnlyList<BucketContent> contents, CancellationToken cancel)
+    public async Task<bool> TryCopyAsync(
+        BackupName name,
+        BackupHeader header,
+        IReadOnlyList<BucketContent> contents,
+        CancellationToken cancel
+    )
     {
         if (header.Objects is not { } objects)
             return true;
-        var (name, lists) = (BackupName.Of(header), new ObjectLists(store, header.RingId, progress));
+        var lists = new ObjectLists(store, header.RingId, progress);
         var copies = new ObjectCopies(store, header.RingId, objects);
         await lists.ReserveAsync(name, objects, cancel);
         var (absent, goneBefore, settings) = (await copies.AbsentAsync(cancel), _gone.Count, SettingsOf(node));
@@ -90,7 +95,7 @@ internal sealed class ObjectBackup(NodeSettings node, IBackupStore store, bool r
     {
         try
         {
-            await RepeatAsync(() => copies.WriteAsync(content.Id, Blocks, cancel), cancel);
+            await RepeatAsync(() => copies.WriteAsync(content.Id, () => content.ReadAsync(bucket, cancel), cancel), cancel);
             Interlocked.Increment(ref _copied);
             return true;
         }
@@ -106,8 +111,5 @@ internal sealed class ObjectBackup(NodeSettings node, IBackupStore store, bool r
                 e
             );
         }
-
-        IAsyncEnumerable<ReadOnlyMemory<byte>> Blocks() =>
-            content.Size == 0 ? AsyncEnumerable.Empty<ReadOnlyMemory<byte>>() : bucket.ReadAsync(content.Key, 0, content.Size, cancel);
     }
 }

@@ -4,7 +4,7 @@ namespace Connect.Cli.Backup;
 internal sealed class ObjectCopies(IBackupStore store, Guid ring, BackupObjects objects)
 {
     /// <summary>The number of transfers at a time. Most objects are small, so the time of requests decides.</summary>
-    private const int AtOnce = 4;
+    public const int AtOnce = 4;
 
     private const string Repair = "If the ring still has the object, delete this file: the next backup copies it again.";
 

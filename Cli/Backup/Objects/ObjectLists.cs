@@ -93,10 +93,15 @@ internal sealed class ObjectLists(IBackupStore store, Guid ring, IRingProgress p
         var backups = await store.ListAsync(cancel);
         foreach (var backup in BackupName.In(lists.Select(list => list[..^List.Length])))
         {
-            if (backups.Contains(backup.Text) || (!deleted.Contains(backup.Text) && backup.IsAfter(now - UnfinishedTime)))
+            if (backups.Contains(backup.Text) || (!deleted.Contains(backup.Text) && (now - backup.Time).Duration() <= UnfinishedTime))
                 await SpareAsync(backup.Text + List, unneeded, cancel);
             else
                 await ReleaseAsync(backup, cancel);
+        }
+        foreach (var run in await Run.AllAsync(store, BackupName.RingOf(ring), cancel))
+        {
+            var marks = (await store.ListAsync(run.Folder, cancel)).Where(file => file.EndsWith(Run.Keep, StringComparison.Ordinal));
+            unneeded.ExceptWith(marks.Select(mark => mark[..^Run.Keep.Length]));
         }
         return unneeded;
     }

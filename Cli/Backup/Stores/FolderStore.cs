@@ -16,26 +16,28 @@ internal sealed class FolderStore(string folder) : IBackupStore
     public Task<IReadOnlyList<string>> ListAsync(CancellationToken cancel) => ListAsync("", cancel);
 
     public Task<IReadOnlyList<string>> ListAsync(string inner, CancellationToken cancel) =>
-        Task.FromResult<IReadOnlyList<string>>(
-            Directory.Exists(Locate(inner)) ? [.. new DirectoryInfo(Locate(inner)).EnumerateFiles().Select(f => f.Name)] : []
-        );
+        Task.FromResult(Names(inner, found => found.EnumerateFiles()));
+
+    public Task<IReadOnlyList<string>> FoldersAsync(string inner, CancellationToken cancel) =>
+        Task.FromResult(Names(inner, found => found.EnumerateDirectories()));
 
     public async Task PutAsync(string name, Func<Stream, Task> write, CancellationToken cancel)
     {
         await using var file = OpenScratch();
         await write(file);
         file.Flush(flushToDisk: true);
-        Directory.CreateDirectory(Path.GetDirectoryName(Locate(name))!, Private | UnixFileMode.UserExecute);
+        CreateFolder(Path.GetDirectoryName(Locate(name))!);
+        FolderOwner.Give(file.Name, _folder);
         File.Move(file.Name, Locate(name), overwrite: true);
     }
 
-    public async Task<Stream> OpenAsync(string name, CancellationToken cancel)
+    public Task<Stream> OpenAsync(string name, CancellationToken cancel)
     {
         try
         {
-            return File.OpenRead(await FetchAsync(name, cancel));
+            return Task.FromResult<Stream>(File.OpenRead(Locate(name)));
         }
-        catch (FileNotFoundException e)
+        catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
             throw new BackupException($"{Locate(name)} not found.", e);
         }
@@ -69,20 +71,61 @@ internal sealed class FolderStore(string folder) : IBackupStore
 
     public Task<string> PublishAsync(string temporaryFile, string name, CancellationToken cancel)
     {
+        FolderOwner.Give(temporaryFile, _folder);
         File.Move(temporaryFile, Locate(name), overwrite: false);
         return Task.FromResult(Locate(name));
     }
 
-    public Task<string> FetchAsync(string name, CancellationToken cancel) =>
-        File.Exists(Locate(name)) ? Task.FromResult(Locate(name)) : throw new BackupException($"{Locate(name)} not found.");
+    public async Task<string> FetchAsync(string name, CancellationToken cancel)
+    {
+        await using var readable = await OpenAsync(name, cancel);
+        return Locate(name);
+    }
 
     public Task DeleteAsync(string name, CancellationToken cancel)
     {
-        File.Delete(Locate(name));
+        try
+        {
+            File.Delete(Locate(name));
+            // As in a bucket, the folder of a run ends with its last file.
+            if (name.Count(letter => letter == '/') > 1)
+                Directory.Delete(Path.GetDirectoryName(Locate(name))!);
+        }
+        catch (IOException) when (!File.Exists(Locate(name)))
+        {
+            // The folder has further files, or is gone already.
+        }
         return Task.CompletedTask;
     }
 
-    public void Dispose() => _temporary.ForEach(File.Delete);
+    public void DeleteTemporaryFiles()
+    {
+        _temporary.FindAll(File.Exists).ForEach(File.Delete);
+        _temporary.Clear();
+    }
+
+    public void Dispose() => DeleteTemporaryFiles();
+
+    private IReadOnlyList<string> Names(string inner, Func<DirectoryInfo, IEnumerable<FileSystemInfo>> entries)
+    {
+        try
+        {
+            return [.. entries(new(Locate(inner))).Select(entry => entry.Name)];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    private void CreateFolder(string path)
+    {
+        if (Directory.Exists(path))
+            return;
+        CreateFolder(Path.GetDirectoryName(path)!);
+        Directory.CreateDirectory(path, Private | UnixFileMode.UserExecute);
+        FolderOwner.Give(path, _folder);
+    }
 
     private string TemporaryPath() => Locate($"connect-{Guid.NewGuid():N}.part");
 }

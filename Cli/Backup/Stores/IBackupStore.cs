@@ -12,6 +12,9 @@ internal interface IBackupStore : IDisposable
     /// <summary>The same for a folder in the place. For the other methods, its files have names like <c>folder/name</c>.</summary>
     Task<IReadOnlyList<string>> ListAsync(string inner, CancellationToken cancel);
 
+    /// <summary>The names of the folders in a folder.</summary>
+    Task<IReadOnlyList<string>> FoldersAsync(string inner, CancellationToken cancel);
+
     /// <summary>Writes or replaces a file in a folder. Others see all of it or nothing. Thread-safe.</summary>
     Task PutAsync(string name, Func<Stream, Task> write, CancellationToken cancel);
 
@@ -20,6 +23,9 @@ internal interface IBackupStore : IDisposable
 
     /// <summary>The path for a new file on this machine, which <see cref="PublishAsync"/> accepts.</summary>
     string NewTemporaryFile();
+
+    /// <summary>Also those of <see cref="FetchAsync"/>.</summary>
+    void DeleteTemporaryFiles();
 
     /// <summary>Stores a complete file under its name. Others see all of it or nothing.</summary>
     /// <returns>The path at which it can be read on this machine.</returns>

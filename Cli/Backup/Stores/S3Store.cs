@@ -41,6 +41,16 @@ internal sealed class S3Store : IBackupStore
     public Task<IReadOnlyList<string>> ListAsync(CancellationToken cancel) => ListAsync("", cancel);
 
     public Task<IReadOnlyList<string>> ListAsync(string inner, CancellationToken cancel) =>
+        ListAsync(inner, page => page.S3Objects?.Select(found => found.Key), cancel);
+
+    public Task<IReadOnlyList<string>> FoldersAsync(string inner, CancellationToken cancel) =>
+        ListAsync(inner, page => page.CommonPrefixes?.Select(folder => folder[..^1]), cancel);
+
+    private Task<IReadOnlyList<string>> ListAsync(
+        string inner,
+        Func<ListObjectsV2Response, IEnumerable<string>?> keys,
+        CancellationToken cancel
+    ) =>
         _calls.SendAsync<IReadOnlyList<string>>(
             Locate(inner),
             async (s3, limit) =>
@@ -54,7 +64,7 @@ internal sealed class S3Store : IBackupStore
                 };
                 await foreach (var page in s3.Paginators.ListObjectsV2(request).Responses.WithCancellation(limit.Token))
                 {
-                    names.AddRange((page.S3Objects ?? []).Select(found => found.Key[prefix.Length..]));
+                    names.AddRange((keys(page) ?? []).Select(key => key[prefix.Length..]));
                     limit.CancelAfter(S3Calls.Deadline);
                 }
                 return names;
@@ -91,6 +101,8 @@ internal sealed class S3Store : IBackupStore
 
     public string NewTemporaryFile() => _local.NewTemporaryFile();
 
+    public void DeleteTemporaryFiles() => _local.DeleteTemporaryFiles();
+
     /// <remarks>The object is downloaded again and compared. If that does not succeed, it is deleted, now or by the next backup.</remarks>
     public async Task<string> PublishAsync(string temporaryFile, string name, CancellationToken cancel)
     {
@@ -112,7 +124,16 @@ internal sealed class S3Store : IBackupStore
         }
         note.Forget();
         foreach (var left in UncheckedUpload.LeftIn(notes).Where(left => IsShared(left) || left.Url == Locate(Path.GetFileName(left.Url))))
-            await TryDeleteAsync(left);
+        {
+            // A sender has found that backup meanwhile, and its pieces need it.
+            if (
+                BackupName.In([Path.GetFileName(left.Url)]) is [var full]
+                && (await Run.AllAsync(this, full.Ring, cancel)).Exists(run => run.Full == full)
+            )
+                left.Forget();
+            else
+                await TryDeleteAsync(left);
+        }
         return temporaryFile;
     }
 
@@ -150,7 +171,9 @@ internal sealed class S3Store : IBackupStore
     }
 
     /// <summary>Other backups can need such an object, so only its parts are deleted.</summary>
-    private bool IsShared(UncheckedUpload upload) => upload.Url.StartsWith(Locate(BackupObjects.FolderPrefix), StringComparison.Ordinal);
+    private bool IsShared(UncheckedUpload upload) =>
+        upload.Url.StartsWith(Locate(BackupObjects.FolderPrefix), StringComparison.Ordinal)
+        || upload.Url.StartsWith(Locate(Run.FolderOf("")), StringComparison.Ordinal);
 
     private StoredObject ObjectOf(string name) => new(_calls, _bucket, _prefix + name);
 

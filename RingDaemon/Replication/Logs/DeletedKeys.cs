@@ -10,7 +10,7 @@ internal static class DeletedKeys
     private const int LongCount = 251;
 
     /// <summary>A value has so many bytes, or begins with a length of so many bytes.</summary>
-    private readonly record struct Field(int Bytes, bool IsLength = false);
+    internal readonly record struct Field(int Bytes, bool IsLength = false);
 
     /// <param name="map">The map of a table whose first column is its key.</param>
     /// <returns>The keys in lower-case hexadecimal; null if the events have another form, or a column of an unknown type.</returns>
@@ -53,7 +53,7 @@ internal static class DeletedKeys
     }
 
     /// <param name="columns">Their number, a type for each, the length of the details, and up to two bytes of details for each.</param>
-    private static Field[]? Fields(ReadOnlySpan<byte> columns)
+    internal static Field[]? Fields(ReadOnlySpan<byte> columns)
     {
         var count = columns[0];
         if (count >= LongCount || columns[1 + count] >= LongCount)
@@ -95,11 +95,11 @@ internal static class DeletedKeys
     /// <summary>Nine digits take four bytes, and the rest one byte for two.</summary>
     private static int BytesOfDigits(int digits) => digits / 9 * 4 + (digits % 9 + 1) / 2;
 
-    private static int BytesOfBits(int bits) => (bits + 7) / 8;
+    internal static int BytesOfBits(int bits) => (bits + 7) / 8;
 
-    private static bool IsSet(byte[] bytes, int at, int bit) => (bytes[at + bit / 8] >> (bit % 8) & 1) != 0;
+    internal static bool IsSet(byte[] bytes, int at, int bit) => (bytes[at + bit / 8] >> (bit % 8) & 1) != 0;
 
-    private static int Length(ReadOnlySpan<byte> littleEndian)
+    internal static int Length(ReadOnlySpan<byte> littleEndian)
     {
         var length = 0;
         for (var i = littleEndian.Length - 1; i >= 0; i--)

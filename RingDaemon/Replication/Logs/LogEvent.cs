@@ -110,13 +110,15 @@ internal sealed record LogEvent(byte[] Bytes, bool HasChecksum)
         return this with { Bytes = bytes };
     }
 
-    /// <summary>Of deleted rows: the number of columns and all that follows, not compressed. MySQL has further data before it, which
+    /// <summary>Of rows: the number of columns and all that follows, not compressed. MySQL has further data before it, which
     /// begins with its length.</summary>
     public byte[] Rows() =>
         Kind switch
         {
-            LogEventKind.MariaDbCompressedDelete => Uncompressed()[AfterTableFlags..],
-            LogEventKind.MySqlDelete => Bytes[(AfterTableFlags + BinaryPrimitives.ReadUInt16LittleEndian(Bytes.AsSpan(AfterTableFlags)))..],
+            LogEventKind.MariaDbCompressedDelete or LogEventKind.MariaDbCompressedInsert => Uncompressed()[AfterTableFlags..],
+            LogEventKind.MySqlDelete or LogEventKind.MySqlInsert => Bytes[
+                (AfterTableFlags + BinaryPrimitives.ReadUInt16LittleEndian(Bytes.AsSpan(AfterTableFlags)))..
+            ],
             _ => Bytes[AfterTableFlags..],
         };
 

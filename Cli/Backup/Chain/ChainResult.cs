@@ -1,0 +1,19 @@
+namespace Connect.Cli.Backup;
+
+/// <summary>What the continuous backup added to a full one.</summary>
+/// <param name="Rows">The number of additional rows.</param>
+/// <param name="KeptRestrictions">Those of them that are later than <c>--until</c>.</param>
+/// <param name="Warnings">What can be missing, in sentences.</param>
+internal sealed record ChainResult(int Pieces, long Rows, long KeptRestrictions, IReadOnlyList<string> Warnings)
+{
+    /// <summary>Lines for people.</summary>
+    public IEnumerable<string> Describe(bool keepsRestrictions)
+    {
+        yield return $"Rows after the full backup: {Rows:N0}, from {Pieces:N0} pieces.";
+        if (keepsRestrictions)
+            yield return $"Later restrictions and erasures that were found and kept: {KeptRestrictions:N0}. "
+                + $"To undo those of a vandal, restore with {LaterRestrictions.DropOption}.";
+        foreach (var warning in Warnings)
+            yield return $"Warning: {warning}";
+    }
+}

@@ -1,0 +1,67 @@
+using Connect.Node.Ring;
+
+namespace Connect.Cli.Backup;
+
+/// <summary>What <c>backup --list</c> says about one ring. Other tools read it: properties can be added, not renamed or removed.</summary>
+/// <param name="Posts">At the last time; null if only the backup itself says it.</param>
+/// <param name="Bytes">Approximately, and only since the ring has a continuous backup.</param>
+/// <param name="Backups">The full backups, the oldest first.</param>
+internal sealed record RingListing(
+    string Ring,
+    long? Posts,
+    long Bytes,
+    IReadOnlyList<RingListing.Full> Backups,
+    IReadOnlyList<TimeRange> Reachable,
+    IReadOnlyList<string> Faults
+)
+{
+    /// <summary>The number of pieces after the newest full backup.</summary>
+    public int Pieces { get; init; }
+
+    /// <summary>It finds missing pieces. Only a restore finds damaged ones.</summary>
+    public static async Task<RingListing> OfAsync(Chain chain, CancellationToken cancel)
+    {
+        List<string> faults = [.. chain.LostFulls.Select(full => $"{chain.Store.Locate(full.Text)} is missing.")];
+        List<TimeRange> ranges = [];
+        var (bytes, pieces) = (0L, 0);
+        long? posts = null;
+        Checkpoint? index = null;
+        var fulls = Enumerable.Reverse(chain.Fulls).ToList();
+        foreach (var full in fulls)
+        {
+            var runs = await chain.OpenRunsAsync(run => run.Full == full, cancel);
+            var reach = Chain.ReachOf(full, runs.Select(run => run.Head));
+            if ((await chain.HolesAsync(runs, cancel)).MinBy(hole => hole.SafeBefore) is { } first)
+            {
+                faults.Add(first.What);
+                reach = reach with { Until = Chain.LastIn(reach, first.SafeBefore) };
+            }
+            if (runs.Count == 0 && chain.AllRuns.Exists(run => run.Full == full))
+                faults.Add($"The pieces after {full.Text} have another passphrase.");
+            else
+                ranges.Add(reach);
+            index = await chain.IndexAsync(full, cancel);
+            bytes += (index?.Bytes ?? 0) + runs.Sum(run => run.Head?.Bytes ?? 0);
+            posts = runs.Select(run => run.Head?.Posts).Append(index?.Posts).Max();
+            pieces = runs.Sum(run => run.Pieces);
+        }
+        var backups = fulls.ConvertAll(full => new Full(chain.Store.Locate(full.Text), full.Time));
+        return new(chain.Ring, posts, bytes + (index?.ObjectBytes ?? 0), backups, Chain.Join(ranges), faults) { Pieces = pieces };
+    }
+
+    /// <summary>Lines for people.</summary>
+    public IEnumerable<string> Describe()
+    {
+        var posts = Posts is null ? "" : $" Posts: {Posts:N0}.";
+        yield return $"Ring {Ring}.{posts} Full backups: {Backups.Count:N0}. Later pieces: {Pieces:N0}.";
+        foreach (var range in Reachable)
+        {
+            var (first, last) = (Chain.LastIn(range, range.From.AddSeconds(1)), Chain.LastIn(range, range.Until));
+            yield return first == last ? $"  at {Chain.Text(first)}" : $"  from {Chain.Text(first)} until {Chain.Text(last)}";
+        }
+        foreach (var fault in Faults)
+            yield return $"  Warning: {fault}";
+    }
+
+    internal sealed record Full(string File, DateTimeOffset CreatedAt);
+}
