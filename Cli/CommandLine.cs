@@ -78,6 +78,8 @@ public static partial class CommandLine
         }
         catch (Exception e) when (Words(e) is { } words)
         {
+            if (parse.CommandResult.Command.Name is ("backup" or "restore") and var verb)
+                words = DeniedAccess.Explain(words, verb == "restore" ? parse.GetValue<string>("SOURCE") : null);
             configuration.Error.WriteLine($"connect: {words}");
             return e is UsageException or ScenarioFileException ? ExitCodes.Usage : ExitCodes.Failed;
         }
@@ -161,6 +163,7 @@ public static partial class CommandLine
             RebuildVerb.Create(),
             RecoverVerb.Create(),
             BackupVerb.Create(),
+            BackupJobVerb.Create(),
             RestoreVerb.Create(),
             ExportVerb.Create(),
             ImportVerb.Create(),

@@ -323,6 +323,7 @@ public sealed partial class BrowserTests
             "/admin/sign-up",
             "/admin/sign-in",
             "/admin/files/store",
+            "/admin/backups",
             "/admin/channels",
             "/admin/pages",
             "/admin/pages/edit?of=imprint",

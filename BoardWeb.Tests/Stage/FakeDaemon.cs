@@ -168,6 +168,8 @@ public sealed partial class FakeDaemon : IAsyncDisposable
                 Members = [.. daemon.Members.Select(m => new MemberState(m.Name, m.State, m.Name == "n1" ? serverId : 8))],
             });
         app.MapGet("/v1/status", () => daemon.Ring);
+        app.MapGet("/v1/backups", () => daemon.Ring.Backup ?? new());
+        app.MapPost("/v1/backups/now", () => new BackupStart(daemon.Ring.Backup?.Best is not null));
         app.MapGet("/v1/audit", () => new AuditReport(daemon.Audit));
         app.MapPost("/v1/ack", async (AckBody body) =>
         {

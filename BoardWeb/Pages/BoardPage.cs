@@ -93,6 +93,10 @@ public abstract class BoardPage : PageModel
         return LocalRedirect(result.Satisfied ? path : QueryHelpers.AddQueryString(path, PendingQuery, "1"));
     }
 
+    /// <summary>Redirects after an action that writes no row.</summary>
+    protected IActionResult RedirectAfter(string path, Confirmation done) =>
+        LocalRedirect(QueryHelpers.AddQueryString(path, DoneQuery, $"{done}"));
+
     /// <summary>The answer to a form: a redirect, or <see cref="Refused(Refusal)"/>.</summary>
     protected IActionResult Written(string path, Outcome outcome) =>
         outcome.Result is { } result ? Written(path, result) : Refused(outcome.Refusal!);

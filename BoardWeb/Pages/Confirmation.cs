@@ -3,6 +3,7 @@ namespace Connect.BoardWeb.Pages;
 /// <summary>What a page tells the user after a form whose result it does not show. Each has a text <c>Done.NAME</c>.</summary>
 public enum Confirmation
 {
+    BackupBegun,
     FileErased,
     InvitationsRevoked,
     MailSent,
@@ -13,6 +14,7 @@ public enum Confirmation
     Rewound,
     TextsSaved,
     SettingsSaved,
+    SheetChecked,
 }
 
 internal static class Confirmations

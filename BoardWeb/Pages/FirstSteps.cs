@@ -2,6 +2,7 @@ using System.Security.Claims;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Ring;
 
 namespace Connect.BoardWeb.Pages;
 
@@ -16,6 +17,7 @@ public sealed record FirstSteps(IReadOnlyList<(string Address, string Text, bool
         IReadOnlyList<ChannelView> channels,
         AccountReader accounts,
         bool sendsMail,
+        ConsoleClient daemon,
         CancellationToken cancel
     )
     {
@@ -30,6 +32,7 @@ public sealed record FirstSteps(IReadOnlyList<(string Address, string Text, bool
             ("/settings#welcome", T["FirstStep.Welcome"], settings.Welcome.Length > 0 || settings.HasRules),
             ("/admin/pages", T["FirstStep.Imprint"], settings.HasPages),
             ("/admin/mail", T["FirstStep.Mail"], sendsMail || settings.Entry.Contact.Length > 0),
+            ("/admin/backups", T["FirstStep.Backup"], await daemon.HasBackupAsync(cancel)),
             ("/admin/sign-up", T["FirstStep.Spam"], isProtected),
             ("/new-channel", T["FirstStep.Channels"], channels.Count > 1), // every board begins with one
             ("/admin/invitations", T["FirstStep.Invite"], (await accounts.NewestAsync(3, cancel)).Count > (settings.HasOwner ? 2 : 1)),

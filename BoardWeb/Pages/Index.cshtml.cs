@@ -7,6 +7,7 @@ using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Reading.Lists;
 using Connect.BoardWeb.Reading.Notifications;
+using Connect.BoardWeb.Ring;
 using Connect.BoardWeb.Web;
 using Connect.BoardWeb.Web.Fragments;
 using Microsoft.AspNetCore.Mvc;
@@ -34,12 +35,17 @@ public sealed class IndexModel(
     /// <summary>Null if there are none.</summary>
     public FirstSteps? FirstSteps { get; private set; }
 
-    public async Task OnGetAsync(Guid? before, [FromServices] MailSender mail, CancellationToken cancel)
+    public async Task OnGetAsync(
+        Guid? before,
+        [FromServices] MailSender mail,
+        [FromServices] ConsoleClient daemon,
+        CancellationToken cancel
+    )
     {
         Overview = await overview.ReadAsync(User, cancel);
         IsLaterPage = before is not null;
         if (!IsLaterPage)
-            FirstSteps = await FirstSteps.FindAsync(User, settings.Current, Overview.Channels, accounts, mail.IsSetUp, cancel);
+            FirstSteps = await FirstSteps.FindAsync(User, settings.Current, Overview.Channels, accounts, mail.IsSetUp, daemon, cancel);
         // Pinned topics are on top of the first page, and again at their place on a later one.
         var pinned = IsLaterPage ? [] : (await topics.PinnedAsync(User, MaxPinned, cancel)).Where(t => !IsArchived(t)).ToList();
         var found = await topics.RecentAsync(User, before, TopicReader.PageSize + 1, cancel);

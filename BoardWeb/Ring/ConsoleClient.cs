@@ -74,6 +74,32 @@ public sealed class ConsoleClient(NodeSettings settings, IClusterKeys keys) : ID
             cancel
         );
 
+    /// <summary>Whether the ring has a backup outside its disks, or one of the operator; false if that is not known in time.</summary>
+    public async Task<bool> HasBackupAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var status = await _daemon.AskAsync<BackupStatus>(() => new(HttpMethod.Get, "/v1/backups"), TrafficDeadline, cancel);
+            return status is { IsOffDisk: true, LacksSheet: false } or { Elsewhere: true };
+        }
+        catch (RingDaemonException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Starts a full backup, and does not wait for it.</summary>
+    public Task<BackupStart> BackUpAsync(CancellationToken cancel) =>
+        _daemon.AskAsync<BackupStart>(() => new(HttpMethod.Post, "/v1/backups/now"), SettingsDeadline, cancel);
+
+    /// <summary>Compares a passphrase with that of the backups.</summary>
+    public Task<Trial> CheckSheetAsync(SheetCheck check, CancellationToken cancel) =>
+        _daemon.AskAsync<Trial>(
+            () => new(HttpMethod.Post, "/v1/settings/sheet") { Content = JsonContent.Create(check) },
+            SettingsDeadline,
+            cancel
+        );
+
     /// <summary>Sends this board's figures for the step that has just ended.</summary>
     public Task SendTrafficAsync(Sample traffic, CancellationToken cancel) =>
         _daemon.AskAsync<object>(

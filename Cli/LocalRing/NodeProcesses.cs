@@ -1,3 +1,4 @@
+using Connect.Node.Settings;
 using Connect.RingDaemon.Replication;
 
 namespace Connect.Cli.Local;
@@ -61,13 +62,20 @@ internal sealed class NodeProcesses(RingFolder folder, RingDescription ring, Ser
                 Environment = part switch
                 {
                     NodePart.Mysql => new Dictionary<string, string>(),
-                    NodePart.Daemon => DaemonEnvironment,
+                    NodePart.Daemon => WithBackupFolder(DaemonEnvironment),
                     _ => BoardEnvironment,
                 },
             },
             file
         );
     }
+
+    /// <summary>Each daemon has another working folder, so a relative target for backups is completed here.</summary>
+    private static Dictionary<string, string> WithBackupFolder(Dictionary<string, string> variables) =>
+        Environment.GetEnvironmentVariable(BackupSettings.TargetVariable) is { Length: > 0 } target
+        && !target.Contains("://", StringComparison.Ordinal)
+            ? new(variables) { [BackupSettings.TargetVariable] = Path.GetFullPath(target) }
+            : variables;
 
     /// <summary>Creates the ring's keys, administrator and token.</summary>
     public async Task CreateRingAsync(RingNode first, CancellationToken cancel)

@@ -5,6 +5,7 @@ using Connect.Cli.Output;
 using Connect.Cli.Targets;
 using Connect.Node;
 using Connect.Node.Ring;
+using Connect.Node.Security;
 using Connect.Node.Settings;
 
 namespace Connect.Cli.Verbs;
@@ -41,17 +42,21 @@ internal sealed class BackupOptions
     }
 
     /// <summary>Sets the variables of <see cref="EnvironmentOption"/> in this process. A node of <c>connect run</c> can have
-    /// such a file of its own.</summary>
+    /// such a file of its own. <c>backup</c> without any target gets that of the ring.</summary>
     /// <returns>Null without a file.</returns>
     public EnvironmentFile? ApplyEnvironment(ParseResult parse)
     {
         var own = Installation.IsForeground && File.Exists(ScheduledBackup.SettingsFile) ? ScheduledBackup.SettingsFile : null;
-        if ((parse.GetValue(_environment) ?? own) is not { } path)
-            return null;
-        var file = EnvironmentFile.Read(path);
-        foreach (var warning in file.Warnings)
+        var file = (parse.GetValue(_environment) ?? own) is { } path ? EnvironmentFile.Read(path) : null;
+        foreach (var warning in file?.Warnings ?? [])
             parse.InvocationConfiguration.Error.WriteLine($"connect: {warning}");
-        file.Apply();
+        file?.Apply();
+        if (Installation.Home is { } home)
+            TargetVariables.Anchor(home);
+        var lacksTarget =
+            parse.CommandResult.Command.Name == "backup" && (parse.GetValue<string?>("TARGET") ?? TargetVariables.Target) is null;
+        if (lacksTarget && file is null && SharedSettings(parse) is { IsSetUp: true } shared)
+            TargetVariables.Use(shared);
         return file;
     }
 
@@ -93,6 +98,15 @@ internal sealed class BackupOptions
             Terminal.WriteJson(output, DaemonJson.Write(report));
         else
             output.WriteLine(string.Join('\n', lines));
+    }
+
+    private BackupSettings SharedSettings(ParseResult parse)
+    {
+        IEnumerable<NodeSettings> nodes = Machine(parse, isNeeded: false) is { } machine
+            ? [machine]
+            : RingDescription.IfValid(Folder(parse))?.Nodes.Select(node => NodeSettings.Load(Folder(parse).Node(node.Name).SettingsFile))
+                ?? [];
+        return BackupSettings.In(nodes.Select(RingSettingsFile.Of).Aggregate(RingSettings.Empty, (all, one) => all.Merge(one)));
     }
 
     private static NodeSettings Load(string file, bool isNeeded)

@@ -93,7 +93,7 @@ internal static class BackupVerb
                     return await (await ScheduledCommand.ParseAsync(parse, options)).InvokeAsync(parse.InvocationConfiguration, cancel);
                 var report =
                     parse.GetValue(maxAge) is { } hours && !options.DryRun(parse)
-                        ? await new ScheduledBackup(Nodes()[0], hours, messages).RunAsync(parse.GetValue(target)!, BackUpAsync)
+                        ? await new ScheduledBackup(Nodes()[0], hours, messages).RunAsync(parse.GetValue(target)!, BackUpAsync, cancel)
                         : await BackUpAsync();
                 options.Print(parse, report, Lines(report));
                 return ExitCodes.Done;

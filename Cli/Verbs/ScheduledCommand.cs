@@ -7,7 +7,7 @@ using Connect.Node.Settings;
 namespace Connect.Cli.Verbs;
 
 /// <summary>Completes <c>backup --env-file FILE</c> with the target and the options in that file. On a node of
-/// <c>connect run</c>, they can also be in the environment or in the node's own file.</summary>
+/// <c>connect run</c>, they can also be in the environment or in the node's own file. Otherwise the ring's target is used.</summary>
 internal static class ScheduledCommand
 {
     private const string DefaultOptions = "--verify --keep 14";
@@ -16,11 +16,16 @@ internal static class ScheduledCommand
     /// <exception cref="UsageException">There is no file, or it is wrong. The node's daemon was told about a wrong one.</exception>
     public static async Task<ParseResult> ParseAsync(ParseResult parse, BackupOptions options)
     {
+        var words = parse.Tokens.Select(token => token.Value).ToList();
         if (!options.HasEnvironment(parse) && !ScheduledBackup.IsSetUpInForeground)
-            throw new UsageException("TARGET is missing. Name a folder or s3://bucket/prefix.");
+        {
+            options.ApplyEnvironment(parse);
+            words.Add(TargetVariables.Target ?? throw new UsageException("TARGET is missing. Name a folder or s3://bucket/prefix."));
+            return parse.RootCommandResult.Command.Parse(words);
+        }
         try
         {
-            return Complete(parse, options.ApplyEnvironment(parse)?.Name ?? "the environment");
+            return Complete(parse, words, options.ApplyEnvironment(parse)?.Name ?? "the environment");
         }
         catch (Exception e) when (IsAboutSchedule(e) && !options.DryRun(parse) && options.Machine(parse) is { } node)
         {
@@ -32,11 +37,12 @@ internal static class ScheduledCommand
         bool IsAboutSchedule(Exception e) => e is UsageException || (e is SettingsException && !options.HasEnvironment(parse));
     }
 
-    private static ParseResult Complete(ParseResult parse, string file)
+    /// <summary>Adds target and options from the variables of this process.</summary>
+    /// <param name="file">Where they come from, for messages.</param>
+    public static ParseResult Complete(ParseResult parse, List<string> words, string file)
     {
         if (Environment.GetEnvironmentVariable(EnvironmentFile.Target) is not { Length: > 0 } target)
             throw new UsageException($"{file} has no target. Add a line like {EnvironmentFile.Target}=/var/backups/connect");
-        var words = parse.Tokens.Select(token => token.Value).ToList();
         if (words.IndexOf(BackupOptions.EnvironmentOption) is var option and >= 0)
             words.RemoveRange(option, 2); // standard input can be read only once
         words.Add(target);

@@ -19,7 +19,7 @@ internal static class SettingsVerb
 
     public static Command Create()
     {
-        var command = new Command("settings", "Show or change mail, sign-in providers, the bucket, proxies and alerts for all nodes.")
+        var command = new Command("settings", "Show or change mail, sign-in providers, bucket, backups, proxies and alerts for all nodes.")
         {
             Set(),
             Unset(),
@@ -111,7 +111,7 @@ internal static class SettingsVerb
 
     private static Command Code()
     {
-        var command = new Command("code", "Print a code that lets an administrator change mail, sign-in or the bucket in the browser.");
+        var command = new Command("code", "Print a code that lets an administrator set mail, sign-in, bucket or backups in the browser.");
         var options = RingTargetOptions.AddTo(command);
         Examples.Add(command, ("./connect settings code", "print a code for one change; the previous code ends"));
         command.SetAction(
@@ -128,6 +128,7 @@ internal static class SettingsVerb
                 output.WriteLine($"{answer.Read<OperatorCode>().Code}\n");
                 output.WriteLine($"The code is valid for {OperatorCode.Lifetime.TotalMinutes:0} minutes, for tests and for one change.");
                 output.WriteLine("With a mail server or a sign-in provider of their own, an administrator can get into others' accounts.");
+                output.WriteLine("With a target or a passphrase for backups, they can read all private messages.");
                 return ExitCodes.Done;
             }
         );

@@ -50,8 +50,8 @@ internal static class TypedSettings
                 continue;
             }
             var (user, server) = group == RingSettings.Mail ? ("mail:account", "mail:host") : ($"{group}:clientId", $"{group}:authority");
-            if (group == RingSettings.Files)
-                (user, server) = ("files:accessKey", "files:endpoint");
+            if (group is RingSettings.Files or RingSettings.Backup)
+                (user, server) = ($"{group}:accessKey", $"{group}:endpoint");
             string[] deciding = [user, server, $"{group}:{BucketPreset.Key}"];
             if (group == RingSettings.Inbox)
                 (user, deciding) = ("inbox:account", [.. InboxSettings.OfServer.Select(key => $"{group}:{key}")]);
@@ -61,6 +61,9 @@ internal static class TypedSettings
                 continue;
             all[secret] = Ask(secret, "");
         }
+        const string Passphrase = "backup:passphrase";
+        if (typed.ContainsKey("backup:target") && !typed.ContainsKey(Passphrase) && !current.ContainsKey(Passphrase))
+            all[Passphrase] = Ask(Passphrase, "");
         return all;
     }
 

@@ -15,6 +15,10 @@ public static class SettingKinds
         MailServer = "mail-server",
         Mailbox = "mailbox",
         FileStore = "file-store",
+        BackupTarget = "backup-target",
+        BackupPassphrase = "backup-passphrase",
+        BackupKeep = "backup-keep",
+        BackupElsewhere = "backup-elsewhere",
         Provider = "sign-in-provider",
         ProviderRemoved = "sign-in-removed";
 
@@ -51,6 +55,10 @@ public static class SettingKinds
             Guarded(MailServer, d => d.IsEmpty ? Line.Of("Log.MailOff") : Line.Of("Log.MailServer", d.Value)),
             Guarded(Mailbox, d => d.IsEmpty ? Line.Of("Log.MailboxOff") : Line.Of("Log.Mailbox", d.Value)),
             Guarded(FileStore, d => d.IsEmpty ? Line.Of("Log.BucketOff") : Line.Of("Log.Bucket", d.Value)),
+            Guarded(BackupTarget, d => d.IsEmpty ? Line.Of("Log.BackupOff") : Line.Of("Log.Backup", d.Value)),
+            Guarded(BackupPassphrase, d => Line.Of("Log.BackupPassphrase", d.Value)),
+            Guarded(BackupKeep, d => Line.Of("Log.BackupKeep", d.Value)),
+            Guarded(BackupElsewhere, d => d.IsEmpty ? Line.Of("Log.BackupWarns") : Line.Of("Log.BackupElsewhere")),
             Guarded(Provider, d => Line.Of("Log.Provider", d.Value)),
             Guarded(ProviderRemoved, d => Line.Of("Log.ProviderRemoved", d.Value)),
         ];

@@ -133,6 +133,9 @@ public sealed record NodeReport
     /// <summary>Its digests and copies leave out an operator's columns. Those of earlier releases do not.</summary>
     public bool UsesDeclaredColumns { get; init; }
 
+    /// <summary>Null from earlier releases, and in the short report without a position.</summary>
+    public NodeBackup? Backup { get; init; }
+
     /// <summary>What its own checks found. It makes the ring unhealthy.</summary>
     public IReadOnlyList<RingProblem> Problems { get; init; } = [];
 

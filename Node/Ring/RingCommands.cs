@@ -219,7 +219,7 @@ public sealed partial class RingCommands
     private static partial Regex InstalledVerb();
 
     /// <summary>The text as one word for the shell. SQL often has single quotes, and is easier to read between double quotes.</summary>
-    private static string Quoted(string text)
+    public static string Quoted(string text)
     {
         if (text.All(c => char.IsAsciiLetterOrDigit(c) || "/._-+:".Contains(c)))
             return text;

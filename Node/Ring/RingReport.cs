@@ -40,6 +40,9 @@ public sealed record RingReport
     /// machine.</summary>
     public CommandForm? Commands { get; init; }
 
+    /// <summary>Null if it is not known.</summary>
+    public BackupStatus? Backup { get; init; }
+
     /// <summary>The members by their zones, in ring order. Members that have left or have no zone are left out.</summary>
     public IReadOnlyList<IGrouping<string, NodeStatus>> ByZone() =>
         [.. Nodes.Where(n => n.State != NodeState.Left && ZoneName.Of(n.Zone) is not null).GroupBy(n => ZoneName.Of(n.Zone)!)];

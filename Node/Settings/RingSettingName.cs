@@ -39,11 +39,12 @@ public sealed record RingSettingName(string Group, string? Key)
         [RingSettings.AlertAfterSeconds] = [RingSettings.OnlyValue],
         [RingSettings.AlertAddresses] = [RingSettings.OnlyValue],
         [RingSettings.Files] = ["bucket", BucketPreset.Key, "endpoint", "region", "accessKey", "secretKey", "store"],
+        [RingSettings.Backup] = ["target", "endpoint", "region", "accessKey", "secretKey", "passphrase", "keep", "elsewhere"],
         [RingSettings.Acme] = ["name", "email", "server"],
     };
 
     /// <summary>Its value is never shown.</summary>
-    public bool IsSecret => Key is "password" or "clientSecret" or "refreshToken" or "secretKey";
+    public bool IsSecret => Key is "password" or "clientSecret" or "refreshToken" or "secretKey" or "passphrase";
 
     /// <summary>The name of the sign-in provider of a group; null for other groups.</summary>
     public static string? ProviderOf(string group) =>

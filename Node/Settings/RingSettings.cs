@@ -15,6 +15,7 @@ public sealed record RingSettings(ImmutableDictionary<string, SettingGroup> Grou
         AlertAfterSeconds = "alertAfterSeconds",
         AlertAddresses = "alertAddresses",
         Files = "files",
+        Backup = "backup",
         Acme = "acme";
 
     /// <summary>The key of a group that has only one value.</summary>

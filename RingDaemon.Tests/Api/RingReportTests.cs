@@ -13,7 +13,7 @@ public sealed class RingReportTests
     {
         var json = DaemonJson.Write(Reports.Ring(1)).AsObject();
         Assert.Equal(
-            ["board", "ring", "converged", "healthy", "problems", "warnings", "loadBalancer", "nodes", "acknowledge", "commands"],
+            ["board", "ring", "converged", "healthy", "problems", "warnings", "loadBalancer", "nodes", "acknowledge", "commands", "backup"],
             json.Select(f => f.Key)
         );
         Assert.Equal(["closed", "order", "view"], json["ring"]!.AsObject().Select(f => f.Key));

@@ -1,5 +1,4 @@
 using Connect.Cli.Backup;
-using Connect.Cli.Machines;
 using Connect.Node.Ring;
 using Connect.Node.Settings;
 
@@ -12,7 +11,7 @@ public sealed class ForegroundBackupStory
     private const string Secret = "a passphrase that is long enough";
 
     [Fact]
-    public async Task A_nightly_backup_becomes_a_new_ring_whose_nodes_can_be_rebuilt_and_removed()
+    public async Task An_automatic_backup_becomes_a_new_ring_whose_nodes_can_be_rebuilt_and_removed()
     {
         await using var old = new ForegroundNode();
         await using var first = new ForegroundNode(new string('x', 100)); // too long for the path of a socket
@@ -20,14 +19,18 @@ public sealed class ForegroundBackupStory
         var backups = Path.Combine(old.Root, "backups");
         foreach (var node in new[] { old, first, second })
             node.Variables[Passphrase.Variable] = Secret;
-        old.Variables[EnvironmentFile.Target] = backups;
+        old.Variables[EnvironmentFile.Target] = "../backups"; // from the node's folder, wherever a command starts
         old.Start();
         await old.ReadyAsync();
         var topic = await old.TopicAsync(old.Token);
-        var post = await old.PostAsync(topic, old.Token);
 
-        await MissedNightIsMadeUpAsync(old);
+        await BackupsRunByThemselvesAsync(old, backups);
         await StatusShowsFailedBackupAsync(old);
+        var post = await old.PostAsync(topic, old.Token);
+        Assert.Equal(0, await old.StopAsync()); // the last rows are sent first
+        old.Variables[EnvironmentFile.Target] = null;
+        old.Start();
+        await old.ReadyAsync();
         await LaterRestrictionRefusesStartAsync(old);
         await InterruptedRestoreIsNeverServedAsync(second, backups);
 
@@ -56,13 +59,11 @@ public sealed class ForegroundBackupStory
         );
     }
 
-    private static async Task MissedNightIsMadeUpAsync(ForegroundNode node)
+    private static async Task BackupsRunByThemselvesAsync(ForegroundNode node, string backups)
     {
-        await node.SaysAsync("every night");
-        Assert.Equal(0, await node.StopAsync());
-        SecretFile.Write(Path.Combine(node.Folder, "state", ForegroundBackups.File), """{"at":"2020-01-01T00:00:00Z"}""");
-        node.Start();
-        await node.SaysAsync("all digests are equal");
+        await node.SaysAsync("The trial restore has ended");
+        Assert.Contains((await node.RingAsync(nodes: 1)).Warnings, w => w.Problem == ProblemKind.BackupOnOwnDisk.Name);
+        await RunAsync(node, 0, $"Wrote {backups}/connect-", "backup");
     }
 
     private static async Task StatusShowsFailedBackupAsync(ForegroundNode node)

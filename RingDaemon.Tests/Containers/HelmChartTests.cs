@@ -13,7 +13,7 @@ public sealed class HelmChartTests : IDisposable
         publicUrl: https://board.test
         ingress: { enabled: true, className: nginx, tlsSecret: board }
         trustedProxies: [10.0.0.0/8, "fd00::/8"]
-        backup: { existingSecret: backup }
+        backup: { existingSecret: backup, existingClaim: backups }
         networkPolicy: { metricsFrom: [{ namespaceSelector: {} }] }
         env: [{ name: TZ, value: Europe/Berlin }]
         """;

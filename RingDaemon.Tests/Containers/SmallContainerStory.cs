@@ -37,6 +37,7 @@ public sealed class SmallContainerStory(ITestOutputHelper output) : ContainerSto
             "--memory=768m",
             "--memory-swap=768m",
             $"--env=CONNECT_ADDRESS={_node.Name}", // so that the test reaches the database server
+            "--env=CONNECT_BACKUP_TARGET=/data/backups", // so that the continuous backup runs too
             "--env=CONNECT_BACKUP_PASSPHRASE=a passphrase for this test"
         );
         await _node.ReadyAsync();
@@ -66,7 +67,7 @@ public sealed class SmallContainerStory(ITestOutputHelper output) : ContainerSto
     {
         const string Programs = $"cat {NodeContainer.Folder}/run/connect-*.pid";
         const string Backup = $$"""
-            connect backup /data/backups --verify >/data/backup.log 2>&1 &
+            connect backup >/data/backup.log 2>&1 &
             {{InGroup}}
             while [ -e /proc/$!/exe ]; do cat memory.stat; sleep 0.2; done |
               awk '$1 ~ /^(anon|total_rss)$/ && $2 > most { most = $2 } END { print "Peak in MiB:", int(most / 1048576) }'

@@ -42,6 +42,7 @@ public sealed class InstallationStory(ITestOutputHelper output) : MachineStory(o
             A_machine_that_loses_power_during_an_upgrade_starts_with_its_previous_version,
             A_machine_that_lost_everything_joins_again_with_its_name,
             Running_machines_get_zones_and_lose_them,
+            A_target_of_the_ring_is_tested_and_used_by_all_machines,
             The_backup_service_refuses_a_temporary_folder_and_writes_to_another_one,
             A_machine_leaves,
             A_machine_that_left_loses_the_passwords_with_the_key,
@@ -364,14 +365,34 @@ public sealed class InstallationStory(ITestOutputHelper output) : MachineStory(o
         await StatusAsync(First, status => status.Healthy && status.ByZone().Count == 0);
     }
 
+    private async Task A_target_of_the_ring_is_tested_and_used_by_all_machines()
+    {
+        const string Set = "echo only-for-this-test | connect settings set backup:target=/srv/ring backup:passphraseFile=-";
+        const string NoJob = "test -z \"$(systemctl list-units --no-legend 'connect-backup-job@*')\"";
+        await First.RunAsync($"{NoJob}; install -d -o connect /srv/ring");
+        Assert.Contains("On n2, the user connect", (await First.TryAsync(Set)).Output, StringComparison.Ordinal);
+        await Task.WhenAll(Machines.All.Select(machine => machine.RunAsync("install -d -o connect /srv/ring")));
+        await First.RunAsync(Set);
+        await StatusAsync(First, status => status.Backup?.Targets.Count(IsTried) == 3);
+        await First.RunAsync("connect backup; systemctl restart connect-daemon"); // the sender must cope with files of root
+        await StatusAsync(First, status => status.Healthy && status.Backup?.Targets.Count(IsTried) == 3);
+        await First.RunAsync("connect settings unset backup");
+        await UntilAsync(async () => (await Third.TryAsync(NoJob)).ExitCode == 0);
+    }
+
+    private static bool IsTried(NodeBackup target) =>
+        target is { Sender.UnprotectedSeconds: not null, Fault: null, Trial: { Fault: null } };
+
     private async Task The_backup_service_refuses_a_temporary_folder_and_writes_to_another_one()
     {
         await Third.RunAsync($"! {Backup("/tmp/backups")}");
         await StatusAsync(Third, status => status.Warnings.Any(w => w.Reason.Contains("would be deleted", StringComparison.Ordinal)));
         await Third.RunAsync($"install -d -o connect /srv/backups; {Backup("/srv/backups")}");
+        await StatusAsync(Third, status => status.Backup?.Targets is [{ Node: "n3" } own] && IsTried(own));
 
         static string Backup(string target) =>
-            $"(printf '%s\\n' {Passphrase} CONNECT_BACKUP_TARGET={target} >/etc/connect/backup.env; systemctl start connect-backup)";
+            $"(umask 077; printf '%s\\n' {Passphrase} CONNECT_BACKUP_TARGET={target} >/etc/connect/backup.env; "
+            + "systemctl start connect-backup)";
     }
 
     private async Task A_machine_leaves()

@@ -98,7 +98,7 @@ public sealed class PublicBoardStory(ITestOutputHelper output) : MachineStory(ou
         await Third.RunAsync(JoinCommand().Match(await First.RunAsync("connect invite")).Value);
         await ShownAsync(Second);
         await ShownAsync(Third);
-        await StatusAsync(Third, status => status is { Healthy: true, Nodes.Count: 3, Warnings: [] });
+        await StatusAsync(Third, status => status is { Healthy: true, Nodes.Count: 3, Warnings: [{ Problem: "the board has no backup" }] });
         Assert.Contains("Up to date: n1, n2, n3.", await Third.RunAsync("connect settings"), StringComparison.Ordinal);
         await Third.RunAsync($"! grep -rqF \"{SmtpSink.Password}\" /etc/connect /var/lib/connect");
 

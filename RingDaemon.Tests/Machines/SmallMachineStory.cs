@@ -124,7 +124,7 @@ public sealed class SmallMachineStory(ITestOutputHelper output) : MachineStory(o
         Assert.InRange(peak, 1, MaxUsedMiB);
         Assert.Equal("oom_kill 0", (await First.RunAsync($"{InGroup} grep -shw oom_kill memory.oom_control memory.events || :")).Trim());
         await First.RunAsync("! systemctl show --property NRestarts 'connect-*.service' | grep '=[1-9]'");
-        await StatusAsync(First, status => status is { Healthy: true } && status.Warnings.All(w => !w.Problem.Contains("backup")));
+        await StatusAsync(First, status => status is { Healthy: true } && status.Warnings.All(w => w.Runbook != "docs/runbook/backups.md"));
         await PostAsync(First);
     }
 

@@ -40,6 +40,10 @@ public sealed class HealthMetrics(NodeSettings settings, Func<CancellationToken,
         text.Append("# TYPE connect_ring_lag_seconds gauge\n");
         foreach (var on in report.Nodes.Where(n => n.LagSeconds is not null))
             text.Append(CultureInfo.InvariantCulture, $"connect_ring_lag_seconds{{node=\"{node}\",on=\"{on.Name}\"}} {on.LagSeconds}\n");
+        const string Unprotected = "connect_backup_unprotected_seconds";
+        text.Append($"# HELP {Unprotected} Age of the oldest data that the backup lacks\n# TYPE {Unprotected} gauge\n");
+        if (report.Backup?.UnprotectedSeconds is { } seconds)
+            text.Append(CultureInfo.InvariantCulture, $"{Unprotected}{{node=\"{node}\"}} {seconds:0.#}\n");
         return text.ToString();
 
         void Write(string name, string help, IReadOnlyList<RingProblem> findings)

@@ -15,9 +15,13 @@ public sealed class NodeFindings(
     BoardHeartbeats heartbeats,
     ForeignDataWatch foreign,
     MissingRowsCheck missing,
-    RowsVersion version
+    RowsVersion version,
+    BackupSupervisor backups
 )
 {
+    /// <summary>Only for the status: the board asks for the short report several times a second.</summary>
+    public NodeBackup Backup => backups.State;
+
     /// <summary>The report with the current findings.</summary>
     public async Task<NodeReport> AddToAsync(NodeReport report, CancellationToken cancel)
     {

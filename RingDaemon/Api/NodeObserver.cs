@@ -42,6 +42,11 @@ public sealed class NodeObserver(
         if (report.Serving && lifetime.ApplicationStopping.IsCancellationRequested)
             report = report with { Serving = false, Why = "its daemon is stopping" };
         report = await findings.AddToAsync(report with { Minority = settings.Minority, Purged = own.Logs?.Purged.Count }, cancel);
-        return report with { Acknowledge = settings.Posts.Acknowledge, Now = settings.Clock.GetUtcNow() };
+        return report with
+        {
+            Acknowledge = settings.Posts.Acknowledge,
+            Now = settings.Clock.GetUtcNow(),
+            Backup = withPosition ? findings.Backup : null,
+        };
     }
 }

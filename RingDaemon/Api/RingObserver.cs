@@ -131,6 +131,7 @@ public sealed class RingObserver(
             Warnings = SkippedRowWarnings.Merge(answers.Values),
             Nodes = [.. report.Nodes.Select(n => n.WithHeartbeats(answers) with { Logs = outlooks.GetValueOrDefault(n.Name) })],
         };
+        report = report.WithBackups([.. answers.Values.Select(a => a.Backup)], time.GetUtcNow());
         return (await late)
             .Concat(await lost)
             .Where(found => !answers.ContainsKey(found.Name))

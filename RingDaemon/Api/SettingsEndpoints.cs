@@ -13,6 +13,7 @@ internal static class SettingsEndpoints
         services.AddSingleton<RingSettingsKeeper>().AddSingleton<RingSettingsCommands>().AddSingleton<INodeCheck, IgnoredSettingsCheck>();
         services.AddSingleton<RingSettingsExchange>().AddHostedService(p => p.GetRequiredService<RingSettingsExchange>());
         services.AddSingleton<BucketObjects>().AddSingleton<RingBucket>().AddSingleton<INodeCheck, BucketCheck>();
+        services.AddSingleton<BackupSupervisor>().AddHostedService(p => p.GetRequiredService<BackupSupervisor>());
         services.AddSingleton<CertificateRenewal>();
         if (!settings.LoadBalancer.PerNode)
             return;
@@ -34,6 +35,10 @@ internal static class SettingsEndpoints
         v1.MapPost("/settings/exchange", Exchange);
         v1.MapGet("/settings/files", (RingBucket bucket, CancellationToken cancel) => bucket.OfAllAsync(cancel));
         v1.MapGet("/settings/files/own", (RingBucket bucket, CancellationToken cancel) => bucket.OwnAsync(cancel));
+        v1.MapPost("/settings/sheet", (RingSettingsCommands commands, SheetCheck check, CancellationToken cancel) =>
+            commands.CheckSheetAsync(check, cancel)
+        );
+        v1.MapPost("/settings/try-backup", TryBackupAsync);
         v1.MapPost("/settings/try-bucket", TryBucketAsync);
         v1.MapPost("/settings/try-inbox", TryInboxAsync);
         v1.MapPost("/settings/try-mail", TryMailAsync);
@@ -117,6 +122,14 @@ internal static class SettingsEndpoints
         SealedSettings theirs,
         CancellationToken cancel
     ) => exchange.Open(theirs) is { } ring ? Results.Ok(await bucket.TryAsync(ring, cancel)) : NotOurs();
+
+    private static async Task<IResult> TryBackupAsync(
+        RingSettingsExchange exchange,
+        NodeSettings node,
+        SealedSettings theirs,
+        bool? fromBrowser,
+        CancellationToken cancel
+    ) => exchange.Open(theirs) is { } ring ? Results.Ok(await TargetTrial.RunAsync(node, ring, fromBrowser ?? true, cancel)) : NotOurs();
 
     private static IResult NotOurs() => Results.Problem("This was not encrypted with a key of this cluster.", statusCode: 403);
 }

@@ -14,8 +14,7 @@ public sealed class BackupCheck(NodeSettings settings, TimeProvider time) : INod
 
     public TimeSpan Every => TimeSpan.FromSeconds(10);
 
-    /// <summary>Read anew each time, because an operator deletes it to end the warnings.</summary>
-    private StateFile<LastBackup> File => new(settings.Resolve(settings.StateFolder), "backup.json");
+    private StateFile<LastBackup> File => LastBackup.FileOf(settings);
 
     /// <summary>Saves the result of a scheduled backup that has just ended.</summary>
     public void Receive(BackupOutcome outcome)
@@ -50,6 +49,4 @@ public sealed class BackupCheck(NodeSettings settings, TimeProvider time) : INod
         : "run the backup again";
 
     private CheckResult Warning(ProblemKind kind, string reason) => CheckResult.Warning(new(settings.Name, kind, reason, Fix));
-
-    private sealed record LastBackup(DateTimeOffset At, BackupOutcome Outcome);
 }

@@ -14,7 +14,7 @@ public static class DamagedState
     [
         "away.json",
         "backup.json",
-        "backup-schedule.json",
+        "backup-target.json",
         "corruption.json",
         "history.json",
         "invitations.json",

@@ -6,6 +6,7 @@
 # The variables below come from the shell or from a file .env. Further options of `connect run` go into a file connect.env.
 # A proxy on this host connects from the gateway of the containers' network: name it there in CONNECT_TRUSTED_PROXIES.
 # For HTTPS in the node, set NODE1_PORT=443, and add the port "80:8880" below.
+# For backups in a folder, choose /backups as their target, and set CONNECT_BACKUP_FOLDER to a folder of the user 10001 on another disk.
 name: connect
 
 services:
@@ -28,6 +29,8 @@ services:
       - ${NODE1_PORT:-127.0.0.1:8080}:8080
     volumes:
       - node1:/data
+      - ${CONNECT_BACKUP_FOLDER:-backups}:/backups
 
 volumes:
+  backups:
   node1:

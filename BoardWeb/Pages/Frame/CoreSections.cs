@@ -60,6 +60,7 @@ internal static class CoreSections
         {
             Count = c => Task.FromResult(c.RequestServices.GetRequiredService<WaitingGrants>().Count?.All),
         },
+        new(SectionGroup.System, 28, "/admin/backups", () => T["Backups.Title"]) { Help = "/help/setup#backups" },
         new(SectionGroup.System, 30, "/ops", () => T["OpsTitle"]) { LeadsAway = true },
     ];
 

@@ -28,6 +28,7 @@ document.addEventListener('click', event => {
   const target = /** @type {HTMLElement} */ (event.target);
   for (const menu of openMenus()) menu.open = menu.contains(target);
   if (target.dataset.copied) void copy(target);
+  if ('prints' in target.dataset) print();
   // A checkbox with data-selects="NAME" checks all those with this name.
   if (target instanceof HTMLInputElement && target.dataset.selects) {
     for (const box of document.getElementsByName(target.dataset.selects)) /** @type {HTMLInputElement} */ (box).checked = target.checked;

@@ -259,6 +259,7 @@ internal sealed class ChainSender(
     {
         if (_failedFull is var (at, took, fault) && view.GetElapsedTime(at) < took * FullPause)
             throw new BackupException(fault);
+        await using var turn = await ScheduledBackup.TakeTurnAsync(node, cancel);
         await requireCurrent(cancel);
         var began = view.GetTimestamp();
         try

@@ -9,11 +9,12 @@ namespace Connect.Cli.Backup;
 /// and ignores <c>export</c>. Messages never show a value.</summary>
 internal sealed partial class EnvironmentFile
 {
-    public const string Target = "CONNECT_BACKUP_TARGET",
-        Options = "CONNECT_BACKUP_OPTIONS",
+    public const string Target = BackupSettings.TargetVariable,
+        Options = BackupSettings.OptionsVariable,
+        TimerOnly = "CONNECT_BACKUP_TIMER_ONLY",
         MaxAge = "CONNECT_BACKUP_MAX_AGE";
 
-    private static readonly string[] Known = [Target, Options, MaxAge, Passphrase.Variable];
+    private static readonly string[] Known = [Target, Options, MaxAge, Passphrase.Variable, TimerOnly];
 
     private readonly string _text;
     private readonly Dictionary<string, string> _written = [];
@@ -39,7 +40,7 @@ internal sealed partial class EnvironmentFile
             var (variable, value) = (assignment.Groups["name"].Value, assignment.Groups["value"].Value);
             if (variable.StartsWith("CONNECT_BACKUP_", StringComparison.OrdinalIgnoreCase) && !Known.Contains(variable))
                 _warnings.Add($"Line {n + 1} of {name} has the unknown name {variable}. Known: {string.Join(", ", Known)}.");
-            if (assignment.Groups["export"].Success && variable is not (Target or Options or MaxAge))
+            if (assignment.Groups["export"].Success && variable is not (Target or Options or MaxAge or TimerOnly))
                 _warnings.Add($"Remove 'export' from line {n + 1} of {name}: systemd copies such lines into its journal, also secrets.");
             while (n + 1 < lines.Length && IsUnfinished(value) && !Comment().IsMatch(lines[n + 1]) && !Assignment().IsMatch(lines[n + 1]))
                 value = (value.EndsWith('\\') ? value[..^1] : value + "\n") + lines[++n];

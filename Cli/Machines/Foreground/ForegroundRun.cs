@@ -127,7 +127,6 @@ internal sealed class ForegroundRun(SetupRequest request, PeerList? peers, TextW
             RepeatAsync("Renewing the identity", duties.RenewIdentityAsync, () => RequestPause, end.Token),
             RepeatAsync("Updating HAProxy", duties.UpdateBalancerAsync, () => RequestPause, end.Token),
             RepeatAsync("Renewing certificates", c => duties.RenewCertificatesAsync(supervisor, c), () => CertificatePause, end.Token),
-            RepeatAsync("Taking backups", c => ForegroundBackups.RunAsync(output, c), () => RequestPause, end.Token),
             RepeatAsync("Inviting peers", OfferAsync, () => RequestPause, end.Token),
             ReportAsync(setup.Plan, end.Token),
         ];

@@ -66,6 +66,17 @@ public sealed class RingSettingsCommands(
         return new(await ShowAsync(CancellationToken.None) with { Checked = notes, Trip = trip }, Trial.Passed);
     }
 
+    /// <summary>Compares a passphrase with that of the backups, and notes who has it.</summary>
+    public async Task<Trial> CheckSheetAsync(SheetCheck check, CancellationToken cancel)
+    {
+        var backup = BackupSettings.In(keeper.Current);
+        if (!backup.OpensWith(check.Passphrase ?? ""))
+            return new("This is not the passphrase of the backups");
+        keeper.Set(SheetConfirmation.Group, new SheetConfirmation(check.Account, time.GetUtcNow()).Values(backup));
+        await exchange.WithAllAsync(cancel);
+        return Trial.Passed;
+    }
+
     /// <summary>Connects to the mail server as this node would with these settings. Its own values win here too.</summary>
     public Task<Trial> TryMailAsync(RingSettings ring, string? to, CancellationToken cancel) =>
         MailTrial.RunAsync(MailOf(ring), settings.Web.LinksBegin, to, cancel);
@@ -112,6 +123,15 @@ public sealed class RingSettingsCommands(
             if (await ProviderTrial.RunAsync(provider, change.FromBrowser ? callback : null, cancel) is { Fault: not null } failed)
                 return failed;
             notes.Add($"Register {callback} at the provider, and sign in once to try it.");
+        }
+        if (BackupSettings.In(changed) is { IsSetUp: true } backup)
+        {
+            if (await TargetTrial.RunAsync(settings, changed, change.FromBrowser, cancel) is { Fault: not null } here)
+                return here;
+            var path = $"/v1/settings/try-backup?fromBrowser={change.FromBrowser}";
+            if (await TryOnOthersAsync(path, changed, cancel) is { Fault: not null } there)
+                return there;
+            notes.Add($"Backups can be written to {backup.Place}. Keep the passphrase outside the ring: no restore works without it.");
         }
         if (parts.Inbox.IsSetUp)
         {

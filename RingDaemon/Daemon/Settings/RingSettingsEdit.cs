@@ -64,9 +64,10 @@ public static class RingSettingsEdit
                 KeepOneSignIn(values, ring.ValuesOf(group), given);
             var before = ServerOf(group, ring.ValuesOf(group));
             var hasMoved = ServerOf(group, values) != before;
-            if (hasMoved && group == RingSettings.Files && !set.Exists(v => v.Name == new RingSettingName(group, "secretKey")))
+            var isBucket = group is RingSettings.Files or RingSettings.Backup;
+            if (hasMoved && isBucket && !set.Exists(v => v.Name == new RingSettingName(group, "secretKey")))
                 values.Remove("secretKey");
-            if (hasMoved && values.Count > 0 && group != RingSettings.Files)
+            if (hasMoved && values.Count > 0 && !isBucket)
                 MarkNewServer(group, values, change.FromBrowser, set.Exists(v => v.Name == new RingSettingName(group, SeparateLinks)));
             if (hasMoved && before is { Length: > 0 } && RingSettingName.ProviderOf(group) is { } provider)
                 Add(FormerSites.GroupOf(provider), FormerSites.After(ring, provider, before, now));
@@ -86,7 +87,7 @@ public static class RingSettingsEdit
         group switch
         {
             RingSettings.Mail => values.GetValueOrDefault("host"),
-            RingSettings.Files => values.GetValueOrDefault("endpoint")?.TrimEnd('/'),
+            RingSettings.Files or RingSettings.Backup => values.GetValueOrDefault("endpoint")?.TrimEnd('/'),
             _ => SignInSettings.SiteOf(values.GetValueOrDefault("kind"), values.GetValueOrDefault("authority")),
         };
 
@@ -165,6 +166,8 @@ public static class RingSettingsEdit
     {
         var (parts, mail) = (OptionalSettings.Of(changed), changed.ValuesOf(RingSettings.Mail));
         foreach (var fault in parts.Faults.Select(fault => fault.Reason).Concat(AcmeSettings.In(changed)?.Faults() ?? []))
+            yield return fault;
+        foreach (var fault in BackupSettings.In(changed).Faults())
             yield return fault;
         if (!mail.IsEmpty && !mail.ContainsKey("host"))
             yield return "mail:host is missing. To send no email, unset mail";

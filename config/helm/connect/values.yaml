@@ -55,9 +55,11 @@ zones:
   podLabel: topology.kubernetes.io/zone
 
 backup:
-  # A Secret with the variables of docs/backup.md, like CONNECT_BACKUP_TARGET=s3://bucket/board. Each node then takes one every night,
-  # and the target keeps the last 14 of all nodes together. Verifying one needs the size of the database as free space in the volume.
+  # A Secret with the variables of docs/automatic-backups.md, like CONNECT_BACKUP_TARGET=s3://bucket/board. Without it, choose a target
+  # at /admin/backups. A trial restore needs the size of the database as free space in a node's volume.
   existingSecret: ""
+  # A PersistentVolumeClaim that all pods get as /backups, for a target that is a folder. Several pods need ReadWriteMany.
+  existingClaim: ""
 
 networkPolicy:
   # Only the nodes reach each other's inner ports.

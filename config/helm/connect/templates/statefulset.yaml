@@ -120,7 +120,14 @@ spec:
             - { name: data, mountPath: /data }
             - { name: join, mountPath: /etc/connect-join, readOnly: true }
             - { name: peers, mountPath: /etc/connect-peers, readOnly: true }
+            {{- if .Values.backup.existingClaim }}
+            - { name: backups, mountPath: /backups }
+            {{- end }}
       volumes:
+        {{- with .Values.backup.existingClaim }}
+        - name: backups
+          persistentVolumeClaim: { claimName: {{ quote . }} }
+        {{- end }}
         - name: peers
           configMap: { name: {{ $name }}-peers }
         - name: join

@@ -1,0 +1,23 @@
+using Connect.Node.Ring;
+using Connect.Node.Settings;
+
+namespace Connect.BoardWeb.Pages.Administration;
+
+/// <summary>What somebody needs to restore the board when nothing else is left.</summary>
+/// <param name="ReplacesOne">Older backups need an earlier sheet.</param>
+public sealed record RecoverySheet(BackupSettings Backup, Guid Ring, bool ReplacesOne)
+{
+    public const string FileName = "restore.env";
+
+    /// <summary>The lines of <see cref="FileName"/>. A stored key of the bucket is never shown.</summary>
+    public string Variables =>
+        string.Join(
+            '\n',
+            Backup
+                .Variables()
+                .Where(variable => variable.Key != BackupSettings.TargetVariable && variable.Value.Length > 0)
+                .Select(variable => $"{variable.Key}={(variable.Key == "AWS_SECRET_ACCESS_KEY" ? "" : variable.Value)}")
+        );
+
+    public string Command => $"connect restore {RingCommands.Quoted(Backup.Target)} --ring {$"{Ring:N}"[^8..]} --env-file {FileName}";
+}

@@ -1,0 +1,185 @@
+using System.Globalization;
+using Connect.Node.Ring;
+using Connect.Node.Settings;
+using Connect.RingDaemon.Api;
+using Connect.RingDaemon.Daemon;
+using Connect.RingDaemon.Tests.Local;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Connect.RingDaemon.Tests.Backup;
+
+/// <summary>The supervision of backups in virtual time. The test plays the jobs.</summary>
+public sealed class TargetKeeperTests : IDisposable
+{
+    private static readonly BackupPlan Plan = new("/mnt/backups")
+    {
+        Place = "shared",
+        Verifies = true,
+        MaxAgeHours = 48,
+    };
+    private static readonly BackupView Alone = new([])
+    {
+        Serves = true,
+        HasData = true,
+        IsFirst = true,
+    };
+    private static readonly DateTimeOffset Noon = Time("2026-03-01T12:00Z");
+    private static readonly SenderReport Good = new() { UnprotectedSeconds = 2, LastFull = Noon };
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly FakeTimeProvider _time = new(Noon);
+    private readonly List<BackupWork> _started = [];
+    private readonly Dictionary<BackupWork, string> _faults = [];
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("2026-03-01T12:00+02:00", "2026-03-02T02:59+02:00", false)]
+    [InlineData("2026-03-01T12:00+02:00", "2026-03-02T04:00+02:00", true)]
+    [InlineData("2026-03-02T03:00+02:00", "2026-03-02T23:59+02:00", false)] // another node took it at its own time
+    [InlineData("2026-03-01T00:30+02:00", "2026-03-02T01:00+02:00", true)] // the node was stopped in the last night
+    [InlineData("2031-01-01T00:00+02:00", "2026-03-02T12:00+02:00", true)] // its clock was wrong
+    public void A_backup_is_due_once_a_night_and_a_missed_one_is_made_up(string last, string now, bool isDue) =>
+        Assert.Equal(isDue, BackupRules.IsDue("n1", Time(last), Time(now)));
+
+    [Fact]
+    public async Task Without_a_target_no_process_is_started()
+    {
+        var planner = new BackupPlanner(new() { Name = "n1" }, RunAsync, _time);
+        Assert.Null(await planner.FindAsync(RingSettings.Empty, null, TestContext.Current.CancellationToken));
+        Assert.Empty(_started);
+    }
+
+    [Fact]
+    public async Task The_next_node_takes_over_without_a_full_backup_and_hands_back_only_to_a_sender_that_works()
+    {
+        await using var first = Keeper("n1");
+        await using var second = Keeper("n2");
+        await FollowAsync();
+        Assert.False(second.State.Sends);
+        await StepsAsync(first, Good);
+        await FollowAsync();
+        Assert.False(second.State.Sends);
+
+        _time.Advance(TimeSpan.FromSeconds(SenderReport.LateSeconds));
+        await FollowAsync();
+        await StepsAsync(second, Good);
+        Assert.Equal([BackupWork.Send, BackupWork.Trial, BackupWork.Send], _started);
+        first.Receive(new());
+        await FollowAsync();
+        Assert.True(second.State.Sends);
+        first.Receive(Good);
+        await FollowAsync();
+        Assert.False(second.State.Sends);
+
+        Task FollowAsync() => second.StepAsync(Alone with { Others = [first.State], IsFirst = false });
+    }
+
+    [Theory]
+    [InlineData(false, "Send Trial Send Trial Nightly")]
+    [InlineData(true, "Send Trial Send Trial")]
+    public async Task A_night_has_one_trial_and_one_backup_unless_the_timer_takes_it(bool hasTimer, string jobs)
+    {
+        await using (var before = Keeper("n1"))
+            await StepsAsync(before, Good);
+        await using var keeper = Keeper("n1");
+        await StepsAsync(keeper, Good);
+        _time.Advance(TimeSpan.FromHours(17));
+        await StepsAsync(keeper, Good, Alone with { HasTimer = hasTimer });
+        Assert.Equal(jobs, string.Join(' ', _started));
+    }
+
+    [Fact]
+    public async Task Failures_are_warnings_until_a_requested_backup_mends_them_and_requests_have_a_limit()
+    {
+        _faults[BackupWork.Trial] = _faults[BackupWork.Extra] = "no space";
+        await using var keeper = Keeper("n1");
+        Assert.False(keeper.RequestExtra().Begun);
+        await StepsAsync(keeper, Good);
+        Assert.True(keeper.RequestExtra().Begun);
+        await StepsAsync(keeper, Good);
+        Assert.Equal([ProblemKind.BackupFailed.Name, ProblemKind.TrialFailed.Name], Warnings(keeper.State).Select(w => w.Problem));
+
+        _faults.Clear();
+        _time.Advance(TimeSpan.FromMinutes(1));
+        for (var request = 1; request < TargetKeeper.MaxExtrasPerDay; request++)
+        {
+            Assert.True(keeper.RequestExtra().Begun);
+            await StepsAsync(keeper, Good with { LastFull = _time.GetUtcNow() });
+        }
+        Assert.Empty(Warnings(keeper.State));
+        Assert.True(keeper.RequestExtra().TooMany);
+    }
+
+    [Fact]
+    public async Task A_sender_that_dies_is_started_again_and_the_unprotected_time_outlasts_a_restart()
+    {
+        await using (var before = Keeper("n1"))
+            await StepsAsync(before, Good);
+        _time.Advance(TimeSpan.FromSeconds(98));
+        _faults[BackupWork.Send] = "killed";
+        await using var keeper = Keeper("n1");
+        await StepsAsync(keeper, new());
+        Assert.Equal("the last 100 s are unprotected: killed", Assert.Single(Warnings(keeper.State)).Reason);
+        _faults.Clear();
+        _time.Advance(TimeSpan.FromSeconds(20));
+        await StepsAsync(keeper, Good);
+        Assert.Empty(Warnings(keeper.State));
+    }
+
+    [Fact]
+    public async Task A_target_that_was_emptied_no_longer_counts_as_a_backup()
+    {
+        await using var keeper = Keeper("n1");
+        await StepsAsync(keeper, Good);
+        await StepsAsync(keeper, new() { FoundNone = true });
+        Assert.Equal("there is no backup yet", Assert.Single(Warnings(keeper.State)).Reason);
+        Assert.Null(keeper.State.Trial);
+    }
+
+    [Fact]
+    public void No_backup_and_one_on_the_own_disk_are_warnings_unless_the_operator_has_another()
+    {
+        var near = new NodeBackup { Plan = Plan with { OnOwnDisk = true, Place = "near" }, UnprotectedSeconds = 1 };
+        var far = new NodeBackup { Plan = Plan, UnprotectedSeconds = 8 };
+        Assert.Equal(ProblemKind.NoBackup.Name, Assert.Single(Warnings(new NodeBackup())).Problem);
+        Assert.Equal(ProblemKind.BackupOnOwnDisk.Name, Assert.Single(Warnings(near)).Problem);
+        Assert.Empty(Warnings(new(), null)); // an earlier release may have a timer
+        Assert.Empty(Warnings(near, new() { Elsewhere = true }));
+        Assert.Empty(Warnings(near, far));
+        Assert.Equal(ProblemKind.BackupOnOwnDisk.Name, Assert.Single(Warnings(new NodeBackup { SchedulesOnOwnDisk = true })).Problem);
+        var metrics = HealthMetrics.Text("n1", new RingReport().WithBackups([near, far], Noon));
+        Assert.Contains("connect_backup_unprotected_seconds{node=\"n1\"} 8\n", metrics, StringComparison.Ordinal);
+    }
+
+    private static DateTimeOffset Time(string text) => DateTimeOffset.Parse(text, CultureInfo.InvariantCulture);
+
+    /// <summary>Enough steps for all that is due.</summary>
+    private static async Task StepsAsync(TargetKeeper keeper, SenderReport report, BackupView? view = null)
+    {
+        for (var step = 0; step < 6; step++)
+        {
+            keeper.Receive(report);
+            await keeper.StepAsync(view ?? Alone);
+        }
+    }
+
+    private IReadOnlyList<RingProblem> Warnings(params NodeBackup?[] nodes)
+    {
+        var report = new RingReport().WithBackups(nodes, _time.GetUtcNow());
+        Assert.Empty(report.Problems);
+        return report.Warnings;
+    }
+
+    private TargetKeeper Keeper(string name) =>
+        new(new() { Name = name, StateFolder = _folder.At(name) }, new("1", null, Plan, null), RunAsync, _time);
+
+    private async Task<BackupAnswer> RunAsync(BackupOrder order, CancellationToken stop)
+    {
+        _started.Add(order.Work);
+        var fault = _faults.GetValueOrDefault(order.Work);
+        if (order.Work == BackupWork.Send && fault is null)
+            await Task.WhenAny(Task.Delay(Timeout.Infinite, stop));
+        return new(fault);
+    }
+}

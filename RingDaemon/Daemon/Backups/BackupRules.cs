@@ -1,0 +1,52 @@
+using System.Security.Cryptography;
+using System.Text;
+using Connect.Node.Ring;
+
+namespace Connect.RingDaemon.Daemon;
+
+/// <summary>Decides who sends, and when full backups and trial restores are due. Pure.</summary>
+public static class BackupRules
+{
+    /// <summary>As in <c>connect-backup.timer</c>.</summary>
+    private static readonly TimeSpan Night = TimeSpan.FromHours(3);
+
+    /// <summary>What was done so shortly before counts for the night, also if another node did it.</summary>
+    private static readonly TimeSpan Slack = TimeSpan.FromHours(2);
+
+    /// <summary>A trial downloads all copies from the bucket for files, so a board with some has one in every seventh night.</summary>
+    private static readonly TimeSpan LargeTrialPause = TimeSpan.FromDays(6);
+
+    /// <summary>Whether a node leaves the sending to another one. One that protects the board waits until the other does so too.</summary>
+    /// <param name="sharing">The other serving nodes with the same target.</param>
+    /// <param name="serves">The node serves. Otherwise it may lack rows, and any other node is better.</param>
+    public static bool StandsBy(NodeBackup own, IEnumerable<NodeBackup> sharing, bool serves) =>
+        sharing.Any(other =>
+            other.Suffices
+            && (!serves || string.CompareOrdinal(other.Node, own.Node) < 0)
+            && (other.Sender?.UnprotectedSeconds is not null || own.Sender?.UnprotectedSeconds is null)
+        );
+
+    /// <summary>Whether a node takes the full backups and trials. Of several working senders, the first one does.</summary>
+    public static bool Leads(NodeBackup own, IEnumerable<NodeBackup> sharing) =>
+        own.Sender is { LastFull: not null }
+        && !sharing.Any(other =>
+            other.Sender is { LastFull: not null }
+            && ((other.Fault is null) == (own.Fault is null) ? string.CompareOrdinal(other.Node, own.Node) < 0 : other.Fault is null)
+        );
+
+    /// <summary>Whether the node's time of the night has come since <paramref name="last"/>. Nodes differ by up to an hour.</summary>
+    /// <param name="now">In the local time zone.</param>
+    public static bool IsDue(string node, DateTimeOffset last, DateTimeOffset now)
+    {
+        var delay = TimeSpan.FromMinutes(SHA256.HashData(Encoding.UTF8.GetBytes(node))[0] % 60);
+        var today = new DateTimeOffset(now.Date, now.Offset) + Night + delay;
+        var isClockCorrected = last > now.AddDays(1);
+        return last + Slack < (today <= now ? today : today.AddDays(-1)) || isClockCorrected;
+    }
+
+    /// <param name="last">Null if the target was never tried.</param>
+    public static bool IsTrialDue(string node, TrialOutcome? last, DateTimeOffset lastFull, DateTimeOffset now) =>
+        last is null
+        || (last.Fault is not null && last.At < lastFull && lastFull <= now)
+        || (IsDue(node, last.At, now) && (last.Objects == 0 || (now - last.At).Duration() > LargeTrialPause));
+}
