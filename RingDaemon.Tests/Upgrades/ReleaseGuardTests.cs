@@ -1,5 +1,6 @@
 using Connect.Cli.Machines;
 using Connect.Node.Database;
+using Connect.Node.Decisions;
 using Connect.Node.Ring;
 using Connect.Node.Tables;
 
@@ -18,6 +19,10 @@ public sealed class ReleaseGuardTests
         var note = new Dictionary<string, int> { [RestrictionKind.FilesInBucket] = BoardSchema.Steps.Count };
         Assert.Null(ReleaseGuard.Refusal(Version, note, [RestrictionKind.Bans], [Member("0.4.1", RestrictionKind.StaffNotes)]));
     }
+
+    [Fact]
+    public void A_release_starts_after_any_of_its_own_decisions() =>
+        Assert.Null(ReleaseGuard.Refusal(Version, NoNote, DecisionKinds.All.Select(kind => kind.Restriction).OfType<string>(), []));
 
     [Fact]
     public void A_later_restriction_in_the_note_the_data_or_on_a_member_is_named()
