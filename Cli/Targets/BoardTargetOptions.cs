@@ -36,13 +36,16 @@ internal sealed class BoardTargetOptions
     /// <exception cref="UsageException">An option is missing.</exception>
     public async Task<(string Url, string Token)> ReadAsync(ParseResult parse, CancellationToken cancel)
     {
-        var file = FileOf(parse)
-            ?? throw new UsageException(
-                "An administrator's token is needed. Name the file that contains it with --token-file FILE. "
+        var file = FileOf(parse) ?? throw NoToken("");
+        var url = await UrlAsync(parse, cancel);
+        return File.Exists(file) ? (url, SecretFile.Read(file).Trim()) : throw NoToken($"Secret file {file} not found. ");
+
+        static UsageException NoToken(string cause) =>
+            new(
+                $"{cause}An administrator's token is needed. Name the file that contains it with --token-file FILE. "
                     + $"The first machine of a ring has one in {Installation.TokenFile}. "
                     + "On any node, connect token create --account administrator prints a new one."
             );
-        return (await UrlAsync(parse, cancel), SecretFile.Read(file).Trim());
     }
 
     public bool NamesFile(ParseResult parse) => parse.GetValue(_tokenFile) is not null;

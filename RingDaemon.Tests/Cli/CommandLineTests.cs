@@ -130,6 +130,14 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Fact]
+    public async Task An_export_without_its_token_file_says_how_to_get_a_token()
+    {
+        var (code, _, error) = await RunAsync(["export", "--board", "http://board.invalid", "--token-file", _temporary.At("missing")]);
+        Assert.Equal(ExitCodes.Usage, code);
+        Assert.Matches("(?s)missing not found.*connect token create", error);
+    }
+
+    [Fact]
     public async Task An_export_can_come_from_a_named_pipe_and_a_pipe_without_a_writer_is_explained()
     {
         var (pipe, file, token) = (_temporary.At("pipe"), _temporary.At("board.jsonl"), _temporary.At("token"));
