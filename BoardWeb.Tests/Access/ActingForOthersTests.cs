@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Http.Json;
+using System.Text.Json.Nodes;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Writes;
@@ -254,6 +255,42 @@ public sealed class ActingForOthersTests(AccessBoards boards)
         }
         Assert.DoesNotContain(ann.Name, (await board.Browser().GoAsync($"/t/{topic}")).QuerySelector("main")!.TextContent);
         Assert.DoesNotContain($"{message}", await board.TextAsync($"GET channels/{slug}/export.mbox"));
+    }
+
+    [Fact]
+    public async Task An_import_neither_adds_nor_changes_a_message_in_a_conversation_of_the_board()
+    {
+        var board = await boards.OnAsync();
+        var (ann, ben) = (await board.PersonAsync(), await board.PersonAsync());
+        var (talk, message) = await board.ConversationAsync(ben, "Hello", ann.Token);
+        var old = Guid.CreateVersion7(DateTimeOffset.UtcNow.AddDays(-1));
+        await ImportAsync(
+            $$"""
+            {"type":"participant","id":"{{Id()}}","topic":"{{old}}","account":"{{ann.Id}}","present":true,"author":"{{ann.Id}}"}
+            {"type":"participant","id":"{{Id()}}","topic":"{{old}}","account":"{{ben.Id}}","present":true,"author":"{{ann.Id}}"}
+            {"type":"topic","id":"{{old}}","channel":"{{BoardWeb.Data.Conversations.Channel}}","author":"{{ann.Id}}","title":"Old"}
+            {"type":"post","id":"{{Id()}}","topic":"{{old}}","author":"{{ann.Id}}","body":"Imported"}
+            """
+        );
+        await board.Node.StepAsync();
+        var reply = (await board.CallAsync($"POST topics/{old}/posts", new { body = "Written here" }, ann.Token))["id"];
+        var lines = $$"""
+            {"type":"revision","id":"{{Id()}}","post":"{{reply}}","author":"{{ann.Id}}","kind":"edit","body":"Forged","reason":""}
+            {"type":"post","id":"{{Id()}}","topic":"{{talk}}","author":"{{ann.Id}}","body":"Forged"}
+            {"type":"revision","id":"{{Id()}}","post":"{{message}}","author":"{{ann.Id}}","kind":"edit","body":"Forged","reason":""}
+            {"type":"decision","id":"{{Id()}}","subject":"{{talk}}","author":"{{ann.Id}}","property":"title","value":"Forged","reason":""}
+            {"type":"post","id":"{{Id()}}","topic":"{{old}}","author":"{{ann.Id}}","body":"Imported"}
+            """;
+
+        var answer = await ImportAsync(lines);
+
+        Assert.Equal((1, 4), ((int)answer["written"]!, answer["refused"]!.AsArray().Count));
+        Assert.All(answer["refused"]!.AsArray(), line => Assert.Contains("a conversation of this board", (string?)line!["why"]));
+        Assert.DoesNotContain("Forged", await board.TextAsync($"GET topics/{talk}/posts", by: ben.Token));
+
+        Task<JsonNode> ImportAsync(string text) => board.CallAsync("POST import", new StringContent(text, null, "application/jsonl"));
+
+        static Guid Id() => Guid.CreateVersion7(DateTimeOffset.UtcNow.AddSeconds(-1));
     }
 
     private static async Task<string> TokenAsync(AccessBoard board, object body, string? by = null) =>

@@ -18,7 +18,8 @@ internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncD
     public static bool CanAnswer(Request request, BoardState state) =>
         !(request.Is("proves") || request.Is("secret") || request.Is("order"))
         && (request.Sender.Row is null || new Actor(state, request.Sender.Row).IsWhole)
-        && !state.IsInMerge(request.Sender.Account);
+        && !state.IsInMerge(request.Sender.Account)
+        && !IsImportIntoConversation(request, state);
 
     /// <summary>Null if the answers are equal, apart from new ids, times and secrets.</summary>
     public static string? Difference(Step step, Answer ofTwin)
@@ -62,6 +63,12 @@ internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncD
                 IsBanned = state.IsExcluded(account),
                 IsReadOnly = state.StandingOf(account) == "read-only",
             };
+
+    /// <summary>Its refusal tells an administrator that the id is that of a conversation, which is not secret.</summary>
+    private static bool IsImportIntoConversation(Request request, BoardState state) =>
+        request.Path == "/api/v1/import"
+        && new Actor(state, request.Sender.Row).Administers
+        && state.IsConversation(state.TopicOf(request.Subject));
 
     /// <summary>A refusal names a listed word.</summary>
     private static bool IsNoSecret(Row row) => row["property"] == "word";

@@ -109,6 +109,11 @@ public sealed class BoardImport(
                     refused.Add(new(rows[(row.Table, row.Id)].Line, why));
             }
         }
+        foreach (var row in await database.ReadAsync(c => LocalConversations.RowsIn(c, missing), cancel))
+        {
+            missing.Remove(row);
+            refused.Add(new(rows[(row.Table, row.Id)].Line, LocalConversations.Refusal));
+        }
         // Refusing only the line of a decision would import what it restricts without it.
         if (missing.Exists(row => !writes.AllHave(StepOf(row))))
             throw new FormatException(T["NeedsUpgrade"]);

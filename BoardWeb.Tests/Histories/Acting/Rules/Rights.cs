@@ -88,8 +88,8 @@ internal sealed partial class Rights(Step step)
             _ => false,
         };
 
-    /// <summary>An import writes in any name and place, but adds nobody to a conversation that exists (docs/archive.md).</summary>
-    private bool IsImported(Row row) => IsImport && row["node"] == "0" && !(row["present"] == "1" && State.IsConversation(row["topic_id"]));
+    /// <summary>An import writes in any name and place, except in the conversations of the board (docs/archive.md).</summary>
+    private bool IsImported(Row row) => IsImport && row["node"] == "0" && !State.IsConversation(State.TopicOf(row));
 
     /// <summary>It repeats what a moved post had in its old place.</summary>
     private bool IsCopy(Row row)
