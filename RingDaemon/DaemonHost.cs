@@ -295,9 +295,9 @@ public static class DaemonHost
         )
         {
             // An upgrade can be rolled back until its end, also when the last node has the step already.
-            MayBeginCopies = () =>
+            MayBegin = restriction =>
                 p.GetRequiredService<RingAgent>().Report.Writable
-                && p.GetRequiredService<IMembership>().Current.SchemaStep >= RestrictionKind.StepOf(RestrictionKind.Copies)
+                && p.GetRequiredService<IMembership>().Current.SchemaStep >= RestrictionKind.StepOf(restriction)
                 && p.GetRequiredService<UpgradeLock>().Journal.Version is null,
         });
         services.AddHostedService<ErasureWatch>();

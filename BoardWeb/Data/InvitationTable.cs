@@ -39,7 +39,7 @@ public sealed class InvitationTable(BoardDatabase database, ChangeFeed feed)
 
     private static readonly string Select = $"""
         SELECT x.id, x.author_id, x.sealed_code, x.expires_at, x.max_uses, x.group_id, x.revocation_id,
-          IF(EXISTS (SELECT 1 FROM {Uses} AND u.subject_id = x.id AND NOT {NameQueries.IsOpen("u.author_id")}), '', x.label) AS label,
+          {ErasedContent.Value(CoreTables.Invitation, "label")} AS label,
           {Folding.Decided("x.id", Valid)} AS valid, (SELECT COUNT(DISTINCT u.author_id) FROM {Uses} AND u.subject_id = x.id) AS uses
         FROM invitation x WHERE {ValidId.Is("x.id")}
         """;

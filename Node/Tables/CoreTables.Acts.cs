@@ -5,7 +5,7 @@ namespace Connect.Node.Tables;
 // Who really wrote a row, and grants that were made with a revoked right.
 public static partial class CoreTables
 {
-    /// <summary>It has only ids, and outlasts the closing of an account. Otherwise, closing would hide what the account granted.</summary>
+    /// <summary>It has only ids. Closing an account erases only its old sessions here, so that it cannot hide what it granted.</summary>
     public static readonly Table Act = new()
     {
         Name = "act",
@@ -28,7 +28,14 @@ public static partial class CoreTables
         Owner = null,
         Place = Place.Internal,
         Export = null,
-        Erasure = [],
+        Erasure =
+        [
+            new(Erasure.Account, "account_id", ("account_id", "NULL"), ("credential_id", "NULL"), ("maker_id", "NULL"), ("source_id", "NULL"), ("subject_id", "NULL"), ("acted_as", "''"), ("gives", "0"), ("takes", "0"))
+            {
+                Where = ErasureSql.IsActOfOldSession,
+                Needs = RestrictionKind.Traces,
+            },
+        ],
         Move = Move.Stays,
         Followed = [],
         Grants = Table.Never,

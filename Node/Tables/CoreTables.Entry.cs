@@ -23,7 +23,7 @@ public static partial class CoreTables
             Id("author_id"),
             Bytes("code_hash", HashBytes),
             Text("sealed_code", MaxShortSecret).Code(),
-            Text("label", MaxInvitationLabel).Setting(),
+            Text("label", MaxInvitationLabel).Words(),
             Number("expires_at", long.MaxValue),
             Number("max_uses", int.MaxValue),
             Id("group_id").OrNull(),
@@ -33,7 +33,7 @@ public static partial class CoreTables
         Needs = (Right.Invite, null),
         Place = Place.Internal,
         Export = null,
-        Erasure = [],
+        Erasure = [Erasure.Wherever(Erasure.Account, ErasureSql.IsInvitationOfClosedAccount) with { Needs = RestrictionKind.Traces }],
         Move = Move.Stays,
         Followed = null,
     };

@@ -47,5 +47,5 @@ public static class ErasedContent
     /// <summary>The rules of earlier releases ignore the kind of a decision.</summary>
     private static string Subjects(Erasure rule) =>
         $"SELECT g.subject_id FROM decision g WHERE g.property = '{Erasure.Property}'"
-        + (rule.NeedsCopies ? $" AND g.value = '{rule.Of}'" : "");
+        + (rule.Needs is not null ? $" AND g.value = '{rule.Of}'" : "");
 }

@@ -61,16 +61,17 @@ public sealed record Erasure(string Of, string Column, params (string Column, st
     /// <summary>Replaces <see cref="Leaves"/> in the <see cref="PostCopies"/> of an erased post.</summary>
     public (string Column, string Value)[]? LeavesInCopies { get; init; }
 
-    /// <summary>Releases before <see cref="RestrictionKind.Copies"/> lack this rule, so daemons follow it only with that
-    /// restriction.</summary>
-    public bool NeedsCopies { get; private init; }
+    /// <summary>A <see cref="RestrictionKind"/>. Releases before it lack this rule, so daemons follow it only with that restriction. Null
+    /// if all releases have the rule.</summary>
+    public string? Needs { get; init; }
 
     /// <summary>A rule whose condition finds the rows and their erased subjects itself.</summary>
     public static Erasure Wherever(string of, string condition, params (string Column, string Value)[] leaves) =>
         new(of, "id", leaves) { Where = condition, Scans = true };
 
-    /// <summary>These rules with <see cref="NeedsCopies"/>.</summary>
-    public static IReadOnlyList<Erasure> OfCopies(params Erasure[] rules) => [.. rules.Select(rule => rule with { NeedsCopies = true })];
+    /// <summary>These rules, which need <see cref="RestrictionKind.Copies"/>.</summary>
+    public static IReadOnlyList<Erasure> OfCopies(params Erasure[] rules) =>
+        [.. rules.Select(rule => rule with { Needs = RestrictionKind.Copies })];
 
     /// <summary>The schema step that all members need before such a subject is erased. Otherwise their rows would differ.</summary>
     public static int StepOf(string kind) => ErasureKinds.StepOf(kind);

@@ -8,6 +8,10 @@ public static class ErasureSql
     private const int OneWrite = 1000,
         OneMove = 10_000;
 
+    /// <summary>Sessions from this time before the closing of an account keep their acts. Otherwise a thief could close it in a partition,
+    /// and keep what the session has granted. 30 days, in milliseconds.</summary>
+    private const long KeptSessions = 30L * 24 * 60 * 60 * 1000;
+
     /// <summary>The decisions of a move about the topic that the posts leave, and about a new one.</summary>
     private const string OfOldTopic = "'posts-moved', 'merged-into', 'hidden'",
         OfNewTopic = "'split-from', 'topic-audience'";
@@ -83,6 +87,22 @@ public static class ErasureSql
         $"x.property = 'title' AND x.reason <> '' AND {IsErased(Erasure.Account, "x.author_id")} AND "
         + Exists("topic t WHERE t.id = x.subject_id AND t.author_id = x.author_id");
 
+    /// <summary>Its label can have the name of that person.</summary>
+    public static string IsInvitationOfClosedAccount =>
+        Exists(
+            "decision u FORCE INDEX (by_subject) WHERE u.subject_id = x.id AND u.property = 'invitation-used' AND "
+                + IsErased(Erasure.Account, "u.author_id")
+        );
+
+    public static string IsActOfOldSession =>
+        "x.table_name IN ('begun_session', 'ended_session') AND "
+        + Exists(
+            $"""
+            decision g FORCE INDEX (by_subject) WHERE g.subject_id = x.account_id AND g.property = '{Erasure.Property}'
+              AND g.id > x.id AND NOT ({AreWithin(KeptSessions, "g.id", "x.id")})
+            """
+        );
+
     /// <summary>Not by the closing of an account.</summary>
     public static string IsOfPostErasedByStaff =>
         Exists(
@@ -143,7 +163,7 @@ public static class ErasureSql
     /// <summary>Not <c>EXISTS</c>: servers would make it a join, and could begin with the wrong table.</summary>
     private static string Exists(string from) => $"(SELECT 1 FROM {from} LIMIT 1) IS NOT NULL";
 
-    private static string AreWithin(int milliseconds, string id, string other) =>
+    private static string AreWithin(long milliseconds, string id, string other) =>
         $"ABS(CONV(HEX(LEFT({id}, 6)), 16, 10) - CONV(HEX(LEFT({other}, 6)), 16, 10)) < {milliseconds}";
 
     private static string AsText(string value) => $"CONVERT({value} USING utf8mb4) COLLATE utf8mb4_bin";

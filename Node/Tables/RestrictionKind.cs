@@ -30,6 +30,7 @@ public static class RestrictionKind
         UncheckedFiles = "files that a server did not check in time (try again)",
         Addresses = "a node with a name, IPv6 or NAT (first run there: connect init --address IPV4 --listen IPV4)",
         Copies = "erased copies of texts",
+        Traces = "erased sign-ins and invitation labels",
         Clocks = "changes with a time in the future",
         ProgramAccess = CredentialKinds.ProgramAccess;
 
@@ -71,6 +72,7 @@ public static class RestrictionKind
             Copies or Clocks or ProgramAccess => 19,
             ReportCopies => 20,
             FilesInBucket or LargeFiles or DoubledParts or UncheckedFiles or Addresses => 21,
+            Traces => 22,
             _ => DecisionKinds.All.FirstOrDefault(d => d.Restriction == kind && d.Step > 0)?.Step ?? BoardSchema.Steps.Count,
         };
 

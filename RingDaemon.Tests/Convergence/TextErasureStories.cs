@@ -230,6 +230,41 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
         old.Dispose();
     }
 
+    [Fact]
+    public async Task A_closed_account_loses_old_sign_ins_and_the_label_of_its_invitation_once_no_member_has_an_earlier_release()
+    {
+        using var server = await servers.StartAsync(engine);
+        using var replica = new ReplicaOf(server);
+        var (closed, other) = (Uuid7.ToBytes(_ids.Next()), Uuid7.ToBytes(_ids.Next()));
+        foreach (var account in new[] { closed, other })
+            await WriteAsync(
+                server,
+                $"""
+                INSERT INTO invitation (id, node, author_id, code_hash, sealed_code, label, expires_at, max_uses, revocation_id)
+                VALUES (@id, 1, @id, @id, '', HEX(@post), 0, 0, @id);
+                INSERT INTO decision VALUES (@id2, 1, @id, 'invitation-used', '', @post, '');
+                INSERT INTO act VALUES {Act("begun_session", 31)}, {Act("ended_session", 31)}, {Act("hook", 31)}, {Act("begun_session", 29)}
+                """,
+                account
+            );
+        await EraseAsync(server, closed, Erasure.Account);
+        Assert.Empty(await replica.TextErasure.RunAsync(Cancel));
+        replica.SeesNoEarlierRelease = true;
+
+        var changed = await replica.TextErasure.RunAsync(Cancel);
+
+        Assert.Equal((1, 2), (changed["invitation"], changed["act"]));
+        Assert.Empty(await replica.TextErasure.RunAsync(Cancel));
+        Assert.Equal(Convert.ToHexString(other), await server.AdminAsync<string>("SELECT GROUP_CONCAT(label SEPARATOR '') FROM connect.invitation"));
+        var kept = $"connect.act WHERE 0x{Convert.ToHexString(closed)} IN (account_id, subject_id)";
+        Assert.Equal("hook,begun_session", await server.AdminAsync<string>($"SELECT GROUP_CONCAT(table_name ORDER BY id) FROM {kept}"));
+        Assert.Equal(RestrictionKind.Traces, await server.AdminAsync<string>("SELECT GROUP_CONCAT(kind) FROM connect.restriction"));
+
+        static string Act(string table, int days) =>
+            $"(0x{Guid.CreateVersion7(DateTimeOffset.UtcNow.AddDays(-days)):N}, 1, '{table}', @id, @post, @id, NULL, NULL, '', @post, "
+            + "1, 0, 1, '')";
+    }
+
     [Fact, Trait("Run", "all")]
     public async Task Copies_are_erased_on_all_nodes_together_once_no_member_has_an_earlier_release()
     {

@@ -26,9 +26,11 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
         .. CoreTables.All.SelectMany(Erasure.In, (table, rule) => new Search(table.Name, rule, null)),
     ];
 
-    /// <summary>Whether this node can write <see cref="RestrictionKind.Copies"/> now: no member has an earlier release, or may return to
+    private static readonly string[] Restrictions = [.. Rules.Select(search => search.Rule.Needs).OfType<string>().Distinct()];
+
+    /// <summary>Whether this node can write a <see cref="RestrictionKind"/> now: no member has an earlier release, or may return to
     /// one.</summary>
-    public Func<bool> MayBeginCopies { get; init; } = () => true;
+    public Func<string, bool> MayBegin { get; init; } = _ => true;
 
     /// <summary>The number of decisions that can bring work: erasures, and moves, which can have copied an erased post.</summary>
     public Task<long> CountAsync(CancellationToken cancel) =>
@@ -55,8 +57,9 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
         if (decisions.Count == 0)
             return [];
         var changed = await database.RunAsync(c => Erase(c, Searches(c, decisions)), Deadline, cancel);
-        if (await database.RunAsync(c => BeginCopies(c, decisions), Deadline, cancel))
-            changed.AddRange(await database.RunAsync(c => Erase(c, SearchesOfCopies(c, decisions)), Deadline, cancel));
+        foreach (var restriction in Restrictions)
+            if (await database.RunAsync(c => Begin(c, restriction, decisions), Deadline, cancel))
+                changed.AddRange(await database.RunAsync(c => Erase(c, SearchesOf(c, restriction, decisions)), Deadline, cancel));
         var byTable = changed.GroupBy(c => c.Table, c => c.Rows).ToDictionary(table => table.Key, table => table.Sum());
         if (byTable.Count > 0)
             audit.Add(
@@ -70,18 +73,18 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
     /// <summary>The restriction is replicated, so all daemons begin together. It ends the way back to earlier releases, so it is written
     /// only when a row has something to lose.</summary>
     /// <returns>True if this server has it now.</returns>
-    private bool BeginCopies(DbConnection connection, List<(string Kind, byte[] Subject)> decisions)
+    private bool Begin(DbConnection connection, string restriction, List<(string Kind, byte[] Subject)> decisions)
     {
-        if (Read(connection, $"SELECT id FROM {Table("restriction")} WHERE kind = '{RestrictionKind.Copies}' LIMIT 1").Count > 0)
+        if (Read(connection, $"SELECT id FROM {Table("restriction")} WHERE kind = '{restriction}' LIMIT 1").Count > 0)
             return true;
         // It asks again, because an upgrade can begin, or the node become read-only, during the search.
-        if (!MayBeginCopies() || SearchesOfCopies(connection, decisions).All(s => Find(connection, s).Count == 0) || !MayBeginCopies())
+        if (!MayBegin(restriction) || SearchesOf(connection, restriction, decisions).All(s => Find(connection, s).Count == 0) || !MayBegin(restriction))
             return false;
         connection.Execute(
-            $"INSERT INTO {Table("restriction")} (id, node, kind) VALUES (@id, @@server_id, '{RestrictionKind.Copies}')",
+            $"INSERT INTO {Table("restriction")} (id, node, kind) VALUES (@id, @@server_id, '{restriction}')",
             new { id = Uuid7.ToBytes(Guid.CreateVersion7()) }
         );
-        audit.Add("erase", "erased texts have copies, and all members can erase them", "going back to a release that cannot is refused");
+        audit.Add("erase", $"all members have the rules for {restriction}", "going back to a release without them is refused");
         return true;
     }
 
@@ -89,7 +92,7 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
     private static IEnumerable<Search> Searches(DbConnection connection, List<(string Kind, byte[] Subject)> decisions)
     {
         var erased = decisions.ToLookup(decision => GroupOf(decision.Kind), decision => decision.Subject);
-        foreach (var kind in Rules.Where(search => !search.Rule.NeedsCopies).GroupBy(search => GroupOf(search.Rule.Of)))
+        foreach (var kind in Rules.Where(search => search.Rule.Needs is null).GroupBy(search => GroupOf(search.Rule.Of)))
         {
             foreach (var some in erased[kind.Key].Chunk(MaxIdsPerStatement))
             {
@@ -106,19 +109,19 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
         }
     }
 
-    /// <summary>The rules that need <see cref="RestrictionKind.Copies"/>, and all rules of posts for their copies.</summary>
-    private static IEnumerable<Search> SearchesOfCopies(DbConnection connection, List<(string Kind, byte[] Subject)> decisions)
+    /// <summary>The rules that need a restriction. That of copies also applies all rules of posts to their copies.</summary>
+    private static IEnumerable<Search> SearchesOf(DbConnection connection, string restriction, List<(string Kind, byte[] Subject)> decisions)
     {
         var erased = decisions.ToLookup(decision => decision.Kind, decision => decision.Subject);
-        var copies = PostCopies.Of(connection, erased[Erasure.Post].Select(Uuid7.FromBytes)).ConvertAll(Uuid7.ToBytes);
+        var copies = restriction == RestrictionKind.Copies ? PostCopies.Of(connection, erased[Erasure.Post].Select(Uuid7.FromBytes)).ConvertAll(Uuid7.ToBytes) : [];
         foreach (var (table, rule, _) in Rules.Where(search => erased.Contains(search.Rule.Of)))
         {
-            if (rule is { NeedsCopies: true, Scans: true })
+            if (rule.Needs == restriction && rule.Scans)
             {
                 yield return new(table, rule, null);
                 continue;
             }
-            foreach (var some in rule.NeedsCopies ? erased[rule.Of].Chunk(MaxIdsPerStatement) : [])
+            foreach (var some in rule.Needs == restriction ? erased[rule.Of].Chunk(MaxIdsPerStatement) : [])
                 yield return new(table, rule, some);
             foreach (var some in rule.Of == Erasure.Post ? copies.Chunk(MaxIdsPerStatement) : [])
                 yield return new(table, rule with { Leaves = rule.LeavesInCopies ?? rule.Leaves }, some);

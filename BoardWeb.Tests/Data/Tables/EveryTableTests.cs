@@ -55,7 +55,7 @@ public sealed class EveryTableTests : IDisposable
         Assert.Equal(original.Select(r => r.Values), (await ReadAsync(content)).Select(r => r.Values));
 
         await ImportRestoresAsync(bob, confidential.FindAll(IsExported));
-        await ErasureLastsAsync(ann, content, confidential.FindAll(r => r.Table.Erasure.Any(e => !e.NeedsCopies)));
+        await ErasureLastsAsync(ann, content, confidential.FindAll(r => r.Table.Erasure.Any(e => e.Needs is null)));
         await ClosingLastsAsync(ann, open, confidential);
         await RowsMoveWithTheirPostAsync(admin);
 
@@ -94,10 +94,10 @@ public sealed class EveryTableTests : IDisposable
 
     private async Task ErasureLastsAsync(SampleRows sample, List<NewRow> rows, List<NewRow> others)
     {
-        var daemon = new TextErasure(_database, _node.Settings, new Audit()) { MayBeginCopies = () => false };
+        var daemon = new TextErasure(_database, _node.Settings, new Audit()) { MayBegin = _ => false };
         var (original, untouched) = (await ReadAsync(rows), await ReadAsync(others));
         var erasures = rows.SelectMany(r => r.Table.Erasure, (row, rule) => (Row: row, Rule: rule)).ToList();
-        erasures.RemoveAll(e => e.Rule.Of is Erasure.Account or Erasure.Title || e.Rule.NeedsCopies); // see PlantedWordTests
+        erasures.RemoveAll(e => e.Rule.Of is Erasure.Account or Erasure.Title || e.Rule.Needs is not null); // see PlantedWordTests
         var subjects = erasures.Select(e => (e.Rule.Of, Id: e.Rule.Of == Erasure.File ? sample.File : e.Row.IdIn(e.Rule.Column)));
         await WriteAsync(subjects.Distinct().Select(s => new NewDecision(Next(), s.Id, Erasure.Property, s.Of, Next(), "")));
         Assert.Equal(1, await SqlAsync($"SELECT COUNT(*) FROM restriction WHERE kind = '{NewRestriction.Erasures}'"));

@@ -279,6 +279,7 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
         );
         await SendAsync(ann.Api, "POST tokens", new { label = _words["NewTokenBody.label"], scopes = (string[])["read"] });
         await DraftAsync(ann.Id, FormPlace.OfMessage(null));
+        var (link, label) = (Guid.CreateVersion7(), _words["invitation.label"]);
         // An address needs a mail server, a passkey a device, and an application another setting of the shared board.
         await Stage
             .A.Service<WriteBatcher>()
@@ -287,6 +288,8 @@ public sealed class PlantedWordTests(MariaDbStage mariaDb, MySqlStage mysql) : I
                     [
                         new NewRow(next(), CoreTables.MailAddress, [ann.Id, $"{_words["MailAddressBody.address"]}@example.org", false]),
                         new NewRow(next(), CoreTables.SignUpAnswer, [ann.Id, "Which boat?", _words["sign_up_answer.answer"]]),
+                        new NewRow(link, CoreTables.Invitation, [ben.Id, new byte[32], "", label, 1L, 1, null, Guid.Empty]),
+                        new NewDecision(next(), link, BoardWeb.Data.InvitationTable.Used, "", ann.Id, ""),
                         new NewPasskey(next(), ann.Id, new byte[32], [1], [1], _words["passkey.label"], false),
                         new NewRow(next(), CoreTables.PersonNote, [ann.Id, next(), ben.Id, _words["person_note.body"]]),
                         new NewDecision(next(), ann.Id, DecisionProperty.Role, Roles.Reader, ann.Id, ""),
