@@ -34,7 +34,7 @@ public sealed class SlowModeTests(MariaDbStage ring)
         Assert.Contains(post, await (await SendAsync(Array.IndexOf(answers, saved))).Content.ReadAsStringAsync());
         await sam.CallAsync($"DELETE posts/{post}");
 
-        await sam.Browser.GoAsync($"/t/{topic}");
+        Assert.Contains("members wait 1 h", (await sam.Browser.GoAsync($"/t/{topic}")).QuerySelector("#reply")!.TextContent);
         page = await sam.Browser.SendAsync("#reply", ("Body", "Long <thoughts>"));
         Assert.Equal(HttpStatusCode.TooManyRequests, sam.Browser.Status);
         Assert.Matches(@"post again in (1 h|\d+ min)", page.QuerySelector("#reply")!.TextContent);

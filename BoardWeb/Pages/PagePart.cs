@@ -14,6 +14,9 @@ public enum PageSlot
     /// <summary>The model is a <see cref="Forum.TopicPage"/>.</summary>
     AboveThePosts,
 
+    /// <summary>At the top of the form for a reply, with the same model.</summary>
+    AboveTheReply,
+
     /// <summary>For members, on the page of a post that is neither deleted nor held. The model is a <c>PostView</c>.</summary>
     BelowThePost,
 

@@ -1,3 +1,4 @@
+using System.Security.Claims;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
 using Connect.BoardWeb.Publishing;
@@ -12,12 +13,11 @@ internal sealed class SlowModeFeature : Feature
     {
         services.AddSingleton<SlowModeWriter>().AddSingleton<IReplyPace, SlowPace>();
         services.AddSingleton(new PagePart(PageSlot.TopicSettings, "/Features/SlowMode/_SlowModeRow.cshtml"));
-        services.AddSingleton(
-            new PagePart(PageSlot.AboveThePosts, "/Features/SlowMode/_SlowModeNotice.cshtml")
-            {
-                Applies = (model, _) => model is TopicPage { Topic.IsLocked: false } page && SlowPace.SecondsOf(page.Topic) > 0,
-            }
-        );
+        services.AddSingleton(new PagePart(PageSlot.AboveThePosts, "/Features/SlowMode/_SlowModeNotice.cshtml") { Applies = IsSlow });
+        services.AddSingleton(new PagePart(PageSlot.AboveTheReply, "/Features/SlowMode/_SlowModeHint.cshtml") { Applies = IsSlow });
+
+        static bool IsSlow(object? model, ClaimsPrincipal _) =>
+            model is TopicPage { Topic.IsLocked: false } page && SlowPace.SecondsOf(page.Topic) > 0;
     }
 
     public override void Map(WebApplication app, RouteGroupBuilder api, RouteGroupBuilder write) => SlowModeEndpoints.Map(api);
