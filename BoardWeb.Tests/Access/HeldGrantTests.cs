@@ -9,6 +9,7 @@ using Connect.BoardWeb.Moderation.Holds;
 using Connect.BoardWeb.Tests.Histories.Model;
 using Connect.BoardWeb.Tests.Histories.TwoSides;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.Node.Tables;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Access;
@@ -209,6 +210,43 @@ public sealed class HeldGrantTests(MariaDbStage mariaDb, MySqlStage mysql, Share
         {
             foreach (var side in _sides.Both)
                 Assert.Equal(expected, (await side.Board.Node.Service<ActReader>().HistoryAsync(Row(default), default))[^1].Row[column]);
+        }
+    }
+
+    [Fact]
+    public async Task A_webhook_a_merge_and_a_passkey_are_listed_on_the_page_and_count_only_after_confirmation()
+    {
+        var (stolen, admin) = (await A.TokenAsync(null), await A.PersonAsync("administrator"));
+        var (victim, friend) = (await A.PersonAsync(), await A.PersonAsync());
+        var (hook, url) = (Guid.CreateVersion7(), "https://hooks.invalid/");
+        await MeetAsync();
+        await A.CallAsync($"DELETE tokens/{stolen.Id}");
+        using (new Actor(admin.Id, new(CredentialKind.Token, stolen.Id)) { Role = "administrator" }.Begin())
+            await B.WriteAsync(next => [new(next(), CoreTables.Hook, [hook, admin.Id, url, "", "", "", 0L, "on", hook]), Passkey(next())]);
+        await B.CallAsync($"PUT accounts/{victim.Id}/merge", new { into = friend.Name }, stolen.Login);
+        await AssertGrantedAsync(B, true);
+
+        var held = await MeetAsync();
+
+        Assert.Equal(["webhook", "sign-in", "decision"], held.Select(grant => (string?)grant["kind"]));
+        var page = (await A.Board.GetAsync(admin.Browser, "/admin/held-grants")).Body;
+        Assert.All(["hooks.invalid", $"address of {admin.Name}", "merged", "#held-access"], words => Assert.Contains(words, page));
+        foreach (var side in _sides.Both)
+            await AssertGrantedAsync(side, false);
+        foreach (var grant in held)
+            await A.CallAsync($"POST held-grants/{grant["id"]}/confirm?allowMoreReaders=true");
+        Assert.Empty(await MeetAsync());
+        foreach (var side in _sides.Both)
+            await AssertGrantedAsync(side, true);
+
+        NewRow Passkey(Guid id) => new NewPasskey(id, admin.Id, new byte[32], [1], [1], "A key", true);
+
+        async Task AssertGrantedAsync(Side side, bool counts)
+        {
+            var node = side.Board.Node;
+            Assert.Equal(counts ? "on" : "off", (string?)(await side.CallAsync($"GET hooks/{hook}"))["state"]);
+            Assert.Equal(counts, (await node.Service<ActReader>().HistoryAsync(Passkey(default), default))[^1].Row.Is("usable"));
+            Assert.Equal(counts, (await node.Service<AccountReader>().FindAsync(victim.Id, default))!.MergedInto is not null);
         }
     }
 

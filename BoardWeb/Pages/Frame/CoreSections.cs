@@ -58,6 +58,7 @@ internal static class CoreSections
         },
         new(SectionGroup.System, 25, "/admin/held-grants", () => T["Held.Title"])
         {
+            Help = "/help/moderation#held-access",
             Count = c => Task.FromResult(c.RequestServices.GetRequiredService<WaitingGrants>().Count?.All),
         },
         new(SectionGroup.System, 28, "/admin/backups", () => T["Backups.Title"]) { Help = "/help/setup#backups" },
