@@ -87,6 +87,8 @@ public sealed class RealActorTests(MariaDbStage stage, SharedSides shared) : ICl
         {
             var token = LoginOf(await SendAsync(Proof(name, administrator: true))).Token;
             Assert.True(await board.AdministersAsync((await board.SignInAsync(name, token))!));
+            var role = (await board.ListAsync("decisions", person.Program)).First(logged => (string?)logged["property"] == "role");
+            Assert.Equal("by an operator with the cluster key", (string?)role["reason"]);
         }
 
         OperatorProof Proof(string account, bool administrator = false) =>

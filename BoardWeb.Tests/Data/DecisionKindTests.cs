@@ -85,6 +85,14 @@ public sealed class DecisionKindTests
                 Assert.InRange(RestrictionKind.StepOf(words), 1, kind.Step);
         });
 
+    [Theory]
+    [InlineData("role", "reader", One, "Log.Application")]
+    [InlineData("role", "reader", Two, "Log.Role")]
+    [InlineData("board-owner", "1", Two, "Log.Owner")]
+    [InlineData("board-started", "1", Two, "Log.Started")]
+    public void The_log_says_what_happened_and_not_how_it_is_stored(string property, string value, string author, string line) =>
+        Assert.Equal(line, DecisionKinds.Of(property)!.Log(new(Guid.Parse(One), property, value, Guid.Parse(author)))?.Key);
+
     [Fact]
     public void No_stored_value_breaks_a_line_of_the_log_or_becomes_markup()
     {

@@ -56,10 +56,9 @@ public sealed class OperatorAccess(
             if (chosen is null)
                 yield return new NewAccount(id, name, AccountName.KeyOf(name));
             yield return new NewRow(next(), CoreTables.UsedCode, [proof.Signature]);
-            foreach (
-                var (property, value) in Lacks(chosen).Prepend((CredentialKinds.OperatorToken, OperatorName.Cleaned(proof.Operator) ?? "?"))
-            )
-                yield return new NewDecision(next(), id, property, value, id, "");
+            yield return new NewDecision(next(), id, CredentialKinds.OperatorToken, OperatorName.Cleaned(proof.Operator) ?? "?", id, "");
+            foreach (var (property, value) in Lacks(chosen))
+                yield return new NewDecision(next(), id, property, value, id, "by an operator with the cluster key");
         }
     }
 

@@ -29,7 +29,10 @@ public static class AccountKinds
         [
             new(Role, Right.GiveRole, Roles)
             {
-                Log = d => Line.About("Log.Role", Line.Word("Role." + d.Value)),
+                Log = d =>
+                    d.Author == d.Subject && Roles.IfOwn(d.Value) == Applicant
+                        ? Line.About("Log.Application")
+                        : Line.About("Log.Role", Line.Word("Role." + d.Value)),
                 Undo = Undo.Account,
                 Question = role => Line.About("Rewind.Ask.Role", Line.Word("Role." + role)),
             },

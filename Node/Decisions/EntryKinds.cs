@@ -76,7 +76,7 @@ public static class EntryKinds
                 Question = _ => Line.Of("Rewind.Ask.SignUp"),
             },
             new(Contact, Right.ChangeSettings, Values.Text) { Log = SettingKinds.Changed, Undo = Undo.Plain },
-            new(Owner, Right.ChangeSettings, Values.Opening) { Log = SettingKinds.Changed, Undo = Undo.Never },
+            new(Owner, Right.ChangeSettings, Values.Opening) { Log = _ => Line.Of("Log.Owner"), Undo = Undo.Never },
             new(Invitation, Right.Invite, Values.Permission)
             {
                 Log = d => d.IsEmpty ? Line.Of("Log.InvitationRevoked") : Line.Of("Log.InvitationCreated"),

@@ -30,7 +30,7 @@ public static class SettingKinds
                 Undo = Undo.Plain,
                 Question = _ => Line.Of("Rewind.Ask.Channels"),
             },
-            new(Started, Right.ChangeSettings, Values.Text) { Log = Changed, Undo = Undo.Needless },
+            new(Started, Right.ChangeSettings, Values.Text) { Log = _ => Line.Of("Log.Started"), Undo = Undo.Needless },
             new(Previews, Right.ChangeSettings, Values.Permission)
             {
                 Log = d => d.IsEmpty ? Line.Of("Previews.LogOff") : Line.Of("Previews.LogOn"),
