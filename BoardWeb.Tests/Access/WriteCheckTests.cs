@@ -5,6 +5,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Features.Rewind;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Publishing.Gate;
@@ -179,13 +180,18 @@ public sealed class WriteCheckTests(AccessBoards boards) : IAsyncLifetime
             id => new NewPostRevision(id, post, ada.Id, RevisionKind.Edit, "", "Secret"),
             id => new(id, CoreTables.TopicTag, [topic, ada.Id, tag, null, true]),
         ];
-        var (readers, began) = (_board.Node.Service<RowReaders>(), _board.Node.Service<Uuid7>().Next());
-        Assert.False(await readers.WasOpenedAsync([.. earlier.Select(row => row(began))], began));
-        await _board.CallAsync($"PATCH topics/{topic}", new { audience = "everybody" });
+        // The opening has an id from before the rewind, and arrives late.
+        var (opening, began) = (_board.Node.Service<Uuid7>().Next(), _board.Node.Service<Uuid7>().Next());
+        var compared = new ComparedReaders(_board.Node.Service<RowReaders>(), _board.Node.Service<ReadAccess>(), began);
+        Assert.Null(await compared.CompareAsync(Viewer.Staff, [.. earlier.Select(row => row(began))]));
+        Assert.False(await compared.WasOpenedAsync([.. earlier.Select(row => row(began))]));
+        await WriteAsync(ada, _ => Decision(topic, DecisionProperty.TopicAudience, "")(opening), allows: true);
         foreach (var row in earlier)
         {
-            Assert.True(await readers.WasOpenedAsync([row(began)], began));
-            Assert.True((await Assert.ThrowsAsync<NotAllowedException>(() => WriteAsync(ada, row, undoes: true))).IsQuestion);
+            Assert.True(await compared.WasOpenedAsync([row(began)]));
+            var refusal = await Assert.ThrowsAsync<NotAllowedException>(() => WriteAsync(ada, row, undoes: true));
+            Assert.True(refusal.IsQuestion);
+            Assert.Matches("^“(Plain|Secret)” has got more readers", refusal.Message);
             await WriteAsync(ada, row, allows: true, undoes: true);
             await WriteAsync(ada, row, undoes: true); // these readers have had it now
         }

@@ -30,7 +30,18 @@ public static partial class CoreTables
         Export = null,
         Erasure =
         [
-            new(Erasure.Account, "account_id", ("account_id", "NULL"), ("credential_id", "NULL"), ("maker_id", "NULL"), ("source_id", "NULL"), ("subject_id", "NULL"), ("acted_as", "''"), ("gives", "0"), ("takes", "0"))
+            new(
+                Erasure.Account,
+                "account_id",
+                ("account_id", "NULL"),
+                ("credential_id", "NULL"),
+                ("maker_id", "NULL"),
+                ("source_id", "NULL"),
+                ("subject_id", "NULL"),
+                ("acted_as", "''"),
+                ("gives", "0"),
+                ("takes", "0")
+            )
             {
                 Where = ErasureSql.IsActOfOldSession,
                 Needs = RestrictionKind.Traces,

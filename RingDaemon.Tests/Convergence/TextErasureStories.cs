@@ -255,7 +255,10 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
 
         Assert.Equal((1, 2), (changed["invitation"], changed["act"]));
         Assert.Empty(await replica.TextErasure.RunAsync(Cancel));
-        Assert.Equal(Convert.ToHexString(other), await server.AdminAsync<string>("SELECT GROUP_CONCAT(label SEPARATOR '') FROM connect.invitation"));
+        Assert.Equal(
+            Convert.ToHexString(other),
+            await server.AdminAsync<string>("SELECT GROUP_CONCAT(label SEPARATOR '') FROM connect.invitation")
+        );
         var kept = $"connect.act WHERE 0x{Convert.ToHexString(closed)} IN (account_id, subject_id)";
         Assert.Equal("hook,begun_session", await server.AdminAsync<string>($"SELECT GROUP_CONCAT(table_name ORDER BY id) FROM {kept}"));
         Assert.Equal(RestrictionKind.Traces, await server.AdminAsync<string>("SELECT GROUP_CONCAT(kind) FROM connect.restriction"));

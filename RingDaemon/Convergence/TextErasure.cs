@@ -78,7 +78,11 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
         if (Read(connection, $"SELECT id FROM {Table("restriction")} WHERE kind = '{restriction}' LIMIT 1").Count > 0)
             return true;
         // It asks again, because an upgrade can begin, or the node become read-only, during the search.
-        if (!MayBegin(restriction) || SearchesOf(connection, restriction, decisions).All(s => Find(connection, s).Count == 0) || !MayBegin(restriction))
+        if (
+            !MayBegin(restriction)
+            || SearchesOf(connection, restriction, decisions).All(s => Find(connection, s).Count == 0)
+            || !MayBegin(restriction)
+        )
             return false;
         connection.Execute(
             $"INSERT INTO {Table("restriction")} (id, node, kind) VALUES (@id, @@server_id, '{restriction}')",
@@ -110,10 +114,17 @@ public sealed class TextErasure(Database database, NodeSettings settings, IAudit
     }
 
     /// <summary>The rules that need a restriction. That of copies also applies all rules of posts to their copies.</summary>
-    private static IEnumerable<Search> SearchesOf(DbConnection connection, string restriction, List<(string Kind, byte[] Subject)> decisions)
+    private static IEnumerable<Search> SearchesOf(
+        DbConnection connection,
+        string restriction,
+        List<(string Kind, byte[] Subject)> decisions
+    )
     {
         var erased = decisions.ToLookup(decision => decision.Kind, decision => decision.Subject);
-        var copies = restriction == RestrictionKind.Copies ? PostCopies.Of(connection, erased[Erasure.Post].Select(Uuid7.FromBytes)).ConvertAll(Uuid7.ToBytes) : [];
+        var copies =
+            restriction == RestrictionKind.Copies
+                ? PostCopies.Of(connection, erased[Erasure.Post].Select(Uuid7.FromBytes)).ConvertAll(Uuid7.ToBytes)
+                : [];
         foreach (var (table, rule, _) in Rules.Where(search => erased.Contains(search.Rule.Of)))
         {
             if (rule.Needs == restriction && rule.Scans)

@@ -119,6 +119,36 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
         Assert.Contains("nobody has agreed that a guest reads", Assert.Single(player.Judge.Findings), StringComparison.Ordinal);
     }
 
+    /// <summary>Histories seldom rewind only one of these, and the question about another would cover it.</summary>
+    [Theory]
+    [InlineData("DELETE /api/v1/files/$file")]
+    [InlineData("PUT /api/v1/topics/$topic/tags tags=[]")]
+    [InlineData("DELETE /api/v1/tags/$tag", Traits = ["Run", "all"])]
+    [InlineData("PATCH /api/v1/topics/$topic title=$word", Traits = ["Run", "all"])]
+    [InlineData("PUT /api/v1/posts/$post body=$word", Traits = ["Run", "all"])]
+    [InlineData("DELETE /api/v1/posts/$post", Traits = ["Run", "all"])]
+    public async Task A_rewind_asks_before_one_thing_returns_to_an_opened_topic_and_a_missing_question_is_found(string taking)
+    {
+        Assert.Empty(await RewindAsync(asks: true));
+        Assert.Contains("nobody has agreed that a guest reads", Assert.Single(await RewindAsync(asks: false)), StringComparison.Ordinal);
+
+        async Task<List<string>> RewindAsync(bool asks)
+        {
+            var (board, player) = await BeginAsync(
+                """
+                Ada POST /api/v1/files?name=$word.txt bytes=$word
+                Ada POST /api/v1/channels/staff/topics title=$word&body=$word /f/$file&tags=["$word"]
+                Ada POST /api/v1/topics/$topic/posts body=$word
+                """
+            );
+            var since = board.MarkTime();
+            await player.PlayAsync(Attempt.Parse($"Max {taking}\nMona PATCH /api/v1/topics/$topic channel=general"));
+            board.Distort = request => request with { Agrees = request.Agrees || !asks };
+            await player.RewindAsync(board.State.Rows.With("account", "name", "Max").Single()["id"], since, null);
+            return player.Judge.Findings;
+        }
+    }
+
     [Fact]
     public async Task A_right_that_outlasts_its_rewind_is_found()
     {

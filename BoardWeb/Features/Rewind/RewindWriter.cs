@@ -22,6 +22,7 @@ public sealed class RewindWriter(
     TopicEditing editing,
     MoreReaders readers,
     RowReaders rowReaders,
+    ReadAccess access,
     DecisionWriter decisions,
     Uuid7 ids,
     IServiceProvider services
@@ -47,7 +48,7 @@ public sealed class RewindWriter(
         try
         {
             using var undoing = ActorScope.Undo();
-            var began = ids.Next();
+            var compared = new ComparedReaders(rowReaders, access, ids.Next());
             var preview = await rewinding.PreviewAsync(user, order.Person, order.Since, order.Last, cancel);
             if (preview is null || preview.Digest != order.Digest)
                 return Refusal.Conflict(T["Rewind.Outdated"]);
@@ -58,12 +59,12 @@ public sealed class RewindWriter(
                 all.Add(new(new(editing, readers, decisions), user, order.Reason ?? "", order.AllowMoreReaders, services));
                 await plan(all[^1]);
                 if (!order.AllowMoreReaders && all[^1].Plan.Question is null)
-                    all[^1].Plan.Ask(await rowReaders.OfAsync(user, [.. all[^1].Plan.Draft()]));
+                    all[^1].Plan.Ask(await compared.CompareAsync(user, [.. all[^1].Plan.Draft()]));
             }
             var questions = all.Select(work => work.Plan.Question?.Reason).OfType<string>().ToList();
             if (questions.Count > 0 && !order.AllowMoreReaders)
                 return MoreReaders.OfRights(Named(questions));
-            return all.Count == 0 ? await decisions.DecideAsync(user, null, []) : await WriteAsync(user, order, all, began);
+            return all.Count == 0 ? await decisions.DecideAsync(user, null, []) : await WriteAsync(user, order, all, compared);
         }
         finally
         {
@@ -74,8 +75,7 @@ public sealed class RewindWriter(
     public void Dispose() => _turn.Dispose();
 
     /// <summary>It goes on if the browser stops waiting, and past calls that their writer refuses.</summary>
-    /// <param name="began">An id from before the plans were compared with their readers.</param>
-    private async Task<Outcome> WriteAsync(ClaimsPrincipal user, RewindOrder order, List<UndoWork> all, Guid began)
+    private async Task<Outcome> WriteAsync(ClaimsPrincipal user, RewindOrder order, List<UndoWork> all, ComparedReaders compared)
     {
         var last = await decisions.DecideAsync(user, order.Reason, [new(order.Person, Rewinding.Logged, Times.Iso(order.Since))]);
         var refusals = new List<Refusal>();
@@ -90,10 +90,7 @@ public sealed class RewindWriter(
             {
                 var outcome = await SaveAsync(some, order.AllowMoreReaders);
                 // Earlier stages can have taken readers away for a moment. Giving them back needs no consent.
-                if (
-                    outcome.Refusal is { IsQuestion: true }
-                    && !await rowReaders.WasOpenedAsync([.. some.SelectMany(p => p.Draft())], began)
-                )
+                if (outcome.Refusal is { IsQuestion: true } && !await compared.WasOpenedAsync([.. some.SelectMany(p => p.Draft())]))
                     outcome = await SaveAsync(some, allowMoreReaders: true);
                 if (outcome.Refusal is { } stopped)
                     return Refusal.Conflict(T["Rewind.Partly", stopped.Reason]);

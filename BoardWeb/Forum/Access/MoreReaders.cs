@@ -15,6 +15,7 @@ namespace Connect.BoardWeb.Forum.Access;
 /// <see cref="Right.AddReaders"/> gets 403 instead, which no confirmation ends. The writer asks it about all rows.</summary>
 public sealed class MoreReaders(
     ChannelReader channels,
+    TopicReader topics,
     ReadAccess access,
     DecisionReader decisions,
     BoardDatabase database,
@@ -72,7 +73,9 @@ public sealed class MoreReaders(
                 return NoRight;
         }
         Func<TopicReaders, bool> gains = shows || history.Now.HiddenBy is null ? history.Now.Exceeds : history.Now.HasModeratorsBeyond;
-        return posts.SelectMany(post => history.When(post.State.Deleted!.Id)).Any(gains) ? OfRights(T["MoreReadersOfRestored"]) : null;
+        return posts.SelectMany(post => history.When(post.State.Deleted!.Id)).Any(gains)
+            ? await OfOpenedAsync(posts[0].Topic, actor, cancel)
+            : null;
     }
 
     /// <summary>For an approval without the right to add readers. After a rejection it is like a restoration.</summary>
@@ -85,16 +88,16 @@ public sealed class MoreReaders(
         return history.When(rejection.Id).Any(history.Now.IsPublishedSince) ? NoRight : null;
     }
 
-    /// <summary>For anything that an undoing brings back into a topic, such as a text, a title or a tag.</summary>
+    /// <summary>For anything that an undoing by the staff brings back into a topic or a channel: a text, a tag, a ride.</summary>
     /// <param name="gone">The ids of the rows that took it away.</param>
     public async Task<Refusal?> OfReturningAsync(Guid topic, IReadOnlyList<Guid> gone, CancellationToken cancel)
     {
         var history = await access.HistoryAsync(topic, cancel);
-        return gone.SelectMany(history.When).Any(history.Now.Exceeds) ? OfRights(T["MoreReadersOfRestored"]) : null;
+        return gone.SelectMany(history.When).Any(history.Now.Exceeds) ? await OfOpenedAsync(topic, Viewer.Staff, cancel) : null;
     }
 
     /// <summary>True if a topic or a channel has got further readers after the time of an id.</summary>
-    public async Task<bool> WasOpenedAsync(Guid place, Guid since, CancellationToken cancel)
+    private async Task<bool> WasOpenedAsync(Guid place, Guid since, CancellationToken cancel)
     {
         var history = await access.HistoryAsync(place, cancel);
         return history.When(since).Any(history.Now.IsMoreOpenThan);
@@ -201,6 +204,13 @@ public sealed class MoreReaders(
         var parameters = new { ids = moved.ConvertAll(post => Ids.Bytes(post.Id)), addsReaders };
         return moved.Exists(post => post is { IsHeld: true, IsForModerators: false } && (addsReaders || post.Channel == Guid.Empty))
             || (actor.May(Right.ReadWholeQueue) && await database.ReadAsync(c => c.ExecuteScalar<bool>(sql, parameters), cancel));
+    }
+
+    /// <summary>It names the topic or channel if the actor can see it.</summary>
+    private async Task<Refusal> OfOpenedAsync(Guid place, Viewer actor, CancellationToken cancel)
+    {
+        var title = (await channels.FindAsync(place, actor, cancel))?.FullTitle ?? (await topics.FindAsync(place, actor, cancel))?.Title;
+        return OfRights(title is null ? T["MoreReadersOfRestored"] : T["MoreReadersOfReturning", title]);
     }
 
     /// <summary>Why the actor cannot bring the posts of a topic to this place, whatever they confirm; null if they can.</summary>

@@ -47,8 +47,8 @@ public sealed class RowReaders(
         return question;
     }
 
-    /// <summary>True if a place that the rows change, or bring something to, has got further readers after the time of an id.</summary>
-    public async Task<bool> WasOpenedAsync(IReadOnlyList<NewRow> rows, Guid since)
+    /// <summary>The topics and channels that the rows change, or bring something to.</summary>
+    public async Task<List<Guid>> PlacesOfAsync(IReadOnlyList<NewRow> rows)
     {
         var subjects = rows.Select(row => IsRestoration(row) ? row.IdIn("post_id") : EarlierWords.In(row)?.Subject).OfType<Guid>().ToList();
         foreach (var row in rows.Where(row => row.Table == CoreTables.Decision))
@@ -59,10 +59,7 @@ public sealed class RowReaders(
             await foreach (var (topic, _) in feature.OfAsync(subject, property, value))
                 subjects.Add(topic);
         }
-        foreach (var place in (await PlacesAsync(subjects)).Values.Distinct())
-            if (await readers.WasOpenedAsync(place, since, default))
-                return true;
-        return false;
+        return [.. (await PlacesAsync(subjects)).Values.Distinct()];
     }
 
     private static bool IsRestoration(NewRow row) => row.Table == CoreTables.PostRevision && row["kind"] is RevisionKind.Restore;
@@ -124,9 +121,7 @@ public sealed class RowReaders(
                         return question;
             }
             else if (await readers.OfReturningAsync(there.Key, gone, default) is { } question)
-                return await channels.FindAsync(there.Key, Viewer.Staff, default) is { } channel
-                    ? MoreReaders.OfRights(T["MoreReadersOf", channel.Title])
-                    : question;
+                return question;
         }
         return null;
     }
