@@ -128,7 +128,7 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         }
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_lost_full_backup_and_a_time_out_of_reach_are_refused()
     {
         var sender = await _stage.SenderAsync();
@@ -211,7 +211,7 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         Assert.Equal("a b ahead", (await _stage.RestoreAsync(time, drop: true)).Posts);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_damaged_piece_after_a_backup_from_the_future_is_missed_and_its_sender_begins_again()
     {
         _stage.Now += TimeSpan.FromDays(365);
@@ -246,7 +246,7 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         Assert.Equal("a b c d", (await _stage.RestoreAsync()).Posts);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task An_emptied_target_and_a_new_passphrase_get_a_full_backup_and_the_old_sender_does_not_answer_it()
     {
         var sender = await _stage.SenderAsync();
@@ -394,7 +394,7 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         Assert.Single(restored.Backup.Header.Objects!.Missing);
     }
 
-    [Fact]
+    [Fact, Trait("Run", "all")]
     public async Task A_repair_among_many_rows_sends_only_their_range_and_an_unreadable_transaction_is_found_in_its_table()
     {
         var repaired = _stage.NextId();
@@ -428,7 +428,8 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
             Cancel
         );
         await _stage.StepAsync(sender);
-        var restored = (await _stage.RestoreAsync()).Backup.Header.Tables;
+        // Some rows name objects that do not exist.
+        var restored = (await _stage.RestoreAsync(gaps: true)).Backup.Header.Tables;
         Assert.Equal(expected.Select(table => (table.Name, table.Digest)), restored.Select(table => (table.Name, table.Digest)));
     }
 

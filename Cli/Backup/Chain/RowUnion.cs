@@ -93,7 +93,9 @@ internal sealed class RowUnion(DbConnection connection, BackupHeader first, Date
     {
         var of = new { id = Uuid7.ToBytes(content.Id) };
         var parts = connection.ExecuteScalar<long>("SELECT COUNT(DISTINCT number) FROM file_part WHERE content_id = @id", of);
-        return parts == FileRules.PartsOf(content.Size) && connection.Execute("DELETE FROM content_place WHERE content_id = @id", of) > 0;
+        return parts > 0
+            && parts == FileRules.PartsOf(content.Size)
+            && connection.Execute("DELETE FROM content_place WHERE content_id = @id", of) > 0;
     }
 
     /// <summary>A time that has not come yet is from a clock that was ahead. The last one before that stands for it.</summary>
