@@ -169,6 +169,7 @@ public static partial class CommandLine
             ImportVerb.Create(),
             FilesVerb.Create(),
             SettingsVerb.Create(),
+            DnsVerb.Create(),
             TokenVerb.Create(),
             KeyVerb.Create(),
             PasswordVerb.Create(),

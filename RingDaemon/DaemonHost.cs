@@ -95,6 +95,7 @@ public static class DaemonHost
         app.UseMiddleware<RequireToken>();
         app.MapDaemon();
         app.MapRingSettings();
+        app.MapDns();
         return app;
     }
 
@@ -264,6 +265,7 @@ public static class DaemonHost
         services.AddSingleton(_ => ClientForMembers(trust, MaxCallsToOne, ConnectWithin));
         services.AddSingleton<MemberClient>();
         services.AddRingSettings(settings);
+        services.AddDns(settings);
         services.AddPresence();
         services.AddConsole();
         services.AddPools(settings);

@@ -1,12 +1,13 @@
 using Connect.Cli.Local;
 using Connect.Cli.Targets;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Daemon;
 using Connect.RingDaemon.LoadBalancing;
 
 namespace Connect.Cli.Machines;
 
-/// <summary>Gives this machine's HAProxy the certificate and the trusted proxies of the ring. Unlike <c>init</c>, it starts no service
-/// that an operator has stopped.</summary>
+/// <summary>Gives this machine's HAProxy the certificate and the trusted proxies of the ring. Unlike <c>init</c>, it starts no HAProxy
+/// that an operator has stopped. It also gives gdnsd its files.</summary>
 internal static class BalancerUpdate
 {
     /// <summary>HAProxy loads a certificate in milliseconds.</summary>
@@ -39,7 +40,13 @@ internal static class BalancerUpdate
             await LoadCertificateAsync(settings, cancel);
         }
         await MachineBalancer.WriteProxiesAsync(settings, changes);
+        if (File.Exists(AddressWithdrawal.ReloadRequest))
+        {
+            Services.MarkOutdated(Installation.BalancerService);
+            File.Delete(AddressWithdrawal.ReloadRequest);
+        }
         await Services.ReloadIfOutdatedAsync(Installation.BalancerService, cancel);
+        await MachineDns.ApplyAsync(changes, repairs: false, cancel);
     }
 
     /// <summary>Saves the members of a running HAProxy for its reload. The daemon does this too, but it is stopped during an upgrade, and

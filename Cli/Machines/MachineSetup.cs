@@ -192,6 +192,9 @@ internal sealed class MachineSetup(SetupRequest request, IRingProgress progress)
             await MachineBalancer.ApplyAsync(plan, changes);
         await FloatingAddress.ApplyAsync(plan, changes, cancel);
         await Services.StartAsync(plan, changes, cancel);
+        await MachineDns.ApplyAsync(changes, repairs: true, cancel);
+        if ((plan.IsNew || plan.Moves) && DnsSettings.In(RingSettingsFile.Of(NodeSettings.Load(Installation.SettingsFile))) is { } dns)
+            changes.Warn($"The delegation of {dns.Name} needs this machine's address. To see what is missing, run: connect dns check");
     }
 
     private static async Task CreateRingAsync(MachineChanges changes, CancellationToken cancel)

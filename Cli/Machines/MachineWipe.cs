@@ -25,7 +25,7 @@ internal static class MachineWipe
         "connect-renew.service",
         "connect-settings.service",
         $"{Installation.FloatingAddressService}.service",
-        .. Services.Programs.Reverse().Select(service => $"{service}.service"),
+        .. Services.Supervised.Reverse().Select(service => $"{service}.service"),
     ];
 
     /// <summary>Whether the machine has data that the ring may lack. A node leaves only after another one has all its data.</summary>

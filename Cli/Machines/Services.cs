@@ -15,6 +15,9 @@ internal static class Services
     public static IReadOnlyList<string> Programs { get; } =
     [Installation.DatabaseService, Installation.BalancerService, Installation.DaemonService, Installation.BoardService];
 
+    /// <summary><see cref="Programs"/>, and those that run only on request.</summary>
+    public static IReadOnlyList<string> Supervised { get; } = [Installation.DnsService, .. Programs];
+
     /// <inheritdoc cref="Installation.RunFolder"/>
     public static string RunFolder => Installation.RunFolder;
 
@@ -43,6 +46,8 @@ internal static class Services
     /// <summary>Notes that a service must read its files again. The note is a file, which outlives an interrupted command.</summary>
     public static void MarkOutdated(string unit) => File.WriteAllText(MarkOf(unit), "");
 
+    public static bool IsOutdated(string unit) => File.Exists(MarkOf(unit));
+
     /// <summary>Starts services that do not run. It does not wait until they answer.</summary>
     /// <exception cref="SettingsException"><c>connect run</c> does not run.</exception>
     public static async Task StartAsync(string[] units, CancellationToken cancel)
@@ -52,7 +57,7 @@ internal static class Services
             await RunAsync(["systemctl", "start", .. units], cancel);
             return;
         }
-        foreach (var unit in Programs.Intersect(units))
+        foreach (var unit in Supervised.Intersect(units))
             await new SupervisedService(unit).StartAsync(cancel);
     }
 
@@ -64,7 +69,7 @@ internal static class Services
             await RunAsync(["systemctl", "stop", .. units], cancel);
             return;
         }
-        foreach (var unit in Programs.Intersect(units).Reverse())
+        foreach (var unit in Supervised.Intersect(units).Reverse())
             await new SupervisedService(unit).StopAsync(cancel);
     }
 
@@ -73,24 +78,30 @@ internal static class Services
     {
         foreach (var unit in plan.Programs.Concat(Installation.IsForeground ? [] : Watches))
         {
-            if (!Installation.IsForeground && await PropertyAsync(unit, "UnitFileState", cancel) != "enabled")
-                await changes.DoAsync($"Enable {unit}", () => RunAsync(["systemctl", "enable", unit], cancel));
             // Programs can be replaced without connect upgrade and its checks.
             if (Installation.IsForeground && unit == Installation.DaemonService)
                 await ReleaseGuard.RequireRowsAsync(plan.IsNew, cancel);
-            if (!await IsActiveAsync(unit, cancel))
-                await changes.DoAsync($"Start {unit}", () => StartAsync([unit], cancel));
-            else if (File.Exists(MarkOf(unit)) || changes.Outdated.Contains(unit))
-                await changes.DoAsync($"Apply the changes to {unit}", () => ReloadAsync(unit, cancel));
-            if (!changes.IsDryRun)
-                File.Delete(MarkOf(unit));
+            await StartAsync(unit, changes, cancel);
         }
+    }
+
+    /// <summary>The same for one service.</summary>
+    public static async Task StartAsync(string unit, MachineChanges changes, CancellationToken cancel)
+    {
+        if (!Installation.IsForeground && await PropertyAsync(unit, "UnitFileState", cancel) != "enabled")
+            await changes.DoAsync($"Enable {unit}", () => RunAsync(["systemctl", "enable", unit], cancel));
+        if (!await IsActiveAsync(unit, cancel))
+            await changes.DoAsync($"Start {unit}", () => StartAsync([unit], cancel));
+        else if (IsOutdated(unit) || changes.Outdated.Contains(unit))
+            await changes.DoAsync($"Apply the changes to {unit}", () => ReloadAsync(unit, cancel));
+        if (!changes.IsDryRun)
+            File.Delete(MarkOf(unit));
     }
 
     /// <summary>Reloads a service that is outdated, unless it is stopped.</summary>
     public static async Task ReloadIfOutdatedAsync(string unit, CancellationToken cancel)
     {
-        if (!File.Exists(MarkOf(unit)))
+        if (!IsOutdated(unit))
             return;
         await ReloadAsync(unit, cancel);
         File.Delete(MarkOf(unit));

@@ -29,6 +29,9 @@ internal sealed record SetupRequest(
     /// <summary>The port at which it redirects to HTTPS and answers a certificate authority.</summary>
     public int? HttpPort { get; init; }
 
+    /// <summary>The longest wait for the caches of resolvers before the HAProxy of a node in the foreground stops.</summary>
+    public TimeSpan StopWait { get; init; }
+
     /// <summary>The node has no peers, so it needs no address, and its programs use free ports on loopback.</summary>
     public bool IsAlone { get; init; }
 

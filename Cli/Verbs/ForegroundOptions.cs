@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using Connect.Cli.Machines;
 using Connect.Node;
 using Connect.Node.Settings;
+using Connect.RingDaemon.Daemon;
 
 namespace Connect.Cli.Verbs;
 
@@ -32,6 +33,7 @@ internal sealed partial class ForegroundOptions(ParseResult parse, Func<string, 
         ("--peers", "HOSTS", "The hosts of the ring's nodes, with commas, or the full path of a file that lists them"),
         ("--founder", "HOST", "The one peer that creates the board, if no peer has one"),
         ("--secret-file", "FILE", "A file with the secret that lets peers join"),
+        ("--wait", "SECONDS", "With connect dns: the longest wait for resolvers before the node stops (default: 20)"),
     ];
 
     /// <exception cref="UsageException">No folder is named.</exception>
@@ -105,6 +107,12 @@ internal sealed partial class ForegroundOptions(ParseResult parse, Func<string, 
             Email = email,
             AcmeServer = Text("--acme-server"),
             Proxies = List("--trusted-proxies"),
+            StopWait = Text("--wait") switch
+            {
+                null => AddressWithdrawal.ResolversForget,
+                var text when uint.TryParse(text, CultureInfo.InvariantCulture, out var seconds) => TimeSpan.FromSeconds(seconds),
+                var text => throw new UsageException($"--wait must be a number of seconds, not '{text}'."),
+            },
         };
     }
 

@@ -101,7 +101,13 @@ internal static class LeaveVerb
         var node = OperatorAction.NodeArgument();
         var dryRun = RingTargetOptions.DryRunOption();
         var yes = new Option<bool>("--yes", "-y") { Description = "Do not ask for confirmation" };
-        var command = new Command("leave", "Drain a node, then remove it from the ring permanently.") { node, dryRun, yes };
+        var command = new Command("leave", "Drain a node, then remove it from the ring permanently.")
+        {
+            node,
+            dryRun,
+            yes,
+            DnsWait.Option(),
+        };
         var options = RingTargetOptions.AddTo(command);
         Examples.Add(
             command,
@@ -121,6 +127,20 @@ internal static class LeaveVerb
                     )
                 )
                     return ExitCodes.Failed;
+                // First, because the load balancer of a node that has left no longer follows the ring.
+                if (options.NamesDaemon(parse) && !dry)
+                {
+                    var planned = await OperatorAction.AskAsync(
+                        parse,
+                        options,
+                        parse.GetValue(node),
+                        "/v1/leave",
+                        new() { ["dryRun"] = true },
+                        cancel
+                    );
+                    if (planned.Read<OperatorAnswer>().LeavesDns)
+                        await DnsWait.RunAsync(parse, options, parse.GetValue(node), cancel);
+                }
                 if (options.NamesDaemon(parse))
                     return await OperatorAction.SendAsync(
                         parse,
@@ -221,6 +241,7 @@ internal static class MaintenanceVerb
             node,
             dryRun,
             yes,
+            DnsWait.Option(),
         };
         var options = RingTargetOptions.AddTo(command);
         Examples.Add(
@@ -249,7 +270,10 @@ internal static class MaintenanceVerb
                     && !OperatorAction.Confirmed(parse, parse.GetValue(yes), "No other node serves, so the board goes offline. Continue?")
                 )
                     return ExitCodes.Failed;
-                return OperatorAction.Write(parse, options, await AskAsync(dry));
+                var answer = await AskAsync(dry);
+                if (answer.Read<OperatorAnswer>() is { Done: true, LeavesDns: true })
+                    await DnsWait.RunAsync(parse, options, parse.GetValue(node), cancel);
+                return OperatorAction.Write(parse, options, answer);
             }
         );
         return command;

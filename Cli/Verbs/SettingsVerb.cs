@@ -137,7 +137,7 @@ internal static class SettingsVerb
 
     private static Command Apply()
     {
-        var command = new Command("apply", "Give this machine's HAProxy the ring's certificate and trusted proxies. systemd runs it.");
+        var command = new Command("apply", "Give this machine's HAProxy and gdnsd the settings of the ring. systemd runs it.");
         Examples.Add(command, ("./connect settings apply", "what connect-settings.service does after a change"));
         command.SetAction(
             async (parse, cancel) =>

@@ -12,6 +12,10 @@ public sealed record OperatorAnswer(bool Done, string Message, IReadOnlyList<str
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Remaining { get; init; }
 
+    /// <summary>The action takes the machine's address out of DNS, so a caller should wait for caches.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool LeavesDns { get; init; }
+
     /// <summary>No other node serves, so the action takes the board offline. <see cref="Message"/> says so too.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool GoesOffline { get; init; }

@@ -9,6 +9,15 @@ namespace Connect.Node.Ring;
 /// </summary>
 public sealed record RingReport
 {
+    /// <summary>The name for which the nodes answer (docs/dns.md); null while DNS is off.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? DnsName { get; init; }
+
+    /// <summary>Whether the nodes answer for the board's name, and nothing is known against their delegation or their ports.</summary>
+    public bool NameFollowsRing() =>
+        DnsName is not null
+        && !Problems.Concat(Warnings).Any(one => one.Runbook == ProblemKind.NotInDns.Runbook && one.Problem != ProblemKind.NoGeoIp.Name);
+
     /// <summary>The board's public address.</summary>
     public string Board { get; init; } = "";
 

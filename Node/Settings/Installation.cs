@@ -53,6 +53,9 @@ public static class Installation
     /// their working folder, which is <see cref="Home"/>.</summary>
     public static string BalancerSocket => IsForeground ? "/proc/self/cwd/run/admin.sock" : "/run/connect-balancer/admin.sock";
 
+    /// <summary>The daemon writes this file to have <c>connect settings apply</c> run.</summary>
+    public static string BalancerRequest => StateFolder + "/balancer.request";
+
     /// <summary>The public keys (<c>*.pem</c>) whose releases this machine installs. Only the operator puts keys here.</summary>
     public static string ReleaseKeysFolder => SettingsFolder + "/release-keys";
 
@@ -69,6 +72,8 @@ public static class Installation
     public const string BoardService = "connect-board";
 
     public const string BalancerService = "connect-balancer";
+
+    public const string DnsService = "connect-dns";
 
     public const string FloatingAddressService = "connect-floating-address";
 

@@ -38,6 +38,30 @@ public abstract class MachineHaproxyTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_machine_that_is_out_of_DNS_still_serves_and_keeps_no_idle_connections()
+    {
+        await _haproxy.StartAsync(await ProgramAsync(), []);
+        var (listing, cancel) = (new HaproxyListing(_haproxy.RuntimeSocket), TestContext.Current.CancellationToken);
+        await IsListedAsync(true);
+        await listing.SetAsync(TimeSpan.Zero, cancel);
+        await IsListedAsync(false);
+        await listing.SetAsync(null, cancel);
+        await IsListedAsync(true);
+        await listing.SetAsync(TimeSpan.FromSeconds(6.5), cancel);
+        Assert.Equal(TimeSpan.FromSeconds(7), await listing.AnnounceStopAsync(cancel));
+        await listing.SetAsync(null, cancel);
+        await IsListedAsync(false);
+
+        async Task IsListedAsync(bool isListed)
+        {
+            Assert.Equal(isListed ? 200 : 503, (int)(await _haproxy.GetAsync(Visitor, $"{Http}/health/dns")).StatusCode);
+            Assert.Equal(isListed, (await _haproxy.GetAsync(Visitor, $"{Http}/health/dns/readable")).IsSuccessStatusCode);
+            var page = await _haproxy.GetAsync(Visitor, Https);
+            Assert.Equal((HttpStatusCode.OK, !isListed), (page.StatusCode, page.Headers.ConnectionClose == true));
+        }
+    }
+
+    [Fact]
     public async Task HTTPS_reaches_the_board_and_HTTP_is_redirected_except_for_the_challenge_of_a_certificate()
     {
         await _haproxy.StartAsync(await ProgramAsync(), ["10.0.0.11"]);

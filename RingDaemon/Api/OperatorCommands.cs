@@ -16,7 +16,8 @@ public sealed class OperatorCommands(
     IMembership membership,
     AuditLog audit,
     RingCommands commands,
-    OwnServerWatch own
+    OwnServerWatch own,
+    DnsKeeper dns
 )
 {
     /// <summary>The longest wait for a result. After that, the request remains and the node continues by itself.</summary>
@@ -31,6 +32,7 @@ public sealed class OperatorCommands(
         string[] steps = on
             ?
             [
+                .. DnsSteps,
                 $"stop new traffic to {settings.Name} at the load balancer",
                 "wait until another member has all of its data",
                 "its successor replicates from its predecessor",
@@ -45,7 +47,8 @@ public sealed class OperatorCommands(
         var isLast = on && IsLastToServe;
         if (isLast)
             steps = ["the board goes offline, because no other node serves", .. steps];
-        IResult Answer(bool done, string message) => Results.Ok(new OperatorAnswer(done, message, steps) { GoesOffline = isLast });
+        IResult Answer(bool done, string message) =>
+            Results.Ok(new OperatorAnswer(done, message, steps) { GoesOffline = isLast, LeavesDns = on && HasDns });
         if (dryRun)
             return Answer(false, $"Nothing was changed.{(isLast ? " The board would go offline." : "")}");
         await SetAsync(requests.Current with { Maintenance = on }, cancel);
@@ -64,6 +67,7 @@ public sealed class OperatorCommands(
     {
         string[] steps =
         [
+            .. DnsSteps,
             $"stop new traffic to {settings.Name} at the load balancer",
             "wait until another member has all of its data",
             "leave: the other members close the ring",
@@ -76,7 +80,7 @@ public sealed class OperatorCommands(
             );
         var offline = IsLastToServe ? " No other node serves, so the board goes offline without it." : "";
         if (dryRun)
-            return Results.Ok(new OperatorAnswer(false, $"Nothing was changed.{offline}", steps));
+            return Results.Ok(new OperatorAnswer(false, $"Nothing was changed.{offline}", steps) { LeavesDns = HasDns });
         await SetAsync(requests.Current with { Leave = true }, cancel);
         audit.Add("leave", Requester.Reason, "accepted");
         agent.RequestsChanged();
@@ -134,10 +138,14 @@ public sealed class OperatorCommands(
     /// <summary>New passwords alone would not help, because the cluster's key gives them.</summary>
     private IResult Removed(string name, string message, string[] steps)
     {
-        var advice = $"{name} can still log in. Erase its data, or run on a member: {commands.Verb($"lock-out {name}")}";
-        return Results.Ok(
-            new OperatorAnswer(true, message, steps) { Remaining = settings.Database.MemberTls().Client is null ? null : [advice] }
-        );
+        List<string> advice = [];
+        if (settings.Database.MemberTls().Client is not null)
+            advice.Add($"{name} can still log in. Erase its data, or run on a member: {commands.Verb($"lock-out {name}")}");
+        if (HasDns)
+            advice.Add(
+                $"Delete the DNS records of {name} before you give up its address. Then run on a member: {commands.Verb("dns check")}"
+            );
+        return Results.Ok(new OperatorAnswer(true, message, steps) { Remaining = advice.Count == 0 ? null : advice });
     }
 
     private async Task SetAsync(OperatorRequests wanted, CancellationToken cancel)
@@ -146,6 +154,10 @@ public sealed class OperatorCommands(
             await own.CheckDataAsync(cancel);
         requests.Set(wanted);
     }
+
+    private bool HasDns => dns.Settings is not null;
+
+    private string[] DnsSteps => HasDns ? [$"take the address of {settings.Name} out of DNS; visitors use it for two more minutes"] : [];
 
     private bool IsLastToServe => !membership.Current.ServingExcept(settings.Name).Any(m => m.Facts.WebUp);
 

@@ -50,5 +50,7 @@ internal static class RestrictionReader
         var links = ring.Names().Select(group => ring.ValuesOf(group).GetValueOrDefault(RingSettingsEdit.SeparateLinks));
         if (links.Any(value => bool.TryParse(value, out var isSet) && isSet))
             yield return RestrictionKind.SeparateLinks;
+        if (DnsSettings.In(ring) is not null)
+            yield return RestrictionKind.NameServers;
     }
 }

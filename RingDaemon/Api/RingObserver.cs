@@ -21,6 +21,7 @@ public sealed class RingObserver(
     MemberClient members,
     LoadBalancerProbe balancer,
     RetentionWatch retention,
+    DnsKeeper dns,
     RingCommands commands,
     SslClientAuthenticationOptions trust,
     TimeProvider time
@@ -127,6 +128,7 @@ public sealed class RingObserver(
         var report = RingStatus.Of(Board, view, order, answers, (await looking).Backends, converged).WithSilent(await silent);
         report = report with
         {
+            DnsName = dns.Settings?.Name,
             Problems = ProblemsOf(answers.Values),
             Warnings = SkippedRowWarnings.Merge(answers.Values),
             Nodes = [.. report.Nodes.Select(n => n.WithHeartbeats(answers) with { Logs = outlooks.GetValueOrDefault(n.Name) })],

@@ -158,7 +158,7 @@ public sealed class HaproxyRuntime(string socketPath, string backend, TimeSpan? 
             : TrafficState.Ready;
     }
 
-    private async Task OrderAsync(string command, CancellationToken cancel)
+    internal async Task OrderAsync(string command, CancellationToken cancel)
     {
         var answer = await CommandAsync(command, cancel);
         if (answer.Length > 0)

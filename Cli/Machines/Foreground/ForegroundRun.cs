@@ -38,7 +38,7 @@ internal sealed class ForegroundRun(SetupRequest request, PeerList? peers, TextW
             await RequireProgramsAsync(cancel);
             using var home = await NodeHome.OpenAsync(cancel);
             NodeHome.Enter();
-            await using var supervisor = new Supervisor(output, this);
+            await using var supervisor = new Supervisor(output, this) { StopWait = request.StopWait };
             try
             {
                 await ServeAsync(await SetUpAsync(cancel), supervisor, cancel);

@@ -22,8 +22,6 @@ internal sealed partial class NodeDuties(MachinePlan plan, IRingProgress progres
     public static bool HasOtherMembers =>
         new MembershipStore(Installation.StateFolder).Load(out _).Count(member => member.Liveness != Liveness.Left) > 1;
 
-    private static string BalancerRequest => Installation.StateFolder + "/balancer.request";
-
     /// <summary>The server's options with the identity that a request asks for, as <c>config/renew-server</c> writes them.</summary>
     /// <returns>Null if the request is done. An earlier one may come late, and must not change the server again.</returns>
     /// <exception cref="SettingsException">The request is not one or two numbers.</exception>
@@ -64,17 +62,17 @@ internal sealed partial class NodeDuties(MachinePlan plan, IRingProgress progres
     /// <summary>Gives HAProxy the ring's certificate and trusted proxies, if the daemon has new ones.</summary>
     public async Task UpdateBalancerAsync(CancellationToken cancel)
     {
-        if (!File.Exists(BalancerRequest))
+        if (!File.Exists(Installation.BalancerRequest))
             return;
         // First, so that a change during the update causes another one.
-        File.Delete(BalancerRequest);
+        File.Delete(Installation.BalancerRequest);
         try
         {
             await BalancerUpdate.RunAsync(progress, cancel);
         }
         catch
         {
-            await File.WriteAllTextAsync(BalancerRequest, "", CancellationToken.None);
+            await File.WriteAllTextAsync(Installation.BalancerRequest, "", CancellationToken.None);
             throw;
         }
     }

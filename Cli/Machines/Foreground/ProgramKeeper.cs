@@ -138,7 +138,7 @@ internal sealed class ProgramKeeper(string unit, TextWriter output)
             return asked;
         }
         var reloads = File.Exists(_service.ReloadFile);
-        if (!IsWanted(end) || (reloads && !IsBalancer))
+        if (!IsWanted(end) || (reloads && !IsBalancer && unit != Installation.DnsService))
         {
             program?.Send(IsBalancer ? Signal.User1 : Signal.Term);
             program?.Send(Signal.Cont); // a frozen process would not handle the signal
@@ -169,6 +169,7 @@ internal sealed class ProgramKeeper(string unit, TextWriter output)
                 $"--defaults-file={MachineDatabase.Options}"
             ),
             Installation.BalancerService => [haproxy, "-W", "-db", "-f", MachineBalancer.Configuration],
+            Installation.DnsService => MachineDns.Command,
             Installation.DaemonService => [Programs.Runtime, Programs.Find().Daemon, "--settings", Installation.SettingsFile],
             _ => [Programs.Runtime, Programs.Find().Board, "--settings", Installation.SettingsFile],
         };

@@ -52,7 +52,7 @@ internal sealed class SupervisedService(string unit)
         await UntilAsync(() => !File.Exists(ActiveFile), "stop", cancel);
     }
 
-    /// <summary>Reloads HAProxy, or restarts another program. A stopped one stays stopped.</summary>
+    /// <summary>Reloads HAProxy or gdnsd, or restarts another program. A stopped one stays stopped.</summary>
     public async Task ReloadAsync(CancellationToken cancel)
     {
         if (!IsActive)

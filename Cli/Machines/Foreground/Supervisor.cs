@@ -7,7 +7,7 @@ using Connect.Node.Settings;
 
 namespace Connect.Cli.Machines;
 
-/// <summary>Runs the four programs of a node in place of systemd. It starts none before <see cref="Services"/> asks for it.</summary>
+/// <summary>Runs the programs of a node in place of systemd. It starts none before <see cref="Services"/> asks for it.</summary>
 internal sealed class Supervisor : IAsyncDisposable
 {
     /// <summary>How long a last copy may take. Docker kills a container 10 s after SIGTERM, and acknowledged posts have theirs.</summary>
@@ -22,7 +22,7 @@ internal sealed class Supervisor : IAsyncDisposable
         OwnProcess.Write(ProcessIdentity.Of(Environment.ProcessId)!);
         Keepers =
         [
-            .. Services.Programs.Select(unit => new ProgramKeeper(unit, output).RunAsync(_end.Token)),
+            .. Services.Supervised.Select(unit => new ProgramKeeper(unit, output).RunAsync(_end.Token)),
             HealthAnswers.RunAsync(_end.Token),
         ];
     }
@@ -35,6 +35,9 @@ internal sealed class Supervisor : IAsyncDisposable
     /// <summary>One of them ends before <see cref="DisposeAsync"/> only after a defect.</summary>
     public IReadOnlyList<Task> Keepers { get; }
 
+    /// <inheritdoc cref="SetupRequest.StopWait"/>
+    public TimeSpan StopWait { get; init; }
+
     private static ProcessFile OwnProcess => new(Installation.RunFolder + "/supervisor.pid");
 
     /// <summary>Stops the programs so that no request fails while other nodes serve: the board hands its traffic over
@@ -42,6 +45,7 @@ internal sealed class Supervisor : IAsyncDisposable
     public async Task StopNodeAsync()
     {
         var never = CancellationToken.None;
+        await MachineDns.WithdrawAsync(StopWait, _progress, never);
         var hasMembers = await Services.IsRunningAsync(Installation.DaemonService, never) && NodeDuties.HasOtherMembers;
         await Services.StopAsync([Installation.BoardService], never);
         if (hasMembers && !NodeDuties.HasLeft && !await IsCopiedAsync())

@@ -27,6 +27,8 @@ public sealed class CertificateRenewal(
     private static readonly TimeSpan AnswerTakes = TimeSpan.FromSeconds(8);
 
     private volatile Known _known = new(RingSettings.Empty, null);
+    private int _others;
+    private long? _lostAt;
 
     public Lego Lego { get; } = new(Path.Combine(settings.Resolve(settings.StateFolder), "acme"));
 
@@ -57,7 +59,7 @@ public sealed class CertificateRenewal(
         {
             for (long? dueSince = null; ; await time.NextTickAsync(LookEvery, stoppingToken))
             {
-                dueSince = Wait() is null ? null : dueSince ?? time.GetTimestamp();
+                dueSince = NamesLostMachine() || Wait() is null ? null : dueSince ?? time.GetTimestamp();
                 if (dueSince is not { } since || time.GetElapsedTime(since) < Wait() || !Lego.IsInstalled)
                     continue;
                 await exchange.WithAllAsync(stoppingToken); // this node may have been away
@@ -69,6 +71,18 @@ public sealed class CertificateRenewal(
         {
             // Stopping. Another node continues.
         }
+    }
+
+    /// <summary>Whether DNS may still send the authority to a machine that has just failed. That attempt would cost a pause.</summary>
+    private bool NamesLostMachine()
+    {
+        var others = exchange.Others.Count;
+        // A member that comes and goes must not prevent all attempts.
+        var mayWait = _lostAt is not { } last || time.GetElapsedTime(last) > RenewalState.AttemptTakes;
+        if (others < _others && mayWait && DnsSettings.In(keeper.Current) is not null)
+            _lostAt = time.GetTimestamp();
+        _others = others;
+        return _lostAt is { } at && time.GetElapsedTime(at) < AddressWithdrawal.ResolversForget;
     }
 
     private TimeSpan? Wait() => State?.WaitOf(settings.Name, [settings.Name, .. exchange.Others.Select(m => m.Name)], time.GetUtcNow());
