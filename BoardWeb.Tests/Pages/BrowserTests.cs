@@ -581,6 +581,18 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         var topic = await ring.TopicAsync();
         var page = await OpenAsync(ring.A);
         await page.Clock.InstallAsync();
+        // The first socket is silent from its start. An event that came while the clock moves would set the deadline again.
+        await page.AddInitScriptAsync(
+            """
+            WebSocket = class extends WebSocket {
+              constructor(address) {
+                super(address);
+                self.silent ??= this;
+                self.silent.addEventListener('message', event => event.stopImmediatePropagation());
+              }
+            }
+            """
+        );
         await page.GotoAsync($"/t/{topic}");
         await Assertions.Expect(page.Locator("#posts[data-connected=yes]")).ToBeVisibleAsync();
         await page.RunAndWaitForWebSocketAsync(async () =>

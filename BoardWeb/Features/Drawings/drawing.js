@@ -1,6 +1,6 @@
 // What whiteboards and canvases share: the view with zoom and pan, the pointer, the history slider, and the connection (docs/drawings.md).
 
-const { openStream } = await import(document.querySelector('script[src^="/js/board.js"]').src);
+const { openStream, request = fetch } = await import(document.querySelector('script[src^="/js/board.js"]').src);
 
 export const root = /** @type {HTMLElement} */ (document.getElementById('drawing'));
 export const data = /** @type {Record<string, string>} */ (root.dataset);
@@ -220,13 +220,12 @@ export function createHistory(show) {
 
 // --- The connection --------------------------------------------------------------------------------------------------------------
 
-export function post(path, body) {
-  return fetch(`/write${path}`, {
-    method: 'POST',
-    headers: { 'Content-Type': 'application/json', RequestVerificationToken: part('[name=__RequestVerificationToken]').value },
-    body: body instanceof Blob ? body : JSON.stringify(body),
-    signal: AbortSignal.timeout(body instanceof Blob ? 1800000 : 10000),
-  });
+export async function post(path, body) {
+  const headers = { 'Content-Type': 'application/json', RequestVerificationToken: part('[name=__RequestVerificationToken]').value };
+  if (!(body instanceof Blob)) return request(`/write${path}`, { method: 'POST', headers, body: JSON.stringify(body), deadline: 10000 });
+  const { postFile } = await import(document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href') ?? './request.js');
+  const { status, response } = await postFile(`/write${path}`, body, { headers });
+  return status ? new Response(response, { status }) : Response.error();
 }
 
 export const reasonOf = async response => (await response?.json().catch(() => null))?.detail ?? data.failed;
@@ -235,7 +234,7 @@ export const reasonOf = async response => (await response?.json().catch(() => nu
 export async function get(path, read = response => response.json()) {
   for (let wait = 250; ; wait = Math.min(2 * wait, 8000)) {
     try {
-      const response = await fetch(data.address + path, { signal: AbortSignal.timeout(60000) });
+      const response = await request(data.address + path, { attempts: 1, deadline: 60000 });
       if (response.ok) return await read(response);
     } catch { /* no connection */ }
     showFault(data.offline);

@@ -1,7 +1,7 @@
 // Sends the files of a gallery's form, also dropped ones, one after the other with a progress bar. Files that fail stay in the form.
 
-// Milliseconds. The server gives up earlier on a connection that is too slow.
-const deadline = 1800000;
+/** @type {Promise<typeof import('../../wwwroot/js/request.js')>} */
+const requests = import(document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href') ?? './request.js');
 
 // How often a file is sent while the server is busy, and the longest pause between, in seconds. The server saves it once.
 const maxAttempts = 4;
@@ -26,31 +26,16 @@ function enhance(form) {
 
   /**
    * @param {FormData} fields
-   * @param {(share: number) => void} report
-   * @returns {Promise<XMLHttpRequest>} With the status 0 if there is no answer.
-   */
-  const post = (fields, report) => new Promise(done => {
-    // fetch cannot report how much it has sent.
-    const request = new XMLHttpRequest();
-    request.open('POST', form.action);
-    request.responseType = 'document';
-    request.overrideMimeType('text/html'); // an empty answer would be parsed as XML
-    request.timeout = deadline;
-    request.upload.onprogress = sent => report(sent.loaded / sent.total);
-    request.onloadend = () => done(request);
-    request.send(fields);
-  });
-
-  /**
-   * @param {FormData} fields
    * @param {number} index
    */
   async function send(fields, index) {
+    /** @param {ProgressEvent} sent */
+    const report = sent => {
+      progress.max = queue.length;
+      progress.value = index + sent.loaded / sent.total;
+    };
     for (let attempt = 1; ; attempt++) {
-      const answer = await post(fields, share => {
-        progress.max = queue.length;
-        progress.value = index + share;
-      });
+      const answer = await (await requests).postFile(form.action, fields, { report });
       const asked = Number(answer.getResponseHeader('Retry-After'));
       // A server that refuses a large request early can close the connection before the browser reads its answer.
       const pause = answer.status === 0 ? 2 : asked;
@@ -61,18 +46,18 @@ function enhance(form) {
 
   /**
    * @param {File} file
-   * @param {Document | null} page
+   * @param {Document} page
    */
   function showFault(file, page) {
     const [line, name] = [document.createElement('p'), document.createElement('bdi')];
-    const reason = page?.querySelector('#upload .fault span') ?? page?.querySelector('main p');
+    const reason = page.querySelector('#upload .fault span') ?? page.querySelector('main p');
     name.textContent = file.name;
     line.append(name, `: ${reason?.textContent || form.dataset.failed}`);
     faults.append(line);
   }
 
   async function showGrid() {
-    const answer = await fetch(form.action, { signal: AbortSignal.timeout(maxPause * 1000) });
+    const answer = await (await requests).request(form.action);
     const grid = new DOMParser().parseFromString(await answer.text(), 'text/html').getElementById('grid');
     if (grid) document.getElementById('grid')?.replaceWith(grid);
   }
@@ -87,14 +72,15 @@ function enhance(form) {
       fields.set(input.name, file);
       fields.set('oneOfSeveral', `${queue.length > 1}`);
       const answer = await send(fields, index);
-      const question = answer.responseXML?.getElementById('replace');
+      const page = new DOMParser().parseFromString(answer.responseText, 'text/html');
+      const question = page.getElementById('replace');
       if (question && queue.length === 1) {
         queue = [];
         form.replaceWith(question);
         return question.focus();
       }
       // An expired session leads to the page to sign in, which also has the status 200.
-      const isPicture = answer.status === 200 && answer.responseXML?.querySelector('.picture');
+      const isPicture = answer.status === 200 && page.querySelector('.picture');
       if (isPicture || answer.status === 204 || answer.status === 202) {
         [saved, isPending, address] = [saved + 1, isPending || answer.status === 202, answer.responseURL];
       } else if (answer.status === 200) {
@@ -104,7 +90,7 @@ function enhance(form) {
         queue.push(file); // further files were dropped meanwhile, so it gets a number like them
       } else {
         failed.items.add(file);
-        showFault(file, answer.responseXML);
+        showFault(file, page);
       }
     }
     const count = queue.length;

@@ -1,10 +1,10 @@
 // Keeps the seats of an open page current. The stream says how many changes there are, and the page loads its parts again if it shows
 // another number.
 
-const { openStream } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+const { openStream, request = fetch } =
+  await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
 
 // Milliseconds. The pause grows while the page comes from a node that lacks the change, or does not come.
-const deadline = 8000;
 const firstPause = 250;
 const maxAttempts = 6;
 
@@ -36,7 +36,7 @@ function follow(root) {
 
   /** @returns {Promise<boolean>} False if the page must be loaded again. */
   async function load() {
-    const answer = await fetch(address, { cache: 'no-store', signal: AbortSignal.timeout(deadline) });
+    const answer = await request(address, { cache: 'no-store', attempts: 1 });
     if (answer.status === 404) location.replace(address);
     const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
     const changes = Number(page.getElementById(root.id)?.dataset.changes);

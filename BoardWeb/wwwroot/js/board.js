@@ -4,6 +4,11 @@ const posts = document.getElementById('posts');
 const isMember = document.querySelector('.me') !== null;
 const formKey = () => ({ __RequestVerificationToken: document.querySelector('[name=__RequestVerificationToken]').value });
 
+// The address in the page contains the version. During an upgrade, the page or the node can lack this script.
+const requests = import(document.querySelector('link[href^="/js/request.js"]')?.href ?? '/js/request.js').catch(() => null);
+export const request = async (address, options) => ((await requests)?.request ?? fetch)(address, options);
+const reconnect = async () => (await requests)?.reconnect();
+
 export function localTimes(root) {
   // Use the browser's regional format if it matches the language of the page.
   const language = document.documentElement.lang;
@@ -73,7 +78,7 @@ export function replace(old, fresh) {
 // Handlers get the event; connected(true or false) tells whether the stream is open. Returns a function that closes it.
 export function openStream(address, handlers, connected = () => {}) {
   const opened = import(document.querySelector('link[href^="/js/stream.js"]')?.href ?? '/js/stream.js')
-    .then(({ keepOpen }) => keepOpen(address, { ping() {}, queue: showQueue, bell: showBell, ...handlers }, connected));
+    .then(({ keepOpen }) => keepOpen(address, { ping() {}, queue: showQueue, bell: showBell, ...handlers }, connected, reconnect));
   return () => opened.then(stream => stream.close());
 }
 
@@ -135,7 +140,8 @@ function startLiveUpdates(list) {
       const [Topic, Post] = [list.dataset.live.split('/')[2], list.lastElementChild?.dataset.id];
       if (Post === read || document.hidden || !atEnd() || !isMember) return;
       read = Post;
-      fetch('/write/read', { method: 'POST', body: new URLSearchParams({ Topic, Post, ...formKey() }) }).catch(() => { read = ''; });
+      request('/write/read', { method: 'POST', body: new URLSearchParams({ Topic, Post, ...formKey() }), attempts: 3 })
+        .catch(() => { read = ''; });
     }, 1000);
   }
   for (const event of ['scroll', 'visibilitychange']) document.addEventListener(event, markRead, { passive: true });
@@ -197,7 +203,7 @@ export function offerReload(arrived) {
   arrived.hidden = false;
   button.textContent = arrived.dataset.reload;
   // After a 304, a guest's stream would start at the old position again.
-  const renew = async () => isMember || (await fetch('', { cache: 'reload' })).text();
+  const renew = async () => isMember || (await request('', { cache: 'reload' })).text();
   button.addEventListener('click', () => renew().finally(() => location.reload()), { once: true });
 }
 
@@ -231,9 +237,11 @@ async function send(event) {
   event.preventDefault();
   const post = link.closest('article.post');
   const body = new URLSearchParams({ ...link.dataset, ...formKey() });
+  // The others name the state that they want.
+  const attempts = link.dataset.send.includes('toggle=') ? 1 : 3;
   try {
     // The answer is the topic with the changed post.
-    const answer = await fetch(new URL(link.dataset.send, link), { method: 'POST', body, signal: AbortSignal.timeout(8000) });
+    const answer = await request(new URL(link.dataset.send, link), { method: 'POST', body, attempts });
     const fresh = answer.ok && new DOMParser().parseFromString(await answer.text(), 'text/html').getElementById(post.id);
     if (!fresh) throw new Error();
     localTimes(fresh);
@@ -242,7 +250,9 @@ async function send(event) {
     if (there.querySelector('form')) there.querySelector('.parts').replaceWith(fresh.querySelector('.parts'));
     else replace(there, fresh);
   } catch {
-    location.assign(link.href);
+    await reconnect();
+    // A post that waits to be sent goes first.
+    if (!document.querySelector('.compose [readonly]')) location.assign(link.href);
   }
 }
 
@@ -316,3 +326,4 @@ menu?.addEventListener('keydown', event => {
   menu.firstElementChild.focus();
 });
 document.querySelectorAll('main form').forEach(preventDoubleSubmit);
+requests.then(loaded => loaded?.watchForms());

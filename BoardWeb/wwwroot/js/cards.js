@@ -1,5 +1,8 @@
 // Shows a few lines about somebody when the mouse rests on a name. The same is on the page that the name leads to.
 
+/** @type {Partial<typeof import('./request.js')>} */
+const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+
 /**
  * @param {(root: Element) => void} localTimes
  * @param {PointerEvent} first The event that made the page load this script.
@@ -15,7 +18,7 @@ export function showCards(localTimes, first) {
   };
   /** @param {Element} link */
   const open = async link => {
-    const answer = await fetch(`${link.getAttribute('href')}?handler=card`, { signal: AbortSignal.timeout(3000) }).catch(() => null);
+    const answer = await request(`${link.getAttribute('href')}?handler=card`, { attempts: 1 }).catch(() => null);
     if (!answer?.ok || !link.matches(':hover')) return;
     close();
     card = new DOMParser().parseFromString(await answer.text(), 'text/html').querySelector('.person-card');

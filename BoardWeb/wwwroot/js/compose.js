@@ -9,8 +9,11 @@ export function make(tag, className, textContent = '') {
   return Object.assign(document.createElement(tag), { className, textContent });
 }
 
+const board = import(document.querySelector('script[src^="/js/board.js"]').src);
+export const request = async (address, options) => ((await board).request ?? fetch)(address, options);
+
 // Sends a request with the key of the form. It fails if the session has ended.
-export const send = (form, what, fields, options) => fetch(`/write/${what}`, {
+export const send = (form, what, fields, options) => request(`/write/${what}`, {
   method: 'POST',
   redirect: 'error',
   headers: { RequestVerificationToken: form.elements.__RequestVerificationToken.value },
@@ -20,6 +23,7 @@ export const send = (form, what, fields, options) => fetch(`/write/${what}`, {
 
 // Replaces a part of the text. Unlike an assignment, this can be undone with the keyboard.
 export function insert(text, value, from = text.selectionStart, to = text.selectionEnd) {
+  if (text.readOnly) return; // it is being posted
   text.focus();
   text.setSelectionRange(from, to);
   if (document.activeElement === text && document.execCommand(value ? 'insertText' : 'delete', false, value)) return;
@@ -70,7 +74,9 @@ function keepDraft(form, text, tell) {
   });
   const same = (a, b) => a.title === b.title && a.about === b.about && a.body === b.body && (a.fields ?? '') === b.fields;
   const first = read();
-  let saved = first, seen = Number(box.dataset.version), timer, request, sent, other;
+  // Texts that the server may have saved without an answer. They are not from another device.
+  const unanswered = new Set();
+  let saved = first, seen = Number(box.dataset.version), timer, saving, sent, other;
 
   const show = draft => {
     if (title) title.value = draft.title;
@@ -112,27 +118,29 @@ function keepDraft(form, text, tell) {
     clearTimeout(timer);
     timer = undefined;
     const now = read();
-    if (request || sent || other || same(now, saved)) return;
+    if (saving || sent || other || same(now, saved)) return;
     let wait = 3000;
-    request = new AbortController();
+    saving = new AbortController();
     try {
       const reply = await send(form, 'draft',
         [...Object.entries({ Place: place, Title: now.title, About: now.about, Body: now.body, Seen: seen }),
           ...new URLSearchParams(now.fields)],
-        { keepalive: leaving === true, signal: request.signal });
+        { keepalive: leaving === true, signal: saving.signal });
       if (!reply.ok) throw new Error();
       const draft = await reply.json();
       seen = draft.version;
       if (draft.body === null) {
         saved = now;
+        unanswered.clear();
         store();
         tell(draftSaved);
-      } else if (draft.title || draft.body || draft.fields) offer(draft);
+      } else if ((draft.title || draft.body || draft.fields) && !unanswered.has(draft.title + draft.body)) offer(draft);
     } catch {
+      unanswered.add(now.title + now.body);
       tell(onlyHere);
       wait = 15000;
     }
-    request = undefined;
+    saving = undefined;
     if (!sent && !other && !same(read(), saved)) timer ??= setTimeout(save, wait);
   }
 
@@ -172,7 +180,7 @@ function keepDraft(form, text, tell) {
     sent = true;
     clearTimeout(timer);
     timer = undefined;
-    request?.abort();
+    saving?.abort();
   });
   addEventListener('pageshow', () => { sent = false; });
   // Only a change that waits is saved. After "Back", the browser fills the form with the text that was already posted.
@@ -345,7 +353,7 @@ function handleReplies(form) {
     if (link.dataset.reply || !post) begin(link.dataset.reply ?? '', post);
     else if (post === selected()) quoteSelected(post);
     else {
-      const words = await fetch(`/write/quote?post=${post.dataset.id}`).catch(() => null);
+      const words = await request(`/write/quote?post=${post.dataset.id}`).catch(() => null);
       if (!words?.ok) return location.assign(link.href);
       answer(form, post.dataset.id);
       add(await words.text(), post);

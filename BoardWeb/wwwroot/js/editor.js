@@ -5,14 +5,15 @@
 /**
  * @type {{
  *   make(tag: string, className: string, text?: string): HTMLElement,
- *   send(form: HTMLFormElement, what: string, fields: Record<string, string>): Promise<Response>,
+ *   send(form: HTMLFormElement, what: string, fields: Record<string, string>, options?: { attempts: number }): Promise<Response>,
+ *   request?: typeof import('./request.js').request,
  *   insert(text: Field, value: string, from?: number, to?: number): void,
  *   mention(name: string): string,
  *   compose(form: HTMLElement): void,
  * }}
  */
 // The address in the page contains the version. With another address, the browser would run the script a second time.
-const { make, send, insert, mention, compose } = await import(
+const { make, send, insert, mention, compose, request = fetch } = await import(
   /** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/compose.js"]')).src
 );
 
@@ -85,7 +86,7 @@ function listLocalDrafts(form) {
  * @param {string} cancel The label of the button that closes the form.
  */
 export async function editHere(post, link, cancel) {
-  const page = await (await fetch(link.pathname)).text();
+  const page = await (await request(link.pathname)).text();
   if (post.querySelector('form')) return;
   const form = new DOMParser().parseFromString(page, 'text/html').getElementById('edit');
   if (!form) throw new Error('The post cannot be edited.');
@@ -374,14 +375,14 @@ let channels;
 async function find(sign, begin) {
   const low = begin.toLowerCase();
   if (sign === '#') {
-    channels ??= fetch('/write/channels').then(answer => answer.json());
+    channels ??= request('/write/channels').then(answer => answer.json());
     return (await channels).filter(each => `${each.name} ${each.title}`.toLowerCase().includes(low))
       .map(each => [`[#${each.title.replace(/[\\[\]]/g, '\\$&')}](/c/${each.name})`, each.title]);
   }
   // For a list of recipients, the authors on the page are already there, or have left.
   const here = sign ? [...document.querySelectorAll('.post .author')].map(link => link.textContent ?? '') : [];
   /** @type {string[]} */
-  const all = begin ? await (await fetch(`/write/people?q=${encodeURIComponent(begin)}`)).json() : [];
+  const all = begin ? await (await request(`/write/people?q=${encodeURIComponent(begin)}`)).json() : [];
   return [...new Set([...here.reverse().filter(name => name.toLowerCase().startsWith(low)), ...all])]
     .map(name => [sign ? mention(name) : `${name},`, name]);
 }
@@ -487,7 +488,7 @@ function preview(form, text) {
     timer = 0;
     if (panel.hidden || shown === text.value) return;
     shown = text.value;
-    const answer = await send(form, 'preview', { Body: shown }).catch(() => null);
+    const answer = await send(form, 'preview', { Body: shown }, { attempts: 3 }).catch(() => null);
     if (answer?.ok)
       panel.firstElementChild?.replaceChildren(...new DOMParser().parseFromString(await answer.text(), 'text/html').body.childNodes);
     if (shown !== text.value) later();

@@ -2,11 +2,14 @@
 
 import { showPopup, wasOpen } from './popup.js';
 
+/** @type {Partial<typeof import('./request.js')>} */
+const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+
 /** The number of emoji in a row; see popup.css. One row has those that this browser has used last. */
 const columns = 8;
 
 /** @param {string} language */
-const listOf = language => fetch(`/emoji/${language}.txt`).then(answer => (answer.ok ? answer.text() : Promise.reject()));
+const listOf = language => request(`/emoji/${language}.txt`).then(answer => (answer.ok ? answer.text() : Promise.reject()));
 
 /** @param {string} text */
 const folded = text => text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();

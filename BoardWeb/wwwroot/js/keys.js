@@ -67,7 +67,8 @@ async function unread() {
   const last = document.getElementById('arrived')?.hidden && document.getElementById('posts')?.lastElementChild?.dataset.id;
   const left = last ? `&topic=${location.pathname.split('/')[2]}&upTo=${last}` : '';
   const next = '/unread?handler=next' + left;
-  const answer = await fetch(next + '&stay=1', { redirect: 'manual' }).catch(() => null);
+  const { request = fetch } = await import(document.querySelector('script[src^="/js/board.js"]').src);
+  const answer = await request(next + '&stay=1', { redirect: 'manual' }).catch(() => null);
   if (answer?.status !== 204) return go(next);
   const status = document.getElementById('all-read');
   status.textContent = status.dataset.text;

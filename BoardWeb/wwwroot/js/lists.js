@@ -1,7 +1,7 @@
 // Live updates of lists of topics.
 
 // The address in the page contains the version. With another address, the browser would run the script a second time.
-const { counted, localTimes, replace, openStream, onReload, refreshList } =
+const { counted, localTimes, replace, openStream, onReload, refreshList, request = fetch } =
   await import(document.querySelector('script[src^="/js/board.js"]').src);
 
 // Rows change where they are. They move to the top only when the reader asks for it, so that nobody clicks on the wrong topic.
@@ -104,7 +104,7 @@ function followUnread(rows) {
       isStale = false;
       await new Promise(resolve => setTimeout(resolve, pause * (0.5 + Math.random())));
       try {
-        const answer = await fetch(location.href, { signal: AbortSignal.timeout(8000) });
+        const answer = await request(location.href, { attempts: 1 });
         if (answer.status >= 429) throw new Error();
         if (answer.ok) showUnread(new DOMParser().parseFromString(await answer.text(), 'text/html'), rows());
       } catch {

@@ -2,6 +2,9 @@
 
 import { showPopup, wasOpen } from './popup.js';
 
+/** @type {Partial<typeof import('./request.js')>} */
+const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+
 /**
  * A form that needs no input is sent from the menu. Other parts of the page become links.
  * @param {HTMLElement} part
@@ -33,7 +36,7 @@ function itemOf(part, page) {
 export async function show(more) {
   if (wasOpen(more) || more.ariaBusy) return;
   more.ariaBusy = 'true';
-  const page = await fetch(more.pathname, { signal: AbortSignal.timeout(8000) })
+  const page = await request(more.pathname)
     .then(answer => (answer.ok ? answer.text() : ''))
     .finally(() => more.removeAttribute('aria-busy'));
   const parts = new DOMParser().parseFromString(page, 'text/html').querySelectorAll('[data-more]');

@@ -1,5 +1,7 @@
 // The operator's console: keeps an open page current, and draws its charts with uPlot. The server renders everything else.
 
+const board = import(document.querySelector('script[src^="/js/board.js"]').src);
+
 // Milliseconds between two requests. With up to 1.2 s for the answer about a frozen node, the page is right within 2 s.
 const ringEvery = 700;
 // The charts get a new point every 10 s.
@@ -47,7 +49,8 @@ function loader(handler, loaded) {
     if (document.hidden || running >= maxRunning) return;
     const number = ++asked;
     running++;
-    const text = await fetch(address, { redirect: 'error', signal: AbortSignal.timeout(deadline) })
+    const { request = fetch } = await board;
+    const text = await request(address, { redirect: 'error', attempts: 1, deadline })
       .then(answer => (answer.ok ? answer.text() : null))
       .catch(() => null);
     running--;

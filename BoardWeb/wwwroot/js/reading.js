@@ -81,7 +81,8 @@ document.addEventListener('click', async event => {
   if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
   try {
-    const answer = await fetch(link.href, { signal: AbortSignal.timeout(8000) });
+    const { request = fetch } = await import(document.querySelector('script[src^="/js/board.js"]').src);
+    const answer = await request(link.href);
     const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
     add(link, [...page.getElementById('posts').children], page);
   } catch {

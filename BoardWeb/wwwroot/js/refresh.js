@@ -1,10 +1,12 @@
 // Makes the posts or topics of an open page current when its stream cannot tell what has changed. The rest of the page stays, and with it
 // what the user is writing.
 
+/** @type {Partial<typeof import('./request.js')>} */
+const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+
 // A reader who has added more pages to a topic is asked to reload it.
 const maxPages = 10;
 // Milliseconds.
-const deadline = 8000;
 const pause = 1000;
 const maxAttempts = 4;
 
@@ -22,7 +24,7 @@ let isRunning = false;
 
 /** @param {string} address */
 async function load(address) {
-  const answer = await fetch(address, { signal: AbortSignal.timeout(deadline) });
+  const answer = await request(address);
   if (!answer.ok) throw new Error(`${address} answered ${answer.status}`);
   return new DOMParser().parseFromString(await answer.text(), 'text/html');
 }

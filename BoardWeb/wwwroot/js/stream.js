@@ -32,9 +32,10 @@ function openSocket(address) {
  * @param {() => string} address The path, with the position at which the stream continues.
  * @param {Record<string, (event: MessageEvent<string>, stream: Stream) => void>} handlers By the type of the event.
  * @param {(isOpen: boolean) => void} connected
+ * @param {() => void} [reconnect] Called if the whole board may be out of reach.
  * @returns {Stream}
  */
-export function keepOpen(address, handlers, connected) {
+export function keepOpen(address, handlers, connected, reconnect) {
   const life = new AbortController();
   /** @type {WebSocket | EventSource | undefined} */
   let source;
@@ -61,6 +62,7 @@ export function keepOpen(address, handlers, connected) {
     const mayBeRefused = source instanceof WebSocket && !socketsWork;
     disconnect();
     connected(false);
+    if (failures === 2) reconnect?.();
     // A node that fails is replaced within seconds. After that, many open pages must not flood the board.
     const wait = Math.min(firstWait * 2 ** failures, failures++ < 10 ? maxWait : maxSilence);
     timer = setTimeout(() => connect(mayBeRefused), wait * (1 + Math.random()));
@@ -68,7 +70,10 @@ export function keepOpen(address, handlers, connected) {
 
   function expectEvent() {
     clearTimeout(timer);
-    timer = setTimeout(retry, maxSilence * (1 + Math.random() / 4));
+    timer = setTimeout(() => {
+      reconnect?.();
+      retry();
+    }, maxSilence * (1 + Math.random() / 4));
   }
 
   function connect(isFallback = false) {

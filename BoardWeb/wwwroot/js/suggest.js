@@ -1,5 +1,8 @@
 // Suggests topics while somebody types a search or the title of a new topic. board.js loads this when such a field is used.
 
+/** @type {Partial<typeof import('./request.js')>} */
+const { request = fetch } = await import(/** @type {HTMLScriptElement} */ (document.querySelector('script[src^="/js/board.js"]')).src);
+
 /** @typedef {{ url: string, title: string, channel: string }} Topic The title is safe HTML. */
 
 /** Milliseconds without a key before the server is asked. */
@@ -41,7 +44,7 @@ function follow(field, parameter, show) {
     // After an error the field works as it does without suggestions.
     const topics = field.value.trim().length < 2
       ? []
-      : await fetch(address, { signal }).then(answer => (answer.ok ? answer.json() : [])).catch(() => []);
+      : await request(address, { signal }).then(answer => (answer.ok ? answer.json() : [])).catch(() => []);
     if (signal.aborted) return;
     show(topics);
     status.textContent = topics.length ? `${field.dataset.suggest}: ${topics.length}` : '';

@@ -1,13 +1,13 @@
 // Sends the files of a form, one after the other, and shows their progress. editor.js loads it with the first file.
 
+/** @type {typeof import('./request.js')} */
+const { postFile, request } = await import(document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href') ?? './request.js');
+
 /** Smaller files are sent in one request without asking first. No limit of the board is lower. 1 MiB. */
 const smallBytes = 1 << 20;
 
 /** The attempts for one request. With pauses of 1 to 30 s they last about five minutes. Time without a network does not count. */
 const maxAttempts = 14;
-
-/** A request that neither sends nor gets anything for so long is sent again. Longer than the load balancer waits. In ms. */
-const maxSilence = 100_000;
 
 /** @typedef {{ ticket: string, offset: number, length: number }} Piece */
 /** @typedef {{ status: number, text: string, fields: Piece & { detail?: string, missing?: number, markdown: string } }} Answer */
@@ -117,7 +117,7 @@ async function sendPieces(transfer, first) {
   // An open upload counts against the quotas.
   const giveUp = () => {
     const headers = { ...headersOf(transfer.form), 'Upload-Ticket': first.ticket };
-    fetch('/write/uploads/cancel', { method: 'POST', headers, keepalive: true }).catch(() => {});
+    request('/write/uploads/cancel', { method: 'POST', headers, keepalive: true }).catch(() => {});
   };
   addEventListener('pagehide', giveUp);
   try {
@@ -157,46 +157,21 @@ const headersOf = form => ({ RequestVerificationToken: String(new FormData(form)
  * @returns {Promise<Answer>}
  */
 async function ask(transfer, path, body, piece) {
+  const { form, signal } = transfer;
+  const headers = { ...headersOf(form), 'Content-Type': 'application/octet-stream', ...(piece && { 'Upload-Ticket': piece.ticket }) };
+  /** @param {ProgressEvent} sent */
+  const report = sent => transfer.showProgress((piece?.offset ?? 0) + sent.loaded);
   for (let attempts = 1; ; attempts += navigator.onLine ? 1 : 0) {
-    const request = await attempt(transfer, path, body, piece);
-    const { status, responseText: text } = request;
-    const isJson = request.getResponseHeader('Content-Type')?.includes('json');
+    const reply = await postFile(`/write/${path}`, body, { headers, signal, report });
+    const { status, responseText: text } = reply;
+    const isJson = reply.getResponseHeader('Content-Type')?.includes('json');
     const answer = { status, text, fields: isJson ? JSON.parse(text) : {} };
     // A limit for the day has no such header, or a long time in it.
-    const waitsBriefly = status === 429 && Number(request.getResponseHeader('Retry-After') ?? Infinity) <= 60;
+    const waitsBriefly = status === 429 && Number(reply.getResponseHeader('Retry-After') ?? Infinity) <= 60;
     if (attempts >= maxAttempts || !(status === 0 || status === 408 || status > 500 || waitsBriefly)) return answer;
     transfer.showPause(status === 503);
-    await pause(Math.min(500 * 2 ** attempts, 30_000), transfer.signal);
+    await pause(Math.min(500 * 2 ** attempts, 30_000), signal);
   }
-}
-
-/**
- * Unlike fetch, XMLHttpRequest reports how much it has sent.
- * @param {Transfer} transfer
- * @param {string} path
- * @param {Blob} [body]
- * @param {Piece} [piece]
- */
-async function attempt({ form, signal, showProgress }, path, body, piece) {
-  signal.throwIfAborted();
-  const request = new XMLHttpRequest();
-  const abort = () => request.abort();
-  let silence = setTimeout(abort, maxSilence);
-  request.open('POST', `/write/${path}`);
-  const headers = { ...headersOf(form), 'Content-Type': 'application/octet-stream', ...(piece && { 'Upload-Ticket': piece.ticket }) };
-  for (const [name, value] of Object.entries(headers)) request.setRequestHeader(name, value);
-  request.upload.addEventListener('progress', event => {
-    clearTimeout(silence);
-    silence = setTimeout(abort, maxSilence);
-    showProgress((piece?.offset ?? 0) + event.loaded);
-  });
-  signal.addEventListener('abort', abort);
-  request.send(body);
-  await new Promise(done => request.addEventListener('loadend', done));
-  signal.removeEventListener('abort', abort);
-  clearTimeout(silence);
-  signal.throwIfAborted();
-  return request;
 }
 
 /**
