@@ -40,7 +40,9 @@ public sealed partial class BrowserTests
                 await route.ContinueAsync();
         });
         await page.GetByLabel("Your reply").FillAsync("Only once");
-        await page.EvaluateAsync("() => { self.isOld = true; setTimeout(() => document.querySelector('#reply .actions button').click()); }");
+        await page.EvaluateAsync(
+            "() => { self.isOld = true; setTimeout(() => document.querySelector('#reply .actions button').click()); }"
+        );
         Assert.InRange((await saved.Task.WaitAsync(TimeSpan.FromMilliseconds(PageTimeout))).Status, 302, 303);
         await Assertions.Expect(page.Locator("#reconnecting")).ToHaveTextAsync("Reconnecting…");
         await Assertions.Expect(page.GetByLabel("Your reply")).ToHaveValueAsync("Only once");
@@ -60,9 +62,8 @@ public sealed partial class BrowserTests
         await VisitAsync(page, "/help");
         await page.Clock.InstallAsync();
         var sent = 0;
-        await page.RouteAsync(
-            "**/silent",
-            route => Interlocked.Increment(ref sent) <= 3 ? Task.CompletedTask : route.FulfillAsync(new() { Body = "answered" })
+        await page.RouteAsync("**/silent", route =>
+            Interlocked.Increment(ref sent) <= 3 ? Task.CompletedTask : route.FulfillAsync(new() { Body = "answered" })
         );
         await page.EvaluateAsync(
             $$"""

@@ -47,6 +47,9 @@ internal sealed class ForegroundNode : IAsyncDisposable
     /// <summary>The programs of its next processes.</summary>
     public Programs Programs { get; set; } = Programs.Find();
 
+    /// <summary>A command that runs its processes, as in another network namespace.</summary>
+    public string[] Launcher { get; init; } = [];
+
     /// <summary>Variables of its next processes; null removes one.</summary>
     public Dictionary<string, string?> Variables { get; } = new() { ["CONNECT__Daemon__LongestHoldDownSeconds"] = "2" };
 
@@ -236,7 +239,7 @@ internal sealed class ForegroundNode : IAsyncDisposable
     private Process Launch(string[] arguments, ConcurrentQueue<string> output, ConcurrentQueue<string>? messages = null)
     {
         // The tests themselves can run with nohup.
-        var start = new ProcessStartInfo("env", (string[])["--default-signal=HUP", "dotnet", Programs.Cli, .. arguments])
+        var start = new ProcessStartInfo("env", (string[])["--default-signal=HUP", .. Launcher, "dotnet", Programs.Cli, .. arguments])
         {
             WorkingDirectory = Root,
             RedirectStandardOutput = true,
