@@ -226,6 +226,21 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         Assert.Equal("a b c", (await _stage.RestoreAsync()).Posts);
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task A_time_that_was_reached_can_be_restored_after_the_clock_was_set_back()
+    {
+        var sender = await _stage.SenderAsync();
+        await SendAsync(sender, "a");
+        var time = _stage.Now;
+        await SendAsync(sender, "b");
+        _stage.Now -= TimeSpan.FromHours(1);
+        await _stage.StepAsync(sender);
+        var restored = await _stage.RestoreAsync(time, drop: true);
+        Assert.Equal(("a", time), (restored.Posts, restored.Backup.Header.CreatedAt));
+        Assert.Contains("set back", Assert.Single(restored.Result.Warnings), StringComparison.Ordinal);
+        Assert.Equal("a b", (await _stage.RestoreAsync()).Posts);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

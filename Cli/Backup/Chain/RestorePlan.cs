@@ -38,6 +38,7 @@ internal sealed class RestorePlan(Chain chain, DateTimeOffset? until, bool allow
         Losses.AddRange(chain.LostFulls.Select(full => new Loss($"{chain.Store.Locate(full.Text)} is missing.", ReachOf(full).From)));
         var newest = await FirstAsync(chain.Fulls, cancel) ?? throw new BackupException($"{Losses[0].What} No time can be restored.");
         var first = newest;
+        var wasReached = false;
         if (until is { } time)
         {
             // A backup of a later era can be from a clock that was behind, and have rows of after the time.
@@ -49,12 +50,16 @@ internal sealed class RestorePlan(Chain chain, DateTimeOffset? until, bool allow
                     $"{Named(Losses)}No backup reaches back to {Chain.Text(time)}. "
                         + $"The first time that can be restored is {Chain.Text(Usable.Min(full => ReachOf(full).From))}."
                 );
-            if (ReachOf(first).Until < time)
+            var peaks = _runs.Where(run => run.Run.Full == first).Select(run => run.Head?.Peak);
+            wasReached = ReachOf(first).Until < time && peaks.Any(peak => peak >= time && !Chain.IsAhead(peak));
+            if (wasReached)
+                _warnings.Add("The ring's clock was set back before the end. Rows from after that count with their earlier times.");
+            else if (ReachOf(first).Until < time)
                 Losses.Add(new($"The continuous backup does not reach {Chain.Text(time)}.", ReachOf(first).Until));
             await AddAsync(first, run => run.Full == first, cancel);
         }
         await AddAsync(newest, run => !newest.Follows(run.Full), cancel);
-        Time = until < ReachOf(first).Until || first != newest ? until!.Value : ReachOf(first).Until;
+        Time = until < ReachOf(first).Until || wasReached || first != newest ? until!.Value : ReachOf(first).Until;
         if (Chain.IsAhead(ReachOf(first).Until))
             _warnings.Add("The backup ends in the future, so a clock is wrong. Up to which time it is complete is not known.");
         if (chain.AllRuns is [.., var last] && last.Tag != chain.Key.Tag && !_runs.Exists(run => run.Run.Full == newest))

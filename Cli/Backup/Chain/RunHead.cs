@@ -18,6 +18,9 @@ internal sealed record RunHead(string Node)
     /// <summary>The target has all that the node had at this time. Null until the run has compared all tables.</summary>
     public DateTimeOffset? Through { get; init; }
 
+    /// <summary>The highest <see cref="Through"/> so far. It is a later one after the clock was set back.</summary>
+    public DateTimeOffset? Peak { get; init; }
+
     /// <summary>The earliest time that the clock has shown during the run.</summary>
     public DateTimeOffset Since { get; init; }
 

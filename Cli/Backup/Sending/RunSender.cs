@@ -84,6 +84,7 @@ internal sealed class RunSender : IAsyncDisposable
                 Head with
                 {
                     Through = through,
+                    Peak = Head.Peak > through ? Head.Peak : through,
                     Since = now < Head.Since ? now : Head.Since,
                     Absent = absent,
                     Posts = _finder.Posts,
