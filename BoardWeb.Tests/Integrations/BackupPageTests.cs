@@ -24,6 +24,9 @@ public sealed class BackupPageTests
         Report(new());
         Assert.Contains("no backup", Text(await owner.GoAsync("/admin"), "#needs-backup"));
 
+        await AssertProviderNeedsDelegationAsync(node, owner);
+        Report(new());
+
         var folder = Path.Combine(server.Folder, "backups");
         await owner.GoAsync("/admin/backups");
         AssertRefused(await owner.SendAsync("#folder", ("Folder", "backups")), "full path");
@@ -100,6 +103,36 @@ public sealed class BackupPageTests
         await owner.GoAsync("/admin/backups?change=target");
         Assert.NotNull((await owner.SendAsync("#bucket")).QuerySelector("#confirmation"));
         Assert.Equal(Text(sheet, "#secret code"), Stored(node).Passphrase);
+    }
+
+    private static async Task AssertProviderNeedsDelegationAsync(BoardNode node, PlainBrowser owner)
+    {
+        string[] names = ["n1", "n2", "n3"];
+        var nodes = names.Select(name => new NodeStatus
+        {
+            Name = name,
+            Zone = name,
+            State = NodeState.Alive,
+            Mysql = new(name, 3306, true),
+            Web = new($"http://{name}", true),
+        });
+        var spread = new RingReport
+        {
+            Healthy = true,
+            Ring = new(true, names, 1),
+            Nodes = [.. nodes],
+            Commands = new("connect", ""),
+        };
+        var delegated = spread with { DnsName = "board.example.test" };
+        var unfinished = delegated with { Warnings = [new("", ProblemKind.WrongDelegation, "no records", "")] };
+        foreach (
+            var (report, says) in new[] { (spread, "if the board's name"), (unfinished, "if the board's name"), (delegated, "3 zones") }
+        )
+        {
+            node.Daemon.Ring = report;
+            Assert.Contains(says, Text(await owner.GoAsync("/admin"), "#survives-provider"));
+        }
+        Assert.Contains("are sent to the others", Text(await owner.GoAsync("/admin"), "#survives-server"));
     }
 
     private static BackupSettings Stored(BoardNode node) => BackupSettings.In(node.Service<RingSettingsWatch>().ReadNow());
