@@ -241,6 +241,31 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         Assert.Equal("a b", (await _stage.RestoreAsync()).Posts);
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task A_successor_notices_the_wrong_clock_and_the_damaged_piece_of_the_sender_before_it()
+    {
+        var first = await _stage.SenderAsync();
+        _stage.Now += TimeSpan.FromHours(1);
+        await SendAsync(first, "a");
+        _stage.Now -= TimeSpan.FromHours(1);
+        var second = await _stage.SenderAsync();
+        Assert.Equal(_stage.Now, (await _stage.RestoreAsync()).Backup.Header.CreatedAt);
+        await File.WriteAllTextAsync(_stage.Pieces[0], "", Cancel);
+        await _stage.StepAsync(second, after: 600);
+        Assert.Equal("a", (await _stage.RestoreAsync()).Posts);
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Going_back_warns_if_no_administrator_is_left()
+    {
+        var role = $"{_stage.NextId()}, '{AccountKinds.Role}'";
+        await _stage.InsertAsync("decision", $"{role}, 'administrator', '', ''");
+        var (sender, time) = (await _stage.SenderAsync(), _stage.Now);
+        await _stage.InsertAsync("decision", $"{role}, 'member', '', ''");
+        await _stage.StepAsync(sender);
+        Assert.Contains("administrators", Assert.Single((await _stage.RestoreAsync(time)).Result.Warnings), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

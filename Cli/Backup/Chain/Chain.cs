@@ -66,14 +66,19 @@ internal sealed class Chain(IBackupStore store, string ring, Passphrase passphra
     /// <summary>The times that a full backup and the runs with these heads can give.</summary>
     public static TimeRange ReachOf(BackupName full, IEnumerable<RunHead?> heads)
     {
-        var whole = heads.OfType<RunHead>().Where(head => head.Through is not null).ToList();
-        // The head of a sender that ended while its clock was ahead is never corrected.
-        if (whole.Exists(head => !IsAhead(head.Through)))
-            whole.RemoveAll(head => IsAhead(head.Through));
+        var whole = Believed(heads);
         // The clock was ahead at the full backup.
         if (whole is [.., var last] && last.Through < full.Time && last.Since <= last.Through)
             return new(whole.Min(head => head.Since), last.Through.Value);
         return new(full.Time, whole.Select(head => head.Through!.Value).Append(full.Time).Max());
+    }
+
+    /// <summary>The heads that have reached a time. That of a sender which ended while its clock was ahead is never corrected.</summary>
+    public static List<RunHead> Believed(IEnumerable<RunHead?> heads)
+    {
+        var whole = heads.OfType<RunHead>().Where(head => head.Through is not null).ToList();
+        var doubted = whole.SelectMany(head => head.Doubted).ToHashSet();
+        return whole.FindAll(head => !IsAhead(head.Through) && !doubted.Contains(head.Through!.Value)) is [_, ..] right ? right : whole;
     }
 
     /// <summary>Whether a time has not come yet on this machine.</summary>

@@ -92,6 +92,7 @@ internal sealed class ChainRestore(Chain chain, IRingProgress progress) : IDispo
             union.Add(full, cancel);
         union.Flush();
         later?.Settle();
+        var hadAdministrator = later?.HasAdministrator() == true;
         var kept = DropLaterRestrictions ? 0 : later?.Keep() ?? 0;
         var header = union.Complete(copies, Plan.Time, (name, content) =>
         {
@@ -100,6 +101,8 @@ internal sealed class ChainRestore(Chain chain, IRingProgress progress) : IDispo
             Plan.Losses.Add(new($"{file} is missing.", written >= Until ? DateTimeOffset.MinValue : written));
         });
         var warnings = Plan.Judge();
+        if (hadAdministrator && !later!.HasAdministrator())
+            warnings.Add($"All administrators of that time have lost their role since. {LaterRestrictions.DropOption} gives it back.");
         if (header.Objects is { Missing.Count: > 0 and var missing })
             warnings.Add($"{missing:N0} files were not copied from the bucket.");
         Result = new(pieces, header.Rows - Plan.Fulls[0].Header.Rows, kept, warnings);

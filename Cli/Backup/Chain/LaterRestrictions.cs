@@ -74,6 +74,15 @@ internal sealed class LaterRestrictions
         return kept;
     }
 
+    /// <summary>Demotions are kept and promotions are not, so a board that has changed hands can lose all of them.</summary>
+    public bool HasAdministrator() =>
+        _connection.ExecuteScalar<bool>(
+            $"""
+            SELECT EXISTS (SELECT 1 FROM decision x WHERE x.property = '{AccountKinds.Role}' AND x.value = 'administrator'
+              AND NOT EXISTS (SELECT 1 FROM decision l WHERE l.subject_id = x.subject_id AND l.property = x.property AND l.id > x.id))
+            """
+        );
+
     /// <summary>Where some rows of a key grant, the others take back. The further rules are for rows that replace a secret or an address,
     /// use something up, or withdraw a consent.</summary>
     private static Dictionary<Table, string> Declare()

@@ -53,7 +53,7 @@ internal sealed class RestorePlan(Chain chain, DateTimeOffset? until, bool allow
             var peaks = _runs.Where(run => run.Run.Full == first).Select(run => run.Head?.Peak);
             wasReached = ReachOf(first).Until < time && peaks.Any(peak => peak >= time && !Chain.IsAhead(peak));
             if (wasReached)
-                _warnings.Add("The ring's clock was set back before the end. Rows from after that count with their earlier times.");
+                _warnings.Add("The ring's clock was set back before the end. Rows can be missing, or be from after that time.");
             else if (ReachOf(first).Until < time)
                 Losses.Add(new($"The continuous backup does not reach {Chain.Text(time)}.", ReachOf(first).Until));
             await AddAsync(first, run => run.Full == first, cancel);
@@ -87,10 +87,10 @@ internal sealed class RestorePlan(Chain chain, DateTimeOffset? until, bool allow
             warnings.Add($"{Named(later)}Later restrictions and erasures can be missing. Repeat them.");
         foreach (var run in _covered.Keys.Where(run => !run.HasHeadFile && run.Pieces > 0))
             warnings.Add($"{chain.Store.Locate(run.Run.At(Run.Head))} is missing or damaged, so a lost last piece would not be noticed.");
-        var heads = _runs.Select(run => run.Head).OfType<RunHead>().Where(head => head.Through is not null).ToList();
-        foreach (var node in heads.MaxBy(head => (!Chain.IsAhead(head.Through), head.Through))?.Absent ?? [])
+        var heads = Chain.Believed(_runs.Select(run => run.Head));
+        foreach (var node in heads.MaxBy(head => head.Through)?.Absent ?? [])
         {
-            if (!heads.Exists(head => head.Through >= Time && !Chain.IsAhead(head.Through) && !head.Absent.Contains(node)))
+            if (!heads.Exists(head => head.Through >= Time && !head.Absent.Contains(node)))
                 warnings.Add(
                     $"At the end, the last sender did not reach {node}. If that node took posts meanwhile, its last ones can be missing."
                 );

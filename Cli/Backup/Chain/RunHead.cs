@@ -30,6 +30,9 @@ internal sealed record RunHead(string Node)
     /// <summary>The time of the earliest row in each of the last pieces, the last piece first.</summary>
     public IReadOnlyList<DateTimeOffset> Earliest { get; init; } = [];
 
+    /// <summary>The <see cref="Through"/> of the runs that were in the future when this one began.</summary>
+    public IReadOnlyList<DateTimeOffset> Doubted { get; init; } = [];
+
     /// <summary>The members that the node did not reach.</summary>
     public IReadOnlyList<string> Absent { get; init; } = [];
 

@@ -26,6 +26,9 @@ internal sealed class ChainSender(
     /// <summary>After a full backup that failed, the next one waits so many times as long as that one took.</summary>
     private const int FullPause = 4;
 
+    /// <summary>The pieces that one look reads: more than are written between two, and few enough to delay none for long.</summary>
+    private const int ReadBackPieces = 160;
+
     private Database? _server;
     private volatile Current? _current;
     private volatile Overview? _overview;
@@ -179,11 +182,25 @@ internal sealed class ChainSender(
             return true;
         var runs = await WholeRunsAsync(await OpenAsync(current.Ring, cancel), full, cancel);
         var own = runs?.Find(run => run.Run == current.Run);
-        while (own is not null && current.ReadBack < own.Pieces && await own.ReadAsync(current.ReadBack + 1, cancel) is not null)
-            current.ReadBack++;
-        if (current.ReadBack < own?.Pieces)
+        if (runs is not null && !await ReadBackAsync(runs, current.ReadBack, cancel))
             _broken = full;
         return runs is not null && full != _broken && (own?.Pieces ?? 0) >= current.Sender.Head.Pieces;
+    }
+
+    /// <returns>False if one is damaged.</returns>
+    private static async Task<bool> ReadBackAsync(List<StoredRun> runs, Dictionary<Run, int> done, CancellationToken cancel)
+    {
+        var unread =
+            from run in Enumerable.Reverse(runs)
+            from piece in Enumerable.Range(1, run.Pieces).Skip(done.GetValueOrDefault(run.Run))
+            select (run, piece);
+        foreach (var (run, piece) in unread.Take(ReadBackPieces))
+        {
+            if (await run.ReadAsync(piece, cancel) is null)
+                return false;
+            done[run.Run] = piece;
+        }
+        return true;
     }
 
     /// <returns>Null if a piece is missing.</returns>
@@ -210,6 +227,8 @@ internal sealed class ChainSender(
             return false;
         }
         var (start, head) = (index, new RunHead(node.Name) { Since = view.GetUtcNow() });
+        var ends = runs.Select(run => run.Head?.Through).OfType<DateTimeOffset>();
+        head = head with { Doubted = [.. ends.Where(end => end > head.Since + ContinuousBackup.Every)] };
         foreach (var earlier in Enumerable.Reverse(runs).Where(run => run.Has(Run.State)))
         {
             if (await chain.ReadAsync<Checkpoint>(earlier.Run.At(Run.State), cancel) is not { } state || state.Pieces > earlier.Pieces)
@@ -280,8 +299,8 @@ internal sealed class ChainSender(
 
     private sealed record Current(Guid Ring, Run Run, RunSender Sender)
     {
-        /// <summary>The number of pieces that were read again.</summary>
-        public int ReadBack { get; set; }
+        /// <summary>The number of pieces of each run that were read again.</summary>
+        public Dictionary<Run, int> ReadBack { get; } = [];
     }
 
     /// <param name="OtherBytes">Without those of the current run.</param>
