@@ -237,6 +237,8 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         await _stage.StepAsync(sender);
         var restored = await _stage.RestoreAsync(time, drop: true);
         Assert.Equal(("a", time), (restored.Posts, restored.Backup.Header.CreatedAt));
+        var listed = await RingListing.OfAsync(await _stage.ChainAsync(), Cancel);
+        Assert.Contains(listed.Reachable, range => range.From < time && time < range.Until);
         Assert.Contains("set back", Assert.Single(restored.Result.Warnings), StringComparison.Ordinal);
         Assert.Equal("a b", (await _stage.RestoreAsync()).Posts);
     }

@@ -36,6 +36,14 @@ internal sealed record RingListing(
                 faults.Add(first.What);
                 reach = reach with { Until = Chain.LastIn(reach, first.SafeBefore) };
             }
+            else if (
+                runs.Select(run => run.Head?.Peak).Where(time => !Chain.IsAhead(time)).Max() is { } peak
+                && reach.Until <= full.Time
+                && full.Time < peak
+            )
+            {
+                ranges.Add(new(full.Time, peak)); // the times before the clock was set back behind the full backup
+            }
             if (runs.Count == 0 && chain.AllRuns.Exists(run => run.Full == full))
                 faults.Add($"The pieces after {full.Text} have another passphrase.");
             else
