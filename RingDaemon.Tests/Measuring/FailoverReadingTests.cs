@@ -81,7 +81,7 @@ public class FailoverReadingTests
     public void Processor_time_is_read_also_for_a_program_with_parentheses_in_its_name()
     {
         var usage = ProcessUsage.Parse("42 (a) b (c)) S 1 42 42 0 -1 4194560 100 0 0 0 150 50 0 0 20 0 12 0 987654 1000 200");
-        Assert.Equal(new ProcessUsage('S', 200, 987654), usage);
+        Assert.Equal(new ProcessUsage('S', 200, 987654) { Parent = 1 }, usage);
     }
 
     [Theory]

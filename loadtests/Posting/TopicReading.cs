@@ -6,7 +6,7 @@ using Connect.LoadTests.Ring;
 namespace Connect.LoadTests.Posting;
 
 /// <summary>Reads topics through the API of every board behind a load balancer.</summary>
-internal static class TopicReading
+public static class TopicReading
 {
     /// <summary>After this many new sessions without a new node, all nodes are known.</summary>
     private const int SessionsWithoutNews = 6;

@@ -12,6 +12,9 @@ public sealed record ProcessUsage(char State, long CpuTicks, ulong StartTicks)
 
     public static long TicksPerSecond { get; } = sysconf(ClockTicks) is > 0 and var ticks ? ticks : 100;
 
+    /// <summary>The id of its parent.</summary>
+    public int Parent { get; init; }
+
     /// <summary>Null if the process does not exist.</summary>
     public static ProcessUsage? TryRead(int pid)
     {
@@ -30,7 +33,10 @@ public sealed record ProcessUsage(char State, long CpuTicks, ulong StartTicks)
     public static ProcessUsage Parse(string stat)
     {
         var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
-        return new(fields[0][0], long.Parse(fields[11]) + long.Parse(fields[12]), ulong.Parse(fields[19]));
+        return new(fields[0][0], long.Parse(fields[11]) + long.Parse(fields[12]), ulong.Parse(fields[19]))
+        {
+            Parent = int.Parse(fields[1]),
+        };
     }
 
     /// <summary>A value in kB from /proc/PID/status, like VmRSS (resident now) or VmHWM (its peak), or from smaps_rollup; 0 if it is

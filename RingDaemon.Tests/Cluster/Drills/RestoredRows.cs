@@ -1,0 +1,36 @@
+using System.Text.Json.Nodes;
+using Connect.Node.Database;
+using Connect.RingDaemon.Convergence;
+using Connect.RingDaemon.Replication.Tables;
+using Dapper;
+
+namespace Connect.RingDaemon.Tests.Cluster;
+
+/// <summary>The ids and digests of a ring's posts, and the ids of its files. A trial restore reports counts and digests, so it can be
+/// compared with a part of these rows without a board.</summary>
+internal sealed record RestoredRows(Dictionary<Guid, ulong> Posts, HashSet<Guid> Files)
+{
+    public static Task<RestoredRows> OfAsync(TestRing ring) =>
+        ring.Administrator("n1")
+            .RunAsync(connection =>
+            {
+                var shape = RowShape.Of(ExpectedTables.After(BoardSchema.Steps.Count).Single(table => table.Name == "post"));
+                var sql = $"SELECT HEX(id), {RangeReader.DigestOf(shape.Digest)} FROM post GROUP BY id";
+                return new RestoredRows(
+                    connection.Query<(string Id, ulong Digest)>(sql).ToDictionary(row => Guid.Parse(row.Id), row => row.Digest),
+                    [.. connection.Query<string>("SELECT HEX(id) FROM file").Select(Guid.Parse)]
+                );
+            });
+
+    /// <summary>What <c>restore --json</c> has reported, in the form of <see cref="Summary"/>.</summary>
+    public static (int Posts, string Digest, int Files) SummaryOf(JsonNode report)
+    {
+        var tables = report["tables"]!.AsArray().ToDictionary(table => (string)table!["table"]!, table => table!);
+        return ((int)tables["post"]["rows"]!, (string)tables["post"]["digest"]!, (int)tables["file"]["rows"]!);
+    }
+
+    public bool Has(Guid id) => Posts.ContainsKey(id) || Files.Contains(id);
+
+    public (int Posts, string Digest, int Files) Summary(Func<Guid, bool> counts) =>
+        (Posts.Keys.Count(counts), $"{Posts.Keys.Where(counts).Aggregate(0UL, (all, id) => all ^ Posts[id]):x16}", Files.Count(counts));
+}
