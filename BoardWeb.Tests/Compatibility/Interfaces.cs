@@ -56,6 +56,7 @@ internal static class Interfaces
         RingSettings.AlertAddresses,
         RingSettings.AlertAfterSeconds,
         RingSettings.Files,
+        RingSettings.Backup,
         RingSettings.Inbox,
         RingSettings.Mail,
         $"{RingSettings.SignIn}:NAME",

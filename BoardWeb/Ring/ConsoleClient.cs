@@ -79,7 +79,7 @@ public sealed class ConsoleClient(NodeSettings settings, IClusterKeys keys) : ID
     {
         try
         {
-            var status = await _daemon.AskAsync<BackupStatus>(() => new(HttpMethod.Get, "/v1/backups"), TrafficDeadline, cancel);
+            var status = await _daemon.AskAsync<BackupStatus>(() => new(HttpMethod.Get, "/v1/backups"), ReadDeadline, cancel);
             return status is { IsOffDisk: true, LacksSheet: false } or { Elsewhere: true };
         }
         catch (RingDaemonException)

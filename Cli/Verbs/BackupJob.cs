@@ -98,7 +98,8 @@ internal sealed class BackupJob(BackupOrder order, ParseResult parse, string? ow
         var json = await InvokeAsync(["restore", .. common, "--verify-only", "--ring", order.Ring, "--json"], cancel);
         var report = JsonNode.Parse(json)!.Read<BackupReport>();
         Doing($"The trial restore has ended. {report.Describe()}");
-        if (report.MissingObjects > 0)
+        // With pieces, a copy can be on its way, and the restore fails by itself for one that is overdue.
+        if (report.MissingObjects > 0 && report.FromPieces is not { Pieces: > 0 })
             return new($"The backup lacks {report.MissingObjects:N0} objects of the bucket for files");
         return new(Fault: null)
         {

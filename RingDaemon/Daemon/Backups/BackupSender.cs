@@ -29,10 +29,12 @@ internal sealed class BackupSender(Func<RunningJob> start, TimeProvider time) : 
         if (_job is null || _heard is not var (report, at))
             return node with { Fault = node.Fault ?? _whyEnded };
         var age = time.GetElapsedTime(at);
+        // It also reports while its first look at the target hangs.
+        var isStuck = report is { UnprotectedSeconds: null, FoundNone: false } && time.GetElapsedTime(_started ?? at) > BetweenStarts;
         return node with
         {
             Sends = true,
-            Suffices = _whyEnded is null && report.Suffices(age),
+            Suffices = _whyEnded is null && !isStuck && report.Suffices(age),
             Sender = report,
             UnprotectedSeconds = (report.UnprotectedSeconds + age.TotalSeconds) ?? node.UnprotectedSeconds,
             Fault = report.Fault ?? _whyEnded,
