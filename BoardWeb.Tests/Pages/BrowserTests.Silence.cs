@@ -30,8 +30,8 @@ public sealed partial class BrowserTests
         await using var browser = page.Context;
         await page.EvaluateAsync($"{Requests}.then(() => 1)");
         var saved = new TaskCompletionSource<IAPIResponse>(TaskCreationOptions.RunContinuationsAsynchronously);
-        await page.RouteAsync(Probe, route => route.AbortAsync());
         var sent = 0;
+        await page.RouteAsync(Probe, route => sent > 0 ? route.AbortAsync() : route.ContinueAsync());
         await page.RouteAsync("**/t/**", async route =>
         {
             if (route.Request.Method == "POST" && Interlocked.Increment(ref sent) == 1)

@@ -40,7 +40,9 @@ async function attempt(address, options, deadline) {
   }
 }
 
-const isReachable = () => attempt('/health/live', { cache: 'no-store' }, firstDeadline).then(answer => answer.status < 500, () => false);
+// A proxy can redirect to its sign-in, which is an answer too.
+const isReachable = () =>
+  attempt('/health/live', { cache: 'no-store', redirect: 'manual' }, firstDeadline).then(answer => answer.status < 500, () => false);
 
 async function waitForBoard() {
   // A page from a node with the earlier version has no notice.
@@ -116,18 +118,20 @@ export function watchForms() {
   let isHeld = false;
   window.addEventListener('submit', async event => {
     const form = /** @type {HTMLFormElement} */ (event.target);
-    if (isHeld) event.preventDefault();
+    if (isHeld || (reconnecting && document.querySelector('.compose [readonly]'))) event.preventDefault();
     // Nothing tells whether the files of a form are still moving.
-    if (event.defaultPrevented || [...form.querySelectorAll('input')].some(field => field.files?.length)) return;
+    if (event.defaultPrevented || form.method !== 'post' || [...form.querySelectorAll('input')].some(field => field.files?.length)) return;
     const savesOnce = form.querySelector('[name=FormKey], .compose') && !event.submitter?.hasAttribute('formaction');
     // With another text, the next attempt would be a second post.
     const locked = savesOnce ? form.querySelectorAll(':read-write') : [];
     for (const field of locked) field.setAttribute('readonly', '');
     waiting = event;
-    addEventListener('pagehide', () => {
+    const cancel = () => {
       for (const field of locked) field.removeAttribute('readonly');
       waiting = undefined;
-    });
+    };
+    addEventListener('pagehide', cancel);
+    addEventListener('keydown', event => event.key === 'Escape' && !isHeld && cancel()); // the browser stops sending
     if (reconnecting) event.preventDefault();
     else {
       await sleep(firstDeadline);
@@ -140,7 +144,7 @@ export function watchForms() {
     isHeld = true;
     await reconnect();
     isHeld = false;
-    if (waiting !== event) return;
+    if (waiting !== event || (savesOnce && !form.isConnected)) return;
     if (!form.isConnected) document.body.append(form); // its menu was closed
     delete form.dataset.sent; // this is no double click (board.js)
     form.requestSubmit(event.submitter);

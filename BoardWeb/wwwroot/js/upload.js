@@ -1,7 +1,7 @@
 // Sends the files of a form, one after the other, and shows their progress. editor.js loads it with the first file.
 
-/** @type {typeof import('./request.js')} */
-const { postFile, request } = await import(document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href') ?? './request.js');
+/** @type {Promise<typeof import('./request.js')>} */
+const requests = import(document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href') ?? './request.js');
 
 /** Smaller files are sent in one request without asking first. No limit of the board is lower. 1 MiB. */
 const smallBytes = 1 << 20;
@@ -114,6 +114,7 @@ async function sendPieces(transfer, first) {
   /** @type {Map<number, number>} How often the board has missed a piece. */
   const missed = new Map();
   let [piece, furthest, isSaved] = [first, first, false];
+  const { request } = await requests;
   // An open upload counts against the quotas.
   const giveUp = () => {
     const headers = { ...headersOf(transfer.form), 'Upload-Ticket': first.ticket };
@@ -162,7 +163,7 @@ async function ask(transfer, path, body, piece) {
   /** @param {ProgressEvent} sent */
   const report = sent => transfer.showProgress((piece?.offset ?? 0) + sent.loaded);
   for (let attempts = 1; ; attempts += navigator.onLine ? 1 : 0) {
-    const reply = await postFile(`/write/${path}`, body, { headers, signal, report });
+    const reply = await (await requests).postFile(`/write/${path}`, body, { headers, signal, report });
     const { status, responseText: text } = reply;
     const isJson = reply.getResponseHeader('Content-Type')?.includes('json');
     const answer = { status, text, fields: isJson ? JSON.parse(text) : {} };
