@@ -100,6 +100,8 @@ internal sealed class RowRescue(NodeSettings node, ServerBinaries binaries, Dele
     /// <summary>Reports the tables that still lack one of the <see cref="RowLoss.Samples"/>.</summary>
     public async Task VerifyAsync(RowLoss loss, CancellationToken cancel)
     {
+        if (_notRead.Count > 0) // the command fails anyway, and the next attempt may find the rows
+            return;
         foreach (var table in loss.Samples.GroupBy(sample => sample.Table, sample => sample.Id))
         {
             string[] ids = [.. table.Distinct()];

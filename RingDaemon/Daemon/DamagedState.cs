@@ -60,6 +60,9 @@ public static class DamagedState
             File.Move(file, file + Ending, overwrite: true);
             Console.Error.WriteLine($"connect: {file} is damaged, and was set aside. The node works without it.");
         }
+        // A pause of the logs' expiry is forgotten now. Without this file, the daemon sets the expiry again.
+        if (damaged.Contains("log-expiry.json"))
+            File.Delete(Path.Combine(folder, "server-start.json"));
         if (damaged.Except(Disposable).ToList() is not [_, ..] rest)
             return;
         var lines = rest.Select(name => Needed.TryGetValue(name, out var risk) ? $"  {name}: without it, {risk}\n" : $"  {name}\n");

@@ -26,8 +26,11 @@ internal sealed class ChainSender(
     /// <summary>After a full backup that failed, the next one waits so many times as long as that one took.</summary>
     private const int FullPause = 4;
 
-    /// <summary>The pieces that one look reads: more than are written between two, and few enough to delay none for long.</summary>
+    /// <summary>The pieces that one look reads: more than are written between two.</summary>
     private const int ReadBackPieces = 160;
+
+    /// <summary>New rows wait while old pieces are read, so on a slow line a look ends earlier.</summary>
+    private static readonly TimeSpan ReadBackTime = TimeSpan.FromSeconds(15);
 
     private Database? _server;
     private volatile Current? _current;
@@ -182,19 +185,20 @@ internal sealed class ChainSender(
             return true;
         var runs = await WholeRunsAsync(await OpenAsync(current.Ring, cancel), full, cancel);
         var own = runs?.Find(run => run.Run == current.Run);
-        if (runs is not null && !await ReadBackAsync(runs, current.ReadBack, cancel))
+        if (runs is not null && !_targetFailed && !await ReadBackAsync(runs, current.ReadBack, cancel))
             _broken = full;
         return runs is not null && full != _broken && (own?.Pieces ?? 0) >= current.Sender.Head.Pieces;
     }
 
     /// <returns>False if one is damaged.</returns>
-    private static async Task<bool> ReadBackAsync(List<StoredRun> runs, Dictionary<Run, int> done, CancellationToken cancel)
+    private async Task<bool> ReadBackAsync(List<StoredRun> runs, Dictionary<Run, int> done, CancellationToken cancel)
     {
         var unread =
             from run in Enumerable.Reverse(runs)
             from piece in Enumerable.Range(1, run.Pieces).Skip(done.GetValueOrDefault(run.Run))
             select (run, piece);
-        foreach (var (run, piece) in unread.Take(ReadBackPieces))
+        var began = view.GetTimestamp();
+        foreach (var (run, piece) in unread.Take(ReadBackPieces).TakeWhile(_ => view.GetElapsedTime(began) < ReadBackTime))
         {
             if (await run.ReadAsync(piece, cancel) is null)
                 return false;
