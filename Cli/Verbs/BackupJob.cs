@@ -99,7 +99,7 @@ internal sealed class BackupJob(BackupOrder order, ParseResult parse, string? ow
         var report = JsonNode.Parse(json)!.Read<BackupReport>();
         Doing($"The trial restore has ended. {report.Describe()}");
         // With pieces, a copy can be on its way, and the restore fails by itself for one that is overdue.
-        if (report.MissingObjects > 0 && report.FromPieces is not { Pieces: > 0 })
+        if (report.MissingObjects > (report.FromPieces?.NewMissingObjects ?? 0))
             return new($"The backup lacks {report.MissingObjects:N0} objects of the bucket for files");
         return new(Fault: null)
         {

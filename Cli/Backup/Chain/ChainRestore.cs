@@ -105,7 +105,9 @@ internal sealed class ChainRestore(Chain chain, IRingProgress progress) : IDispo
             warnings.Add($"All administrators of that time have lost their role since. {LaterRestrictions.DropOption} gives it back.");
         if (header.Objects is { Missing.Count: > 0 and var missing })
             warnings.Add($"{missing:N0} files were not copied from the bucket.");
-        Result = new(pieces, header.Rows - Plan.Fulls[0].Header.Rows, kept, warnings);
+        var first = Plan.Fulls[0].Header;
+        var newMissing = header.Objects?.Missing.Except(first.Objects?.Missing ?? []).Count() ?? 0;
+        Result = new(pieces, header.Rows - first.Rows, kept, warnings) { NewMissingObjects = newMissing };
         return header with { CreatedAt = Plan.Time };
     }
 

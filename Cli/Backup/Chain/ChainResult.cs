@@ -6,6 +6,9 @@ namespace Connect.Cli.Backup;
 /// <param name="Warnings">What can be missing, in sentences.</param>
 internal sealed record ChainResult(int Pieces, long Rows, long KeptRestrictions, IReadOnlyList<string> Warnings)
 {
+    /// <summary>Missing objects that are newer than the full backup. Their copies can still be on their way.</summary>
+    public int NewMissingObjects { get; init; }
+
     /// <summary>Lines for people.</summary>
     public IEnumerable<string> Describe(bool keepsRestrictions)
     {
