@@ -184,8 +184,9 @@ public sealed class SilentMachineStories(ITestOutputHelper output) : IAsyncDispo
         string[] living = [.. _board.Machines.Keys.Where(address => address != silent)];
         var old = await _board.CertificateAsync(living[0]);
         Assert.NotNull(old);
-        // This makes the renewal due.
+        // This makes the renewal due. Without new settings, the ring would rest for 15 minutes after its last order.
         await HostedBoard.CommandAsync(_board.Machines[living[0]], "settings", "unset", "certificate");
+        await HostedBoard.CommandAsync(_board.Machines[living[0]], "settings", "set", "acme:email=bob@example.org");
         foreach (var address in living)
             await _board.Machines[address].UntilAsync(async () => (await _board.CertificateAsync(address) ?? old) != old, "a renewal");
         output.WriteLine("  the other machines show a new certificate");

@@ -18,7 +18,7 @@ internal sealed class TestInternet : IDisposable
 
     private const string Registrar = "198.18.0.2";
 
-    /// <summary>The ring rests for a tenth of this between two orders.</summary>
+    /// <summary>Longer than a story.</summary>
     private const int CertificateSeconds = 1800;
 
     private readonly List<NetworkHost> _hosts = [];
