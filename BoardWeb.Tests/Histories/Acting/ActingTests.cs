@@ -97,6 +97,22 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
         Assert.True(findings.Count == 0, string.Join('\n', findings));
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task Closing_may_erase_a_hidden_title_and_block_the_name_of_an_account_that_a_banned_person_got()
+    {
+        var (board, player) = await BeginAsync(
+            """
+            Ann POST /account/close name=Ann&posts=erased&password=$password
+            Ada PUT /api/v1/accounts/$Rita/merge into=Bart
+            Ada POST /api/v1/accounts/$Rita/close name=Rita&posts=anonymous
+            """
+        );
+
+        Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
+        Assert.Contains(board.State.Rows.With("decision", "property", "title"), title => board.State.IsHidden(title["subject_id"]));
+        Assert.Contains(board.State.Rows.Of("blocked_identity"), row => board.State.NameOf(row["person_id"]) == "Bart");
+    }
+
     [Fact]
     public async Task A_change_without_the_right_is_found()
     {

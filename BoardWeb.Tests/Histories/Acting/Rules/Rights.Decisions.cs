@@ -94,7 +94,7 @@ internal sealed partial class Rights
     private bool OnTopic(Row topic, string property, string value) =>
         property switch
         {
-            "title" => Renames(topic),
+            "title" => Renames(topic) || (value == "…" && LosesTitle(topic)),
             "locked" or "pinned" or "hidden" or "posts-moved" or "merged-into" => ChangesTopic(topic),
             "channel" => ChangesTopic(topic) && Me.ModeratesChannel(value),
             "topic-audience" => ChangesTopic(topic) && Me.IsStaff,
@@ -103,6 +103,9 @@ internal sealed partial class Rights
             "drawing-edit" => Renames(topic),
             _ => false,
         };
+
+    /// <summary>Closing an account with its posts erases the titles of its topics, also of hidden ones (docs/accounts.md).</summary>
+    private bool LosesTitle(Row topic) => Closes(topic["author_id"]) && step.Decision("posts-erased", topic["author_id"]) is not null;
 
     private bool OnPost(Row post, string property, string value) =>
         property switch
