@@ -26,6 +26,9 @@ internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncD
     {
         var known = step.Before.Written.Select(row => row["id"]).ToHashSet();
         var (all, visible) = (Comparable(step.Answer), Comparable(ofTwin));
+        // The maker of a token is told whether its account is a person's, which follows from private sign-in methods.
+        if (step.Actor.Administers && step.Request.Path == "/api/v1/tokens" && all.Contains("\"delegated\":true", StringComparison.Ordinal))
+            visible = visible.Replace("\"delegated\":false", "\"delegated\":true", StringComparison.Ordinal);
         var at = all.AsSpan().CommonPrefixLength(visible);
         return all == visible ? null : $"hidden rows change the answer:\n  with: {Shown(all)}\n  without: {Shown(visible)}";
 

@@ -56,7 +56,9 @@ internal sealed partial class Rights(Step step)
             "api_token" => IsSelf(row["account_id"]) || Me.Administers,
             "api_token_grant" => Grants(row),
             // A ban also covers the accounts that were merged into the banned one.
-            "blocked_identity" => State.Accounts.Exists(id => Closes(id) && (id == row["person_id"] || State.OwnerOf(id) == row["person_id"])),
+            "blocked_identity" => State.Accounts.Exists(id =>
+                Closes(id) && (id == row["person_id"] || State.OwnerOf(id) == row["person_id"])
+            ),
             "person_note" => Me.IsStaff && row["account_id"] != Me.Account,
             "invitation" => Me.IsStaff && (row["group_id"] == "" || Me.AddsToGroup(row["group_id"])),
             "group_member" => ChangesMembership(row),
