@@ -131,7 +131,7 @@ export function watchForms() {
       waiting = undefined;
     };
     addEventListener('pagehide', cancel);
-    addEventListener('keydown', event => event.key === 'Escape' && !isHeld && cancel()); // the browser stops sending
+    window.addEventListener('keydown', event => event.key === 'Escape' && !isHeld && cancel()); // the browser stops sending
     if (reconnecting) event.preventDefault();
     else {
       await sleep(firstDeadline);
