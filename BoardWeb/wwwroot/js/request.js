@@ -131,7 +131,8 @@ export function watchForms() {
       waiting = undefined;
     };
     addEventListener('pagehide', cancel);
-    window.addEventListener('keydown', event => event.key === 'Escape' && !isHeld && cancel()); // the browser stops sending
+    // The browser stops sending.
+    window.addEventListener('keydown', event => event.key === 'Escape' && !event.defaultPrevented && !isHeld && cancel());
     if (reconnecting) event.preventDefault();
     else {
       await sleep(firstDeadline);
