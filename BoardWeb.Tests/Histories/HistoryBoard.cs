@@ -1,4 +1,5 @@
 using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Acts;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Features.Rides;
@@ -62,6 +63,14 @@ internal sealed class HistoryBoard(BoardNode node) : IAsyncDisposable
     public Task CatchUpAsync() => FinishAsync(() => node.Service<ChangeFeed>().LatestAsync(default));
 
     public Task IndexAsync() => FinishAsync(() => node.Service<SearchIndexer>().CatchUpAsync(default));
+
+    /// <summary>Renews the number in the menu, as <see cref="GrantWatch"/> would.</summary>
+    public Task CountHeldGrantsAsync() =>
+        FinishAsync(async () =>
+        {
+            var count = await node.Service<ActReader>().CountWaitingAsync(default);
+            typeof(WaitingGrants).GetProperty(nameof(WaitingGrants.Count))!.SetValue(node.Service<WaitingGrants>(), count);
+        });
 
     /// <summary>The daemon reports that rows have changed outside the log.</summary>
     public Task ReportRepairAsync() => ResetAsync(() => node.Daemon.RowsVersion = $"{Guid.NewGuid()}");

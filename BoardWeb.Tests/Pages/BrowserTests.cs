@@ -469,15 +469,21 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         var requests = await page.GetByLabel("Your reply")
             .EvaluateAsync<int[]>(
                 """
-                text => {
+                async text => {
+                  const compose = await import(document.querySelector('script[src^="/js/compose.js"]').src);
+                  await compose.request('/health/live'); // all scripts for requests are loaded
                   let requests = 0;
                   window.fetch = address => { requests += address === '/write/draft'; return new Promise(() => {}); };
                   Object.defineProperty(document, 'hidden', { value: true });
-                  const leave = () => { document.dispatchEvent(new Event('visibilitychange')); return requests; };
+                  const leave = async () => {
+                    document.dispatchEvent(new Event('visibilitychange'));
+                    await new Promise(done => setTimeout(done));
+                    return requests;
+                  };
                   text.value = 'Already posted';
-                  const untouched = leave();
+                  const untouched = await leave();
                   text.dispatchEvent(new Event('input', { bubbles: true }));
-                  return [untouched, leave()];
+                  return [untouched, await leave()];
                 }
                 """
             );

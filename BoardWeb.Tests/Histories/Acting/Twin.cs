@@ -44,6 +44,7 @@ internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncD
         if (_filledFor != (first.State, request.Sender.Account))
             await FillAsync(first.State, request.Sender.Account);
         _board!.Node.Service<Node.Database.Uuid7>().Observe(first.Board.Node.Service<Node.Database.Uuid7>().Next());
+        await Task.WhenAll(first.Board.CountHeldGrantsAsync(), _board.CountHeldGrantsAsync());
         var answer = await first.SendAsync(_board, request);
         foreach (var row in await replica.TakeAsync())
         {
