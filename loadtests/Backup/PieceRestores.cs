@@ -37,6 +37,8 @@ public sealed record PieceRestores(IReadOnlyList<PieceRestore> Restores)
                 await Poll.UntilAsync("the sender has written a piece", () => PostAsync(written, (wanted - written) / 4), cancel);
             await Task.Delay(LastPiece, cancel);
             target.Freeze();
+            if (restores.Count == 0)
+                await target.RestoreAsync(cancel); // warms the caches
             restores.Add(await target.RestoreAsync(cancel));
             target.Continue();
         }
@@ -56,7 +58,7 @@ public sealed record PieceRestores(IReadOnlyList<PieceRestore> Restores)
     public IReadOnlyList<Verdict> Verdicts() =>
         [
             new("time for ten times the pieces ÷ before", 12, Restores[^1].Seconds / Restores[^2].Seconds),
-            new("time of each further piece ÷ before", 1.2, SecondsPerPiece(2) / SecondsPerPiece(1)),
+            new("time of each further piece ÷ before", 1.2, Ratio(SecondsPerPiece(2), SecondsPerPiece(1))),
             new("peak memory of the command ÷ before", 1.25, Restores[^1].CommandMegabytes / Restores[^2].CommandMegabytes),
         ];
 
@@ -73,6 +75,9 @@ public sealed record PieceRestores(IReadOnlyList<PieceRestore> Restores)
             board. Each column is one `restore --verify-only`, which had all posts. Its time includes the start of database servers.
             """;
     }
+
+    /// <summary>Null, which fails, if noise has hidden one of the times.</summary>
+    private static double? Ratio(double after, double before) => after > 0 && before > 0 ? after / before : null;
 
     /// <summary>Without the time that every restore needs.</summary>
     private double SecondsPerPiece(int index) =>

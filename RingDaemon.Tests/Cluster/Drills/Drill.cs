@@ -15,7 +15,8 @@ internal sealed class Drill(DrillRing ring, int number, ulong seed, int limit)
 {
     public static readonly string[] Nodes = ["n1", "n2", "n3"];
 
-    private const int PointsInTime = 5;
+    private const int PointsInTime = 5,
+        PostsBeforeFaults = 15;
 
     /// <summary>More than a request takes, and less than any step of a clock.</summary>
     private static readonly TimeSpan Near = TimeSpan.FromSeconds(10);
@@ -26,6 +27,9 @@ internal sealed class Drill(DrillRing ring, int number, ulong seed, int limit)
 
     /// <summary>What was wrong. Later drills run nevertheless.</summary>
     public ConcurrentQueue<string> Violations { get; } = [];
+
+    /// <summary>Whether the restored ring has the row of a file without its content, as after an upload in the last seconds.</summary>
+    public bool LacksObjects { get; private set; }
 
     /// <summary>The options of <c>up</c> and <c>restore</c> for the ring of a drill.</summary>
     public static string[] RingOptions(int number) => ["--nodes", $"{Nodes.Length}", "--namespaces", "--engine", EngineOf(number)];
@@ -47,6 +51,7 @@ internal sealed class Drill(DrillRing ring, int number, ulong seed, int limit)
         var posting = topic.PostAsync(ring.Outside, stop.Token);
         try
         {
+            await Eventually.IsTrueAsync(() => topic.Posts.Count >= PostsBeforeFaults, () => "The ring takes no posts.");
             await faults.RunAsync();
             var lost = await ring.LoseAsync();
             if (bucket is not null)
@@ -68,6 +73,7 @@ internal sealed class Drill(DrillRing ring, int number, ulong seed, int limit)
         var report = await ring.RestoreAsync(["--ring", loss.Ring, .. options]);
         var (missing, rows) = (await loss.Topic.MissingOnAsync(ring.Outside), await RestoredRows.OfAsync(ring.Ring));
         _restored = (loss.Topic, missing);
+        LacksObjects = (int)report["missingObjects"]! > 0;
         var lost = missing.Where(post => !loss.Faults.Excuses(post, loss.At)).ToList();
         var reached = (DateTimeOffset)report["createdAt"]!;
         Say(

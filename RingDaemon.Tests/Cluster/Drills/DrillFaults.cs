@@ -104,8 +104,7 @@ internal sealed class DrillFaults
     private void AddFullBackup(DrillRing ring)
     {
         var node = _random.Other(_victim);
-        string[] options = ["--force", "--keep", "2", "--settings", ring.Ring.Local.Folder.Node(node).SettingsFile];
-        _steps.Add((Beginning(), $"{node} takes a full backup", () => ring.ReadAsync("backup", options)));
+        _steps.Add((Beginning(), $"{node} takes a full backup", () => ring.BackUpOnAsync(node, "--force", "--keep", "2")));
     }
 
     private void AddPartition(Wires wires)

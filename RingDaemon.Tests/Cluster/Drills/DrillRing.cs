@@ -22,6 +22,7 @@ internal sealed class DrillRing(TestBucket? server = null, SteppedClocks? clocks
 
     private readonly TemporaryFolder _temporary = new();
     private readonly Dictionary<string, string?> _replaced = [];
+    private string? _nodesEndpoint;
 
     public TestRing Ring { get; } = new OwnRing(Engine.MariaDB, nodes: 1);
 
@@ -72,6 +73,7 @@ internal sealed class DrillRing(TestBucket? server = null, SteppedClocks? clocks
     /// <returns>The ring as <c>restore --ring</c> takes it.</returns>
     public async Task<string> ProtectAsync(string? endpoint = null, string? filesBucket = null)
     {
+        _nodesEndpoint = endpoint ?? server?.Endpoint;
         await Ring.HealthyAsync();
         string[] files = filesBucket is null ? [] : [$"files:bucket={filesBucket}", .. Access("files")];
         string[] backup = [$"backup:target={Target}", $"backup:passphraseFile={PassphraseFile}", .. Access("backup")];
@@ -86,7 +88,7 @@ internal sealed class DrillRing(TestBucket? server = null, SteppedClocks? clocks
                 ? []
                 :
                 [
-                    $"{section}:endpoint={endpoint ?? server.Endpoint}",
+                    $"{section}:endpoint={_nodesEndpoint}",
                     $"{section}:accessKey={server.AccessKey}",
                     $"{section}:secretKeyFile={Secret("secret", server.SecretKey)}",
                 ];
@@ -134,6 +136,16 @@ internal sealed class DrillRing(TestBucket? server = null, SteppedClocks? clocks
     public Task<Tool.Result> TryAsync(string verb, params string[] options) =>
         ConnectAsync([verb, Target, "--passphrase-file", PassphraseFile, .. options]);
 
+    /// <summary>Takes a full backup in a node's namespace, because the command needs the node's address.</summary>
+    public async Task BackUpOnAsync(string node, params string[] options)
+    {
+        var (ring, settings) = (Ring.Local.Description, Ring.Local.Folder.Node(node).SettingsFile);
+        var enter = RingNetwork.CommandOn(ring, ring.Nodes.Single(other => other.Name == node));
+        string[] words = ["backup", Target, "--passphrase-file", PassphraseFile, "--settings", settings, .. options];
+        var result = await StartAsync([.. enter, "env", $"AWS_ENDPOINT_URL={_nodesEndpoint}"], words);
+        Assert.True(result.ExitCode == 0, $"backup on {node}: {result.Output}");
+    }
+
     /// <summary>Only commands that start nodes get a process, because each new one compiles its code for seconds.</summary>
     private async Task<Tool.Result> ConnectAsync(string[] words)
     {
@@ -149,11 +161,17 @@ internal sealed class DrillRing(TestBucket? server = null, SteppedClocks? clocks
             var (code, output, error) = await Task.Run(() => TestBackups.RunAsync(words));
             return new(code, code == 0 ? output : output + error);
         }
+        return await StartAsync([], words);
+    }
+
+    private Task<Tool.Result> StartAsync(string[] prefix, string[] words)
+    {
         var environment = clocks?.Environment.ToDictionary() ?? [];
         // Very hot code is optimized without the delay of other stories, or each key takes seconds. The values are hexadecimal.
         environment["DOTNET_TC_CallCountingDelayMs"] = "64";
         environment["DOTNET_TC_CallCountThreshold"] = "4000";
-        return await Tool.RunAsync(["dotnet", Programs.Find().Cli, .. words], Deadline, TestContext.Current.CancellationToken, environment);
+        string[] command = [.. prefix, "dotnet", Programs.Find().Cli, .. words];
+        return Tool.RunAsync(command, Deadline, TestContext.Current.CancellationToken, environment);
     }
 
     /// <summary>Stories run one after the other, so no other one sees the variable.</summary>

@@ -31,8 +31,14 @@ public sealed class DrillStories
                 var next = drills.Count < count ? Drill.RingOptions(number + 1) : ["--nodes", "1", "--engine", "mariadb"];
                 // It runs beside the next drill, which mostly waits.
                 goingBack.Add(drill.GoBackAsync(loss, await drill.RestoreAsync(loss, next)));
-                if (drills is [.., var previous, _])
+                if (drills is [.., { LacksObjects: false } previous, _])
                     await previous.CheckAgainAsync();
+                if (drill.LacksObjects && drills.Count < count)
+                {
+                    // This drill has judged that loss. All later ones would report it again.
+                    await ring.LoseAsync();
+                    await ring.UpAsync(next);
+                }
             }
         }
         finally
