@@ -131,7 +131,7 @@ export function watchForms() {
       waiting = undefined;
     };
     addEventListener('pagehide', cancel);
-    // The browser stops sending.
+    // Escape makes the browser stop sending.
     window.addEventListener('keydown', event => event.key === 'Escape' && !event.defaultPrevented && !isHeld && cancel());
     if (reconnecting) event.preventDefault();
     else {
