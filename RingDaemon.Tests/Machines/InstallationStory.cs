@@ -29,6 +29,7 @@ public sealed class InstallationStory(ITestOutputHelper output) : MachineStory(o
             Traffic_is_encrypted,
             A_stolen_database_password_does_not_work_without_a_certificate,
             A_second_run_changes_nothing_but_loads_a_renewed_certificate,
+            The_machines_answer_for_the_name_while_DNS_is_on,
             No_post_fails_while_the_programs_of_a_machine_are_reloaded_and_restarted,
             Posts_and_an_open_page_go_on_after_their_load_balancer_is_killed,
             A_floating_address_leaves_a_machine_whose_load_balancer_is_stopped,
@@ -145,6 +146,40 @@ public sealed class InstallationStory(ITestOutputHelper output) : MachineStory(o
             return tls.RemoteCertificate!.GetCertHashString() == renewed.Thumbprint;
         });
         Assert.Equal(before, await First.RunAsync(Processes));
+    }
+
+    private async Task The_machines_answer_for_the_name_while_DNS_is_on()
+    {
+        const string Packages = "systemctl mask gdnsd; apt-get install --yes --no-install-recommends gdnsd bind9-dnsutils";
+        // The machines have no resolver, and the check of the delegation must stay in their network.
+        var on = $"connect dns on --resolver {First.Address}";
+        Assert.Contains("gdnsd is not installed", (await First.TryAsync(on)).Output, StringComparison.Ordinal);
+        await Task.WhenAll(Machines.All.Select(machine => machine.RunAsync(Packages)));
+        await HealthyAsync();
+        Assert.Contains($"IN A {Third.Address}", await First.RunAsync($"{on} --wait 240"), StringComparison.Ordinal);
+        await AllNameAsync(First, Second, Third);
+
+        var replaced = (await Third.RunAsync("pidof -s gdnsd; systemctl reload connect-dns")).Split('\n')[0];
+        await UntilAsync(async () => (await Third.TryAsync($"test -e /proc/{replaced}")).ExitCode != 0);
+        await Third.RunAsync("systemctl stop connect-balancer");
+        await AllNameAsync(First, Second);
+        Assert.Equal("0", (await Third.RunAsync("systemctl show --value --property NRestarts connect-dns")).Trim());
+        await Third.RunAsync("systemctl start connect-balancer");
+        await AllNameAsync(First, Second, Third);
+
+        await Second.RunAsync("connect dns off --yes");
+        foreach (var machine in Machines.All)
+        {
+            await UntilAsync(async () => (await machine.TryAsync("test -e /etc/connect/dns")).ExitCode != 0);
+            var states = await machine.TryAsync("systemctl is-active connect-dns || systemctl is-enabled connect-dns");
+            Assert.Equal("inactive\ndisabled", states.Output.Trim());
+        }
+
+        async Task AllNameAsync(params Container[] wanted)
+        {
+            foreach (var dig in Machines.All.Select(server => $"dig +short @{server.Address} {ThreeMachines.BoardName} | sort"))
+                await UntilAsync(async () => (await First.RunAsync(dig)).Trim() == string.Join('\n', wanted.Select(m => m.Address)));
+        }
     }
 
     private async Task No_post_fails_while_the_programs_of_a_machine_are_reloaded_and_restarted()
