@@ -34,6 +34,8 @@ internal sealed class BackupRun(NodeSettings node, IBackupStore store, Passphras
         var header = await BoardServer.Of(node).RunAsync(c => WithObjects(Snapshot(c, cancel), BucketContent.On(c), _ => true), cancel);
         var name = BackupName.Of(header, earlier);
         var expired = await PruningAsync(name, header, cancel) is { } pruning ? await pruning.ExpiredAsync(cancel) : [];
+        if (expired.Count > 0)
+            expired.AddRange(await new ReplacedRings(store).PruneAsync(BoardServer.Of(node), header, dryRun: true, cancel));
         return BackupReport.Of(header, store.Locate(name.Text), 0) with
         {
             DryRun = true,
@@ -62,6 +64,9 @@ internal sealed class BackupRun(NodeSettings node, IBackupStore store, Passphras
         await RequireCompleteAsync(backup, cancel);
 
         var deleted = await PruningAsync(name, backup.Header, cancel) is { } pruning ? await pruning.RunAsync(cancel) : [];
+        // They are older than all backups of this ring, so they expire with its first one.
+        if (deleted.Count > 0)
+            deleted.AddRange(await new ReplacedRings(store).PruneAsync(BoardServer.Of(node), backup.Header, dryRun: false, cancel));
         var expired = deleted.ConvertAll(old => old.Text);
         var lists = new ObjectLists(store, backup.Header.RingId, progress);
         return BackupReport.Of(backup) with

@@ -136,8 +136,15 @@ internal static class BackupVerb
     {
         using var store = BackupStores.Open(place, SilentProgress.Instance);
         List<RingListing> rings = [];
+        var isWrong = true;
         foreach (var ring in await BackupStores.RingsAsync(store, cancel))
-            rings.Add(await RingListing.OfAsync(await Chain.OpenAsync(store, ring, passphrase, cancel), cancel));
+        {
+            var chain = await Chain.OpenAsync(store, ring, passphrase, cancel);
+            rings.Add(await RingListing.OfAsync(chain, cancel));
+            isWrong &= !chain.Runs.Any() && chain.Fulls.TrueForAll(full => chain.AllRuns.Exists(run => run.Full == full));
+        }
+        if (isWrong && rings.Count > 0)
+            throw new BackupException($"The passphrase is wrong: it opens none of the backups in {store.Locate("")}.");
         var output = parse.InvocationConfiguration.Output;
         var lines = rings.SelectMany(ring => ring.Describe()).DefaultIfEmpty($"{store.Locate("")} contains no backup.");
         if (parse.GetValue<bool>("--json"))

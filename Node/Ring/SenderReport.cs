@@ -41,4 +41,7 @@ public sealed record SenderReport
 }
 
 /// <summary>Both ends belong to it.</summary>
-public sealed record TimeRange(DateTimeOffset From, DateTimeOffset Until);
+public sealed record TimeRange(DateTimeOffset From, DateTimeOffset Until)
+{
+    public bool Contains(DateTimeOffset time) => From <= time && time <= Until;
+}

@@ -69,7 +69,7 @@ internal sealed class ChainStage(TestServer[] servers) : TimeProvider, IAsyncDis
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    private static string EmptyAll => string.Concat(BoardSchema.Tables.Select(table => $"DELETE FROM `{table}`;"));
+    public static string EmptyAll => string.Concat(BoardSchema.Tables.Select(table => $"DELETE FROM `{table}`;"));
 
     public override DateTimeOffset GetUtcNow() => Now;
 

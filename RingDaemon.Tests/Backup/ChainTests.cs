@@ -4,6 +4,7 @@ using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Backup;
 using Connect.Node.Database;
 using Connect.Node.Decisions;
+using Connect.Node.Ring;
 using Connect.Node.Security;
 using Connect.Node.Settings;
 using Connect.RingDaemon.Tests.Replication;
@@ -226,21 +227,127 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         Assert.Equal("a b c", (await _stage.RestoreAsync()).Posts);
     }
 
+    [Theory, InlineData(3600), InlineData(45, Traits = ["Run", "all"])]
+    public async Task A_time_that_was_reached_has_no_later_post_after_the_clock_was_set_back(int seconds)
+    {
+        var sender = await _stage.SenderAsync();
+        await _stage.StepAsync(sender, after: 60);
+        await SendAsync(sender, "a");
+        await _stage.PostAsync("b"); // read after the jump
+        _stage.Pass(1);
+        var time = _stage.Now;
+        await _stage.PostAsync("c");
+        _stage.Now -= TimeSpan.FromSeconds(seconds);
+        await SendAsync(sender, "d");
+        await SendAsync(await _stage.SenderAsync(), "e"); // it sends the others again
+        await _stage.BackUpAsync();
+        await SendAsync(await _stage.SenderAsync(), "f");
+        _stage.Pass(60);
+        await _stage.SenderAsync(); // after the small jump, it reaches the time again
+
+        var restored = await _stage.RestoreAsync(time, drop: true);
+        Assert.Equal(("a b", time), (restored.Posts, restored.Backup.Header.CreatedAt));
+        Assert.Contains((await ListAsync()).Reachable, range => range.Contains(time));
+        Assert.Contains("set back", Assert.Single(restored.Result.Warnings), StringComparison.Ordinal);
+        Assert.Equal("d e f a b c", (await _stage.RestoreAsync()).Posts);
+    }
+
+    [Theory, Trait("Run", "all"), InlineData(-600), InlineData(45), InlineData(600)]
+    public async Task Posts_count_at_their_true_time_after_a_wrong_clock_was_corrected(int seconds)
+    {
+        var sender = await _stage.SenderAsync();
+        _stage.Now += TimeSpan.FromSeconds(seconds);
+        await SendAsync(sender, "a");
+        var during = _stage.Now.AddSeconds(-seconds);
+        await SendAsync(sender, "b");
+        _stage.Now -= TimeSpan.FromSeconds(seconds);
+        await _stage.StepAsync(sender);
+        await _stage.StepAsync(sender, after: 40);
+        await SendAsync(sender, "c");
+        var after = _stage.Now;
+        await SendAsync(sender, "d");
+        Assert.Equal("a", (await _stage.RestoreAsync(during, drop: true)).Posts);
+        Assert.Equal(["a", "b", "c"], (await _stage.RestoreAsync(after, drop: true)).Posts.Split(' ').Order());
+    }
+
     [Fact, Trait("Run", "all")]
-    public async Task A_time_that_was_reached_can_be_restored_after_the_clock_was_set_back()
+    public async Task The_posts_of_a_node_whose_clock_goes_back_in_a_partition_count_at_their_true_time()
+    {
+        await ForgetLogsAsync(on: 1);
+        var (left, right) = (await _stage.SenderAsync(), await _stage.SenderAsync(on: 1));
+        _stage.View.Report = new() { Members = [new("n1", NodeState.Unreachable, 1)] };
+        List<DateTimeOffset> times = [];
+        foreach (var post in "abc")
+        {
+            _stage.Now -= TimeSpan.FromMinutes(10);
+            await _stage.PostAsync($"{post}", on: 1);
+            await _stage.StepAsync(right);
+            _stage.Now += TimeSpan.FromMinutes(10);
+            times.Add(_stage.Now);
+        }
+        await SendAsync(left, "d");
+        Assert.Equal("a b", (await _stage.RestoreAsync(times[1], drop: true)).Posts);
+    }
+
+    [Fact]
+    public async Task The_next_full_backup_gives_the_times_of_a_short_pause_without_a_sender()
+    {
+        await SendAsync(await _stage.SenderAsync(), "a");
+        await _stage.PostAsync("b");
+        var time = _stage.Now.AddSeconds(1);
+        await _stage.PostAsync("c");
+        await _stage.BackUpAsync();
+        await SendAsync(await _stage.SenderAsync(), "d");
+        Assert.True(Assert.Single((await ListAsync()).Reachable).Contains(time));
+
+        await _stage.SqlAsync("DELETE FROM post");
+        _stage.Pass(3600);
+        await _stage.BackUpAsync();
+        var restored = await _stage.RestoreAsync(time, drop: true);
+        Assert.Equal("a b", restored.Posts);
+        Assert.Contains("no sender ran", Assert.Single(restored.Result.Warnings), StringComparison.Ordinal);
+        await Assert.ThrowsAsync<BackupException>(() => _stage.RestoreAsync(_stage.Now.AddMinutes(-1)));
+    }
+
+    [Theory, InlineData(false), InlineData(true)]
+    public async Task A_damaged_full_backup_is_listed_as_such_and_replaced(bool restarts)
     {
         var sender = await _stage.SenderAsync();
         await SendAsync(sender, "a");
-        var time = _stage.Now;
-        await SendAsync(sender, "b");
-        _stage.Now -= TimeSpan.FromHours(1);
-        await _stage.StepAsync(sender);
-        var restored = await _stage.RestoreAsync(time, drop: true);
-        Assert.Equal(("a", time), (restored.Posts, restored.Backup.Header.CreatedAt));
-        var listed = await RingListing.OfAsync(await _stage.ChainAsync(), Cancel);
-        Assert.Contains(listed.Reachable, range => range.From < time && time < range.Until);
-        Assert.Contains("set back", Assert.Single(restored.Result.Warnings), StringComparison.Ordinal);
-        Assert.Equal("a b", (await _stage.RestoreAsync()).Posts);
+        var bytes = await File.ReadAllBytesAsync(_stage.Fulls[0], Cancel);
+        bytes[^1] ^= 1;
+        await File.WriteAllBytesAsync(_stage.Fulls[0], restarts ? bytes[..^1] : bytes, Cancel);
+        var listed = await ListAsync();
+        Assert.Equal([$"{_stage.Fulls[0]} is damaged."], listed.Faults);
+        Assert.Empty(listed.Reachable);
+
+        await (restarts ? _stage.SenderAsync() : _stage.StepAsync(sender, after: 600));
+        Assert.Equal("a", (await _stage.RestoreAsync()).Posts);
+    }
+
+    [Theory, InlineData("lost"), InlineData("alive"), InlineData("restored in part")]
+    public async Task The_files_of_another_ring_expire_only_if_this_board_has_all_of_it(string old)
+    {
+        var sender = await _stage.SenderAsync();
+        await SendAsync(sender, "secret");
+        var restored = await _stage.RestoreAsync(old == "restored in part" ? _stage.Now : null, drop: true);
+        if (old == "alive")
+            await SendAsync(sender, "later");
+        var token = ReplacedRings.Marked(Guid.CreateVersion7(_stage.Now), restored.Backup.Mark);
+        await _stage.SqlAsync(
+            $"UPDATE ring SET id = {_stage.NextId()}; "
+                + $"INSERT INTO api_token (id, node, account_id, token_hash, label, unlimited) VALUES (0x{token:N}, 0, '', '', '', TRUE)",
+            on: 1
+        );
+        var files = _stage.Files;
+
+        await _stage.BackUpAsync(keep: 1, on: 1);
+        await _stage.BackUpAsync(keep: 1, on: 1);
+        _stage.Pass(8 * 24 * 3600);
+        await _stage.BackUpAsync(keep: 2, on: 1);
+        Assert.Empty(files.Except(_stage.Files));
+        await _stage.BackUpAsync(keep: 2, on: 1);
+        Assert.Equal(old == "lost" ? [] : files, files.Intersect(_stage.Files));
     }
 
     [Fact, Trait("Run", "all")]
@@ -436,6 +543,17 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         Assert.Single(restored.Backup.Header.Objects!.Missing);
     }
 
+    [Fact]
+    public async Task A_file_that_was_lost_with_an_earlier_ring_holds_no_later_time_back()
+    {
+        await _stage.InsertAsync("content_place", $"{_stage.NextId()}, 'of the lost ring', 1, NULL");
+        await Assert.ThrowsAsync<BackupException>(() => _stage.BackUpAsync());
+        var sender = await _stage.SenderAsync();
+        await SendAsync(sender, "a");
+        Assert.Null(sender.Report().Fault);
+        Assert.Equal("a", (await _stage.RestoreAsync(_stage.Now)).Posts);
+    }
+
     [Fact, Trait("Run", "all")]
     public async Task A_repair_among_many_rows_sends_only_their_range_and_an_unreadable_transaction_is_found_in_its_table()
     {
@@ -482,6 +600,9 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         await SendAsync(sender, "a");
         var (ring, time) = (sender.Report().Ring, Chain.Text(_stage.Now));
         await SendAsync(sender, "b");
+        SecretFile.Write(_stage.Target + ".wrong", TestBackups.Words + "!");
+        var wrong = await TestBackups.RunAsync("backup", _stage.Target, "--list", "--passphrase-file", _stage.Target + ".wrong");
+        Assert.True(wrong.Code == 1 && wrong.Error.Contains("passphrase is wrong", StringComparison.Ordinal), wrong.Error);
         await _stage.SqlAsync($"UPDATE ring SET id = {_stage.NextId()}", on: 1);
         await _stage.BackUpAsync(keep: 1, on: 1);
         string[] source = [_stage.Target, .. TestBackups.PassphraseOptions(Path.GetDirectoryName(_stage.Target)!)];
@@ -494,6 +615,8 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         Assert.True(code == 0, error);
         Assert.Matches($"(?s)Posts: 1\\..*{LaterRestrictions.DropOption}", output);
     }
+
+    private async Task<RingListing> ListAsync() => await RingListing.OfAsync(await _stage.ChainAsync(), Cancel);
 
     private async Task SendAsync(ChainSender sender, string post)
     {

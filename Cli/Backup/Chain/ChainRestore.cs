@@ -32,6 +32,12 @@ internal sealed class ChainRestore(Chain chain, IRingProgress progress) : IDispo
     {
         progress.Doing($"Checking the backups in {chain.Store.Locate("")}");
         await Plan.MakeAsync(cancel);
+        // A refusal needs no server. It reads all pieces, because a damaged one can make the last safe time earlier.
+        if (!AllowGaps && (Plan.Losses.Count > 0 || Plan.Pieces.Any(piece => !piece.Run.Has(Run.FileOf(piece.Number)))))
+        {
+            await ReadAsync(Plan.Pieces, areNeeded: true, cancel).CountAsync(cancel);
+            Plan.Judge();
+        }
         return Plan.Fulls[0];
     }
 
@@ -47,7 +53,7 @@ internal sealed class ChainRestore(Chain chain, IRingProgress progress) : IDispo
             if (chain.AllRuns.Count == 0)
                 return backup;
             Result = new(0, 0, 0, warnings);
-            return backup with { Header = backup.Header with { CreatedAt = Plan.Time } };
+            return backup with { Header = backup.Header with { CreatedAt = Plan.Time }, Mark = Plan.Mark };
         }
         var binaries = await ServerPrograms.FindAsync(engine, progress, cancel);
         progress.Doing($"Restoring the full backup into a temporary {binaries.Engine} server");
@@ -70,7 +76,7 @@ internal sealed class ChainRestore(Chain chain, IRingProgress progress) : IDispo
             },
             cancel
         );
-        return BackupFile.Open(path, Plan.Fulls[0].Name, passphrase, cancel) with { Store = chain.Store };
+        return BackupFile.Open(path, Plan.Fulls[0].Name, passphrase, cancel) with { Store = chain.Store, Mark = Plan.Mark };
     }
 
     public void Dispose() => _temporary?.Delete(recursive: true);
@@ -81,10 +87,16 @@ internal sealed class ChainRestore(Chain chain, IRingProgress progress) : IDispo
         var later = Until is null ? null : new LaterRestrictions(connection);
         var union = new RowUnion(connection, Plan.Fulls[0].Header, Until);
         progress.Doing($"Adding {Plan.Pieces.Count():N0} pieces");
-        var pieces = 0;
-        foreach (var piece in ReadAsync(cancel).ToBlockingEnumerable(cancel))
+        foreach (var (run, times) in Plan.Times.Where(run => run.Value.CorrectsOthers))
         {
-            union.Add(piece);
+            var all = ReadAsync(Enumerable.Range(1, run.Pieces).Select(number => (run, number)), areNeeded: false, cancel);
+            foreach (var (_, piece) in all.ToBlockingEnumerable(cancel))
+                union.NoteLater(piece, times);
+        }
+        var pieces = 0;
+        foreach (var (run, piece) in ReadAsync(Plan.Pieces, areNeeded: true, cancel).ToBlockingEnumerable(cancel))
+        {
+            union.Add(piece, Plan.Times.GetValueOrDefault(run));
             pieces++;
         }
         Plan.Judge();
@@ -111,17 +123,17 @@ internal sealed class ChainRestore(Chain chain, IRingProgress progress) : IDispo
         return header with { CreatedAt = Plan.Time };
     }
 
-    private async IAsyncEnumerable<Piece> ReadAsync([EnumeratorCancellation] CancellationToken cancel)
+    private async IAsyncEnumerable<(StoredRun Run, Piece Piece)> ReadAsync(IEnumerable<(StoredRun Run, int Number)> pieces, bool areNeeded, [EnumeratorCancellation] CancellationToken cancel)
     {
-        foreach (var some in Plan.Pieces.Chunk(ObjectCopies.AtOnce))
+        foreach (var some in pieces.Chunk(ObjectCopies.AtOnce))
         {
             var read = await Task.WhenAll(some.Select(one => Task.Run(() => one.Run.ReadAsync(one.Number, cancel), cancel)));
             foreach (var ((run, number), piece) in some.Zip(read))
             {
-                if (piece is null)
+                if (piece is not null)
+                    yield return (run, piece);
+                else if (areNeeded)
                     Plan.Losses.Add(await chain.LossAsync(run, number, cancel));
-                else
-                    yield return piece;
             }
         }
     }

@@ -12,9 +12,15 @@ internal sealed record Checkpoint(BackupPosition? Position, Dictionary<string, b
 
     public long Bytes { get; init; }
 
+    /// <summary>Its <see cref="BlockHashes"/>.</summary>
+    public IReadOnlyList<uint> Blocks { get; init; } = [];
+
     public long ObjectBytes { get; init; }
 
     public string? ObjectsKey { get; init; }
+
+    /// <summary>The contents from a bucket that it lacks.</summary>
+    public IReadOnlyList<Guid> MissingObjects { get; init; } = [];
 
     public static Checkpoint Of(BackupFile backup, CancellationToken cancel)
     {
@@ -30,8 +36,10 @@ internal sealed record Checkpoint(BackupPosition? Position, Dictionary<string, b
         {
             Posts = header.Tables.Where(table => table.Name == "post").Sum(table => table.Rows),
             Bytes = backup.Bytes,
+            Blocks = BlockHashes.Of(backup.Path),
             ObjectBytes = header.Objects?.Sizes.Values.Sum() ?? 0,
             ObjectsKey = header.Objects?.Key,
+            MissingObjects = [.. header.Objects?.Missing ?? []],
         };
     }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Serialization;
 using Connect.Node.Database;
+using Connect.Node.Ring;
 
 namespace Connect.Cli.Backup;
 
@@ -11,6 +12,9 @@ internal sealed record Piece(RunHead Head, int RowCount)
 
     /// <summary>The <see cref="RunHead.Position"/> of the piece before it.</summary>
     public Watermarks Before { get; init; } = Watermarks.None;
+
+    /// <summary>The steady times between which its rows have reached the node (<see cref="ClockSpan"/>).</summary>
+    public TimeRange? Read { get; init; }
 
     /// <inheritdoc cref="BackupHeader.ClusterKeyIds"/>
     public IReadOnlyList<string> ClusterKeyIds { get; init; } = [];

@@ -29,6 +29,15 @@ internal sealed class RestorePlan(Chain chain, DateTimeOffset? until, bool allow
 
     public List<Loss> Losses { get; } = [];
 
+    /// <summary>Empty for the latest state.</summary>
+    public Dictionary<StoredRun, RunTimes> Times { get; } = [];
+
+    /// <summary>As in <see cref="ReplacedRings"/>. Null if the board lacks something of the chain, or if that has no runs.</summary>
+    public byte[]? Mark =>
+        until is null && Losses.Count == 0 && _runs.Count > 0
+            ? ReplacedRings.MarkOf(chain.Fulls[0], _runs.Where(run => run.Run.Full == chain.Fulls[0]).Select(run => (run.Run, run.Pieces)))
+            : null;
+
     private IEnumerable<BackupName> Usable => chain.Fulls.Where(full => !_opened.TryGetValue(full, out var file) || file is not null);
 
     /// <exception cref="BackupException">No full backup can be used.</exception>
@@ -44,22 +53,18 @@ internal sealed class RestorePlan(Chain chain, DateTimeOffset? until, bool allow
             // A backup of a later era can be from a clock that was behind, and have rows of after the time.
             var earlier = chain
                 .Fulls.Where(full => ReachOf(full).From <= time)
-                .OrderBy(full => ReachOf(full).Until < time ? int.MaxValue : full.Era);
+                .OrderBy(full => WholeReachOf(full).All.Any(range => range.Contains(time)) ? full.Era : int.MaxValue)
+                .ThenBy(full => WasTakenAfter(full, time));
             first = await FirstAsync(earlier, cancel)
                 ?? throw new BackupException(
                     $"{Named(Losses)}No backup reaches back to {Chain.Text(time)}. "
                         + $"The first time that can be restored is {Chain.Text(Usable.Min(full => ReachOf(full).From))}."
                 );
-            var peaks = _runs.Where(run => run.Run.Full == first).Select(run => run.Head?.Peak);
-            wasReached = ReachOf(first).Until < time && peaks.Any(peak => peak >= time && !Chain.IsAhead(peak));
-            if (wasReached)
-                _warnings.Add("The ring's clock was set back before the end. Rows can be missing, or be from after that time.");
-            else if (ReachOf(first).Until < time)
-                Losses.Add(new($"The continuous backup does not reach {Chain.Text(time)}.", ReachOf(first).Until));
             await AddAsync(first, run => run.Full == first, cancel);
+            wasReached = await ReachAsync(first, time, cancel);
         }
         await AddAsync(newest, run => !newest.Follows(run.Full), cancel);
-        Time = until < ReachOf(first).Until || wasReached || first != newest ? until!.Value : ReachOf(first).Until;
+        Time = wasReached || first != newest ? until!.Value : ReachOf(first).Until;
         if (Chain.IsAhead(ReachOf(first).Until))
             _warnings.Add("The backup ends in the future, so a clock is wrong. Up to which time it is complete is not known.");
         if (chain.AllRuns is [.., var last] && last.Tag != chain.Key.Tag && !_runs.Exists(run => run.Run.Full == newest))
@@ -70,13 +75,13 @@ internal sealed class RestorePlan(Chain chain, DateTimeOffset? until, bool allow
     /// <exception cref="BackupException">Rows before the time are missing, and gaps are not allowed.</exception>
     public List<string> Judge()
     {
-        var needed = Losses.FindAll(loss => until is null || loss.SafeBefore < until);
+        var needed = Losses.Distinct().Where(loss => until is null || loss.SafeBefore < until).ToList();
         if (needed.Count > 0 && !allowGaps)
         {
             var limit = needed.Min(loss => loss.SafeBefore);
             var safe = Usable.Select(ReachOf).Where(range => range.From <= limit).Max(range => (DateTimeOffset?)Chain.LastIn(range, limit));
             var way = safe is { } time
-                ? $"The last safe time is {Chain.Text(time)}. Restore it with --until, or"
+                ? $"The last safe time is {Chain.Text(time)}. Restore it with --until {Chain.Text(time)}, or"
                 : "No time is safe. You can";
             throw new BackupException($"{Named(needed)}Nothing was restored. {way} take all that is left with --allow-gaps.");
         }
@@ -99,10 +104,46 @@ internal sealed class RestorePlan(Chain chain, DateTimeOffset? until, bool allow
     }
 
     private static string Named(List<Loss> losses) =>
-        string.Concat(losses.Distinct().Take(NamedLosses).Select(loss => loss.What + " "))
+        string.Concat(losses.Take(NamedLosses).Select(loss => loss.What + " "))
         + (losses.Count > NamedLosses ? $"{losses.Count - NamedLosses:N0} further files cannot be used. " : "");
 
-    private TimeRange ReachOf(BackupName full) => Chain.ReachOf(full, _runs.Where(run => run.Run.Full == full).Select(run => run.Head));
+    private TimeRange ReachOf(BackupName full) => WholeReachOf(full).Sent;
+
+    private Reach WholeReachOf(BackupName full) => new(full, [.. _runs.Where(run => run.Run.Full == full).Select(run => run.Head)], After(full));
+
+    private BackupName? After(BackupName full) => chain.Fulls.FindLast(other => other.Follows(full));
+
+    private bool WasTakenAfter(BackupName full, DateTimeOffset time) => _runs.Find(run => run.Run.Full == full)?.Head?.BeganAfter(time) == true;
+
+    /// <summary>Adds what else the time needs, and says what is not known about it.</summary>
+    /// <returns>False if it cannot be reached.</returns>
+    private async Task<bool> ReachAsync(BackupName first, DateTimeOffset time, CancellationToken cancel)
+    {
+        // The backup of the moment when the clock first showed the time is gone.
+        var isSecond = WasTakenAfter(first, time);
+        foreach (var run in _runs.Where(run => run.Head is not null && !isSecond))
+            Times[run] = new(run.Head!, _runs.Select(other => other.Head).OfType<RunHead>(), time);
+        var reach = WholeReachOf(first);
+        var isEarlier = !reach.Sent.Contains(time) && reach.Earlier?.Contains(time) == true;
+        if (isEarlier || Times.Values.Any(times => times.WasSetBack))
+            _warnings.Add(
+                "A clock was set back after that time. This is the board of the moment when the clock first showed it. "
+                    + "It can have later rows that were written while no sender ran."
+            );
+        if (isEarlier || reach.Sent.Contains(time))
+            return true;
+        if (reach.Pause?.Contains(time) == true && After(first) is { } next && await OpenAsync(next, cancel) is not null)
+        {
+            await AddAsync(next, run => run.Full == next, cancel);
+            _warnings.Add(
+                $"The rows after {Chain.Text(reach.Sent.Until)} come from the next full backup, because no sender ran. "
+                    + $"They lack what was erased, or deleted by hand, before {Chain.Text(next.Time)}."
+            );
+            return true;
+        }
+        Losses.Add(new($"The continuous backup does not reach {Chain.Text(time)}.", reach.Sent.Until));
+        return false;
+    }
 
     private async Task AddAsync(BackupName full, Func<Run, bool> continues, CancellationToken cancel)
     {

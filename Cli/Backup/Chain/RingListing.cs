@@ -18,7 +18,7 @@ internal sealed record RingListing(
     /// <summary>The number of pieces after the newest full backup.</summary>
     public int Pieces { get; init; }
 
-    /// <summary>It finds missing pieces. Only a restore finds damaged ones.</summary>
+    /// <summary>It finds missing pieces, and damage at the ends of the newest full backup. Only a restore reads everything.</summary>
     public static async Task<RingListing> OfAsync(Chain chain, CancellationToken cancel)
     {
         List<string> faults = [.. chain.LostFulls.Select(full => $"{chain.Store.Locate(full.Text)} is missing.")];
@@ -27,27 +27,29 @@ internal sealed record RingListing(
         long? posts = null;
         Checkpoint? index = null;
         var fulls = Enumerable.Reverse(chain.Fulls).ToList();
+        var damaged = fulls is [.., var newest] && await IsDamagedAsync(chain, newest, cancel) ? newest : null;
         foreach (var full in fulls)
         {
             var runs = await chain.OpenRunsAsync(run => run.Full == full, cancel);
-            var reach = Chain.ReachOf(full, runs.Select(run => run.Head));
-            if ((await chain.HolesAsync(runs, cancel)).MinBy(hole => hole.SafeBefore) is { } first)
+            var next = fulls.Find(other => other.Follows(full) && other != damaged);
+            var reach = new Reach(full, runs.ConvertAll(run => run.Head), next);
+            if (full == damaged)
+            {
+                faults.Add($"{chain.Store.Locate(full.Text)} is damaged.");
+            }
+            else if ((await chain.HolesAsync(runs, cancel)).MinBy(hole => hole.SafeBefore) is { } first)
             {
                 faults.Add(first.What);
-                reach = reach with { Until = Chain.LastIn(reach, first.SafeBefore) };
+                ranges.Add(reach.Sent with { Until = Chain.LastIn(reach.Sent, first.SafeBefore) });
             }
-            else if (
-                runs.Select(run => run.Head?.Peak).Where(time => !Chain.IsAhead(time)).Max() is { } peak
-                && reach.Until <= full.Time
-                && full.Time < peak
-            )
+            else if (runs.Count == 0 && chain.AllRuns.Exists(run => run.Full == full))
             {
-                ranges.Add(new(full.Time, peak)); // the times before the clock was set back behind the full backup
-            }
-            if (runs.Count == 0 && chain.AllRuns.Exists(run => run.Full == full))
                 faults.Add($"The pieces after {full.Text} have another passphrase.");
+            }
             else
-                ranges.Add(reach);
+            {
+                ranges.AddRange(reach.All);
+            }
             index = await chain.IndexAsync(full, cancel);
             bytes += (index?.Bytes ?? 0) + runs.Sum(run => run.Head?.Bytes ?? 0);
             posts = runs.Select(run => run.Head?.Posts).Append(index?.Posts).Max();
@@ -70,6 +72,9 @@ internal sealed record RingListing(
         foreach (var fault in Faults)
             yield return $"  Warning: {fault}";
     }
+
+    private static async Task<bool> IsDamagedAsync(Chain chain, BackupName full, CancellationToken cancel) =>
+        await chain.IndexAsync(full, cancel) is { } index && !await BlockHashes.MatchAsync(chain.Store, full, index.Blocks, turn: 0, cancel);
 
     internal sealed record Full(string File, DateTimeOffset CreatedAt);
 }

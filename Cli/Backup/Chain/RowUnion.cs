@@ -20,17 +20,25 @@ internal sealed class RowUnion(DbConnection connection, BackupHeader first, Date
 
     /// <summary>The contents from the bucket that must have copies.</summary>
     private readonly HashSet<Guid> _copied = [.. first.Objects?.Sizes.Keys ?? []];
+
+    /// <summary>Rows that a sender has seen being written after the time, whatever their ids say.</summary>
+    private readonly HashSet<(string Table, Guid Id)> _later = [];
     private DateTimeOffset _believed;
     private string? _objectsKey = first.Objects?.Key;
 
+    /// <summary>Comes first, for the runs that <see cref="RunTimes.CorrectsOthers"/>.</summary>
+    public void NoteLater(Piece piece, RunTimes times) =>
+        _later.UnionWith(piece.Rows.Where(row => times.Of(piece, row) >= until).Select(row => (string.Intern(row.Table), row.Id)));
+
+    /// <param name="times">Those of its run; null for the latest state.</param>
     /// <exception cref="BackupException">A newer version wrote it.</exception>
-    public void Add(Piece piece)
+    public void Add(Piece piece, RunTimes? times)
     {
         if (piece.SchemaStep > BoardSchema.Steps.Count)
             throw new BackupException($"Pieces come from a newer version of Connect (schema step {piece.SchemaStep}). Upgrade Connect.");
         Believe(piece.Head.Through ?? piece.Head.Since);
         foreach (var row in piece.Rows)
-            Add(row with { Time = Believe(row.Time) });
+            Add(row with { Time = Believe(times?.Of(piece, row) ?? Corrected(row).Time) });
         AddKeys(piece.CookieKeys, piece.SealingKey, piece.ClusterKeyIds);
         _copied.UnionWith(piece.Objects);
         _objectsKey ??= piece.ObjectsKey;
@@ -43,7 +51,7 @@ internal sealed class RowUnion(DbConnection connection, BackupHeader first, Date
             {
                 cancel.ThrowIfCancellationRequested();
                 if (_known.ContainsKey(table.Name))
-                    Add(PieceRow.Found(table.Name, row, full.Header.CreatedAt));
+                    Add(Corrected(PieceRow.Found(table.Name, row, full.Header.CreatedAt)));
             }
         );
         AddKeys(header.CookieKeys, header.SealingKey, header.ClusterKeyIds);
@@ -107,6 +115,8 @@ internal sealed class RowUnion(DbConnection connection, BackupHeader first, Date
             _believed = time;
         return time;
     }
+
+    private PieceRow Corrected(PieceRow row) => until is { } time && _later.Contains((row.Table, row.Id)) ? row with { Time = time } : row;
 
     private void Add(PieceRow row)
     {

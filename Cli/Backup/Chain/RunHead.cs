@@ -33,6 +33,12 @@ internal sealed record RunHead(string Node)
     /// <summary>The <see cref="Through"/> of the runs that were in the future when this one began.</summary>
     public IReadOnlyList<DateTimeOffset> Doubted { get; init; } = [];
 
+    /// <summary>What the clock has shown during the run, in that order.</summary>
+    public IReadOnlyList<ClockSpan> Clock { get; init; } = [];
+
+    /// <summary>What it had shown to earlier runs, and was in the future when this one began.</summary>
+    public IReadOnlyList<ClockSpan> Passed { get; init; } = [];
+
     /// <summary>The members that the node did not reach.</summary>
     public IReadOnlyList<string> Absent { get; init; } = [];
 
@@ -40,4 +46,7 @@ internal sealed record RunHead(string Node)
     public string? Parent { get; init; }
 
     public int ParentPieces { get; init; }
+
+    /// <summary>Whether the clock had shown this time, and was set back before the run.</summary>
+    public bool BeganAfter(DateTimeOffset time) => Passed.Any(span => !Chain.IsAhead(span.Until) && span.Contains(time));
 }

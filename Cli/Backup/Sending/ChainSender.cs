@@ -32,6 +32,9 @@ internal sealed class ChainSender(
     /// <summary>New rows wait while old pieces are read, so on a slow line a look ends earlier.</summary>
     private static readonly TimeSpan ReadBackTime = TimeSpan.FromSeconds(15);
 
+    /// <summary>A new run compares its clock with so many before it.</summary>
+    private const int ComparedRuns = 8;
+
     private Database? _server;
     private volatile Current? _current;
     private volatile Overview? _overview;
@@ -40,11 +43,12 @@ internal sealed class ChainSender(
     private long _fullsAt,
         _holesAt;
     private long? _completeAt;
+    private int _samples;
     private bool _targetFailed;
     private bool _foundNone;
     private string? _foreign;
 
-    /// <summary>The full backup after which a piece was found damaged.</summary>
+    /// <summary>The full backup that was found damaged, or one of whose pieces was.</summary>
     private BackupName? _broken;
 
     /// <summary>Thread-safe.</summary>
@@ -185,14 +189,17 @@ internal sealed class ChainSender(
             return true;
         var runs = await WholeRunsAsync(await OpenAsync(current.Ring, cancel), full, cancel);
         var own = runs?.Find(run => run.Run == current.Run);
-        if (runs is not null && !_targetFailed && !await ReadBackAsync(runs, current.ReadBack, cancel))
+        if (runs is not null && !_targetFailed && !await IsIntactAsync(current, runs, cancel))
             _broken = full;
         return runs is not null && full != _broken && (own?.Pieces ?? 0) >= current.Sender.Head.Pieces;
     }
 
-    /// <returns>False if one is damaged.</returns>
-    private async Task<bool> ReadBackAsync(List<StoredRun> runs, Dictionary<Run, int> done, CancellationToken cancel)
+    /// <summary>Reads a further part of the full backup and of its pieces.</summary>
+    private async Task<bool> IsIntactAsync(Current current, List<StoredRun> runs, CancellationToken cancel)
     {
+        if (!await BlockHashes.MatchAsync(store, current.Run.Full, current.Blocks, ++_samples, cancel))
+            return false;
+        var done = current.ReadBack;
         var unread =
             from run in Enumerable.Reverse(runs)
             from piece in Enumerable.Range(1, run.Pieces).Skip(done.GetValueOrDefault(run.Run))
@@ -223,6 +230,7 @@ internal sealed class ChainSender(
             || full == _broken
             || chain.LostFulls.Any()
             || await IndexAsync(chain, full, cancel) is not { } index
+            || !await BlockHashes.MatchAsync(store, full, index.Blocks, turn: 0, cancel)
             || await WholeRunsAsync(chain, full, cancel) is not { } runs
         )
         {
@@ -230,7 +238,7 @@ internal sealed class ChainSender(
             _foundNone = true;
             return false;
         }
-        var (start, head) = (index, new RunHead(node.Name) { Since = view.GetUtcNow() });
+        var (start, head) = (index, new RunHead(node.Name) { Passed = await PassedAsync(chain, cancel), Since = view.GetUtcNow() });
         var ends = runs.Select(run => run.Head?.Through).OfType<DateTimeOffset>();
         head = head with { Doubted = [.. ends.Where(end => end > head.Since + ContinuousBackup.Every)] };
         foreach (var earlier in Enumerable.Reverse(runs).Where(run => run.Has(Run.State)))
@@ -244,8 +252,8 @@ internal sealed class ChainSender(
         var age = (view.GetUtcNow() - Chain.ReachOf(full, runs.Select(run => run.Head)).Until).Duration();
         _completeAt ??= view.GetTimestamp() - (long)(age.TotalSeconds * view.TimestampFrequency);
         var next = new Run(full, chain.Key.Tag, $"{runs.Count + 1:D6}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}");
-        var objects = new ObjectSender(node, chain, next, ring, new(() => index.ObjectsKey ?? BackupObjects.KeyOf(ring, passphrase)));
-        var sender = new RunSender(node, _server!, view, start, new(node, chain, next, head), objects);
+        var objects = new ObjectSender(node, chain, next, ring, new(() => index.ObjectsKey ?? BackupObjects.KeyOf(ring, passphrase))) { Missing = [.. index.MissingObjects] };
+        var sender = new RunSender(node, _server!, view, start, new(node, chain, next, head, new(view)), objects);
         // A node that was copied lately has no old logs either, so only a real outage counts.
         if (!await sender.SeekAsync(cancel) && needsLogs && runs.Exists(run => run.Head?.Node == node.Name))
         {
@@ -253,12 +261,20 @@ internal sealed class ChainSender(
             return false;
         }
         progress.Doing($"Sending new rows to {store.Locate(next.Folder)}");
-        _current = new(ring, next, sender);
+        _current = new(ring, next, sender, index.Blocks);
         _foundNone = false;
         _fulls = chain.Fulls;
         _overview = null;
         _foreign = null;
         return true;
+    }
+
+    /// <inheritdoc cref="RunHead.Passed"/>
+    private async Task<List<ClockSpan>> PassedAsync(Chain chain, CancellationToken cancel)
+    {
+        var heads = await Task.WhenAll(chain.Runs.TakeLast(ComparedRuns).Select(run => chain.ReadAsync<RunHead>(run.At(Run.Head), cancel)));
+        var spans = heads.SelectMany(head => head?.Clock ?? []).Where(span => span.Shift < ClockSpan.LeastJump);
+        return [.. spans.Where(span => span.Until > view.GetUtcNow() + ClockSpan.LeastJump)];
     }
 
     /// <returns>Null if the backup is damaged, or has another passphrase.</returns>
@@ -301,7 +317,7 @@ internal sealed class ChainSender(
         }
     }
 
-    private sealed record Current(Guid Ring, Run Run, RunSender Sender)
+    private sealed record Current(Guid Ring, Run Run, RunSender Sender, IReadOnlyList<uint> Blocks)
     {
         /// <summary>The number of pieces of each run that were read again.</summary>
         public Dictionary<Run, int> ReadBack { get; } = [];

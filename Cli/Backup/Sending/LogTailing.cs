@@ -10,7 +10,7 @@ namespace Connect.Cli.Backup;
 
 /// <summary>Reads inserted rows from the files of the node's binary log, which costs its server nothing. A transaction that it cannot read
 /// stays out of <see cref="Done"/>, and so causes a comparison of the tables.</summary>
-internal sealed class LogTailing(NodeSettings node, GtidSet done, TimeProvider clock)
+internal sealed class LogTailing(NodeSettings node, GtidSet done, RunClock clock)
 {
     /// <summary>A larger transaction is left to a comparison, which needs less memory. 32 MiB.</summary>
     private const int MaxTransactionBytes = 32 << 20;
@@ -21,7 +21,7 @@ internal sealed class LogTailing(NodeSettings node, GtidSet done, TimeProvider c
     private readonly Dictionary<string, TableDefinition> _tables = BoardSnapshot.Growing(BoardSchema.Steps.Count).ToDictionary(t => t.Name);
     private LogPlace? _place;
 
-    /// <summary>When the log was last read to its end.</summary>
+    /// <summary>The steady time at which the log was last read to its end.</summary>
     private DateTimeOffset? _looked;
 
     /// <summary>The transactions whose rows were handed on.</summary>
@@ -48,7 +48,8 @@ internal sealed class LogTailing(NodeSettings node, GtidSet done, TimeProvider c
     /// <param name="bytes">It stops after the transaction that reaches this size.</param>
     public LogBatch Read(int bytes)
     {
-        var (batch, began) = (new LogBatch(), clock.GetUtcNow());
+        clock.Look();
+        var (batch, began) = (new LogBatch(_looked ?? clock.Spans[0].From), clock.Steady);
         try
         {
             while (_place is { } place && batch.Bytes < bytes)
@@ -155,7 +156,11 @@ internal sealed class LogTailing(NodeSettings node, GtidSet done, TimeProvider c
     {
         if (whole.Rows.Count == 0)
             return;
-        var time = TimeOf(whole.Rows.Max(row => Uuid7.TimeOf(row.Id)), whole.Logged, _looked, clock.GetUtcNow());
+        var (ids, now) = (whole.Rows.Max(row => Uuid7.TimeOf(row.Id)), clock.Look());
+        var isBeforeJump = 
+            ClockSpan.OfNewRow(clock.Spans.SkipLast(1), ids, new(batch.Since, clock.Steady)) is { } span
+            && ids - span.Shift >= batch.Since - Slack; // after a small jump back, ids stand still
+        var time = isBeforeJump ? ids : TimeOf(ids, whole.Logged, _looked + clock.Spans[^1].Shift, now);
         batch.Rows.AddRange(whole.Rows.Select(row => row with { Time = time }));
         batch.Bytes += whole.Bytes;
         batch.Last[whole.Origin] = Math.Max(whole.Number, batch.Last.GetValueOrDefault(whole.Origin));
@@ -174,8 +179,11 @@ internal sealed class LogTailing(NodeSettings node, GtidSet done, TimeProvider c
 }
 
 /// <summary>The rows of some transactions.</summary>
-internal sealed class LogBatch
+internal sealed class LogBatch(DateTimeOffset since)
 {
+    /// <summary>The steady time after which they have reached the log, or else that of the run's start.</summary>
+    public DateTimeOffset Since => since;
+
     public List<PieceRow> Rows { get; } = [];
 
     /// <summary>The highest number among them of each origin.</summary>

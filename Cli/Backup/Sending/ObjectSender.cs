@@ -24,6 +24,9 @@ internal sealed class ObjectSender(NodeSettings node, Chain chain, Run run, Guid
     private volatile string? _failure;
     private string? _loss;
 
+    /// <summary>The contents that the full backup did not find.</summary>
+    public required HashSet<Guid> Missing { get; init; }
+
     public string? KnownKey => key.IsValueCreated ? key.Value : null;
 
     public bool HasCopied => !_copied.IsEmpty;
@@ -53,7 +56,8 @@ internal sealed class ObjectSender(NodeSettings node, Chain chain, Run run, Guid
     /// <param name="sent">These are also added with a copy, which only an older backup may keep.</param>
     public async Task CompareAsync(List<BucketContent> contents, IReadOnlySet<Guid> sent, CancellationToken cancel)
     {
-        contents.RemoveAll(content => content.IsErased);
+        // What was lost with an earlier ring must not keep the restored one from counting as protected.
+        contents.RemoveAll(content => content.IsErased || (Missing.Contains(content.Id) && !Bucket.IsOf(ring, content.Key)));
         var lost = contents.Count(content => _gone.ContainsKey(content.Key));
         _loss = lost == 0 ? null : $"{lost:N0} files are not in the bucket, and have no copy. A full backup names them.";
         _gone.Clear();

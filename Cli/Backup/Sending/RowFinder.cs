@@ -9,7 +9,7 @@ namespace Connect.Cli.Backup;
 
 /// <summary>Finds the rows that the target lacks: in the log, or by comparing ids, which needs no log. Every row that counts as sent is in
 /// the target or waits in the writer, so any call can fail and be repeated.</summary>
-internal sealed class RowFinder(LogTailing log, SentIds sent, RunWriter writer, ObjectSender objects, TimeProvider clock)
+internal sealed class RowFinder(LogTailing log, SentIds sent, RunWriter writer, ObjectSender objects)
 {
     /// <summary>The rows of one statement. With parts of files, they have 8 MiB.</summary>
     private const int PageRows = 128;
@@ -30,7 +30,7 @@ internal sealed class RowFinder(LogTailing log, SentIds sent, RunWriter writer, 
     public LogBatch ReadLog()
     {
         var batch = log.Read(RunWriter.PieceBytes);
-        writer.Add(batch.Rows, new(batch.Last), areNew: true);
+        writer.Add(batch.Rows, new(batch.Last), batch.Since);
         Posts += batch.Rows.Count(row => row.Table == CoreTables.Post.Name);
         foreach (var row in batch.Rows)
         {
@@ -90,9 +90,9 @@ internal sealed class RowFinder(LogTailing log, SentIds sent, RunWriter writer, 
                 new { first = KeyPrefix.Bytes(first), last = KeyPrefix.Bytes(last) }
             )
             .ToList();
-        var now = clock.GetUtcNow();
+        var now = writer.Clock.Look();
         var rows = page.ConvertAll(values => PieceRow.Found(table.Name, values, now));
-        writer.Add(rows, position, areNew: false);
+        writer.Add(rows, position, since: null);
         foreach (var row in rows)
         {
             sent.Add(row);

@@ -45,8 +45,8 @@ internal sealed class RunSender : IAsyncDisposable
         (_node, _server, _view, _writer, Objects) = (node, server, view, writer, objects);
         var engine = node.Database.Engine;
         _sent = new(start.Ids);
-        _log = new(node, GtidSet.Parse(engine, start.Position?.Engine == engine ? start.Position.Executed : ""), view);
-        _finder = new(_log, _sent, writer, objects, view);
+        _log = new(node, GtidSet.Parse(engine, start.Position?.Engine == engine ? start.Position.Executed : ""), writer.Clock);
+        _finder = new(_log, _sent, writer, objects);
     }
 
     public ObjectSender Objects { get; }
@@ -63,8 +63,9 @@ internal sealed class RunSender : IAsyncDisposable
     /// <param name="isLast">The run ends afterwards.</param>
     public async Task StepAsync(bool isLast, CancellationToken cancel)
     {
-        var (began, now, version) = (_view.GetTimestamp(), _view.GetUtcNow(), _view.Report?.RowsVersion);
+        var (began, now, version) = (_view.GetTimestamp(), _writer.Clock.Look(), _view.Report?.RowsVersion);
         var (heard, absent) = (now - _view.Lag, _view.Absent);
+        var peak = _writer.Clock.PeakAt(_writer.Clock.Steady - (now - heard));
         var executed = await AskAsync(Look, cancel);
         if (_writer.Announced < 0)
             await _writer.WriteHeadAsync(Head, cancel);
@@ -84,7 +85,8 @@ internal sealed class RunSender : IAsyncDisposable
                 Head with
                 {
                     Through = through,
-                    Peak = Head.Peak > through ? Head.Peak : through,
+                    Peak = through == heard ? peak : new[] { Head.Peak, through }.Max(),
+                    Clock = _writer.Clock.Spans,
                     Since = now < Head.Since ? now : Head.Since,
                     Absent = absent,
                     Posts = _finder.Posts,
@@ -178,7 +180,7 @@ internal sealed class RunSender : IAsyncDisposable
         _saved = (Head.Pieces, Head.Bytes);
     }
 
-    private Task FlushAsync(CancellationToken cancel) => _writer.FlushAsync(_step, Objects, _view.GetUtcNow(), cancel);
+    private Task FlushAsync(CancellationToken cancel) => _writer.FlushAsync(_step, Objects, cancel);
 
     /// <summary>The driver gives up first. An abandoned call would change the state while the next step runs.</summary>
     private Task<T> AskAsync<T>(Func<DbConnection, T> work, CancellationToken cancel) =>

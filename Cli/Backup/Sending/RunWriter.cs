@@ -6,7 +6,7 @@ using Connect.Node.Tables;
 namespace Connect.Cli.Backup;
 
 /// <summary>Collects rows, and writes them as the pieces of a run.</summary>
-internal sealed class RunWriter(NodeSettings node, Chain chain, Run run, RunHead head)
+internal sealed class RunWriter(NodeSettings node, Chain chain, Run run, RunHead head, RunClock clock)
 {
     /// <summary>A piece ends with the transaction that reaches this size. 2 MiB.</summary>
     public const int PieceBytes = 2 << 20;
@@ -21,11 +21,14 @@ internal sealed class RunWriter(NodeSettings node, Chain chain, Run run, RunHead
     private static readonly TimeSpan OnTheirWay = TimeSpan.FromSeconds(5);
 
     private DateTimeOffset _earliest = DateTimeOffset.MaxValue;
+    private DateTimeOffset? _readSince;
     private List<PieceRow> _rows = [];
     private Watermarks _position = Watermarks.None;
 
     /// <summary>A failed request can still arrive, so each attempt must send the same piece.</summary>
     private (RunHead Head, byte[] File)? _unconfirmed;
+
+    public RunClock Clock => clock;
 
     public RunHead Head { get; private set; } = head;
 
@@ -35,11 +38,13 @@ internal sealed class RunWriter(NodeSettings node, Chain chain, Run run, RunHead
     /// <summary>The size of the rows that are in no piece yet.</summary>
     public int Waiting { get; private set; }
 
-    /// <param name="areNew">False for a range of a table, whose old rows are mostly in the full backup.</param>
-    public void Add(List<PieceRow> rows, Watermarks position, bool areNew)
+    /// <param name="since">As in <see cref="LogBatch"/>. Null for a range of a table, whose old rows are mostly in the full backup.</param>
+    public void Add(List<PieceRow> rows, Watermarks position, DateTimeOffset? since)
     {
+        if (rows.Count > 0)
+            _readSince ??= since;
         var start = run.Start(Head);
-        var times = rows.Select(row => row.Time < start && (!areNew || row.Time > start - OnTheirWay) ? start : row.Time);
+        var times = rows.Select(row => row.Time < start && (since is null || row.Time > start - OnTheirWay) ? start : row.Time);
         _earliest = times.Append(_earliest).Min();
         _rows.AddRange(rows);
         Waiting += rows.Sum(row => row.Bytes);
@@ -47,11 +52,11 @@ internal sealed class RunWriter(NodeSettings node, Chain chain, Run run, RunHead
     }
 
     /// <summary>Sends what is waiting. It can be repeated after a failure.</summary>
-    public async Task FlushAsync(int schemaStep, ObjectSender objects, DateTimeOffset now, CancellationToken cancel)
+    public async Task FlushAsync(int schemaStep, ObjectSender objects, CancellationToken cancel)
     {
         while (_unconfirmed is not null || _rows.Count > 0 || objects.HasCopied)
         {
-            var (next, file) = _unconfirmed ??= Seal(schemaStep, objects, now);
+            var (next, file) = _unconfirmed ??= Seal(schemaStep, objects, clock.Look());
             await PutAsync(Run.FileOf(next.Pieces), file, cancel);
             Head = next with { Bytes = next.Bytes + file.Length };
             _unconfirmed = null;
@@ -83,11 +88,13 @@ internal sealed class RunWriter(NodeSettings node, Chain chain, Run run, RunHead
             Pieces = Head.Pieces + 1,
             Bytes = Head.Bytes + copied.Sum(content => content.Size),
             Position = _position,
+            Clock = clock.Spans,
             Earliest = [_earliest < now ? _earliest : now, .. Head.Earliest.Take(RunHead.Remembered - 1)],
         };
         var piece = new Piece(next, _rows.Count)
         {
             SchemaStep = schemaStep,
+            Read = new(_readSince ?? clock.Steady, clock.Steady),
             Before = Head.Position,
             ClusterKeyIds = [.. keys.Keys.Select(key => key.Id)],
             CookieKeys = cookieKeys,
@@ -98,6 +105,7 @@ internal sealed class RunWriter(NodeSettings node, Chain chain, Run run, RunHead
         };
         var file = chain.Key.Seal(run.At(Run.FileOf(next.Pieces)), piece, piece.WriteRows);
         _rows = [];
+        _readSince = null;
         _earliest = DateTimeOffset.MaxValue;
         Waiting = 0;
         return (next, file);

@@ -43,6 +43,14 @@ internal sealed class FolderStore(string folder) : IBackupStore
         }
     }
 
+    public async Task<byte[]> ReadAsync(string name, long from, int bytes, CancellationToken cancel)
+    {
+        await using var file = await OpenAsync(name, cancel);
+        file.Position = from;
+        var part = new byte[bytes];
+        return part[..await file.ReadAtLeastAsync(part, bytes, throwOnEndOfStream: false, cancel)];
+    }
+
     /// <summary>A new temporary file, whose name is deleted when it is closed. Thread-safe.</summary>
     public FileStream OpenScratch()
     {

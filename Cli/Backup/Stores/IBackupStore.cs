@@ -21,6 +21,9 @@ internal interface IBackupStore : IDisposable
     /// <summary>Reads a file, and leaves nothing on this machine. The stream knows its length. Thread-safe.</summary>
     Task<Stream> OpenAsync(string name, CancellationToken cancel);
 
+    /// <summary>A part of a file. It is shorter, or empty, if the file ends earlier.</summary>
+    Task<byte[]> ReadAsync(string name, long from, int bytes, CancellationToken cancel);
+
     /// <summary>The path for a new file on this machine, which <see cref="PublishAsync"/> accepts.</summary>
     string NewTemporaryFile();
 

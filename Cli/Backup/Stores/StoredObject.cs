@@ -86,6 +86,33 @@ internal sealed class StoredObject(S3Calls calls, string bucket, string key)
         }
     }
 
+    /// <inheritdoc cref="IBackupStore.ReadAsync"/>
+    public async Task<byte[]> ReadAsync(long from, int bytes, CancellationToken cancel)
+    {
+        try
+        {
+            return await calls.SendAsync(Url, GetAsync, cancel);
+        }
+        catch (BackupException e) when (e.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.RequestedRangeNotSatisfiable })
+        {
+            return [];
+        }
+
+        async Task<byte[]> GetAsync(AmazonS3Client s3, CancellationTokenSource limit)
+        {
+            var request = new GetObjectRequest { BucketName = bucket, Key = key, ByteRange = new(from, from + bytes - 1) };
+            using var response = await s3.GetObjectAsync(request, limit.Token);
+            var (body, part) = (response.ResponseStream, new byte[bytes]);
+            // A server may ignore the range.
+            for (var left = response.HttpStatusCode == HttpStatusCode.PartialContent ? 0 : from; left > 0; left -= bytes)
+            {
+                var skipped = part.AsMemory(0, (int)Math.Min(left, bytes));
+                await body.ReadAtLeastAsync(skipped, skipped.Length, throwOnEndOfStream: false, limit.Token);
+            }
+            return part[..await body.ReadAtLeastAsync(part, bytes, throwOnEndOfStream: false, limit.Token)];
+        }
+    }
+
     /// <summary>It is no error if the object does not exist.</summary>
     public Task DeleteAsync(CancellationToken cancel) =>
         UnlessGoneAsync((s3, limit) => s3.DeleteObjectAsync(bucket, key, limit.Token), cancel);

@@ -1,7 +1,5 @@
 using Connect.Cli.Local;
-using Connect.LoadTests.Load;
 using Connect.LoadTests.Nemesis;
-using Connect.LoadTests.Posting;
 using Connect.LoadTests.Ring;
 
 namespace Connect.RingDaemon.Tests.Cluster;
@@ -26,7 +24,7 @@ internal sealed class DrillFaults
     private readonly TimeSpan _limit,
         _lastStep,
         _length;
-    private long? _killedAt,
+    private DateTimeOffset? _killedAt,
         _startedAt;
 
     /// <param name="limit">The age from which no post may be lost.</param>
@@ -60,11 +58,11 @@ internal sealed class DrillFaults
         ]);
 
     /// <summary>Whether a post without a second copy was on a node that then had less time than the limit to send it.</summary>
-    public bool Excuses(Acknowledged post, long lost) =>
+    public bool Excuses(DrillPost post, DateTimeOffset lost) =>
         post.Status == 202
-        && post.BoardNode == _victim
-        && Clock.After(post.At, _limit) > _killedAt
-        && Clock.After(_startedAt ?? lost, _limit) > lost;
+        && post.Node == _victim
+        && post.Answered + _limit > _killedAt
+        && (_startedAt ?? lost) + _limit > lost;
 
     /// <summary>Mostly the first node, because it sends.</summary>
     private string Victim() => _random.Coin() ? _random.Nodes[0] : _random.Node();
@@ -81,13 +79,13 @@ internal sealed class DrillFaults
 
         Task KillPartAsync()
         {
-            _killedAt = Clock.Now;
+            _killedAt = DateTimeOffset.UtcNow;
             return KillAsync(part.Word, ring.Outside[_victim].Folder);
         }
 
         Task StartAsync()
         {
-            _startedAt = Clock.Now;
+            _startedAt = DateTimeOffset.UtcNow;
             return ring.RunAsync("start", _victim, "--no-wait");
         }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Connect.BoardWeb.Tests.Stage;
 using Connect.Cli.Local;
@@ -29,6 +28,9 @@ internal sealed class DrillRing(TestBucket? server = null, SteppedClocks? clocks
     public RingUnderTest Outside => RingUnderTest.Open(Ring.Folder);
 
     public string Target => server is null ? _temporary.At("backups") : $"s3://{server.Name}/backups";
+
+    /// <summary>The number of files whose contents earlier losses have taken.</summary>
+    public int MissingObjects { get; set; }
 
     private string PassphraseFile => field ??= Secret("passphrase", TestBackups.Words);
 
@@ -61,6 +63,7 @@ internal sealed class DrillRing(TestBucket? server = null, SteppedClocks? clocks
     {
         await RunAsync(["up", "--detach", "--port", $"{Ring.Port}", .. options]);
         Ring.Attach();
+        MissingObjects = 0;
     }
 
     /// <summary>Starts a ring from the target.</summary>
@@ -70,14 +73,29 @@ internal sealed class DrillRing(TestBucket? server = null, SteppedClocks? clocks
     /// <summary>Turns backups on, and waits for the first one.</summary>
     /// <param name="endpoint">Where the nodes reach the server, if not at its own address.</param>
     /// <param name="filesBucket">The bucket for new files; null for the database.</param>
+    /// <param name="withTrial">False to use the nodes' own variables, with which no trial restore costs time.</param>
     /// <returns>The ring as <c>restore --ring</c> takes it.</returns>
-    public async Task<string> ProtectAsync(string? endpoint = null, string? filesBucket = null)
+    public async Task<string> ProtectAsync(string? endpoint = null, string? filesBucket = null, bool withTrial = true)
     {
         _nodesEndpoint = endpoint ?? server?.Endpoint;
         await Ring.HealthyAsync();
         string[] files = filesBucket is null ? [] : [$"files:bucket={filesBucket}", .. Access("files")];
         string[] backup = [$"backup:target={Target}", $"backup:passphraseFile={PassphraseFile}", .. Access("backup")];
-        await RunAsync(["settings", "set", "--no-check", .. backup, .. files]);
+        if (withTrial || filesBucket is not null)
+            await RunAsync(["settings", "set", "--no-check", .. withTrial ? backup : [], .. files]);
+        foreach (var node in withTrial ? [] : Ring.Names)
+            SecretFile.Write(
+                Path.Combine(Ring.Local.Folder.Node(node).Path, BackupSettings.OwnFile),
+                $"""
+                {BackupSettings.TargetVariable}={Target}
+                {BackupSettings.PassphraseVariable}={TestBackups.Words}
+                {BackupSettings.OptionsVariable}=--keep 14
+                AWS_ENDPOINT_URL_S3={_nodesEndpoint}
+                AWS_REGION={server?.Settings.Region}
+                AWS_ACCESS_KEY_ID={server?.AccessKey}
+                AWS_SECRET_ACCESS_KEY={server?.SecretKey}
+                """
+            );
         var status = await Ring.UntilAsync(s => s.Backup?.UnprotectedSeconds is not null && RingOf(s) is not null, "a first backup");
         return RingOf(status)!;
 
@@ -99,15 +117,15 @@ internal sealed class DrillRing(TestBucket? server = null, SteppedClocks? clocks
         Ring.UntilAsync(status => status.Backup?.Best?.Sender?.Reachable is [.., var last] && last.Until > time, "a protected post");
 
     /// <summary>Kills all processes, and deletes the ring's folder.</summary>
-    /// <returns>The time stamp of the loss.</returns>
-    public async Task<long> LoseAsync()
+    /// <returns>The time of the loss.</returns>
+    public async Task<DateTimeOffset> LoseAsync()
     {
         var all = ProcessTable.Marked(Ring.Folder).ToList();
         var guards = all.FindAll(process => IsRunning(process, Guard));
         var processes = all.Except(guards).ToList();
         // All freeze first, because a sender that sees its daemon die sends the rest.
         processes.ForEach(process => process.Send(Signal.Stop));
-        var lost = Stopwatch.GetTimestamp();
+        var lost = DateTimeOffset.UtcNow;
         processes.ForEach(process => process.Send(Signal.Kill));
         await Eventually.IsTrueAsync(() => !guards.Exists(guard => guard.IsAlive), () => "A guard has not ended.");
         Evidence.Keep(new(Ring.Folder));
@@ -143,7 +161,8 @@ internal sealed class DrillRing(TestBucket? server = null, SteppedClocks? clocks
         var enter = RingNetwork.CommandOn(ring, ring.Nodes.Single(other => other.Name == node));
         string[] words = ["backup", Target, "--passphrase-file", PassphraseFile, "--settings", settings, .. options];
         var result = await StartAsync([.. enter, "env", $"AWS_ENDPOINT_URL={_nodesEndpoint}"], words);
-        Assert.True(result.ExitCode == 0, $"backup on {node}: {result.Output}");
+        var expected = MissingObjects == 0 ? "Wrote " : $"was written, but lacks {MissingObjects} objects";
+        Assert.True(result.Output.Contains(expected, StringComparison.Ordinal), $"backup on {node}: {result.Output}");
     }
 
     /// <summary>Only commands that start nodes get a process, because each new one compiles its code for seconds.</summary>

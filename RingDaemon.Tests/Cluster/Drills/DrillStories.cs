@@ -1,5 +1,6 @@
 using System.Globalization;
 using Connect.BoardWeb.Tests.Stage;
+using Connect.Cli.Backup;
 using Connect.LoadTests.Ring;
 
 namespace Connect.RingDaemon.Tests.Cluster;
@@ -8,47 +9,61 @@ namespace Connect.RingDaemon.Tests.Cluster;
 [Trait("Run", "all"), Trait("Needs", "idle machine")]
 public sealed class DrillStories
 {
+    private static int[] Numbers => [.. Enumerable.Range(Variable("CONNECT_DRILL_FIRST", 1), Variable("CONNECT_DRILLS", 20))];
+
+    private static ulong Seed => (ulong)Variable("CONNECT_DRILL_SEED", 1);
+
     [Fact]
     public async Task Total_losses_after_kills_partitions_and_clock_steps_take_at_most_a_minute_of_posts()
     {
-        var (first, count) = (Variable("CONNECT_DRILL_FIRST", 1), Variable("CONNECT_DRILLS", 20));
+        var judges = Variable("CONNECT_DRILL_KEPT", 0) == 0 ? await RunAsync() : await JudgeKeptAsync();
+        var violations = string.Join('\n', judges.SelectMany(judge => judge.Violations).Distinct());
+        Assert.True(violations.Length == 0, violations);
+    }
+
+    private static async Task<List<DrillJudge>> RunAsync()
+    {
         // Half of the promised minute, so that the drills need only half of the time.
-        var (seed, limit) = ((ulong)Variable("CONNECT_DRILL_SEED", 1), Variable("CONNECT_DRILL_SECONDS", 30));
+        var limit = Variable("CONNECT_DRILL_SECONDS", 30);
         await using var server = await TestBucket.StartAsync();
         using var clocks = await SteppedClocks.CreateAsync(Drill.Nodes, CancellationToken.None);
         await using var ring = new DrillRing(server, clocks);
-        await ring.UpAsync(Drill.RingOptions(first));
-
-        List<Drill> drills = [];
+        List<DrillJudge> judges = [];
         List<Task> goingBack = [];
-        try
+        Drill? previous = null;
+        foreach (var number in Numbers)
         {
-            foreach (var number in Enumerable.Range(first, count))
-            {
-                var drill = new Drill(ring, number, seed, limit);
-                drills.Add(drill);
-                var loss = await drill.LoseAsync(server, clocks);
-                var next = drills.Count < count ? Drill.RingOptions(number + 1) : ["--nodes", "1", "--engine", "mariadb"];
-                // It runs beside the next drill, which mostly waits.
-                goingBack.Add(drill.GoBackAsync(loss, await drill.RestoreAsync(loss, next)));
-                if (drills is [.., { LacksObjects: false } previous, _])
-                    await previous.CheckAgainAsync();
-                if (drill.LacksObjects && drills.Count < count)
-                {
-                    // This drill has judged that loss. All later ones would report it again.
-                    await ring.LoseAsync();
-                    await ring.UpAsync(next);
-                }
-            }
-        }
-        finally
-        {
-            await Task.WhenAll(goingBack)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            var drill = new Drill(ring, number, Seed, limit);
+            judges.Add(drill.Judge);
+            previous = await drill.Judge.TryAsync(() => DrillAsync(drill, number)) ? drill : null;
+            if (previous is null && Directory.Exists(ring.Ring.Folder))
+                await ring.LoseAsync();
         }
         await Task.WhenAll(goingBack);
-        var violations = string.Join('\n', drills.SelectMany(drill => drill.Violations));
-        Assert.True(violations.Length == 0, violations);
+        return judges;
+
+        async Task DrillAsync(Drill drill, int number)
+        {
+            if (previous is null)
+                await ring.UpAsync(Drill.RingOptions(number));
+            var loss = await drill.LoseAsync(server, clocks);
+            goingBack.Add(drill.Judge.TryAsync(() => Task.Run(() => drill.GoBackAsync(loss.Ledger))));
+            await drill.RestoreAsync(loss, number < Numbers[^1] ? Drill.RingOptions(number + 1) : ["--nodes", "1", "--engine", "mariadb"]);
+            await (previous?.CheckAgainAsync() ?? Task.CompletedTask);
+        }
+    }
+
+    private static async Task<List<DrillJudge>> JudgeKeptAsync()
+    {
+        List<DrillJudge> judges = [];
+        foreach (var number in Numbers)
+        {
+            var (kept, judge) = (new KeptDrill(number, Seed), new DrillJudge(number, Seed));
+            using var target = new FolderStore(kept.Folder);
+            await judge.TryAsync(() => judge.GoBackAsync(kept.ReadLedger(), target));
+            judges.Add(judge);
+        }
+        return judges;
     }
 
     private static int Variable(string name, int byDefault) =>

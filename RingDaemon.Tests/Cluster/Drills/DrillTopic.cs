@@ -15,13 +15,14 @@ internal sealed class DrillTopic(Guid id)
     private const int PostsPerSecond = 2,
         PostsPerFile = 5;
 
-    private readonly Ledger _ledger = new();
-    private readonly ConcurrentDictionary<string, (string Address, string Text)> _filesByToken = new();
+    private readonly ConcurrentQueue<DrillPost> _posts = [];
+    private int _uploads;
 
-    /// <summary>With status 201 or 202, in the order of the answers.</summary>
-    public IReadOnlyCollection<Acknowledged> Posts => _ledger.Acknowledged;
+    /// <summary>In the order of the answers.</summary>
+    public IReadOnlyCollection<DrillPost> Posts => _posts;
 
-    public int Files => Posts.Count(post => _filesByToken.ContainsKey(post.Token));
+    /// <summary>In whole milliseconds, as in ids.</summary>
+    private static DateTimeOffset Now => DateTimeOffset.FromUnixTimeMilliseconds(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
 
     public static async Task<DrillTopic> CreateAsync(TestRing ring)
     {
@@ -35,6 +36,7 @@ internal sealed class DrillTopic(Guid id)
             ring.Nodes.Select(async node =>
             {
                 using var http = PostingClient.Connect(node.Settings.Web.Url, ring.BoardToken);
+                http.Timeout = PostingClient.Timeout; // a board that has just started is slow on a busy machine
                 using var ending = stop.Register(http.CancelPendingRequests);
                 using var pace = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / PostsPerSecond));
                 for (var sent = 0; await pace.WaitForNextTickAsync(CancellationToken.None) && !stop.IsCancellationRequested; sent++)
@@ -51,16 +53,16 @@ internal sealed class DrillTopic(Guid id)
     }
 
     /// <summary>The posts of the ledger that a board does not show, or shows without their file.</summary>
-    public async Task<Acknowledged[]> MissingOnAsync(RingUnderTest ring)
+    public async Task<DrillPost[]> MissingOnAsync(RingUnderTest ring, params DrillPost[] except)
     {
         using var http = PostingClient.Connect(ring.Nodes[^1].Settings.Web.Url, ring.BoardToken);
         http.Timeout = TimeSpan.FromMinutes(1);
         var shown = (await TopicReading.OfBoardAsync(http, id, CancellationToken.None)).ToDictionary(post => post.Id, post => post.Body);
-        List<Acknowledged> missing = [.. Posts.Where(post => !shown.ContainsKey(post.Id))];
-        foreach (var post in Posts.Where(post => shown.ContainsKey(post.Id)))
+        List<DrillPost> missing = [.. Posts.Except(except).Where(post => !shown.ContainsKey(post.Id))];
+        foreach (var post in Posts.Except(except).Where(post => shown.ContainsKey(post.Id)))
         {
-            Assert.Equal(PostingClient.BodyStart + post.Token + LinkOf(post.Token), shown[post.Id]);
-            if (_filesByToken.TryGetValue(post.Token, out var file) && await DownloadAsync(http, file.Address) != file.Text)
+            Assert.Equal(post.Body, shown[post.Id]);
+            if (post.File is { } file && await DownloadAsync(http, file.Address) != file.Text)
                 missing.Add(post);
         }
         return [.. missing];
@@ -80,31 +82,33 @@ internal sealed class DrillTopic(Guid id)
         }
     }
 
-    private string LinkOf(string token) => _filesByToken.TryGetValue(token, out var file) ? $" [notes]({file.Address})" : "";
-
     private async Task<bool> TryPostAsync(HttpClient http, bool withFile)
     {
-        var token = LedgerJudge.NewToken();
-        if (withFile && !await TryUploadAsync(http, token))
+        var file = withFile ? await TryUploadAsync(http) : null;
+        if (withFile && file is null)
             return false;
-        await new PostingClient(http, id, _ledger) { Repeats = false, MoreText = LinkOf(token) }.PostAsync(token);
-        return !_ledger.GivenUp.Contains(token);
+        var link = file is null ? "" : $" [notes]({file.Address})";
+        var (token, ledger, sent) = (LedgerJudge.NewToken(), new Ledger(), Now);
+        await new PostingClient(http, id, ledger) { Repeats = false, MoreText = link }.PostAsync(token);
+        if (ledger.Acknowledged.SingleOrDefault() is not { } post)
+            return false;
+        _posts.Enqueue(new(post.Id, PostingClient.BodyStart + token + link, post.BoardNode, post.Status, sent, Now, file));
+        return true;
     }
 
-    private async Task<bool> TryUploadAsync(HttpClient http, string token)
+    private async Task<DrillFile?> TryUploadAsync(HttpClient http)
     {
         // Every tenth file needs several rows.
-        var text = RandomNumberGenerator.GetHexString(_filesByToken.Count % 10 == 0 ? 150_000 : 2_000);
+        var text = RandomNumberGenerator.GetHexString(Interlocked.Increment(ref _uploads) % 10 == 1 ? 150_000 : 2_000);
         try
         {
             using var answer = await http.PostAsync("/api/v1/files?name=notes.txt", new StringContent(text));
-            if (answer.IsSuccessStatusCode)
-                _filesByToken[token] = ((string)(await answer.Content.ReadFromJsonAsync<JsonNode>())!["address"]!, text);
-            return answer.IsSuccessStatusCode;
+            var file = answer.IsSuccessStatusCode ? await answer.Content.ReadFromJsonAsync<JsonNode>() : null;
+            return file is null ? null : new((Guid)file["id"]!, (string)file["address"]!, text);
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException)
         {
-            return false; // the node has failed
+            return null; // the node has failed
         }
     }
 }

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Connect.Node.Database;
 using Connect.RingDaemon.Convergence;
 using Connect.RingDaemon.Replication.Tables;
@@ -6,8 +5,7 @@ using Dapper;
 
 namespace Connect.RingDaemon.Tests.Cluster;
 
-/// <summary>The ids and digests of a ring's posts, and the ids of its files. A trial restore reports counts and digests, so it can be
-/// compared with a part of these rows without a board.</summary>
+/// <summary>The ids and digests of a ring's posts, and the ids of its files.</summary>
 internal sealed record RestoredRows(Dictionary<Guid, ulong> Posts, HashSet<Guid> Files)
 {
     public static Task<RestoredRows> OfAsync(TestRing ring) =>
@@ -21,13 +19,6 @@ internal sealed record RestoredRows(Dictionary<Guid, ulong> Posts, HashSet<Guid>
                     [.. connection.Query<string>("SELECT HEX(id) FROM file").Select(Guid.Parse)]
                 );
             });
-
-    /// <summary>What <c>restore --json</c> has reported, in the form of <see cref="Summary"/>.</summary>
-    public static (int Posts, string Digest, int Files) SummaryOf(JsonNode report)
-    {
-        var tables = report["tables"]!.AsArray().ToDictionary(table => (string)table!["table"]!, table => table!);
-        return ((int)tables["post"]["rows"]!, (string)tables["post"]["digest"]!, (int)tables["file"]["rows"]!);
-    }
 
     public bool Has(Guid id) => Posts.ContainsKey(id) || Files.Contains(id);
 

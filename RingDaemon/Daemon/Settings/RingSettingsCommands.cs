@@ -22,6 +22,11 @@ public sealed class RingSettingsCommands(
     /// <summary>Test emails are awaited until this time after the request. The servers get 30 s more, and a browser waits 80 s.</summary>
     private static readonly TimeSpan TripEnds = TimeSpan.FromSeconds(45);
 
+    /// <summary>Such a member can become the sender of backups later.</summary>
+    private static readonly Trial Untested = new(
+        "the target was not tested: the node runs an older release, or did not answer. Finish the upgrade, or try again"
+    );
+
     public async Task<SettingsReport> ShowAsync(CancellationToken cancel)
     {
         var nodes = await exchange.WithAllAsync(cancel);
@@ -129,7 +134,7 @@ public sealed class RingSettingsCommands(
             if (await TargetTrial.RunAsync(settings, changed, change.FromBrowser, cancel) is { Fault: not null } here)
                 return here;
             var path = $"/v1/settings/try-backup?fromBrowser={change.FromBrowser}";
-            if (await TryOnOthersAsync(path, changed, cancel) is { Fault: not null } there)
+            if (await TryOnOthersAsync(path, changed, cancel, Untested) is { Fault: not null } there)
                 return there;
             notes.Add($"Backups can be written to {backup.Place}. Keep the passphrase outside the ring: no restore works without it.");
         }
@@ -151,16 +156,17 @@ public sealed class RingSettingsCommands(
     }
 
     /// <summary>Any node can become the sender, and a firewall or a relay can let in only some.</summary>
-    private async Task<Trial> TryOnOthersAsync(string path, RingSettings changed, CancellationToken cancel)
+    /// <param name="unanswered">The result of a member that gives none; null to let it pass.</param>
+    private async Task<Trial> TryOnOthersAsync(string path, RingSettings changed, CancellationToken cancel, Trial? unanswered = null)
     {
-        var trials = await Task.WhenAll(exchange.Others.Select(member => TryOnAsync(member, path, changed, cancel)));
+        var trials = await Task.WhenAll(exchange.Others.Select(member => TryOnAsync(member, path, changed, unanswered, cancel)));
         var faults = Array.FindAll(trials, trial => trial.Fault is not null);
         return faults is [var first, ..] ? new(string.Join(". ", faults.Select(trial => trial.Fault)), first.Cause) : Trial.Passed;
     }
 
-    private async Task<Trial> TryOnAsync(Member member, string path, RingSettings ring, CancellationToken cancel)
+    private async Task<Trial> TryOnAsync(Member member, string path, RingSettings ring, Trial? unanswered, CancellationToken cancel)
     {
-        var trial = await client.PostAsync<Trial>(member.Facts.DaemonUrl, path, exchange.Seal(ring), TrialTakes, cancel);
+        var trial = await client.PostAsync<Trial>(member.Facts.DaemonUrl, path, exchange.Seal(ring), TrialTakes, cancel) ?? unanswered;
         return trial is { Fault: { } fault } ? trial with { Fault = $"On {member.Name}, {fault}" } : Trial.Passed;
     }
 
