@@ -141,10 +141,10 @@ internal static class BackupVerb
         {
             var chain = await Chain.OpenAsync(store, ring, passphrase, cancel);
             rings.Add(await RingListing.OfAsync(chain, cancel));
-            isWrong &= !chain.Runs.Any() && chain.Fulls.TrueForAll(full => chain.AllRuns.Exists(run => run.Full == full));
+            isWrong &= !chain.Runs.Any() && chain.AllRuns.Exists(run => run.Full == chain.Fulls.FirstOrDefault());
         }
         if (isWrong && rings.Count > 0)
-            throw new BackupException($"The passphrase is wrong: it opens none of the backups in {store.Locate("")}.");
+            throw new BackupException($"The passphrase is wrong: it opens none of the continuous backups in {store.Locate("")}.");
         var output = parse.InvocationConfiguration.Output;
         var lines = rings.SelectMany(ring => ring.Describe()).DefaultIfEmpty($"{store.Locate("")} contains no backup.");
         if (parse.GetValue<bool>("--json"))

@@ -232,13 +232,16 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
     {
         var sender = await _stage.SenderAsync();
         await _stage.StepAsync(sender, after: 60);
-        await SendAsync(sender, "a");
+        var late = _stage.NextId();
+        await _stage.StepAsync(sender);
         await _stage.PostAsync("b"); // read after the jump
         _stage.Pass(1);
         var time = _stage.Now;
         await _stage.PostAsync("c");
         _stage.Now -= TimeSpan.FromSeconds(seconds);
         await SendAsync(sender, "d");
+        await _stage.PostAsync("a", id: late);
+        await _stage.StepAsync(sender);
         await SendAsync(await _stage.SenderAsync(), "e"); // it sends the others again
         await _stage.BackUpAsync();
         await SendAsync(await _stage.SenderAsync(), "f");
@@ -270,8 +273,8 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         Assert.Equal(["a", "b", "c"], (await _stage.RestoreAsync(after, drop: true)).Posts.Split(' ').Order());
     }
 
-    [Fact, Trait("Run", "all")]
-    public async Task The_posts_of_a_node_whose_clock_goes_back_in_a_partition_count_at_their_true_time()
+    [Theory, Trait("Run", "all"), InlineData(-10), InlineData(10)]
+    public async Task The_posts_of_a_node_whose_clock_jumps_in_a_partition_count_at_their_true_time(int minutes)
     {
         await ForgetLogsAsync(on: 1);
         var (left, right) = (await _stage.SenderAsync(), await _stage.SenderAsync(on: 1));
@@ -279,10 +282,10 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         List<DateTimeOffset> times = [];
         foreach (var post in "abc")
         {
-            _stage.Now -= TimeSpan.FromMinutes(10);
+            _stage.Now += TimeSpan.FromMinutes(minutes);
             await _stage.PostAsync($"{post}", on: 1);
             await _stage.StepAsync(right);
-            _stage.Now += TimeSpan.FromMinutes(10);
+            _stage.Now -= TimeSpan.FromMinutes(minutes);
             times.Add(_stage.Now);
         }
         await SendAsync(left, "d");
@@ -332,7 +335,7 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         await SendAsync(sender, "secret");
         var restored = await _stage.RestoreAsync(old == "restored in part" ? _stage.Now : null, drop: true);
         if (old == "alive")
-            await SendAsync(sender, "later");
+            await sender.FinishAsync(Cancel); // it writes only its head
         var token = ReplacedRings.Marked(Guid.CreateVersion7(_stage.Now), restored.Backup.Mark);
         await _stage.SqlAsync(
             $"UPDATE ring SET id = {_stage.NextId()}; "

@@ -23,7 +23,13 @@ internal static class BlockHashes
 
     /// <summary>Reads the last two blocks and one more.</summary>
     /// <param name="turn">Chooses that block.</param>
-    public static async Task<bool> MatchAsync(IBackupStore store, BackupName full, IReadOnlyList<uint> hashes, int turn, CancellationToken cancel)
+    public static async Task<bool> MatchAsync(
+        IBackupStore store,
+        BackupName full,
+        IReadOnlyList<uint> hashes,
+        int turn,
+        CancellationToken cancel
+    )
     {
         if (hashes.Count == 0)
             return true;

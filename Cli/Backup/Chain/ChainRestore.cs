@@ -123,7 +123,11 @@ internal sealed class ChainRestore(Chain chain, IRingProgress progress) : IDispo
         return header with { CreatedAt = Plan.Time };
     }
 
-    private async IAsyncEnumerable<(StoredRun Run, Piece Piece)> ReadAsync(IEnumerable<(StoredRun Run, int Number)> pieces, bool areNeeded, [EnumeratorCancellation] CancellationToken cancel)
+    private async IAsyncEnumerable<(StoredRun Run, Piece Piece)> ReadAsync(
+        IEnumerable<(StoredRun Run, int Number)> pieces,
+        bool areNeeded,
+        [EnumeratorCancellation] CancellationToken cancel
+    )
     {
         foreach (var some in pieces.Chunk(ObjectCopies.AtOnce))
         {

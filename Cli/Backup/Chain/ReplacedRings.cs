@@ -7,7 +7,7 @@ namespace Connect.Cli.Backup;
 
 /// <summary>Deletes the files of lost rings that this board has replaced, because they keep words that were erased since. <para>A complete
 /// restore leaves a <i>mark</i> of the chain's end in the id of the token that it makes. So no passphrase is needed, and the mark stops
-/// fitting when the old ring writes a further piece or full backup, as after a restore for a test.</para></summary>
+/// fitting when the old ring writes anything more, as after a restore for a test.</para></summary>
 internal sealed class ReplacedRings(IBackupStore store)
 {
     /// <summary>It replaces the last bytes of an id, which are random.</summary>
@@ -16,11 +16,19 @@ internal sealed class ReplacedRings(IBackupStore store)
     /// <summary>A ring that lives writes something in this time.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromDays(7);
 
-    /// <param name="ends">The runs of the newest full backup, each with the number of its last piece.</param>
-    public static byte[] MarkOf(BackupName newest, IEnumerable<(Run Run, int Last)> ends)
+    /// <summary>The mark, and the files of runs that it depends on. An idle ring changes only its heads.</summary>
+    public async Task<(byte[] Mark, List<string> Files)> EndOfAsync(BackupName newest, IEnumerable<Run> runs, CancellationToken cancel)
     {
-        var text = newest.Text + string.Concat(ends.Select(end => end.Run.At(Run.FileOf(end.Last))));
-        return SHA256.HashData(Encoding.UTF8.GetBytes(text))[..MarkBytes];
+        using var text = new MemoryStream();
+        List<string> files = [];
+        foreach (var run in runs.Where(run => !newest.Follows(run.Full)))
+        {
+            var names = await store.ListAsync(run.Folder, cancel);
+            files.AddRange(run.At(Run.FileOf(Run.LastOf(names))), run.At(Run.Head));
+            await using var head = names.Contains(Run.Head) ? await store.OpenAsync(run.At(Run.Head), cancel) : Stream.Null;
+            await head.CopyToAsync(text, cancel);
+        }
+        return (SHA256.HashData([.. text.ToArray(), .. Encoding.UTF8.GetBytes(newest.Text + string.Concat(files))])[..MarkBytes], files);
     }
 
     public static Guid Marked(Guid id, byte[]? mark) => mark is null ? id : Uuid7.FromBytes([.. Uuid7.ToBytes(id)[..^MarkBytes], .. mark]);
@@ -38,10 +46,7 @@ internal sealed class ReplacedRings(IBackupStore store)
             if (ring == BackupName.RingOf(backup.RingId) || await Chain.FullsAsync(store, ring, cancel) is not [var newest, ..] fulls)
                 continue;
             var runs = await Run.AllAsync(store, ring, cancel);
-            List<(Run Run, int Last)> ends = [];
-            foreach (var run in runs.Where(run => !newest.Follows(run.Full)))
-                ends.Add((run, Run.LastOf(await store.ListAsync(run.Folder, cancel))));
-            var mark = MarkOf(newest, ends);
+            var (mark, ends) = await EndOfAsync(newest, runs, cancel);
             if (!tokens.Exists(id => id.AsSpan().EndsWith(mark)))
                 continue;
             if (!dryRun)
@@ -52,15 +57,16 @@ internal sealed class ReplacedRings(IBackupStore store)
     }
 
     /// <summary>The files of the mark go last, so that the next backup continues after an interruption.</summary>
-    private async Task DeleteAsync(List<BackupName> fulls, List<Run> runs, List<(Run Run, int Last)> ends, CancellationToken cancel)
+    private async Task DeleteAsync(List<BackupName> fulls, List<Run> runs, List<string> last, CancellationToken cancel)
     {
-        string[] last = [fulls[0].Text, .. ends.SelectMany(end => new[] { end.Run.At(Run.FileOf(end.Last)), end.Run.At(Run.Head) })];
         string[] folders = [.. runs.Select(run => run.Folder), Run.FolderOf(fulls[0].Ring), BackupObjects.FolderPrefix + fulls[0].Ring];
-        await AllAsync(fulls.Select(full => full.Text).Except(last));
+        await AllAsync(fulls.Select(full => full.Text).Skip(1));
         foreach (var folder in folders)
             await AllAsync((await store.ListAsync(folder, cancel)).Select(file => $"{folder}/{file}").Except(last));
+        await store.DeleteAsync(fulls[0].Text, cancel);
         await AllAsync(last);
 
-        Task AllAsync(IEnumerable<string> files) => ObjectCopies.ForEachAsync(files, (file, stop) => new(store.DeleteAsync(file, stop)), cancel);
+        Task AllAsync(IEnumerable<string> files) =>
+            ObjectCopies.ForEachAsync(files, (file, stop) => new(store.DeleteAsync(file, stop)), cancel);
     }
 }

@@ -13,6 +13,7 @@ internal sealed class RestorePlan(Chain chain, DateTimeOffset? until, bool allow
     private readonly Dictionary<BackupName, BackupFile?> _opened = [];
     private readonly Dictionary<StoredRun, int> _covered = [];
     private List<StoredRun> _runs = [];
+    private byte[]? _mark;
 
     /// <summary>The first one is the base.</summary>
     public List<BackupFile> Fulls { get; } = [];
@@ -33,16 +34,16 @@ internal sealed class RestorePlan(Chain chain, DateTimeOffset? until, bool allow
     public Dictionary<StoredRun, RunTimes> Times { get; } = [];
 
     /// <summary>As in <see cref="ReplacedRings"/>. Null if the board lacks something of the chain, or if that has no runs.</summary>
-    public byte[]? Mark =>
-        until is null && Losses.Count == 0 && _runs.Count > 0
-            ? ReplacedRings.MarkOf(chain.Fulls[0], _runs.Where(run => run.Run.Full == chain.Fulls[0]).Select(run => (run.Run, run.Pieces)))
-            : null;
+    public byte[]? Mark => Losses.Count == 0 ? _mark : null;
 
     private IEnumerable<BackupName> Usable => chain.Fulls.Where(full => !_opened.TryGetValue(full, out var file) || file is not null);
 
     /// <exception cref="BackupException">No full backup can be used.</exception>
     public async Task MakeAsync(CancellationToken cancel)
     {
+        // It comes first, so that it does not fit if pieces arrive which the plan lacks.
+        if (until is null && chain.Fulls is [var end, ..] && chain.Runs.Any())
+            _mark = (await new ReplacedRings(chain.Store).EndOfAsync(end, chain.Runs, cancel)).Mark;
         _runs = await chain.OpenRunsAsync(_ => true, cancel);
         Losses.AddRange(chain.LostFulls.Select(full => new Loss($"{chain.Store.Locate(full.Text)} is missing.", ReachOf(full).From)));
         var newest = await FirstAsync(chain.Fulls, cancel) ?? throw new BackupException($"{Losses[0].What} No time can be restored.");
@@ -109,11 +110,13 @@ internal sealed class RestorePlan(Chain chain, DateTimeOffset? until, bool allow
 
     private TimeRange ReachOf(BackupName full) => WholeReachOf(full).Sent;
 
-    private Reach WholeReachOf(BackupName full) => new(full, [.. _runs.Where(run => run.Run.Full == full).Select(run => run.Head)], After(full));
+    private Reach WholeReachOf(BackupName full) =>
+        new(full, [.. _runs.Where(run => run.Run.Full == full).Select(run => run.Head)], After(full));
 
     private BackupName? After(BackupName full) => chain.Fulls.FindLast(other => other.Follows(full));
 
-    private bool WasTakenAfter(BackupName full, DateTimeOffset time) => _runs.Find(run => run.Run.Full == full)?.Head?.BeganAfter(time) == true;
+    private bool WasTakenAfter(BackupName full, DateTimeOffset time) =>
+        _runs.Find(run => run.Run.Full == full)?.Head?.BeganAfter(time) == true;
 
     /// <summary>Adds what else the time needs, and says what is not known about it.</summary>
     /// <returns>False if it cannot be reached.</returns>

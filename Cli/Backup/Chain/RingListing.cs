@@ -74,7 +74,8 @@ internal sealed record RingListing(
     }
 
     private static async Task<bool> IsDamagedAsync(Chain chain, BackupName full, CancellationToken cancel) =>
-        await chain.IndexAsync(full, cancel) is { } index && !await BlockHashes.MatchAsync(chain.Store, full, index.Blocks, turn: 0, cancel);
+        await chain.IndexAsync(full, cancel) is { } index
+        && !await BlockHashes.MatchAsync(chain.Store, full, index.Blocks, turn: 0, cancel);
 
     internal sealed record Full(string File, DateTimeOffset CreatedAt);
 }

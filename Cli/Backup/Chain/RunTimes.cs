@@ -4,6 +4,9 @@ namespace Connect.Cli.Backup;
 /// clock has jumped. Of a time that was shown twice, the first counts.</summary>
 internal sealed class RunTimes
 {
+    /// <summary>The other side of a partition has a sender within this time.</summary>
+    private static readonly TimeSpan Takeover = TimeSpan.FromMinutes(1);
+
     private readonly IReadOnlyList<ClockSpan> _spans;
     private readonly List<ClockSpan> _believed;
     private readonly DateTimeOffset _until;
@@ -22,13 +25,13 @@ internal sealed class RunTimes
 
         bool HasCome(ClockSpan span) => !Chain.IsAhead(span.Until) || Chain.IsAhead(until);
 
-        // The clock returned to it, or went back only on this side of a partition.
+        // The clock returned to it, or jumped only on this side of a partition.
         bool WentOn(ClockSpan span) =>
             After(span).Any(later => later.From > until && !later.IsAheadOf(span) && !span.IsAheadOf(later))
-            || (head.Absent.Count > 0 && span.IsAheadOf(_spans[^1]) && all.Any(other => HasKept(other, span)));
+            || (After(span).Count() == 1 && all.Any(other => head.Absent.Contains(other.Node) && HasKept(other, span)));
 
         bool HasKept(RunHead other, ClockSpan span) =>
-            other is { Passed: [], Clock: [var first, ..] } && first.Contains(span.Until) && first.Contains(until);
+            other is { Passed: [], Clock: [var first, ..] } && first.DistanceTo(span.Until) < Takeover && first.Contains(until);
     }
 
     /// <summary>The clock was set back behind the time after it had shown it.</summary>

@@ -252,8 +252,11 @@ internal sealed class ChainSender(
         var age = (view.GetUtcNow() - Chain.ReachOf(full, runs.Select(run => run.Head)).Until).Duration();
         _completeAt ??= view.GetTimestamp() - (long)(age.TotalSeconds * view.TimestampFrequency);
         var next = new Run(full, chain.Key.Tag, $"{runs.Count + 1:D6}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}");
-        var objects = new ObjectSender(node, chain, next, ring, new(() => index.ObjectsKey ?? BackupObjects.KeyOf(ring, passphrase))) { Missing = [.. index.MissingObjects] };
-        var sender = new RunSender(node, _server!, view, start, new(node, chain, next, head, new(view)), objects);
+        var objects = new ObjectSender(node, chain, next, ring, new(() => index.ObjectsKey ?? BackupObjects.KeyOf(ring, passphrase)))
+        {
+            Missing = [.. index.MissingObjects],
+        };
+        var sender = new RunSender(node, _server!, view, start, new(node, chain, next, head, new(view, head.Passed)), objects);
         // A node that was copied lately has no old logs either, so only a real outage counts.
         if (!await sender.SeekAsync(cancel) && needsLogs && runs.Exists(run => run.Head?.Node == node.Name))
         {

@@ -157,10 +157,11 @@ internal sealed class LogTailing(NodeSettings node, GtidSet done, RunClock clock
         if (whole.Rows.Count == 0)
             return;
         var (ids, now) = (whole.Rows.Max(row => Uuid7.TimeOf(row.Id)), clock.Look());
-        var isBeforeJump = 
+        var isBeforeJump =
             ClockSpan.OfNewRow(clock.Spans.SkipLast(1), ids, new(batch.Since, clock.Steady)) is { } span
             && ids - span.Shift >= batch.Since - Slack; // after a small jump back, ids stand still
-        var time = isBeforeJump ? ids : TimeOf(ids, whole.Logged, _looked + clock.Spans[^1].Shift, now);
+        var isLate = clock.HasPassed(ids) && ClockSpan.OfNewRow([clock.Spans[^1]], whole.Logged, new(batch.Since, clock.Steady)) is null;
+        var time = isBeforeJump || isLate ? ids : TimeOf(ids, whole.Logged, _looked + clock.Spans[^1].Shift, now);
         batch.Rows.AddRange(whole.Rows.Select(row => row with { Time = time }));
         batch.Bytes += whole.Bytes;
         batch.Last[whole.Origin] = Math.Max(whole.Number, batch.Last.GetValueOrDefault(whole.Origin));

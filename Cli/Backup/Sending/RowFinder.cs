@@ -91,7 +91,7 @@ internal sealed class RowFinder(LogTailing log, SentIds sent, RunWriter writer, 
             )
             .ToList();
         var now = writer.Clock.Look();
-        var rows = page.ConvertAll(values => PieceRow.Found(table.Name, values, now));
+        var rows = page.ConvertAll(values => PieceRow.Found(table.Name, values, FoundAt(Uuid7.TimeOf(Uuid7.FromBytes(values[0]!)))));
         writer.Add(rows, position, since: null);
         foreach (var row in rows)
         {
@@ -102,6 +102,8 @@ internal sealed class RowFinder(LogTailing log, SentIds sent, RunWriter writer, 
                 Contents.Add(content.Id);
         }
         return page.Count == PageRows && KeyPrefix.Key(page[^1][0]!) is var end && end < last ? end + 1 : null;
+
+        DateTimeOffset FoundAt(DateTimeOffset ofId) => writer.Clock.HasPassed(ofId) ? ofId : now;
     }
 
     private static BucketContent? ContentOf(PieceRow row) => row.Table == CoreTables.ContentPlace.Name ? ObjectSender.ContentOf(row) : null;

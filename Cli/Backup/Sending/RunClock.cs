@@ -1,7 +1,8 @@
 namespace Connect.Cli.Backup;
 
 /// <summary>Finds the jumps of the ring's clock during one run, by comparing it with the monotonic clock.</summary>
-internal sealed class RunClock(TimeProvider ring)
+/// <param name="passed">As in <see cref="RunHead.Passed"/>.</param>
+internal sealed class RunClock(TimeProvider ring, IReadOnlyList<ClockSpan> passed)
 {
     /// <summary>Each piece repeats the spans. Of a clock that keeps jumping, the first and the latest ones stay.</summary>
     private const int MaxSpans = 32;
@@ -31,6 +32,10 @@ internal sealed class RunClock(TimeProvider ring)
         _lookedAt = at;
         return now;
     }
+
+    /// <summary>Whether a time in the future is one from before the clock was set back.</summary>
+    public bool HasPassed(DateTimeOffset time) =>
+        time > Spans[^1].Until && ClockSpan.Lasting(Spans).Concat(passed).Any(span => span.Contains(time));
 
     /// <summary>The highest time that the clock had shown by a steady time.</summary>
     public DateTimeOffset PeakAt(DateTimeOffset steady) =>

@@ -99,7 +99,8 @@ internal sealed class S3Store : IBackupStore
         }
     }
 
-    public Task<byte[]> ReadAsync(string name, long from, int bytes, CancellationToken cancel) => ObjectOf(name).ReadAsync(from, bytes, cancel);
+    public Task<byte[]> ReadAsync(string name, long from, int bytes, CancellationToken cancel) =>
+        ObjectOf(name).ReadAsync(from, bytes, cancel);
 
     public string NewTemporaryFile() => _local.NewTemporaryFile();
 

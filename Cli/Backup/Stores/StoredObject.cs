@@ -100,7 +100,12 @@ internal sealed class StoredObject(S3Calls calls, string bucket, string key)
 
         async Task<byte[]> GetAsync(AmazonS3Client s3, CancellationTokenSource limit)
         {
-            var request = new GetObjectRequest { BucketName = bucket, Key = key, ByteRange = new(from, from + bytes - 1) };
+            var request = new GetObjectRequest
+            {
+                BucketName = bucket,
+                Key = key,
+                ByteRange = new(from, from + bytes - 1),
+            };
             using var response = await s3.GetObjectAsync(request, limit.Token);
             var (body, part) = (response.ResponseStream, new byte[bytes]);
             // A server may ignore the range.

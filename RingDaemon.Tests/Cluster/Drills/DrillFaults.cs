@@ -59,10 +59,7 @@ internal sealed class DrillFaults
 
     /// <summary>Whether a post without a second copy was on a node that then had less time than the limit to send it.</summary>
     public bool Excuses(DrillPost post, DateTimeOffset lost) =>
-        post.Status == 202
-        && post.Node == _victim
-        && post.Answered + _limit > _killedAt
-        && (_startedAt ?? lost) + _limit > lost;
+        post.Status == 202 && post.Node == _victim && post.Answered + _limit > _killedAt && (_startedAt ?? lost) + _limit > lost;
 
     /// <summary>Mostly the first node, because it sends.</summary>
     private string Victim() => _random.Coin() ? _random.Nodes[0] : _random.Node();

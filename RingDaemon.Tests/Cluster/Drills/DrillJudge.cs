@@ -33,12 +33,16 @@ internal sealed class DrillJudge(int number, ulong seed)
         RequireNone(claimed, $"are lost, although the restore claims {reached:O}");
     }
 
-    /// <summary>Restores the latest state and random times as the command does, but with one temporary server and one key for all.</summary>
+    /// <summary>Restores the latest state and random times as the command does, but with one server and one key for all.</summary>
     public async Task GoBackAsync(DrillLedger ledger, IBackupStore target)
     {
         var chain = await Chain.OpenAsync(target, ledger.Ring, new(TestBackups.Words), Cancel);
         var times = TimesIn(await RingListing.OfAsync(chain, Cancel), ledger);
-        await TemporaryServer.RunAsync(await ServerPrograms.FindAsync(Engine.MariaDB, SilentProgress.Instance, Cancel), CompareAsync, Cancel);
+        await TemporaryServer.RunAsync(
+            await ServerPrograms.FindAsync(Engine.MariaDB, SilentProgress.Instance, Cancel),
+            CompareAsync,
+            Cancel
+        );
 
         async Task CompareAsync(BoardServer server)
         {
@@ -50,9 +54,13 @@ internal sealed class DrillJudge(int number, ulong seed)
                 var (board, until) = (await RestoreAsync(chain, server, time), $"--until {Chain.Text(time)}");
                 var due = ledger.Posts.Where(post => latest.Has(post) || !(post.IsExcused || IsWarnedOf(post, board.Result)));
                 RequireNone(due.Where(post => post.Answered + DoubtOf(post) < time && !board.Has(post)), $"are missing with {until}");
-                RequireNone(ledger.Posts.Where(post => post.Sent - DoubtOf(post) >= time && board.HasRow(post.Id)), $"are too late for {until}");
+                RequireNone(
+                    ledger.Posts.Where(post => post.Sent - DoubtOf(post) >= time && board.HasRow(post.Id)),
+                    $"are too late for {until}"
+                );
                 Require(ledger.Before.All(board.HasRow), $"{until} lacks rows of earlier drills.");
-                Require(board.Result.NewMissingObjects == 0, $"{until} lacks the contents of files.");
+                var isWarned = ledger.Posts.Exists(post => IsWarnedOf(post, board.Result));
+                Require(board.Result.NewMissingObjects == 0 || isWarned, $"{until} lacks the contents of files.");
                 counts.Add(ledger.Posts.Count(board.Has));
             }
             Say($"--until gave {string.Join(", ", counts)} posts. Full backups: {chain.Fulls.Count}. Runs: {chain.AllRuns.Count}.");

@@ -13,7 +13,15 @@ internal sealed record DrillLedger(string Ring, int Limit, DateTimeOffset LostAt
 }
 
 /// <summary>A post that was answered with 201 or 202.</summary>
-internal sealed record DrillPost(Guid Id, string Body, string Node, int Status, DateTimeOffset Sent, DateTimeOffset Answered, DrillFile? File)
+internal sealed record DrillPost(
+    Guid Id,
+    string Body,
+    string Node,
+    int Status,
+    DateTimeOffset Sent,
+    DateTimeOffset Answered,
+    DrillFile? File
+)
 {
     /// <inheritdoc cref="DrillFaults.Excuses"/>
     public bool IsExcused { get; init; }

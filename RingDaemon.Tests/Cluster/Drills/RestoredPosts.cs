@@ -32,7 +32,8 @@ internal sealed class RestoredPosts(DateTimeOffset time, ChainResult result)
     public bool HasRow(Guid id) => _bodies.ContainsKey(id) || _contentsOfFiles.ContainsKey(id);
 
     /// <summary>With its text and the whole content of its file.</summary>
-    public bool Has(DrillPost post) => _bodies.GetValueOrDefault(post.Id) == post.Body && (post.File is null || TextOf(post.File) == post.File.Text);
+    public bool Has(DrillPost post) =>
+        _bodies.GetValueOrDefault(post.Id) == post.Body && (post.File is null || TextOf(post.File) == post.File.Text);
 
     private string? TextOf(DrillFile file) =>
         _parts.TryGetValue(_contentsOfFiles.GetValueOrDefault(file.Id), out var parts)
