@@ -142,6 +142,14 @@ public sealed class WrongClockPostTests
         Assert.Equal([future, topic], await NewestAsync(later));
         Assert.Equal([topic], await NewestAsync(future));
 
+        var accounts = one.Node.Service<AccountReader>();
+        await JsonAsync(wrong.PostAsJsonAsync("/api/v1/tokens", wanted with { account = "Bob" }), 201);
+        await DatedAsync((await accounts.NewestAsync(9, default)).Single(account => account.Name == "Bob").Id);
+        await JsonAsync(admin.PostAsJsonAsync("/api/v1/tokens", wanted with { account = "Cyd" }), 201);
+        var people = await accounts.NewestAsync(2, default);
+        Assert.Equal(["Cyd", "Bob"], people.Select(account => account.Name));
+        Assert.True(people[1].CreatedAt <= people[0].CreatedAt);
+
         async Task<Guid> DatedAsync(Guid row)
         {
             var dates = one.Node.Service<RowDates>();

@@ -31,6 +31,9 @@ public sealed class BackupPageTests
         await owner.GoAsync("/admin/backups");
         AssertRefused(await owner.SendAsync("#folder", ("Folder", "backups")), "full path");
         AssertRefused(await owner.SendAsync("#folder", ("Folder", server.Folder), ("SkipTest", "true")), "must be an empty folder");
+        node.Daemon.Meet(("n2", $"{node.Url}")); // like an older daemon, the board does not know the route
+        AssertRefused(await owner.SendAsync("#folder", ("Folder", folder)), "On n2, the target was not tested");
+        node.Daemon.Meet();
         var passphrase = Text(await owner.SendAsync("#folder", ("Folder", $" {folder}/ ")), "#secret code");
         Assert.Equal((folder, passphrase), (Stored(node).Target, Stored(node).Passphrase));
         Assert.Empty(Directory.GetFileSystemEntries(folder));
@@ -95,7 +98,7 @@ public sealed class BackupPageTests
         (string, string)[] fields = [("Bucket", $"{bucket.Name}/board/"), ("Endpoint", bucket.Endpoint), ("AccessKey", bucket.AccessKey)];
         Assert.Contains("refuses this bucket", Text(await owner.SendAsync("#bucket", [.. fields, ("SecretKey", "wrong")]), "#refusal"));
         var sheet = await owner.SendAsync("#bucket", ("SecretKey", bucket.SecretKey));
-        Assert.StartsWith($"connect restore s3://{bucket.Name}/board --ring ", Text(sheet, "#command code"));
+        Assert.Matches($@"^connect restore s3://{bucket.Name}/board \\\s+--ring ", Text(sheet, "#command code"));
         Assert.DoesNotContain(bucket.SecretKey, sheet.DocumentElement.OuterHtml);
         Assert.Empty(await bucket.KeysAsync());
 

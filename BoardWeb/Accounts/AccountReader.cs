@@ -20,7 +20,7 @@ namespace Connect.BoardWeb.Accounts;
 /// <param name="State">Role, ban and other decisions.</param>
 public sealed record AccountView(Guid Id, string Name, string? PasswordHash, SubjectState State)
 {
-    public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);
+    public DateTimeOffset CreatedAt { get; init; } = Uuid7.TimeOf(Id);
 
     /// <summary>The author of imported emails. Its id has no time.</summary>
     public bool IsFromMails => NamedId.HasNoTime(Id);
@@ -90,6 +90,7 @@ public sealed class AccountReader(
     DecisionReader decisions,
     MergedAccounts merged,
     ChangeFeed feed,
+    RowDates dates,
     TimeProvider time
 )
 {
@@ -201,7 +202,13 @@ public sealed class AccountReader(
         database.ReadAsync<IReadOnlyList<AccountView>>(
             c =>
                 [
-                    .. Views(c, c.Query($"{Select} WHERE {IsListed} ORDER BY a.id DESC LIMIT {limit}", new { Oldest }))
+                    .. Views(
+                            c,
+                            c.Query(
+                                $"{Select} WHERE {IsListed} ORDER BY {dates.Sql("a.id")} DESC LIMIT {limit}",
+                                new { Oldest, horizon = Uuid7.ToBytes(dates.Horizon) }
+                            )
+                        )
                         .Where(a => a is { IsFromMails: false, MergedInto: null }),
                 ],
             cancel
@@ -362,6 +369,7 @@ public sealed class AccountReader(
             .. rows.Select(r => new AccountView(r.Id, r.Name, r.Hash, states.GetValueOrDefault(r.Id, SubjectState.Empty))
             {
                 EndedSessions = r.Ended is null ? [] : JsonSerializer.Deserialize<long[]>(r.Ended)!,
+                CreatedAt = Uuid7.TimeOf(dates.Of(r.Id)),
                 FirstName = r.First,
                 MergedInto = merged.Into(r.Id),
                 NameKey = r.NameKey,

@@ -73,7 +73,7 @@ internal static class MachineWipe
         string[] temporary =
         [
             .. from folder in new[] { "/tmp", "/var/tmp", Path.GetTempPath() }.Where(Directory.Exists)
-            from pattern in (string[])["connect-verify-*", "connect-replay-*", "systemd-private-*-connect-*.service-*"]
+            from pattern in (string[])["connect-verify-*", "connect-replay-*", "connect-chain-*", "systemd-private-*-connect-*.service-*"]
             from found in Directory.GetDirectories(folder, pattern)
             select found,
         ];

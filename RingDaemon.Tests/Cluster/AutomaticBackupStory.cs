@@ -29,7 +29,7 @@ public sealed class AutomaticBackupStory(MariaDbRing ring, Chromium chromium) : 
         if (await page.Locator("#code-folder").CountAsync() > 0) // other stories add people
             await page.FillAsync("#code-folder", code.Code);
         await page.ClickAsync("#folder button");
-        var command = await page.InnerTextAsync("#command code");
+        var command = (await page.InnerTextAsync("#command code")).Replace("\\\n  ", "", StringComparison.Ordinal);
         try
         {
             SecretFile.Write(folder.At("restore.env"), await page.InnerTextAsync("#variables code"));

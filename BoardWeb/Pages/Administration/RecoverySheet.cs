@@ -19,5 +19,6 @@ public sealed record RecoverySheet(BackupSettings Backup, Guid Ring, bool Replac
                 .Select(variable => $"{variable.Key}={(variable.Key == "AWS_SECRET_ACCESS_KEY" ? "" : variable.Value)}")
         );
 
-    public string Command => $"connect restore {RingCommands.Quoted(Backup.Target)} --ring {$"{Ring:N}"[^8..]} --env-file {FileName}";
+    /// <summary>It has two lines, because a browser would break one at the hyphen of an option.</summary>
+    public string Command => $"connect restore {RingCommands.Quoted(Backup.Target)} \\\n  --ring {$"{Ring:N}"[^8..]} --env-file {FileName}";
 }
