@@ -170,12 +170,12 @@ public sealed class DnsCommands(
     private IEnumerable<string> NotesOn(DnsPlan plan)
     {
         var current = plan.Settings;
+        if (!current.IsPublic)
+            yield return "These addresses are private. For visitors from the internet, name the public ones with --address NODE=ADDRESS.";
         if (AliasOf(current) is { } alias)
             yield return $"Also make {alias} a CNAME of {current.Name}. A bare domain or a name with mail needs an ALIAS record instead.";
         yield return $"The delegation hides all other records at and below {current.Name}, like those for mail of a bare domain. "
             + OtherName;
-        if (!current.IsPublic)
-            yield return "These addresses are private. For visitors from the internet, name the public ones with --address NODE=ADDRESS.";
         if (plan.Members.Select(member => member.AddressesWith(current).Any(ip => ip.Contains(':'))).Distinct().Count() > 1)
             yield return "Only some nodes have IPv6. A machine without it cannot check such addresses, and answers without them.";
         foreach (var away in membership.Current.Members.Where(member => member.Liveness is Liveness.Suspect or Liveness.Unreachable))
