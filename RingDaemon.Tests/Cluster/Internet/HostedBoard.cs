@@ -17,6 +17,9 @@ internal sealed class HostedBoard : IAsyncDisposable
     /// <summary>By address.</summary>
     public OrderedDictionary<string, ForegroundNode> Machines { get; } = [];
 
+    /// <summary>Whether each machine has a zone of its own, as at different providers.</summary>
+    public bool HasZones { get; init; }
+
     public string Token { get; private set; } = "";
 
     public string Topic { get; private set; } = "";
@@ -71,7 +74,8 @@ internal sealed class HostedBoard : IAsyncDisposable
         node.Variables["LEGO_CA_CERTIFICATES"] = Internet.Issuer.CertificateFile;
         string[] ring = ["--address", host.Address, "--peers", peers, "--secret-file", _owner.Folder.At("secret")];
         string[] founder = ["--founder", host.Address, "--email", "ann@example.org", "--acme-server", TestInternet.AcmeServer];
-        node.Start([.. ring, "--public-url", Url, "--http-port", "80", .. Machines.Count == 1 ? founder : []]);
+        string[] zone = HasZones ? ["--zone", $"provider-{host.Address.Split('.')[2]}"] : [];
+        node.Start([.. ring, .. zone, "--public-url", Url, "--http-port", "80", .. Machines.Count == 1 ? founder : []]);
         return host.Address;
     }
 

@@ -6,8 +6,9 @@ namespace Connect.RingDaemon.Tests.Cluster;
 [Trait("Run", "all"), Trait("Needs", "idle machine")]
 public sealed class ProviderChangeStory(ITestOutputHelper output) : IAsyncDisposable
 {
-    private readonly HostedBoard _board = new();
+    private readonly HostedBoard _board = new() { HasZones = true };
     private readonly ConcurrentQueue<string> _posts = new();
+    private readonly ConcurrentQueue<string> _failures = new();
 
     [Fact]
     public async Task All_three_machines_are_replaced_under_posts_without_a_failed_request()
@@ -19,12 +20,19 @@ public sealed class ProviderChangeStory(ITestOutputHelper output) : IAsyncDispos
         await Task.WhenAll(
             move,
             PostAsync("curl", move, body => _board.CallAsync(_board.Posts, new { body })),
-            PostAsync("Chromium", move, async body => Assert.Matches("^20[12] ", await browser.RunAsync(ScriptFor(body))))
+            PostAsync("Chromium", move, body => SendAsync(browser, body))
         );
+        Assert.True(_failures.IsEmpty, string.Join('\n', _failures));
         await _board.HasRepliesAsync(_posts);
     }
 
     public ValueTask DisposeAsync() => _board.DisposeAsync();
+
+    private async Task SendAsync(HostBrowser browser, string body)
+    {
+        var answer = await browser.RunAsync(ScriptFor(body));
+        Assert.True(answer.Split(' ')[0] is "201" or "202", answer);
+    }
 
     private string ScriptFor(string body) =>
         $$"""
@@ -33,7 +41,7 @@ public sealed class ProviderChangeStory(ITestOutputHelper output) : IAsyncDispos
             return `${answer.status} ${await answer.text()}`;
             """;
 
-    /// <param name="used">The browser's machine. It leaves first, with the whole wait. The others wait only for resolvers.</param>
+    /// <param name="used">The browser's machine. It leaves first.</param>
     private async Task MoveAsync(string used)
     {
         foreach (var (address, old) in _board.Machines.OrderBy(machine => machine.Key != used).ToList())
@@ -42,8 +50,9 @@ public sealed class ProviderChangeStory(ITestOutputHelper output) : IAsyncDispos
             await _board.WholeAsync();
             await _board.DelegateAsync(without: address);
             output.WriteLine($"{DateTime.UtcNow:T} {address} leaves");
-            await HostedBoard.CommandAsync(old, address == used ? ["leave"] : ["leave", "--wait", "30"]);
+            await HostedBoard.CommandAsync(old, "leave");
             Assert.True(await old.StopAsync() == 0, old.Output);
+            await HostedBoard.CommandAsync(old, "wipe", "--yes");
             await _board.Internet.SilenceAsync(address);
             _board.Machines.Remove(address);
             await old.DisposeAsync();
@@ -61,7 +70,11 @@ public sealed class ProviderChangeStory(ITestOutputHelper output) : IAsyncDispos
         {
             var body = $"{sender} {times.Count}";
             var started = TimeProvider.System.GetTimestamp();
-            await post(body);
+            if (await Record.ExceptionAsync(() => post(body)) is { } failure)
+            {
+                _failures.Enqueue($"{body}: {failure.Message}");
+                output.WriteLine($"{DateTime.UtcNow:T} {body} failed: {failure.Message}");
+            }
             times.Add(TimeProvider.System.GetElapsedTime(started));
             _posts.Enqueue(body);
             await Task.Delay(TestInternet.Pause, TestContext.Current.CancellationToken);
