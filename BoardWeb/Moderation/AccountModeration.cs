@@ -22,6 +22,9 @@ public sealed class AccountModeration(DecisionWriter decisions, SignUpRules sign
             return invalid;
         if (!user.May(Right.GiveRole, account))
             return Refusal.Forbidden(T["RoleNotAllowed"]);
+        // No refusal, because earlier releases accept the call. Its answer says that nothing was decided.
+        if (account.IsClosed && Standings.RoleHas(role, Right.Ban))
+            return await decisions.SaveAsync(user, reason, []);
         var isDemotion = account.Role == Roles.Administrator && role != account.Role;
         if (isDemotion && await decisions.LocksOutAsync(user, account.Id, CancellationToken.None))
             return Refusal.Forbidden(T["BanLocksOut"]);

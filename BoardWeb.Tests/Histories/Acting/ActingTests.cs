@@ -113,6 +113,98 @@ public sealed class ActingTests(MariaDbStage mariaDb, MySqlStage mysql, ActingTe
         Assert.Contains(board.State.Rows.Of("blocked_identity"), row => board.State.NameOf(row["person_id"]) == "Bart");
     }
 
+    [Theory]
+    [InlineData("PUT /api/v1/accounts/$Spike/role role=moderator")]
+    [InlineData("DELETE /api/v1/accounts/$Spike/removal")]
+    public async Task A_closed_account_has_no_higher_role_and_no_more_readers_after_a_rewind(string call)
+    {
+        var (board, player) = await BeginAsync("Ada POST /api/v1/accounts/$Spike/close name=Spike&posts=anonymous");
+        var (start, since) = (board.State, board.MarkTime());
+        await player.PlayAsync(Attempt.Parse($"Ada,chooses {call}"));
+
+        await player.RewindAsync(start.Rows.With("account", "name", "Ada").Single()["id"], since, start);
+
+        Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
+    }
+
+    [Fact]
+    public async Task A_closed_account_gets_no_role_of_staff_and_the_answer_says_so()
+    {
+        var (_, player) = await BeginAsync("");
+
+        var step = await player.TryAsync(Attempt.Parse("Ada PUT /api/v1/accounts/$Cora/role role=administrator")[0]);
+
+        Assert.Equal((200, "[]"), (step!.Answer.Status, step.Answer["decided"]));
+        Assert.Empty(step.Rows);
+    }
+
+    [Fact]
+    public async Task A_rewind_asks_before_the_removed_posts_of_a_closed_account_return()
+    {
+        var (board, player) = await BeginAsync("");
+        var since = board.MarkTime();
+        await player.PlayAsync(
+            Attempt.Parse(
+                "Max PUT /api/v1/accounts/$Ben/removal reason=spam\nAda POST /api/v1/accounts/$Ben/close name=Ben&posts=anonymous"
+            )
+        );
+
+        foreach (var agrees in new[] { false, true })
+        {
+            player.Agreement = agrees ? 100 : 0;
+            await player.RewindAsync(IdOf("Max"), since, null);
+            Assert.Equal(!agrees, board.State.Has(IdOf("Ben"), "all-removed"));
+        }
+
+        Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
+
+        string IdOf(string name) => board.State.Rows.With("account", "name", name).Single()["id"];
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Showing_a_topic_is_no_consent_for_a_removed_reply_in_it()
+    {
+        var (board, player) = await BeginAsync(
+            """
+            Ann POST /api/v1/channels/club/topics title=$word&body=$word
+            Ben POST /api/v1/topics/$topic/posts body=$word
+            Max PUT /api/v1/accounts/$Ben/removal reason=spam
+            Max PATCH /api/v1/topics/$topic channel=general&hidden=true
+            Max PATCH /api/v1/topics/$topic hidden=false
+            """
+        );
+        board.Distort = request => request with { Agrees = true };
+
+        await player.PlayAsync(Attempt.Parse("Max POST /u/$Ben/removal?handler=restore"));
+
+        Assert.Contains("nobody has agreed that a guest reads", Assert.Single(player.Judge.Findings), StringComparison.Ordinal);
+    }
+
+    /// <summary>Histories seldom have these steps.</summary>
+    [Theory, Trait("Run", "all")]
+    [InlineData("Ada PUT /api/v1/accounts/$Spike/merge into=Ben")]
+    [InlineData("Ada POST /admin/members?person=$Adam&handler=address")]
+    [InlineData("Ben POST /api/v1/channels/general/topics title=$word&body=$word\nAda POST /u/$Ben?handler=address")]
+    [InlineData(
+        """
+            Ben POST /api/v1/channels/general/topics title=$word&body=$word
+            Max PUT /api/v1/accounts/$Ben/removal reason=spam
+            Max PATCH /api/v1/topics/$topic hidden=true
+            Max PATCH /api/v1/topics/$topic title=$word
+            Max POST /t/$topic/settings part=row&hidden=false
+            Max POST /u/$Ben/removal?handler=restore
+            """
+    )]
+    public async Task Merged_removals_logged_addresses_new_counts_and_consent_during_a_removal_are_no_findings(string script)
+    {
+        var (_, player) = await BeginAsync("");
+        player.Judge.AsksTwin = true;
+
+        await player.PlayAsync(Attempt.Parse(script));
+
+        Assert.True(player.Judge.Findings.Count == 0, Report(1, player.Judge));
+    }
+
     [Fact]
     public async Task A_change_without_the_right_is_found()
     {

@@ -35,7 +35,8 @@ internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncD
         string Shown(string text) => at < 4 ? $"{text[..3]} {Answer.ErrorIn(text)}" : Answer.Around(text, at);
 
         string Comparable(Answer answer) =>
-            Fresh().Replace(answer.Comparable, id => known.Contains(id.Value.Replace("-", "")) ? id.Value : "…");
+            Fresh()
+                .Replace(WithoutLoggedAddresses(step, answer.Comparable), id => known.Contains(id.Value.Replace("-", "")) ? id.Value : "…");
     }
 
     /// <summary>Call it before the first board gets the request.</summary>
@@ -45,12 +46,16 @@ internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncD
             await FillAsync(first.State, request.Sender.Account);
         _board!.Node.Service<Node.Database.Uuid7>().Observe(first.Board.Node.Service<Node.Database.Uuid7>().Next());
         await Task.WhenAll(first.Board.CountHeldGrantsAsync(), _board.CountHeldGrantsAsync());
+        // Pages count posts in the search index, and leave out the numbers of the menu unless the feed has just made a step.
+        await Task.WhenAll(first.Board.IndexAsync(), _board.IndexAsync());
+        await _board.CatchUpAsync();
         var answer = await first.SendAsync(_board, request);
         foreach (var row in await replica.TakeAsync())
         {
             _rows[row.Contents] = row;
             _filledFor = null;
         }
+        await first.Board.CatchUpAsync();
         return answer;
     }
 
@@ -73,6 +78,13 @@ internal sealed partial class Twin(ActingBoard first, Replica replica) : IAsyncD
         request.Path == "/api/v1/import"
         && new Actor(state, request.Sender.Row).Administers
         && state.IsConversation(state.TopicOf(request.Subject));
+
+    /// <summary>An administrator gets the whole address of an account if the same request puts that into the log.</summary>
+    private static string WithoutLoggedAddresses(Step step, string text) =>
+        step
+            .Before.Rows.Of("mail_address")
+            .Where(row => step.Actor.Administers && row["address"] != "" && step.Decision("address-shown", row["account_id"]) is not null)
+            .Aggregate(text, (rest, row) => rest.Replace(row["address"], VisibleRows.Masked(row)["address"], StringComparison.Ordinal));
 
     /// <summary>A refusal names a listed word.</summary>
     private static bool IsNoSecret(Row row) => row["property"] == "word";

@@ -115,7 +115,7 @@ internal sealed partial class VisibleRows
         columns.Where(column => row[column] != "").Aggregate(row, (result, column) => result.With(column, $"other{row["id"][^8..]}"));
 
     /// <summary>Without a request that is logged, administrators get only the first letter and the domain of an address.</summary>
-    private static Row Masked(Row row) =>
+    public static Row Masked(Row row) =>
         row["address"].Split('@') is [{ Length: > 2 } name, var domain] ? row.With("address", $"{name[0]}masked@{domain}") : row;
 
     private static Row Anonymous(Row row, string column) => row.With(column, Convert.FromHexString(row[column][..^8] + "00000000"));

@@ -66,8 +66,9 @@ internal sealed class AccountUndoing(AccountReader accounts, DecisionWriter deci
         // A removal must follow its ban.
         foreach (var undo in all.OrderBy(undo => undo.Property == Removal.Property))
         {
+            var unblocks = account.IsClosed && undo.Property == DecisionProperty.Banned;
             if (undo.Question is { } question)
-                work.AddsRights(account.IsClosed ? T["Rewind.Ask.Unblock"] : question.ToText(account.Name));
+                work.AddsRights(unblocks ? T["Rewind.Ask.Unblock"] : question.ToText(account.Name));
             work.Plan.Changes.Add(undo.ToChange());
         }
         return Task.CompletedTask;

@@ -87,12 +87,12 @@ public sealed class Rewinding(
             .Where(account => account.IsClosed)
             .Select(account => account.Id)
             .ToHashSet();
-        // The ban of a closed account still blocks its names and addresses.
+        // The ban of a closed account still blocks its names and addresses, and its removal still hides its posts.
         var open = entries.FindAll(entry =>
             entry.Property == Logged
             || (
                 (entry.Subject != person || entry.ById != person)
-                && (entry.Property == DecisionProperty.Banned || !closed.Contains(entry.Subject))
+                && (entry.Property is DecisionProperty.Banned or Removal.Property || !closed.Contains(entry.Subject))
             )
         );
         var through = await acts.ThroughAsync(person, from, to, cancel);

@@ -24,6 +24,9 @@ internal sealed class BoardState(IReadOnlyList<Row> written)
 
     public ILookup<string, PlacedWord> Words => field ??= new PlacedWords(this).All().ToLookup(placed => placed.Word);
 
+    /// <summary>As if all removals were undone.</summary>
+    public List<PlacedWord> UnremovedWords => field ??= [.. new PlacedWords(this, withRemovals: false).All()];
+
     /// <summary>All who could read: kinds of people, and each account as if it were a member.</summary>
     public List<Reader> Readers =>
         field ??= [

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Connect.BoardWeb.Tests.Histories.Model;
 
 namespace Connect.BoardWeb.Tests.Histories.Acting.Rules;
 
@@ -22,8 +23,8 @@ internal sealed record NewReaders
                 past = new(past?.Shown ?? [], With(past?.Places ?? [], placed.Place));
             else if (FaultOf(step, placed, past) is { } fault)
                 faults.Add($"{fault}: {placed.Word} in {placed.Row}");
-            var agreed = IsRestoredWithConsent(step, placed) ? placed.Place : placed.Shown;
-            _past = _past.SetItem(placed.Word, new(With(past.Shown, agreed), With(past.Places, agreed)));
+            var agreed = IsRestoredWithConsent(step, placed) ? WithoutRemovals(step.After, placed) : placed.Shown;
+            _past = _past.SetItem(placed.Word, new(With(past.Shown, placed.Shown, agreed), With(past.Places, placed.Shown, agreed)));
         }
         return faults;
     }
@@ -34,13 +35,26 @@ internal sealed record NewReaders
         || request.Is("chooses")
         || (request.IsApi && (request.Method == "PATCH" || request.Path.EndsWith("/restore", StringComparison.Ordinal)));
 
-    /// <summary>That consent holds also if a removal still keeps the post from the readers of its topic.</summary>
+    /// <summary>That consent holds also if a removal still keeps the post, file or topic from its readers.</summary>
     private static bool IsRestoredWithConsent(Step step, PlacedWord placed) =>
         step.Actor.IsStaff
         && HasConsent(step.Request)
-        && step.Rows.Exists(row => row["kind"] == "restore" && row["post_id"] == placed.Row["id"])
-        && !step.After.Has(placed.Row["id"], "waits")
-        && !step.After.IsHidden(placed.Row["topic_id"]);
+        && step.Rows.Exists(row => RestoredBy(row) is { } id && (id == placed.Row["id"] || IsRemovedWith(step.After, id, placed.Row)));
+
+    /// <summary>The row is in this topic, and only the removal of the topic's author hides it.</summary>
+    private static bool IsRemovedWith(BoardState state, string id, Row row) =>
+        state.TopicOf(row) == id
+        && state.Rows.Find("topic", id) is { } topic
+        && state.Rows.IsRemoved(topic)
+        && (!state.Rows.IsRemoved(row) || row["author_id"] == topic["author_id"]);
+
+    private static string? RestoredBy(Row row) =>
+        row["kind"] == "restore" ? row["post_id"]
+        : (row["property"], row["value"]) is ("hidden", "") && !StoredRows.IsDerived(row) ? row["subject_id"]
+        : null;
+
+    private static Audience WithoutRemovals(BoardState state, PlacedWord placed) =>
+        state.UnremovedWords.First(same => (same.Word, same.Row, same.Place.Key) == (placed.Word, placed.Row, placed.Place.Key)).Shown;
 
     /// <summary>The actor has put it there, as a word or as the address of their own file.</summary>
     private static bool IsTyped(Step step, PlacedWord placed) =>
@@ -88,8 +102,7 @@ internal sealed record NewReaders
             ? null
             : among.FirstOrDefault(reader => now.Includes(reader) && !Array.Exists(earlier, audience => audience.Includes(reader)));
 
-    private static Audience[] With(Audience[] known, Audience further) =>
-        Array.Exists(known, audience => audience.Key == further.Key) ? known : [.. known, further];
+    private static Audience[] With(Audience[] known, params Audience[] further) => [.. known.UnionBy(further, audience => audience.Key)];
 
     /// <param name="Places">Also those for which it was written while they were hidden.</param>
     private sealed record Past(Audience[] Shown, Audience[] Places);

@@ -13,7 +13,7 @@ internal sealed record PlacedWord(string Word, Row Row, Audience Place, Audience
 }
 
 /// <summary>Finds the present words of a board. Earlier versions have no place.</summary>
-internal sealed class PlacedWords(BoardState state)
+internal sealed class PlacedWords(BoardState state, bool withRemovals = true)
 {
     private StoredRows Rows => state.Rows;
 
@@ -33,7 +33,8 @@ internal sealed class PlacedWords(BoardState state)
 
     private bool Waits(Row row) => Rows.Decided(row["id"], "waits").StartsWith("wait:", StringComparison.Ordinal);
 
-    private Audience Unless(bool isGone, Row row, Audience shown) => isGone || Rows.IsRemoved(row) ? shown.Within(Audience.Staff) : shown;
+    private Audience Unless(bool isGone, Row row, Audience shown) =>
+        isGone || (withRemovals && Rows.IsRemoved(row)) ? shown.Within(Audience.Staff) : shown;
 
     private Audience AfterReview(Row row, Audience shown) => Unless(state.Has(row["id"], "waits") && !Waits(row), row, shown);
 

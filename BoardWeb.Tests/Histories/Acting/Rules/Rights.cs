@@ -26,7 +26,7 @@ internal sealed partial class Rights(Step step)
     {
         if (step.Request.Is("order") && step.IsAccepted && !Me.Administers)
             yield return "only administrators may give this order";
-        foreach (var row in step.Rows.Where(row => !IsCopy(row) && !IsImported(row)))
+        foreach (var row in step.Rows.Where(row => !IsCopy(row) && !IsImported(row) && !ExtendsRemoval(row)))
         {
             if (!Allows(row))
                 yield return $"the actor may not write {row}";
@@ -93,6 +93,24 @@ internal sealed partial class Rights(Step step)
 
     /// <summary>An import writes in any name and place, except in the conversations of the board (docs/archive.md).</summary>
     private bool IsImported(Row row) => IsImport && row["node"] == "0" && !State.IsConversation(State.TopicOf(row));
+
+    /// <summary>After a merge, the board itself repeats a removal and its ban for the other accounts, except for staff
+    /// (docs/accounts.md).</summary>
+    private bool ExtendsRemoval(Row row)
+    {
+        if (row.Table == "act")
+            return row["account_id"] == ""
+                && step.Rows.Exists(other => other["id"] == row["row_id"] && other != row && ExtendsRemoval(other));
+        if (row["property"] is not ("banned" or "all-removed") || step.Decision("account-merged")?["value"] is not { } remaining)
+            return false;
+        var merged = State.Accounts.FindAll(account => step.After.OwnerOf(account) == remaining);
+        return merged.Contains(row["subject_id"])
+            && !State.HasStaffRole(row["subject_id"])
+            && merged
+                .Where(account => State.Has(account, "all-removed") && State.Has(account, "banned"))
+                .Select(account => Rows.Decisions(account, row["property"]).Last())
+                .Any(first => first["value"] == row["value"] && first["author_id"] == row["author_id"]);
+    }
 
     /// <summary>It repeats what a moved post had in its old place.</summary>
     private bool IsCopy(Row row)
