@@ -2,6 +2,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Features.Documents;
 using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Pages;
 using Microsoft.AspNetCore.Mvc;
 
@@ -80,7 +81,7 @@ public sealed class RideModel(
     {
         if (!await LoadAsync(slug, ride, cancel))
             return NotFound();
-        var result = await messages.SendAsync(User, Channel, ride, Body, KeyOf(Body), cancel);
+        var result = await messages.SendAsync(User, Channel, ride, TypedNumbers.Keep(Body), KeyOf(Body), cancel);
         if (result.Refusal is not { } refusal)
             return Written($"/t/{result.Posted.Topic}", result.Posted.Write);
         return Refused(refusal with { Errors = [("", refusal.Reason)] });

@@ -95,7 +95,7 @@ public sealed class AnnounceModel(
     /// <summary>Counts the recipients. Null if the form has errors.</summary>
     private async Task<AnnouncementText?> CheckAsync(CancellationToken cancel)
     {
-        (Subject, Body) = (Subject?.Trim(), Body?.ReplaceLineEndings("\n"));
+        (Subject, Body) = (Subject?.Trim(), TypedNumbers.Keep(Body?.ReplaceLineEndings("\n")));
         var group = Guid.TryParse(To, out var id) ? Groups.FirstOrDefault(known => known.Id == id) : null;
         AddError("", IsSetUp ? null : T["Announce.NotSetUp"]);
         AddError(nameof(Subject), PostRules.Title(Subject));

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Settings;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Files;
 using Microsoft.AspNetCore.Mvc;
@@ -74,6 +75,8 @@ public sealed class FreePageFormModel(AppearanceEditing editing, AppearanceTexts
             ? TitleSlug.Of(title)
             : Slug.Trim().ToLowerInvariant().Replace(FreePage.Folder, "", StringComparison.Ordinal).Trim('/');
         var wanted = new FreePage(slug, title, Readers, InFooter, Guid.Empty);
+        var replaced = (await editing.CurrentAsync(cancel)).PageAt(Replaces);
+        Body = TypedNumbers.Keep(Body, replaced is null ? null : await texts.FindAsync(replaced.Text, cancel));
         return Written(wanted.Address, await editing.SetPageAsync(User, wanted, Body, Replaces, AllowMoreReaders, cancel));
     }
 }

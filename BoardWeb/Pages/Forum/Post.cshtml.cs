@@ -59,6 +59,8 @@ public sealed class PostModel(
 
     public bool MayRestore { get; private set; }
 
+    protected override string? EditedBody => Post.Body;
+
     /// <param name="old">Not null to see a moved post where it was, with its history. Otherwise it leads to the new place.</param>
     public async Task<IActionResult> OnGetAsync(Guid id, string? old, CancellationToken cancel)
     {

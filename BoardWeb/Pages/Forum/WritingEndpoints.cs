@@ -61,7 +61,7 @@ internal static class WritingEndpoints
     )
     {
         var form = await context.Request.ReadFormAsync(cancel);
-        var html = await posting.PreviewAsync(context.User, form["Body"], cancel);
+        var html = await posting.PreviewAsync(context.User, TypedNumbers.Keep(form["Body"], form["Stored"]), cancel);
         html = await links.AddToAsync(html ?? "", null, context.User, context.Request.Host.Host, cancel);
         return Results.Text(await colors.AddToPreviewAsync(html, cancel), "text/html", Encoding.UTF8);
     }

@@ -29,6 +29,9 @@ public abstract class WritingPage : BoardPage
     /// <summary>The text was not read from the saved draft.</summary>
     protected bool IsTyped { get; set; }
 
+    /// <summary>The saved text that the form changes; null for a new one.</summary>
+    protected virtual string? EditedBody => null;
+
     protected IFormKeeper? Keeper => HttpContext.RequestServices.GetService<IFormKeeper>();
 
     protected Composer ComposerFor(FormPlace place, string id, string label, int rows) =>
@@ -53,6 +56,10 @@ public abstract class WritingPage : BoardPage
     /// <summary>Stores the files of the form and adds them to the text. Then makes the preview, if the form asks for one.</summary>
     protected async Task PrepareBodyAsync(List<IFormFile>? files, string? preview, CancellationToken cancel)
     {
+        // Browsers send each line break as CR LF.
+        if (EditedBody?.Contains('\r', StringComparison.Ordinal) == false)
+            Body = Body?.Replace("\r\n", "\n", StringComparison.Ordinal);
+        Body = TypedNumbers.Keep(Body, EditedBody);
         Body = await HttpContext.RequestServices.GetRequiredService<FormFiles>().AddAsync(Body, files, User, ModelState, cancel);
         var services = HttpContext.RequestServices;
         if (preview is not null && await services.GetRequiredService<Posting>().PreviewAsync(User, Body, cancel) is { } html)

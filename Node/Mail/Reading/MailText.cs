@@ -189,8 +189,9 @@ public static partial class MailText
                 && CodeAt(end).Count == 0
             )
                 end++;
-            foreach (var line in WrappedLines.Join([.. lines.GetRange(i, end - i).Select(l => l.Content)]))
-                Write(quotes, escaper.Line(line));
+            var joined = WrappedLines.Join([.. lines.GetRange(i, end - i).Select(l => l.Content)]).ToList();
+            foreach (var (at, line) in joined.Index())
+                Write(quotes, escaper.Line(line, joined.ElementAtOrDefault(at + 1) ?? ""));
             i = end - 1;
         }
         return written.ToString().Trim('\n');

@@ -11,8 +11,9 @@ internal sealed partial class MarkdownEscaper
     /// <summary>A paragraph that is indented by this many columns is code, in which backslashes would be visible.</summary>
     private const int CodeIndent = 4;
 
-    /// <summary>The open lists, innermost on top, with the number that Markdown gives to the next item; null for bullets.</summary>
-    private readonly Stack<(int Indent, int? Next)> _lists = new();
+    /// <summary>The open lists, innermost on top, with the number that Markdown gives to the next item; null for bullets. A list
+    /// whose items all have the number 1 counts up.</summary>
+    private readonly Stack<(int Indent, int? Next, bool HasOnlyOnes)> _lists = new();
     private bool _inParagraph;
 
     /// <summary>Whether Markdown shows the next line as code. Such a line must not be escaped.</summary>
@@ -27,12 +28,13 @@ internal sealed partial class MarkdownEscaper
         _lists.Clear();
     }
 
-    public string Line(string line)
+    /// <param name="next">The next line of the paragraph; empty if there is none.</param>
+    public string Line(string line, string next)
     {
         var (text, indent, isFirst) = (line.TrimStart(' ', '\t'), IndentOf(line), !_inParagraph);
         var space = isFirst && indent >= CodeIndent ? new string(' ', CodeIndent - 1) : line[..^text.Length];
         _inParagraph = true;
-        if (Item().Match(text) is { Success: true } item && TryAddItem(indent, item.Groups["number"]))
+        if (Item().Match(text) is { Success: true } item && !BeginsDates(item, indent, next) && TryAddItem(indent, item))
             return $"{space}{item.Value.TrimEnd()} {Checkbox().Replace(Text(text[item.Length..]), @"\[")}";
         if (isFirst && indent == 0)
             _lists.Clear();
@@ -47,20 +49,35 @@ internal sealed partial class MarkdownEscaper
 
     private static int IndentOf(string line) => PrintedTable.WithoutTabs(line).TakeWhile(c => c == ' ').Count();
 
+    private static int? NumberOf(Match item) =>
+        item.Groups["number"] is { Success: true } digits ? int.Parse(digits.ValueSpan, CultureInfo.InvariantCulture) : null;
+
+    /// <summary>True for "3. Mai" above "17. Mai". As a list, the first line would contain the second one.</summary>
+    private bool BeginsDates(Match item, int indent, string next) =>
+        _lists.Count == 0
+        && IndentOf(next) <= indent + 1
+        && (NumberOf(item), NumberOf(Item().Match(next.TrimStart(' ', '\t')))) is ({ } number, { } following) and not (1, 1)
+        && following != number + 1;
+
     /// <returns>False if Markdown would show another number.</returns>
-    private bool TryAddItem(int indent, Group digits)
+    private bool TryAddItem(int indent, Match item)
     {
-        int? number = digits.Success ? int.Parse(digits.ValueSpan, CultureInfo.InvariantCulture) : null;
+        var number = NumberOf(item);
         while (_lists.TryPeek(out var inner) && inner.Indent > indent + 1)
             _lists.Pop();
         // Numbers can be aligned on the right, so one column makes no difference.
         if (_lists.TryPeek(out var list) && list.Indent >= indent - 1)
         {
+            if (number == 1 && list.HasOnlyOnes)
+            {
+                _lists.Push(_lists.Pop() with { Next = list.Next + 1 });
+                return true;
+            }
             if (number is not null && list.Next is not null && number != list.Next)
                 return false;
             _lists.Pop();
         }
-        _lists.Push((indent, number + 1));
+        _lists.Push((indent, number + 1, number == 1));
         return true;
     }
 
