@@ -27,8 +27,7 @@ public sealed class TypedNumbersTests
     ];
 
     [Fact]
-    public void Typed_numbers_are_escaped_once_and_only_where_Markdown_would_change_them() =>
-        Assert.All(Texts, text =>
+    public void Typed_numbers_are_escaped_once_and_only_where_Markdown_would_change_them() => Assert.All(Texts, text =>
         {
             var stored = text.Stored ?? text.Typed;
             Assert.Equal(stored, TypedNumbers.Keep(text.Typed));

@@ -1,0 +1,1 @@
+export * as markdown from './markdown/index.js';

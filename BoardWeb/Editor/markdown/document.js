@@ -1,0 +1,138 @@
+// Opens and saves a text. What its author has not changed keeps its bytes.
+
+import { align, mergesOf } from './merge.js';
+import { readBlocks, sourceBlock } from './read.js';
+import { schema } from './schema.js';
+import { write, writeBlocks } from './write.js';
+import { target } from './write-line.js';
+
+/** @import { Node } from 'prosemirror-model' */
+
+/** How often a text is read again while saving, before all of it gets the editor's spelling. */
+const maxChecks = 40;
+
+/**
+ * The blocks of a text as the editor writes them. Texts with the same meaning have the same result.
+ * @param {string} markdown
+ */
+const meaningOf = (markdown, definitions = {}) =>
+  readBlocks(markdown, undefined, { ...definitions }).map(({ from, to, nodes }) => ({ from, to, text: write(nodes[0]) }));
+
+/**
+ * The old form of those definitions of links that still exist. If the author has changed one, its links follow it.
+ * @param {string} before
+ * @param {string} now
+ */
+function keptDefinitions(before, now) {
+  const [old, current] = [{}, {}];
+  if (!before.includes(']:')) return old;
+  readBlocks(before, undefined, old);
+  readBlocks(now, undefined, current);
+  return Object.fromEntries(Object.entries(old).filter(([label]) => label in current));
+}
+
+/**
+ * A block that would not be the same after writing stays as source.
+ * @param {string} markdown
+ * @param {(block: string) => boolean} [isTyped]
+ */
+const blocksOf = (markdown, isTyped) => readBlocks(markdown, isTyped).map(block => {
+  const texts = writeBlocks(block.nodes).join('\n\n');
+  const isStable = texts === block.text || (texts && meaningOf(texts).map(each => each.text).join('\n\n') === texts);
+  return isStable ? block : { ...block, nodes: [sourceBlock(block.text)] };
+});
+
+/** The text that was saved last, with its blocks. Saving happens after each key. */
+let opened = { source: '', blocks: blocksOf('') };
+
+/**
+ * @param {string} source Markdown.
+ * @param {string} stored The text that the board has. Other blocks were just typed, and keep their numbers.
+ */
+export function parse(source, stored = source) {
+  const known = stored.replaceAll('\r', '');
+  const content = blocksOf(source, block => !known.includes(block.replaceAll('\r', ''))).flatMap(block => block.nodes);
+  return schema.node('doc', { source }, content.length ? content : schema.node('paragraph'));
+}
+
+/**
+ * For each block, the index of the block that it was; -1 for new ones.
+ * @param {string[]} now
+ * @param {string[]} before
+ */
+function originsOf(now, before) {
+  const kept = align(now, before);
+  const origins = kept.map((origin, i) => (origin < 0 ? before.findIndex((text, k) => text === now[i] && !kept.includes(k)) : origin));
+  /** @param {string} text */
+  const wordsOf = text => new Set(text.match(/[\p{L}\p{N}]+/gu));
+  const left = before.flatMap((text, index) => (origins.includes(index) ? [] : [{ index, words: wordsOf(text) }]));
+  for (const [i, text] of now.entries()) {
+    if (origins[i] >= 0 || !left.length) continue;
+    const words = [...wordsOf(text)];
+    const scores = left.map(old => words.filter(word => old.words.has(word)).length + (old.index === i ? 0.5 : 0));
+    const best = Math.max(...scores);
+    if (best > 0) origins[i] = left[scores.indexOf(best)].index;
+  }
+  return origins;
+}
+
+/**
+ * Ways to write a block, those first that keep most of its old text.
+ * @param {ReturnType<typeof blocksOf>[number]} old
+ * @param {string} now The block as the editor writes it.
+ */
+function spellingsOf({ text, nodes, references }, now) {
+  // The board shows a definition that no link names any more.
+  let named = now;
+  for (const { label, address, title } of references) named = named.split(`]${target(address, title)}`).join(`][${label}]`);
+  const before = write(nodes[0]);
+  const merged = before === now ? [text] : mergesOf(text, before, now);
+  return named === now ? [...merged, now] : [merged[0], ...mergesOf(text, before, named), named, now];
+}
+
+/**
+ * The Markdown of a document. Old text can mean something else beside new text, for example a fence that was never closed. So the result is
+ * read again, and the first block that is wrong gets its next spelling.
+ * @param {Node} doc
+ * @returns {string}
+ */
+export function serialize(doc) {
+  const [source, now] = [doc.attrs.source, writeBlocks(doc.children)];
+  const plain = now.join('\n\n');
+  if (!source || !plain) return plain;
+  if (opened.source !== source) opened = { source, blocks: blocksOf(source) };
+  const { blocks } = opened;
+  const before = blocks.map(block => write(block.nodes[0]));
+  if (plain === before.join('\n\n')) return source;
+  const origins = originsOf(now, before);
+  const parts = origins.map((origin, i) => {
+    const old = blocks[origin];
+    const follows = old && origin === (i ? origins[i - 1] + 1 : 0) && (origin > 0 || i === 0);
+    const usual = i ? '\n\n' : '';
+    const gaps = follows ? [source.slice(blocks[origin - 1]?.to, old.from), usual] : [usual];
+    const texts = old ? spellingsOf(old, now[i]) : [now[i]];
+    return { gaps: [...new Set(gaps)], texts: [...new Set(texts)] };
+  });
+  const end = origins.at(-1) === blocks.length - 1 ? source.slice(blocks.at(-1)?.to) : '';
+  const definitions = keptDefinitions(source, plain);
+  let wanted;
+  for (let check = 0; check < maxChecks; check++) {
+    let text = '';
+    const ends = parts.map(part => {
+      text += part.gaps[0] + part.texts[0];
+      return text.length;
+    });
+    if (text === plain) return text + end;
+    wanted ??= meaningOf(plain).map(block => block.text);
+    const found = meaningOf(text + end, definitions);
+    const wrong = [...wanted, undefined].findIndex((block, i) => block !== found[i]?.text);
+    if (wrong < 0) return text + end;
+    const { from, to } = found[wrong] ?? { from: text.length, to: text.length };
+    const at = ends.findIndex(place => place >= from);
+    const next = to > ends[at] ? parts[at + 1] : undefined;
+    const choices = [next?.gaps, parts[at]?.texts, next?.texts, parts[at]?.gaps].find(all => all && all.length > 1);
+    if (!choices) break;
+    choices.shift();
+  }
+  return plain;
+}

@@ -1,0 +1,106 @@
+// Teaches markdown-it what the server's parsers in Forum/Posts find within a line.
+
+// @ts-expect-error The package has no types.
+import emojiByName from 'markdown-it-emoji/lib/data/full.mjs';
+import { bareAddressAt, hasScheme, inWord } from './addresses.js';
+
+/** @import { MarkdownIt, StateInline, Token } from 'markdown-it' */
+
+/** @type {Record<string, string>} */
+export const emoji = Object.assign(Object.create(null), emojiByName);
+
+/** An invisible character. It stands where Markdown needs a letter, and is no part of a document. */
+export const joiner = '\u2060';
+
+/** The patterns of a mention and of the mark of a footnote. Both are text in a document. */
+export const mention = `(?<!${inWord}|[-._%+/@＠﹫])[@＠﹫](?:"(?!\\s)(?=[^"]*[\\p{L}\\p{Nd}])(?:(?!\\]\\(|  )[^"\\\\*\`<>/;:@~\\p{C}]){1,40}`
+  + '(?:~[\\da-f]{4})?(?<!\\s)"|[\\p{L}\\p{Nd}](?:[-._\\p{L}\\p{Nd}\\p{M}]{0,38}[\\p{L}\\p{Nd}\\p{M}])?)';
+export const noteMark = '\\[\\^(?!(?:\\w-\\w){1,13}[_-]*\\])[-_\\p{L}\\p{Nd}]{1,40}\\]';
+
+const tag = '<(?:[a-z][a-z\\d-]*(?: +[a-z_:][\\w:.-]*(?: *= *(?:[^\\s"\'=<>`]+|\'[^\'\\n]*\'|"[^"\\n]*"))?)* */?'
+  + '|!--.*?--|\\?.*?\\?|![a-z][^>\\n]*|!\\[CDATA\\[.*?\\]\\])>';
+const literal = new RegExp(`${mention}|${tag}`, 'iuy');
+const word = new RegExp(`^${inWord}`, 'u');
+const wordStart = new RegExp(`(?:^|[\\s([*_~>:]|(?!${inWord})\\P{ASCII})"?$`, 'u');
+
+/** @type {(pattern: RegExp, state: StateInline) => string} */
+function match(pattern, state) {
+  pattern.lastIndex = state.pos;
+  return pattern.exec(state.src.slice(0, state.posMax))?.[0] ?? '';
+}
+
+/** @type {(state: StateInline) => [written: string, shown?: string]} */
+function textAt(state) {
+  const address = bareAddressAt(state.src.slice(0, state.posMax), state.pos);
+  if (address) return [address, address.replace(/&amp;/gi, '&')];
+  const name = match(/(?<![a-z\d]):[\w+-]+:/iy, state);
+  if (emoji[name.slice(1, -1)]) return [name, emoji[name.slice(1, -1)]];
+  const angled = match(/<[a-z][a-z\d+.-]+:[^\s<>]*>/iy, state);
+  if (angled && !hasScheme(angled.slice(1, -1))) return ['<'];
+  return [match(literal, state) || match(/[^\n!&*<[\\\]_`~|](?:(?!https?:|mailto:|www\.)[^\n!&*<[\\\]_`~|:/@＠﹫])*/iy, state)];
+}
+
+/** @type {(state: StateInline, silent: boolean) => boolean} */
+function text(state, silent) {
+  const [written, shown = written] = textAt(state);
+  if (!silent) state.pending += shown;
+  state.pos += written.length;
+  return written !== '';
+}
+
+/**
+ * Whether two bars can begin or end a spoiler; null if they mean "or", or divide the cells of a wiki.
+ * @param {string} earlier The line before them.
+ * @param {string} later The line after them.
+ */
+function sidesOfBars(earlier, later) {
+  const [followsSpace, precedesSpace] = [!/\S/.test(earlier.slice(-1)), !/^\S/.test(later)];
+  const cells = `${earlier}||${later}`.trim().split('||');
+  const isWikiRow = !cells[0] && !cells.at(-1) && cells.length % 2 === 0;
+  const isCondition = /(?<![a-z])(?:if|elseif|while) *\((?:[^)]|\([^()]*\))*$/.test(earlier.slice(-200));
+  if (earlier.endsWith('|') || later[0] === '|' || (followsSpace && precedesSpace) || isWikiRow || isCondition) return null;
+  return {
+    opens: wordStart.test(earlier.slice(-3)) && !precedesSpace && later[0] !== "'" && !(earlier.endsWith('"') && later[0] === '"'),
+    closes: !followsSpace && !word.test(later) && !/^[_^]\d/.test(later),
+    followsString: earlier.endsWith("' "),
+    precedesString: /^ ?'/.test(later),
+  };
+}
+
+/** @type {(state: StateInline, silent: boolean) => boolean} */
+function spoilerSign(state, silent) {
+  // While markdown-it looks for the end of a link, it would take a tag for another link.
+  const sign = silent ? '' : match(/\|\||\[\/spoiler\]|\[spoiler\]/iy, state);
+  if (!sign) return false;
+  const [earlier, later] = [state.src.slice(0, state.pos), state.src.slice(state.pos + sign.length)];
+  const sides = sign === '||'
+    ? sidesOfBars(earlier.slice(earlier.lastIndexOf('\n') + 1), later.split('\n', 1)[0])
+    : { opens: sign[1] !== '/', closes: sign[1] === '/' };
+  if (!sides || (sign !== '||' && sides.opens && !/\[\/spoiler\]/i.test(later))) return false;
+  Object.assign(state.push('spoiler_sign', '', 0), { content: sign, meta: sides });
+  state.pos += sign.length;
+  return true;
+}
+
+/** @param {StateInline} state */
+function pairSpoilers(state) {
+  for (const kind of '|[') {
+    /** @type {Token | undefined} */
+    let open;
+    for (const sign of state.tokens.filter(token => token.type === 'spoiler_sign' && token.content[0] === kind)) {
+      sign.type = 'text';
+      if (open && sign.meta?.closes && !(open.meta?.followsString && sign.meta.precedesString)) {
+        open.type = 'spoiler_open';
+        sign.type = 'spoiler_close';
+        open = undefined;
+      } else if (!open || kind === '|') open = sign.meta?.opens ? sign : undefined;
+    }
+  }
+}
+
+/** @param {MarkdownIt} parser */
+export function inlineSyntax(parser) {
+  parser.inline.ruler.at('text', text);
+  parser.inline.ruler.before('link', 'spoiler', spoilerSign);
+  parser.inline.ruler2.before('fragments_join', 'spoiler', pairSpoilers);
+}

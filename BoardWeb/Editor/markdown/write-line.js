@@ -1,0 +1,216 @@
+// Writes the content of a paragraph, a heading or a cell as Markdown.
+
+import { Fragment } from 'prosemirror-model';
+import { addressOf, bareAddressAt, bareAddressesIn, hasScheme } from './addresses.js';
+import { emoji, joiner, mention, noteMark } from './inline-syntax.js';
+import { readLine } from './read.js';
+import { schema } from './schema.js';
+
+/** @import { Mark, Node } from 'prosemirror-model' */
+/** @typedef {Node | { mark: Mark, parts: Part[] }} Part */
+/**
+ * @typedef {object} Piece
+ * @property {string} text Markdown.
+ * @property {'open' | 'close'} [side] For the signs of an emphasis.
+ * @property {string} [instead] For a bare address: what to write if it would end elsewhere.
+ */
+
+const { nodes, marks } = schema;
+const signs = new RegExp([
+  `(${mention}|${noteMark}(?!\\()|(?<=[\\p{L}\\p{Nd}])_+(?=[\\p{L}\\p{Nd}])|(?<=\\S )\\*(?= ))`,
+  '[*_`[|]|\\\\(?![\\p{L}\\p{Nd}])|(?<![^~])~|~(?![^~])|&(?=#?\\w+;)|<(?! )|(?<![a-zA-Z\\d]):(?=([\\w+-]+):)',
+  // What is no address in the text could be one in Markdown, where other characters are around it.
+  '(?<=[hH][tT][tT][pP][sS]?|[mM]ailto):(?=\\S)|(?<=[wW]{3})\\.(?=\\S)',
+].join('|'), 'gu');
+
+/** @type {(text: string, isInLink?: boolean) => string} */
+function escaped(text, isInLink) {
+  if (isInLink) return text.split(']').map(part => escaped(part)).join('\\]');
+  return text.replace(signs, (sign, kept, name) => (kept || (name && !emoji[name] && !/^[a-z]/.test(name)) ? sign : `\\${sign}`));
+}
+
+/** @type {(address: string, title?: string | null) => string} */
+export function target(address, title) {
+  /** @type {(text: string, special: RegExp) => string} */
+  const quoted = (text, special) => text.replace(special, '\\$&').replace(/&(?=#?\w+;)/g, '&amp;');
+  const path = quoted(address, /[()<>\\|`]/g);
+  return `(${/\s/.test(path) ? `<${path}>` : path}${title ? ` "${quoted(title, /["\\|`]/g).replace(/\s/g, ' ')}"` : ''})`;
+}
+
+/**
+ * Divides content into what matches a pattern at its beginning, the middle, and what matches at its end. Line breaks always match.
+ * @param {readonly Node[]} content
+ * @param {RegExp} first
+ * @param {RegExp} last
+ */
+function edgesOf(content, first, last = first) {
+  /** @param {Node} node */
+  const isSolid = node => node.type === nodes.image || marks.code.isInSet(node.marks);
+  const text = content.map(node => (isSolid(node) ? 'x'.repeat(node.nodeSize) : node.textContent)).join('');
+  let [from, to] = [0, text.length];
+  while (from < to && (text[from] === '\n' || first.test(text[from]))) from++;
+  while (from < to && (text[to - 1] === '\n' || last.test(text[to - 1]))) to--;
+  const all = Fragment.from(content);
+  return [all.cut(0, from).content, all.cut(from, to).content, all.cut(to).content];
+}
+
+/**
+ * The mark that begins at a node and reaches furthest, and its end. Links are not divided, except by spoilers, which they cannot contain.
+ * @param {readonly Node[]} content
+ * @param {number} first
+ */
+function widestMark(content, first) {
+  const runs = content[first].marks.filter(mark => mark.type !== marks.code).map(mark => {
+    /** @param {Node} node */
+    const continues = node => mark.isInSet(node.marks) && !(mark.type === marks.link && marks.spoiler.isInSet(node.marks));
+    let end = first;
+    while (end < content.length && continues(content[end])) end++;
+    const whole = isEmphasis(mark) ? content[end]?.marks.filter(other => !isEmphasis(other) && other.type !== marks.code) : [];
+    while (end > first && whole?.some(other => other.isInSet(content[end - 1].marks))) end--;
+    return { mark, end };
+  });
+  return runs.sort((a, b) => b.end - a.end).at(0);
+}
+
+/** @param {Mark} mark */
+const isEmphasis = mark => [marks.strike, marks.strong, marks.em].includes(mark.type);
+
+/**
+ * Nests the marks. Markdown allows no white space at the ends of an emphasis, and no punctuation there if a letter is outside.
+ * @param {readonly Node[]} content
+ * @param {boolean} movesPunctuation
+ * @returns {Part[]}
+ */
+function partsOf(content, movesPunctuation) {
+  /** @type {Part[]} */
+  const parts = [];
+  /** @param {Node} node */
+  const addPlain = node => {
+    const last = parts.at(-1);
+    if (last && !('parts' in last) && last.isText && last.sameMarkup(node))
+      parts[parts.length - 1] = schema.text(last.textContent + node.textContent, node.marks);
+    else parts.push(node);
+  };
+  /** @type {(node: Node | undefined, letter: RegExp) => RegExp} */
+  const edgeBeside = (node, letter) => (movesPunctuation && !node?.marks.length && letter.test(node?.text ?? '') ? /[\s\p{P}]/u : /\s/);
+  for (let i = 0; i < content.length;) {
+    const { mark, end = i + 1 } = widestMark(content, i) ?? {};
+    if (mark) {
+      const inner = content.slice(i, end).map(node => node.mark(mark.removeFromSet(node.marks)));
+      let edges = edgesOf(inner, edgeBeside(content[i - 1], /[\p{L}\p{N}]$/u), edgeBeside(content[end], /^[\p{L}\p{N}]/u));
+      const losesMore = [...edges[0], ...edges[2]].some(node => !node.marks.every(isEmphasis));
+      if (!isEmphasis(mark) || !edges[1].length || losesMore) edges = edgesOf(inner, /\s/);
+      for (const node of edges[0]) addPlain(node.mark([]));
+      if (edges[1].length) parts.push({ mark, parts: partsOf(edges[1], movesPunctuation) });
+      for (const node of edges[2]) addPlain(node.mark([]));
+    } else addPlain(content[i]);
+    i = end;
+  }
+  return parts;
+}
+
+/** @type {(text: string, isInLink: boolean) => Piece[]} */
+function piecesOfText(text, isInLink) {
+  const pieces = [];
+  let done = 0;
+  for (const [from, to] of bareAddressesIn(text)) {
+    const address = text.slice(from, to);
+    const instead = isInLink ? escaped(address, true) : `[${escaped(address, true)}]${target(address)}`;
+    pieces.push({ text: escaped(text.slice(done, from), isInLink) }, { text: address.replace(/&(?=amp;)/gi, '&amp;'), instead });
+    done = to;
+  }
+  return [...pieces, { text: escaped(text.slice(done), isInLink) }].filter(piece => piece.text);
+}
+
+/** @param {string} code */
+function codeSpan(code) {
+  const ticks = '`'.repeat(Math.max(0, ...(code.match(/`+/g) ?? []).map(run => run.length)) + 1);
+  const space = /^`|`$/.test(code) || (/^ .* $/s.test(code) && /[^ ]/.test(code)) ? ' ' : '';
+  return ticks + space + code + space + ticks;
+}
+
+/** @type {(part: Part, em: string, isInLink: boolean) => Piece[]} */
+function piecesOf(part, em, isInLink) {
+  if (!('parts' in part)) {
+    if (part.type === nodes.hard_break) return [{ text: '\n' }];
+    if (part.isText) return part.marks.length ? [{ text: codeSpan(part.textContent) }] : piecesOfText(part.textContent, isInLink);
+    return [{ text: `![${escaped(part.attrs.alt.replace(/[\r\n]/g, ' '), true)}]${target(part.attrs.src)}` }];
+  }
+  const { type, attrs: { href, title, angled } } = part.mark;
+  const inner = part.parts.flatMap(each => piecesOf(each, em, isInLink || type === marks.link));
+  if (type === marks.spoiler) return [{ text: '[spoiler]' }, ...inner, { text: '[/spoiler]' }];
+  if (type !== marks.link) {
+    const text = { strike: '~~', strong: '**' }[type.name] ?? em;
+    return [{ text, side: 'open' }, ...inner, { text, side: 'close' }];
+  }
+  const only = inner.length === 1 ? inner[0].text : '';
+  const words = part.parts.map(each => ('parts' in each || !each.isText || each.marks.length ? ' ' : each.text)).join('');
+  if (angled && !/[\s<>]/.test(words) && (hasScheme(words) || /^[\w.+-]+@[a-z\d]+(?:[.-][a-z\d]+)*$/i.test(words)))
+    return [{ text: `<${words}>` }];
+  // Only a bare address gets a card, or the title of its topic.
+  if (only && inner[0].instead && !title && addressOf(only) === addressOf(href)) return piecesOfText(only, false);
+  return [{ text: '[' }, ...inner, { text: `]${target(href, title)}` }];
+}
+
+/**
+ * @param {Piece[]} pieces
+ * @param {boolean} joins Puts joiners beside the signs of emphases, so that they count between any characters.
+ */
+function assemble(pieces, joins) {
+  let rest = '';
+  for (let i = pieces.length - 1; i >= 0; i--) {
+    let { text, side, instead } = pieces[i];
+    const before = (pieces[i - 1]?.text ?? ' ').slice(-1);
+    if (joins && side === 'open') text += joiner;
+    if (joins && side && [side, pieces[i - 1]?.side].includes('close')) text = joiner + text;
+    if (instead && bareAddressAt(before + text + rest, 1) !== text) text = instead;
+    // Together they would be a picture, or the definition of a link.
+    if (text.endsWith('!') && rest[0] === '[') text = `${text.slice(0, -1)}\\!`;
+    if (text === '[spoiler]' && rest[0] === ':') text += '\\';
+    rest = text + rest;
+  }
+  return rest;
+}
+
+/** @type {(part: Part, around?: readonly Mark[]) => Node[]} */
+const flatten = (part, around = []) =>
+  ('parts' in part ? part.parts.flatMap(each => flatten(each, part.mark.addToSet(around))) : [part.mark(around)]);
+
+/**
+ * Each visible character with its emphases.
+ * @param {Node[]} content
+ */
+const lookOf = content => content.map(node =>
+  (node.textContent || '!').replace(/\s/g, '').replace(/./g, `$&${node.marks.filter(isEmphasis).map(mark => mark.type.name)}`)).join('');
+
+/**
+ * Leaves out what Markdown cannot store.
+ * @param {Node} node
+ */
+function storable(node) {
+  const kept = node.marks.filter(mark => (mark.type === marks.link ? addressOf(mark.attrs.href) : node.isText || mark.type !== marks.code));
+  if (node.type === nodes.hard_break || (node.type === nodes.image && addressOf(node.attrs.src))) return [node.mark(kept)];
+  const text = (node.text ?? node.attrs.alt).replaceAll(joiner, '').replace(/(?!\t)[\p{Cc}\u2028\u2029]/gu, ' ');
+  return text ? [schema.text(text, kept)] : [];
+}
+
+/**
+ * Whether stars count depends on what is around them. So the plainest form that is read back correctly is taken.
+ * @param {Node} block
+ */
+export function writeLine(block) {
+  const [, content] = edgesOf(block.children.flatMap(storable), /[ \t]/, /\s/);
+  for (const movesPunctuation of [false, true]) {
+    const parts = partsOf(content, movesPunctuation);
+    for (const em of '*_') {
+      const pieces = parts.flatMap(part => piecesOf(part, em, false));
+      const text = assemble(pieces, false);
+      if (!pieces.some(piece => piece.side)) return text;
+      // Parsers disagree about where to divide a run of stars that both ends and begins something.
+      if (pieces.some((piece, i) => piece.side === 'close' && pieces[i + 1]?.side === 'open' && piece.text[0] === pieces[i + 1].text[0]))
+        continue;
+      if (lookOf(readLine(text) ?? []) === lookOf(parts.flatMap(part => flatten(part)))) return text;
+    }
+  }
+  return assemble(partsOf(content, false).flatMap(part => piecesOf(part, '*', false)), true);
+}
