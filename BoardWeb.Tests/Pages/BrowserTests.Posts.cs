@@ -43,6 +43,12 @@ public sealed partial class BrowserTests
         await page.Keyboard.PressAsync("Escape");
         await Assertions.Expect(viewer).ToHaveCountAsync(0);
         await Assertions.Expect(tiles.First).ToBeFocusedAsync();
+        await page.WaitForFunctionAsync("() => !history.state?.viewer");
+        await tiles.Last.ClickAsync();
+        await Assertions.Expect(status).ToContainTextAsync("2 / 2");
+        await page.GoBackAsync();
+        await Assertions.Expect(viewer).ToHaveCountAsync(0);
+        await Assertions.Expect(tiles.Last).ToBeFocusedAsync();
 
         await page.Locator("article.post .prose").SelectTextAsync();
         await page.Locator(".quote-this").DispatchEventAsync("click");

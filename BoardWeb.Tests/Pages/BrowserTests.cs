@@ -344,7 +344,6 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await Assertions.Expect(position).ToHaveTextAsync("1 of 70");
         await page.Locator("article.post").Last.ScrollIntoViewIfNeededAsync();
         await Assertions.Expect(position).Not.ToHaveTextAsync("1 of 70");
-        await page.GetByRole(AriaRole.Link, new() { Name = "Next", Exact = true }).ClickAsync();
         await Assertions.Expect(page.Locator("article.post")).ToHaveCountAsync(70);
         // The last page gets live updates, although it was added to another one.
         await Assertions.Expect(page.Locator("#posts[data-connected=yes]")).ToBeVisibleAsync();
@@ -550,9 +549,13 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await page.GotoAsync($"/t/{topic}");
         await Assertions.Expect(page.Locator("#posts[data-connected=yes]")).ToBeVisibleAsync();
         using var http = ring.Admin(ring.B);
+        var first = (await page.Locator("article.post").GetAttributeAsync("data-id"))!;
         await page.RunAndWaitForResponseAsync(
             () => http.PostAsJsonAsync($"/api/v1/topics/{topic}/posts", new { body = "news" }),
-            answer => answer.Url.EndsWith("/write/read", StringComparison.Ordinal) && answer.Ok
+            answer =>
+                answer.Url.EndsWith("/write/read", StringComparison.Ordinal)
+                && answer.Ok
+                && !answer.Request.PostData!.Contains(first, StringComparison.Ordinal)
         );
         await Assertions.Expect(page.Locator("article.post .post-head").Last).ToHaveAttributeAsync("data-number", "2");
         await Wait.UntilAsync(

@@ -69,7 +69,7 @@ public sealed class Posting(
     ) =>
         await repeated.FindReplyAsync(topic, AuthorOf(user), body, inReplyTo, cancel) is { } earlier
             ? new Posted(earlier, topic, earlier, await writes.WriteAsync(Write.Again("post", earlier)))
-            : await ReplyAsync(user, topic, body, inReplyTo, key, cancel);
+            : await ReplyAsync(user, topic, body, inReplyTo, key, cancel, marksRead: false);
 
     /// <param name="channel">The channel's slug.</param>
     /// <param name="audience">One of <see cref="Audiences.NameOf"/>, if the topic should have fewer readers than the channel; else
@@ -183,6 +183,7 @@ public sealed class Posting(
 
     /// <param name="inReplyTo">A post of the same topic; null if the post answers the topic.</param>
     /// <param name="key">As in <see cref="CreateTopicAsync"/>.</param>
+    /// <param name="marksRead">Earlier posts count as read. False for forms, because their pages report what was read.</param>
     /// <exception cref="DatabaseUnavailableException">The server did not answer in time.</exception>
     public async Task<PostingResult> ReplyAsync(
         ClaimsPrincipal user,
@@ -190,7 +191,8 @@ public sealed class Posting(
         string? body,
         Guid? inReplyTo,
         string? key,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool marksRead = true
     )
     {
         if (Check(user, body, (KeyField, PostRules.Key(key))) is { } refusal)
@@ -229,7 +231,8 @@ public sealed class Posting(
         // Only moderators read a merged topic, and a public reply would show it again.
         var heldFor = target.IsMerged && user.May(Right.WriteStaffNote) ? ForStaff : reviewed.HeldFor;
         var author = AuthorOf(user);
-        return reviewed.Refusal ?? await SavePostAsync(target.Id, author, body!, inReplyTo, RequestKey(author, key), heldFor, cancel);
+        return reviewed.Refusal
+            ?? await SavePostAsync(target.Id, author, body!, inReplyTo, RequestKey(author, key), heldFor, marksRead, cancel);
     }
 
     /// <summary>Looks for the topic or reply that an earlier request with this key has saved, and waits for its copies.</summary>
@@ -246,13 +249,14 @@ public sealed class Posting(
         Guid topic,
         string? body,
         string? key,
+        bool marksRead,
         CancellationToken cancel
     )
     {
         if (Check(user, body, (KeyField, PostRules.Key(key))) is { } refusal)
             return refusal;
         body = await files.WithoutNewReadersAsync(body!, user, cancel);
-        return await SavePostAsync(topic, AuthorOf(user), body, null, RequestKey(AuthorOf(user), key, 0xFF), ForStaff, cancel);
+        return await SavePostAsync(topic, AuthorOf(user), body, null, RequestKey(AuthorOf(user), key, 0xFF), ForStaff, marksRead, cancel);
     }
 
     /// <summary>Replaces the text of a post. If it has this text already, nothing is written.</summary>
@@ -382,6 +386,7 @@ public sealed class Posting(
         Guid? inReplyTo,
         byte[]? requestKey,
         string? heldFor,
+        bool marksRead,
         CancellationToken cancel
     )
     {
@@ -402,7 +407,7 @@ public sealed class Posting(
                     return
                     [
                         new NewPost(post, topic, author, inReplyTo, body, requestKey),
-                        new NewReadMark(next(), author, topic, post),
+                        .. marksRead ? [new NewReadMark(next(), author, topic, post)] : Array.Empty<NewRow>(),
                         .. Held(next, post, author, heldFor),
                         .. Files(next, body, topic, author),
                         .. to.Rows(next, post, post, topic),

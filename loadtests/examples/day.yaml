@@ -92,7 +92,7 @@ steps:
       - *topic-stream
       - *look
       - steps:
-          - weight: 4 # the script sends it when a post has arrived on the open page
+          - weight: 4 # the script sends it when the screen has shown a further post
             name: read mark
             post: /write/read
             form: { Topic: "${topic}", Post: "${post}", __RequestVerificationToken: "${key}" }

@@ -20,5 +20,5 @@ internal static class NoteEndpoints
         [FromHeader(Name = "Idempotency-Key")] string? key,
         ApiCall call,
         NoteWriter notes
-    ) => call.Replied(await notes.WriteAsync(call.User, id, body.Body, key, call.Cancel));
+    ) => call.Replied(await notes.WriteAsync(call.User, id, body.Body, key, marksRead: true, call.Cancel));
 }

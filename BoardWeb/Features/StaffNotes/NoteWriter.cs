@@ -24,14 +24,22 @@ public sealed class NoteWriter(TopicReader topics, ChannelReader channels, Posti
         WhyNot(await channels.FindAsync(topic.Channel, user, cancel), user);
 
     /// <param name="key">Makes a retry safe. Null if the client sent none.</param>
+    /// <param name="marksRead">As in <see cref="Posting.ReplyAsync"/>.</param>
     /// <exception cref="Node.Database.DatabaseUnavailableException">The server did not answer in time, or a member has an earlier
     /// release.</exception>
-    public async Task<PostingResult> WriteAsync(ClaimsPrincipal user, Guid id, string? body, string? key, CancellationToken cancel)
+    public async Task<PostingResult> WriteAsync(
+        ClaimsPrincipal user,
+        Guid id,
+        string? body,
+        string? key,
+        bool marksRead,
+        CancellationToken cancel
+    )
     {
         if (await topics.FindAsync(id, user, cancel) is not { } topic)
             return new Refusal(StatusCodes.Status404NotFound, T["TopicNotFound"]);
         if (await WhyNotAsync(topic, user, cancel) is { } why)
             return new Refusal(StatusCodes.Status403Forbidden, why);
-        return await posting.AddForStaffAsync(user, topic.Id, body, key, cancel);
+        return await posting.AddForStaffAsync(user, topic.Id, body, key, marksRead, cancel);
     }
 }

@@ -43,7 +43,7 @@ public sealed class StaffNoteModel(TopicReader topics, NoteWriter notes) : Writi
             return await TakeReplyAsync(cancel);
         if (Preview is not null || !ModelState.IsValid)
             return ModelState.IsValid ? Page() : FormWithErrors();
-        var result = await notes.WriteAsync(User, Topic.Id, Body, KeyOf(Place.Subject, Body), cancel);
+        var result = await notes.WriteAsync(User, Topic.Id, Body, KeyOf(Place.Subject, Body), marksRead: false, cancel);
         return result.Refusal is { } refusal
             ? Refused(refusal)
             : await PostedAsync(Place, $"/t/{Topic.Id}?end=1#p-{result.Posted.Post}", result.Posted.Write, cancel);

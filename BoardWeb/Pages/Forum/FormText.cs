@@ -35,7 +35,7 @@ public sealed record FormPlace(string Kind, string Subject, string Key = "")
     private string FormAddress =>
         Kind switch
         {
-            Reply => $"/t/{Subject}?end=1#reply",
+            Reply => $"/t/{Subject}?end=1&reply=#reply",
             Note => $"/staff-note/{Subject}",
             Edit => $"/p/{Subject}#edit",
             Message => Subject.Length == 0 ? "/new-message" : $"/new-message?person={Subject}",

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Posts;
@@ -28,6 +29,7 @@ public sealed class TopicModel(
     ReadMarks marks,
     ReadAccess access,
     StreamPositions positions,
+    RowDates dates,
     TimeProvider time
 ) : WritingPage, IShapedPage
 {
@@ -55,6 +57,12 @@ public sealed class TopicModel(
     /// <summary>The first post in the address of this page; null on the first page and for all other addresses.</summary>
     public Guid? PageStart { get; private set; }
 
+    /// <summary>The post that the browser reports as read if its scripts are off; null for none.</summary>
+    public Guid? ReadWithoutScripts { get; private set; }
+
+    /// <summary>The <see cref="PostView.Place"/> of the first unread post; null if there is none.</summary>
+    public Guid? PlaceOfUnread => Shown.Unread is { } unread ? dates.PlaceOf(unread.First, Shown.Topic.Id) : null;
+
     /// <summary>Tells the script of the page where live updates continue.</summary>
     public string SeenAttribute =>
         field ??= Shown.Posts.HasLater ? "" : $"data-after=\"{positions.TextOfPage(Shown.Seen, LastShown, _began)}\"";
@@ -71,7 +79,8 @@ public sealed class TopicModel(
     public async Task<IActionResult> OnGetAsync()
     {
         var (id, words, cancel) = (RouteId, Request.RouteValues["words"] as string, HttpContext.RequestAborted);
-        var (number, at, after, before, end, reply, quote, date) = TopicQuery.Of(Request.Query);
+        var query = TopicQuery.Of(Request.Query);
+        var (number, at, after, before, end, reply, quote, date) = query;
         if (await topics.FindAsync(id, User, cancel) is not { } topic)
         {
             if (await access.OfAsync(id, User, cancel) == Visibility.Absent)
@@ -85,6 +94,11 @@ public sealed class TopicModel(
         // A retry on the other side of a partition created the topic twice. The earlier one counts.
         if (topic.Id != id || (words is not null && words != TopicAddress.WordsOf(topic.Title)))
             return RedirectPermanent(topic.Address + Request.QueryString);
+        if (Me is not null && query.Read is { } read && marks.WhyNot(read) is null)
+        {
+            MarkRead(topic.Id, read);
+            return Content("", "text/css");
+        }
         if (number is { } wanted && await pages.FindAsync(topic, wanted, cancel) is { } numbered)
             return LocalRedirect($"{topic.Address}?at={numbered}#p-{numbered}");
         if (Me is null && (reply ?? quote) is not null)
@@ -106,9 +120,13 @@ public sealed class TopicModel(
         await LoadAsync(topic, from, key, cancel);
         if (Guid.TryParse(topic.State.Text(DecisionProperty.SplitFrom), out var source))
             SplitFrom = await topics.FindAsync(source, User, cancel);
-        // Browsers can fetch a page before the user opens it. That does not count as reading.
-        if (Me is { } me && Shown.Posts.Posts.Count > 0 && HttpMethods.IsGet(Request.Method) && !Request.Headers.ContainsKey("Sec-Purpose"))
-            marks.Add(me, topic.Id, Shown.Posts.Posts[^1].Id);
+        if (Me is { } me && PageReading.EndOf(Shown, me, PlaceOfUnread, Request.Query) is { } last)
+        {
+            if (PageReading.MayRunScripts(Request))
+                ReadWithoutScripts = last;
+            else
+                MarkRead(topic.Id, last);
+        }
         if (quote is not null && Shown.Answered is { IsDeleted: false } quoted)
             AddQuote(PostRules.Quote(quoted.Author, quoted.ShownBody));
         return Page();
@@ -197,11 +215,20 @@ public sealed class TopicModel(
             new SequenceKey<long>(Array.ConvertAll(cards, card => card.Number)),
             new SequenceKey<TopicView>([.. More]),
             SplitFrom,
+            ReadWithoutScripts,
+            PlaceOfUnread,
             Composer,
             TopicEditing.MayRename(Shown.Topic, User),
             TopicEditing.MayChange(Shown.Topic, User)
         );
         return await services.GetRequiredService<MemberParts>().ShapeAsync(this, key, SeenAttribute, Keeper?.OwnHtml(HttpContext) ?? "");
+    }
+
+    private void MarkRead(Guid topic, Guid post)
+    {
+        // Browsers can fetch a page before the user opens it. That does not count as reading.
+        if (HttpMethods.IsGet(Request.Method) && !Request.Headers.ContainsKey("Sec-Purpose"))
+            marks.Add(Me!.Value, topic, post);
     }
 
     /// <summary>Adds a quote to the text, unless the page was only reloaded.</summary>

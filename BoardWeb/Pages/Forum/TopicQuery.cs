@@ -7,6 +7,9 @@ namespace Connect.BoardWeb.Pages.Forum;
 /// <param name="Number">The number of a post. The first one has the number 1.</param>
 internal sealed record TopicQuery(int? Number, Guid? At, Guid? After, Guid? Before, string? End, Guid? Reply, Guid? Quote, DateOnly? Date)
 {
+    /// <summary>A member has read this far, and cannot post that: they have no scripts, or may not write. The answer is empty.</summary>
+    public Guid? Read { get; private init; }
+
     public static TopicQuery Of(IQueryCollection query)
     {
         return new(
@@ -18,7 +21,10 @@ internal sealed record TopicQuery(int? Number, Guid? At, Guid? After, Guid? Befo
             Value<Guid>("reply"),
             Value<Guid>("quote"),
             Value<DateOnly>("date")
-        );
+        )
+        {
+            Read = Value<Guid>("read"),
+        };
 
         string? Text(string name) =>
             query[name] is { Count: > 0 } all && all[0] is var text && !string.IsNullOrWhiteSpace(text) ? text : null;

@@ -73,7 +73,7 @@ internal static class WritingEndpoints
         return stored.File is { } file ? Results.Text(file.Markdown) : Results.Problem(stored.Fault, statusCode: stored.Status);
     }
 
-    /// <summary>The user has seen a post that was added to the open page.</summary>
+    /// <summary>The user's screen has shown a topic up to this post.</summary>
     private static async Task<IResult> ReadAsync(HttpContext context, TopicReader topics, ReadMarks marks, CancellationToken cancel)
     {
         var form = await context.Request.ReadFormAsync(cancel);

@@ -74,11 +74,12 @@ internal sealed class NotificationQueries(
     public string Sources(string condition, int limit) => $"SELECT m.id, m.node, m.topic_id, m.kind FROM ({Mentions(condition, limit)}) m";
 
     /// <summary>Those of the topics <c>@ids</c> that are shown to the user, each with its newest post that can notify them, and the
-    /// author.</summary>
+    /// author. It is their own only if it was imported: such a post has no read mark, and stands for one.</summary>
     public string Newest =>
         $"""
             SELECT n.topic_id, n.id, n.author_id FROM (
               SELECT (SELECT p.id FROM {Telling(_posts)} AND p.topic_id = g.id {IsNotOvertaken}
+                AND (p.author_id <> @me OR p.node = {ImportedRow.Origin})
                 ORDER BY p.topic_id DESC, p.id DESC LIMIT 1) AS newest
               FROM topic g WHERE g.id IN @ids AND {topics.Is(Visibility.Shown, "g.id", hasPost: true)}
             ) f JOIN post n ON n.id = f.newest

@@ -13,7 +13,7 @@ namespace Connect.BoardWeb.Reading.Notifications;
 /// <param name="IsSeen">The reader has opened their notifications since.</param>
 internal sealed record NewestPost(Guid Id, Guid Topic, Guid Author, Guid Mark, Guid MovedMark, bool IsSeen);
 
-/// <summary>Finds the followed topics whose newest post is unread and by another user. Not if it is a reply or mention, which has a
+/// <summary>Finds the followed topics whose newest post by another user is unread. Not if it is a reply or mention, which has a
 /// notification of its own. Topics, marks and levels come from memory, except while the topics are read again after a repair.</summary>
 public sealed class TopicNews(
     BoardDatabase database,
@@ -66,8 +66,13 @@ public sealed class TopicNews(
             var state = stateOf(id);
             if (state.Level is NotificationLevel.Mute or NotificationLevel.Normal || state.Mark >= known?.Latest)
                 continue;
-            // In the last two cases, an earlier post can be the newest one for this reader.
-            if (known is not { Latest: { } latest } || scope.Ignored.Contains(known.LatestAuthor) || state.MovedMark >= latest)
+            // In the last three cases, an earlier post can be the newest one for this reader.
+            if (
+                known is not { Latest: { } latest }
+                || known.LatestAuthor == me
+                || scope.Ignored.Contains(known.LatestAuthor)
+                || state.MovedMark >= latest
+            )
                 searched.Add(id);
             else
                 AddIfNew(id, dates.RowOf(latest), known.LatestAuthor);

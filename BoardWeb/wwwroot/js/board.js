@@ -61,7 +61,7 @@ export function replace(old, fresh) {
   const closed = prose => prose?.outerHTML.replace(/(<details[^>]*) open=""/g, '$1');
   const isSame = text && closed(text) === closed(other);
   // A frame cannot be moved.
-  if (isSame && old.querySelector('iframe') && fresh.querySelector('[data-script]'))
+  if (isSame && old.querySelector('iframe') && fresh.querySelector('[data-script]:not(.post-foot *)'))
     return replace(...[old, fresh].map(post => post.querySelector('.post-foot')));
   old.replaceWith(fresh);
   if (isSame) other.replaceWith(text);
@@ -116,11 +116,11 @@ function showBell({ data }) {
 function startLiveUpdates(list) {
   const arrived = document.getElementById('arrived');
   const button = arrived.querySelector('button');
-  let after = list.dataset.after;
+  let after, close;
   let unseen = [];
 
   button.addEventListener('click', () => {
-    unseen[0]?.scrollIntoView({ block: 'start' });
+    if (unseen[0]) location.assign(document.getElementById(unseen[0].id) ? `#${unseen[0].id}` : unseen[0].querySelector('.when').href);
     seen();
   });
   addEventListener('scroll', () => { if (unseen.length && atEnd()) seen(); }, { passive: true });
@@ -131,20 +131,6 @@ function startLiveUpdates(list) {
   }
 
   const atEnd = () => list.getBoundingClientRect().bottom < innerHeight + 120;
-
-  // Live posts count as read when the reader sees the end of the topic.
-  let read = list.lastElementChild?.dataset.id, timer;
-  function markRead() {
-    timer ??= setTimeout(() => {
-      timer = undefined;
-      const [Topic, Post] = [list.dataset.live.split('/')[2], list.lastElementChild?.dataset.id];
-      if (Post === read || document.hidden || !atEnd() || !isMember) return;
-      read = Post;
-      request('/write/read', { method: 'POST', body: new URLSearchParams({ Topic, Post, ...formKey() }), attempts: 3 })
-        .catch(() => { read = ''; });
-    }, 1000);
-  }
-  for (const event of ['scroll', 'visibilitychange']) document.addEventListener(event, markRead, { passive: true });
 
   // The server does not number live posts, because it does not know which posts the page shows.
   const headOf = post => post?.querySelector('.post-head');
@@ -170,19 +156,14 @@ function startLiveUpdates(list) {
     // A post from a wrong clock has its date as another id.
     const at = ({ dataset }) => dataset.at ?? dataset.id;
     const later = [...list.children].find(other => at(other) > at(post));
-    // A changed post of an earlier page.
-    if (later === list.firstElementChild && document.getElementById('earlier')) return;
-    const height = document.documentElement.scrollHeight;
-    const above = later && later.getBoundingClientRect().top < 0;
+    // A post of an earlier or later page.
+    if (later ? later === list.firstElementChild && document.getElementById('earlier') : !list.dataset.live) return;
     localTimes(post);
     post.classList.add('new');
     list.insertBefore(post, later ?? null);
     const numbered = [...list.querySelectorAll('.post:not(.held)')];
     if (numbered.pop() === post) number(post, Number(headOf(numbered.pop())?.dataset.number) + 1);
-    markRead();
     setTimeout(() => post.classList.remove('new'), 4000);
-    // Keep the scroll position if a post is inserted above.
-    if (above && !CSS.supports('overflow-anchor', 'auto')) scrollBy(0, document.documentElement.scrollHeight - height);
     if (wasAtEnd) return;
     unseen.push(post);
     button.textContent = counted(arrived.dataset.counted, unseen.length);
@@ -190,12 +171,16 @@ function startLiveUpdates(list) {
   }
 
   const note = event => { if (event.lastEventId) after = event.lastEventId; };
-  openStream(() => `${list.dataset.live}?after=${encodeURIComponent(after)}`, {
-    ping: note,
-    post: event => { note(event); add(event.data); },
-    here: showReaders,
-    reload: onReload(list),
-  }, open => { list.dataset.connected = open ? 'yes' : ''; });
+  // A page without the end of the topic does not ask for missed posts, because most of them are not its own.
+  const address = () => `/t/${location.pathname.split('/')[2]}/live?after=${encodeURIComponent(list.dataset.live ? after : '')}`;
+  const handlers = { ping: note, post: event => { note(event); add(event.data); }, here: showReaders, reload: onReload(list) };
+  function listen() {
+    close?.();
+    after = list.dataset.after;
+    close = openStream(address, handlers, open => { list.dataset.connected = open && list.dataset.live ? 'yes' : ''; });
+  }
+  list.addEventListener('last-page', listen); // see scrolling.js
+  if (list.dataset.live || here || isMember) listen();
 }
 
 export function offerReload(arrived) {
@@ -215,9 +200,6 @@ const here = document.getElementById('here');
 function showReaders(event) {
   if (here) here.textContent = event.data;
 }
-
-// Pages of older posts get no new posts, but their readers are counted too.
-const showReadersOnly = () => openStream(() => here.dataset.live, { here: showReaders, reload: onReload(posts) });
 
 // --- People --------------------------------------------------------------------------------------------------------------
 
@@ -292,6 +274,7 @@ function preventDoubleSubmit(form) {
 }
 
 forgetDrafts();
+try { if (isMember && sessionStorage.dock) import('/js/carry.js').catch(() => {}); } catch { /* storage is not allowed */ }
 localTimes(document);
 document.addEventListener('pointerover', loadCards);
 document.addEventListener('click', send);
@@ -299,20 +282,11 @@ document.addEventListener('click', openInPlace);
 // A field can have the focus before this script runs.
 for (const event of ['focusin', 'input'])
   document.addEventListener(event, ({ target }) => target.dataset?.suggest && import('/js/suggest.js').catch(() => {}));
-if (posts?.dataset.live && 'EventSource' in window) startLiveUpdates(posts);
-else if (here && 'EventSource' in window) {
-  const close = showReadersOnly();
-  // Posts of other pages were added (reading.js). The last page gets live updates.
-  document.addEventListener('more-posts', () => {
-    if (!posts?.dataset.live || posts.dataset.connected) return;
-    close();
-    startLiveUpdates(posts);
-  });
-} else if (isMember && !document.getElementById('topics')?.dataset.live && !document.querySelector('[data-stream]')) {
+if (posts) startLiveUpdates(posts);
+else if (isMember && !document.getElementById('topics')?.dataset.live && !document.querySelector('[data-stream]')) {
   // Pages without another stream get only the numbers in the header.
   openStream(() => '/header/live', { reload: (_, stream) => stream.close() });
 }
-document.addEventListener('more-posts', () => localTimes(posts));
 const reload = img => { img.src = `${img.src.split('?')[0]}?${Date.now()}`; };
 setInterval(() => document.hidden || document.querySelectorAll('img.drawing').forEach(reload), 10000);
 setInterval(() => document.querySelectorAll('time.ago').forEach(time => showAge(time, new Date(time.dateTime))), 30000);

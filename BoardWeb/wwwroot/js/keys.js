@@ -63,8 +63,8 @@ function search() {
 async function unread() {
   const link = document.getElementById('next-unread');
   if (link || !document.querySelector('.me')) return go(link?.href);
-  // What was read on this page may not be saved yet. While a button announces new posts, the last one has not been seen.
-  const last = document.getElementById('arrived')?.hidden && document.getElementById('posts')?.lastElementChild?.dataset.id;
+  // What was read on this page may not be saved yet.
+  const last = document.getElementById('posts')?.dataset.read;
   const left = last ? `&topic=${location.pathname.split('/')[2]}&upTo=${last}` : '';
   const next = '/unread?handler=next' + left;
   const { request = fetch } = await import(document.querySelector('script[src^="/js/board.js"]').src);

@@ -1,19 +1,75 @@
-// Long topics: shows the position while the reader scrolls, jumps without loading the page again, and adds earlier and later posts to it.
+// The reader's place in a topic: reports what the screen has shown, returns there after "Back" or a reload, shows the position, and jumps.
+// What only a reader who scrolls needs is in scrolling.js.
 
+const board = import(document.querySelector('script[src^="/js/board.js"]').src);
 const posts = document.getElementById('posts');
 const timeline = document.getElementById('timeline');
-const range = timeline.querySelector('[type=range]');
+const range = timeline?.querySelector('[type=range]');
 const places = document.querySelectorAll('.position');
+const me = document.querySelector('.me')?.pathname;
+const topic = location.pathname.split('/')[2];
 const numberOf = post => Number(post.querySelector('.post-head')?.dataset.number); // NaN for posts that were moved away
-let total = Number(range.max);
 
 // Where a post begins after a jump, in pixels: below the header, with the end of the post before it.
 const start = 150;
 
+export const shown = () => [...posts.querySelectorAll('article.post')];
+// Orders posts. Ids increase with time, and a post from a wrong clock has its date as another id.
+export const at = ({ dataset }) => dataset.at ?? dataset.id;
+export const current = (line = start) => shown().findLast((post, index) => !index || post.getBoundingClientRect().top < line);
+
+// --- What was read ---------------------------------------------------------------------------------------------------------
+
+// So many pixels of a post must have been on the screen: its author and first lines.
+const minSeen = 100;
+// Milliseconds. Each report is a row on every node.
+const reportEvery = 1000;
+
+const readOn = document.getElementById('read-on');
+const target = document.getElementById(location.hash.slice(1));
+let reached = '', reported, timer;
+
+// Writing leads to the form or to one's own post, which can be beyond unread posts. These stay unread until the reader returns to the first
+// of them.
+export let isAhead = history.state?.isAhead ?? (location.hash === '#reply' || !!target?.matches(`.post:has(.author[href="${me}"])`));
+
+function noteRead() {
+  if (!me || document.hidden) return;
+  isAhead &&= !!readOn && at(current()) > at(readOn);
+  if (readOn) readOn.hidden = !isAhead;
+  const end = innerHeight - (parseFloat(document.documentElement.style.getPropertyValue('--dock')) || 0);
+  const post = shown().findLast(each => each.getBoundingClientRect().top + Math.min(each.offsetHeight, minSeen) < end);
+  if (!isAhead && post && at(post) > reached) {
+    reached = at(post);
+    posts.dataset.read = post.dataset.id;
+  }
+  document.getElementById('next-unread')?.setAttribute('href', `/unread?handler=next&topic=${topic}&upTo=${posts.dataset.read ?? ''}`);
+  if (!timer) report();
+}
+
+async function report() {
+  const { read } = posts.dataset;
+  clearTimeout(timer);
+  timer = read !== reported && setTimeout(report, reportEvery);
+  if (!timer) return;
+  reported = read;
+  const { request = fetch } = await board;
+  const key = document.querySelector('[name=__RequestVerificationToken]');
+  const body = new URLSearchParams({ Topic: topic, Post: read, [key.name]: key.value });
+  // Members who may only read have no levels, and cannot post anything.
+  const answer = await (document.querySelector('.attention')
+    ? request('/write/read', { method: 'POST', body, keepalive: true, attempts: 3 })
+    : request(`/t/${topic}?read=${read}`, { keepalive: true })).catch(() => null);
+  // A busy board is asked again only when the reader moves or leaves.
+  if (!answer || answer.status > 428) setTimeout(() => { reported = undefined; }, 2 * reportEvery);
+}
+
+// --- The position ----------------------------------------------------------------------------------------------------------
+
 function show(number) {
   for (const place of places) {
     place.querySelector('b').textContent = number;
-    place.querySelector('span').textContent = total;
+    place.querySelector('span').textContent = range.max;
   }
   let current;
   for (const link of timeline.querySelectorAll('a[data-number]')) {
@@ -23,27 +79,39 @@ function show(number) {
   current?.setAttribute('aria-current', 'true');
 }
 
-// The line at which a post counts as read moves down with the reader, so that the first and the last post are reached.
-function follow() {
-  const { top, height } = posts.getBoundingClientRect();
-  const progress = Math.min(1, Math.max(0, (start - top) / Math.max(1, height - innerHeight + start)));
-  const line = start + (innerHeight - start) * progress;
-  const all = [...posts.querySelectorAll('article.post')];
-  const post = all.findLast(each => each.getBoundingClientRect().top < line) ?? all[0];
-  if (!post || !numberOf(post)) return;
-  range.value = numberOf(post);
-  show(numberOf(post));
+export function follow() {
+  if (!current()) return;
+  noteRead();
+  if (!timeline) return;
+  range.max = Math.max(range.max, numberOf(posts.lastElementChild) || 0);
+  // On the last screen of the topic the line moves down, so that the last post is reached.
+  const rest = posts.dataset.live ? Math.max(0, posts.getBoundingClientRect().bottom - innerHeight) : innerHeight;
+  const number = numberOf(current(Math.max(start, Math.min(innerHeight - rest, start + scrollY))));
+  if (!number) return;
+  if (!range.matches(':focus-visible')) range.value = number;
+  show(number);
+}
+
+// Returns to the place that scrolling.js has noted. With the margin, the browser's own jump to the post in the address ends there too.
+export function restore() {
+  const post = document.getElementById(history.state?.post);
+  if (!post) return false;
+  post.style.scrollMarginTop = `${history.state.top - parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop)}px`;
+  post.scrollIntoView();
+  for (const event of ['pointerdown', 'keydown'])
+    addEventListener(event, () => post.removeAttribute('style'), { once: true, capture: true });
+  return true;
 }
 
 // --- Jumps -----------------------------------------------------------------------------------------------------------------
 
-range.addEventListener('input', () => show(Number(range.value)));
-range.addEventListener('change', () => {
-  const post = [...posts.querySelectorAll('article.post')].find(each => numberOf(each) === Number(range.value));
+range?.addEventListener('input', () => show(Number(range.value)));
+range?.addEventListener('change', () => {
+  const post = shown().find(each => numberOf(each) === Number(range.value));
   if (post) go(post);
   else range.form.requestSubmit();
 });
-timeline.addEventListener('click', event => {
+timeline?.addEventListener('click', event => {
   const link = event.target.closest('a[data-number]');
   if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
   const time = link.querySelector('time');
@@ -52,8 +120,8 @@ timeline.addEventListener('click', event => {
   event.preventDefault();
   if (!time) return go(post);
   // The reader's day, month or year, which can begin before or after that of the server.
-  const [at, { format }] = [new Date(time.dateTime), time.dataset];
-  goTo(new Date(at.getFullYear(), format.includes('M') ? at.getMonth() : 0, format.includes('d') ? at.getDate() : 1));
+  const [day, { format }] = [new Date(time.dateTime), time.dataset];
+  goTo(new Date(day.getFullYear(), format.includes('M') ? day.getMonth() : 0, format.includes('d') ? day.getDate() : 1));
 });
 document.getElementById('date')?.form.addEventListener('submit', event => {
   event.preventDefault();
@@ -63,8 +131,8 @@ document.getElementById('date')?.form.addEventListener('submit', event => {
 // Goes to the first post from this time on. Ids begin with their time (Uuid7.LowestAt).
 function goTo(time) {
   const id = `${Math.max(0, time).toString(16).padStart(12, 0).replace(/.{8}/, '$&-')}-0000-0000-000000000000`;
-  const all = [...posts.querySelectorAll('article.post')];
-  const post = all.find(each => (each.dataset.at ?? each.dataset.id) > id);
+  const all = shown();
+  const post = all.find(each => at(each) > id);
   if (post && (post !== all[0] || numberOf(post) === 1)) go(post);
   else location.assign(`?after=${id}`);
 }
@@ -74,60 +142,21 @@ function go(post) {
   post.scrollIntoView({ block: 'start' });
 }
 
-// --- Further pages ---------------------------------------------------------------------------------------------------------
+// --- Start -----------------------------------------------------------------------------------------------------------------
 
-document.addEventListener('click', async event => {
-  const link = event.target.closest('#earlier [rel~=prev], #later [rel=next]');
-  if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
-  event.preventDefault();
-  try {
-    const { request = fetch } = await import(document.querySelector('script[src^="/js/board.js"]').src);
-    const answer = await request(link.href);
-    const page = new DOMParser().parseFromString(await answer.text(), 'text/html');
-    add(link, [...page.getElementById('posts').children], page);
-  } catch {
-    location.assign(link.href);
-  }
-});
+// Crawlers do not scroll, so they get the page as it is. If the script fails, the links still lead to other pages.
+// A page from a node with the earlier version names none.
+const scrolling = document.querySelector('.topic-bar')?.dataset.scrolling;
+const loadScrolling = () => scrolling && import(scrolling).catch(() => {});
 
-function add(link, more, page) {
-  const fresh = more.filter(each => !document.getElementById(each.id) && each.matches('article.post'));
-  const isLater = link.rel === 'next';
-  const first = posts.firstElementChild;
-  const top = first.getBoundingClientRect().top;
-  if (isLater) posts.append(...fresh);
-  else posts.prepend(...fresh);
-  const links = link.closest('nav');
-  const further = page.getElementById(links.id);
-  if (further) links.replaceWith(further);
-  else links.remove();
-  if (isLater) {
-    Object.assign(posts.dataset, page.getElementById('posts').dataset);
-    const [unread, next] = [document, page].map(each => each.getElementById('next-unread'));
-    if (next && unread) unread.href = next.href;
-    else unread?.parentElement.remove();
-  } else {
-    scrollBy(0, first.getBoundingClientRect().top - top);
-  }
-  document.dispatchEvent(new Event('more-posts')); // see board.js
-  (isLater ? fresh[0] : first).querySelector('a').focus({ preventScroll: true });
-}
-
-// --- New and changed posts ---------------------------------------------------------------------------------------------------
-
-new MutationObserver(() => {
-  const last = numberOf(posts.lastElementChild);
-  if (last > total) range.max = total = last;
-  follow();
-}).observe(posts, { childList: true });
-
-let waits = false;
-addEventListener('scroll', () => {
-  if (waits) return;
-  waits = true;
-  requestAnimationFrame(() => {
-    waits = false;
-    follow();
-  });
-}, { passive: true });
+// The browser may jump to the target only later.
+if (!restore() && !scrollY) target?.scrollIntoView();
+if (scrollY) loadScrolling();
+for (const event of ['scroll', 'wheel', 'touchmove', 'keydown']) addEventListener(event, loadScrolling, { once: true, passive: true });
+for (const event of ['scroll', 'resize', 'visibilitychange']) addEventListener(event, follow);
+// Phones send only the second event. The first comes before the next page is asked for.
+for (const event of ['beforeunload', 'visibilitychange']) addEventListener(event, report);
+const observer = new MutationObserver(follow);
+observer.observe(posts, { childList: true });
+observer.observe(document.documentElement, { attributes: true }); // the editor uncovers posts
 follow();

@@ -65,6 +65,12 @@ async function update({ list, prepare, replace }) {
   const shown = [...list.querySelectorAll(':scope > [id]')];
   const items = list.id === 'posts' ? await loadPosts(shown) : [...(await load(location.href)).querySelectorAll('#topics li.topic')];
   if (!items) return false;
+  // The reader has scrolled on, and posts that have left the page must not return. Those that the stream has replaced are still there.
+  const [first, last] = [shown[0], shown.at(-1)];
+  if (list.id === 'posts' && (list.querySelector('article')?.id !== first?.id || (last && !document.getElementById(last.id)))) {
+    isStale = true;
+    return true;
+  }
   /** @param {Element} old */
   const mayChange = old => shown.includes(old) && !old.querySelector('form');
   for (const old of shown) if (mayChange(old) && !items.some(item => item.id === old.id)) old.remove();
@@ -84,7 +90,7 @@ async function update({ list, prepare, replace }) {
 }
 
 /**
- * Waits for this time, or until the tab is shown. Hidden tabs load nothing, because that would mark posts as read.
+ * Waits for this time, or until the tab is shown. Hidden tabs load nothing.
  * @param {number} milliseconds
  * @returns {Promise<void>}
  */

@@ -68,9 +68,18 @@ export async function show(clicked) {
   dialog.addEventListener('click', event => {
     if (event.target === dialog) dialog.close();
   });
+  // The viewer has an entry in the history, so that "Back" closes it. After "Forward" or a reload, the entry is there already.
+  if (!history.state?.viewer) history.pushState({ ...history.state, viewer: true }, '');
+  whole.addEventListener('click', event => {
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    location.replace(whole.href);
+  });
+  addEventListener('popstate', () => dialog.close(), { once: true });
   dialog.addEventListener('close', () => {
     dialog.remove();
-    links[at].focus();
+    links[at].focus({ preventScroll: true });
+    if (history.state?.viewer) history.back();
   });
 
   const bar = make('div', {});
