@@ -66,7 +66,7 @@ public sealed partial class BrowserTests
         await SignUpAsync(ann, "Ann");
         await ann.GotoAsync("/c/general/new");
         await ann.GetByLabel("Title").FillAsync("Our mural");
-        await ann.GetByLabel("Text").FillAsync("One pixel an hour.");
+        await EditorIn(ann).FillAsync("One pixel an hour.");
         await ann.GetByLabel("Kind of topic").SelectOptionAsync("canvas");
         await ann.GetByLabel("Seconds between pixels").FillAsync("soon");
         await ann.GetByRole(AriaRole.Button, new() { Name = "Create topic" }).ClickAsync();

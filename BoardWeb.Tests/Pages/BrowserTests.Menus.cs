@@ -8,7 +8,7 @@ public sealed partial class BrowserTests
     [Fact, Trait("Run", "all")]
     public async Task Lists_continue_and_emoji_are_found_by_their_names()
     {
-        var page = await WriterAsync("/c/general/new");
+        var page = await WriterAsync("/c/general/new", inMarkdown: true);
         var text = page.GetByLabel("Text");
         await text.FocusAsync();
         await Assertions.Expect(text).ToHaveAttributeAsync("aria-autocomplete", "list");
@@ -44,7 +44,7 @@ public sealed partial class BrowserTests
     {
         var page = await WriterAsync("/c/general/new");
         await page.GetByLabel("Title").FillAsync("A menu");
-        await page.GetByLabel("Text").FillAsync("With few entries");
+        await EditorIn(page).FillAsync("With few entries");
         await page.GetByRole(AriaRole.Button, new() { Name = "Create topic" }).ClickAsync();
         await ArriveAsync(page, "/t/");
         var more = page.Locator("article.post").GetByRole(AriaRole.Link, new() { Name = "More" });

@@ -244,7 +244,7 @@ public sealed partial class BrowserTests
         async Task WriteAsync(string title)
         {
             await page.Locator("#title").FillAsync(title);
-            await page.Locator("main [name=Body]").FillAsync("The boats go into the water in **April**. Please vote by Friday.");
+            await EditorIn(page).FillAsync("The boats go into the water in **April**. Please vote by Friday.");
             await page.Locator("details:has(#tags) > summary").ClickAsync();
             await page.Locator("#tags").FillAsync("regatta, spring");
             await page.Locator("#new-poll > summary").ClickAsync();
@@ -390,6 +390,11 @@ public sealed partial class BrowserTests
                 await field.SetInputFilesAsync(file);
             else if (await field.EvaluateAsync<bool>("field => field.matches('select')"))
                 await field.SelectOptionAsync((string)value);
+            else if (name == "Body")
+            {
+                await field.FocusAsync();
+                await EditorIn(page).FillAsync((string)value);
+            }
             else
                 await field.FillAsync((string)value);
         }

@@ -54,7 +54,7 @@ public sealed partial class BrowserTests
         await page.Locator(".quote-this").DispatchEventAsync("click");
         string[] quoted = [$"/t/{linked} and [spoiler]Rosebud[/spoiler].", "> - [x] marks[^1]", "> [details=\"Times\"]", "> [^1]: All"];
         foreach (var part in quoted)
-            await Assertions.Expect(page.GetByLabel("Your reply")).ToHaveValueAsync(new Regex(Regex.Escape(part)));
+            await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync(new Regex(Regex.Escape(part)));
         Assert.Empty(_faults);
 
         async Task<string> UploadAsync(string name, int width)

@@ -45,13 +45,13 @@ public sealed partial class BrowserTests
         );
         Assert.InRange((await saved.Task.WaitAsync(TimeSpan.FromMilliseconds(PageTimeout))).Status, 302, 303);
         await Assertions.Expect(page.Locator("#reconnecting")).ToHaveTextAsync("Reconnecting…");
-        await Assertions.Expect(page.GetByLabel("Your reply")).ToHaveValueAsync("Only once");
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("Only once");
         await ShowAsync(page, "reconnecting", fullPage: false);
 
         await page.UnrouteAsync(Probe);
         await page.WaitForFunctionAsync("() => !self.isOld");
         await Assertions.Expect(page.Locator("#posts .prose")).ToHaveTextAsync(["Its first post", "Only once"]);
-        await Assertions.Expect(page.GetByLabel("Your reply")).ToHaveValueAsync("");
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("");
     }
 
     [Fact]
@@ -93,11 +93,11 @@ public sealed partial class BrowserTests
         await text.PressAsync("Control+Enter");
         await text.PressAsync("x");
         await page.Locator("#find").PressAsync("Enter");
-        await Assertions.Expect(text).ToHaveValueAsync("From the tunnel");
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("From the tunnel");
 
         await page.UnrouteAsync(Probe);
         await Assertions.Expect(notice).ToBeEmptyAsync();
-        await Assertions.Expect(text).ToHaveValueAsync("");
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("");
         await Assertions.Expect(page.Locator("#posts .prose")).ToHaveTextAsync(["Its first post", "From the tunnel"]);
     }
 }

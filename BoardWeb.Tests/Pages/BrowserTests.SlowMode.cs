@@ -25,7 +25,7 @@ public sealed partial class BrowserTests
         await ShowAsync(page, "slow-mode");
         await page.GotoAsync($"{ring.A.Url}/channels");
         await page.GotoAsync($"{ring.A.Url}/t/{topic}");
-        await Assertions.Expect(page.GetByLabel("Your reply")).ToHaveValueAsync("And another thing.");
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("And another thing.");
 
         var name = (await ada.ListAsync($"topics/{topic}/posts", "author"))[1];
         var author = (await ring.A.Service<AccountReader>().NamedAsync(name, default))[0].Id;

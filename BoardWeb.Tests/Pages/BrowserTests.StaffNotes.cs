@@ -35,11 +35,12 @@ public sealed partial class BrowserTests
         await page.GetByLabel("Your reply").FillAsync("This account");
         await page.GetByRole(AriaRole.Button, new() { Name = "Write a note for staff" }).ClickAsync();
         await ArriveAsync(page, "/staff-note/");
-        await Assertions.Expect(page.GetByLabel("Your note")).ToHaveValueAsync("This account");
-        await page.GetByLabel("Your note").FillAsync("This account has offered **tickets** before.");
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("This account");
+        await EditorIn(page).FillAsync("This account has offered **tickets** before.");
         await VisitAsync(page, $"/t/{topic}");
-        await Assertions.Expect(page.GetByLabel("Your reply")).ToBeEmptyAsync();
+        await Assertions.Expect(MarkdownIn(page)).ToBeEmptyAsync();
         await VisitAsync(page, $"/staff-note/{topic}");
+        await page.Locator("[data-tool=Markdown]").ClickAsync();
         await page.GetByRole(AriaRole.Button, new() { Name = "Preview" }).ClickAsync();
         await Assertions.Expect(page.Locator(".preview strong")).ToHaveTextAsync("tickets");
         await CheckAsync("note-form");

@@ -134,7 +134,7 @@ public sealed partial class BrowserTests
         );
         await RepairedRowsTests.ReportAsync(board);
         await Assertions.Expect(reading.Locator("#posts .prose")).ToHaveTextAsync(["Its first post", "missing", "mended"]);
-        await Assertions.Expect(reading.GetByLabel("Your reply")).ToHaveValueAsync("Half a thought");
+        await Assertions.Expect(MarkdownIn(reading)).ToHaveValueAsync("Half a thought");
         await Assertions.Expect(list.Locator("#topics")).ToContainTextAsync(title);
         await sketch.WaitForFunctionAsync("() => document.getElementById('drawing')?.state?.().length === 0");
         Assert.Empty(_faults);

@@ -24,7 +24,7 @@ public sealed partial class BrowserTests
         await SignUpAsync(page, "Ann");
         await VisitAsync(page, "/c/general/new");
         await page.Locator("#title").FillAsync("Which tea for a long night?");
-        await page.Locator("#body").FillAsync("I have to stay awake until the upgrade is done.");
+        await EditorIn(page).FillAsync("I have to stay awake until the upgrade is done.");
         await page.Locator("#tags").FillAsync($"Tea, C#, {new string('m', 50)}");
         await CheckAsync("new-tags");
         await page.GetByRole(AriaRole.Button, new() { Name = "Create topic" }).ClickAsync();

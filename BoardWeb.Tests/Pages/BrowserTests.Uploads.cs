@@ -91,7 +91,7 @@ public sealed partial class BrowserTests
     [Fact, Trait("Run", "all")]
     public async Task Attached_files_get_paragraphs_unless_the_caret_is_inside_a_line()
     {
-        var page = await WriterAsync("/c/general/new");
+        var page = await WriterAsync("/c/general/new", inMarkdown: true);
         await using var browser = page.Context;
         var text = page.Locator(".compose textarea");
         await page.RouteAsync("**/write/file*", route => route.FulfillAsync(new() { Body = $"[{route.Request.Url.Split('=')[1]}](/f)" }));
@@ -122,7 +122,7 @@ public sealed partial class BrowserTests
         var page = await WriterAsync("/c/general/new");
         await using var browser = page.Context;
         await page.RouteAsync("**/write/file*", route => route.FulfillAsync(new() { Status = 503, Json = new { detail = "Try later." } }));
-        await page.Locator(".compose textarea").EvaluateAsync(DropPdf, new object[] { "a.pdf", 100 });
+        await EditorIn(page).EvaluateAsync(DropPdf, new object[] { "a.pdf", 100 });
         await Assertions.Expect(page.Locator(".upload .hint")).ToHaveTextAsync("Files cannot be stored at the moment. Trying again…");
         await Assertions.Expect(page.Locator(".upload progress:not([value])")).ToHaveCountAsync(1);
         await page.GetByRole(AriaRole.Button, new() { Name = "Cancel: a.pdf" }).ClickAsync();
@@ -133,7 +133,7 @@ public sealed partial class BrowserTests
     public async Task An_upload_shows_its_progress_survives_a_failed_node_and_the_post_waits_for_it()
     {
         var page = await WriterAsync("/c/general/new");
-        var (text, row) = (page.Locator(".compose textarea"), page.Locator(".upload"));
+        var (text, row) = (EditorIn(page), page.Locator(".upload"));
         var line = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var pieces = 0;
         await page.RouteAsync("**/write/uploads/piece", async route =>

@@ -29,17 +29,17 @@ public sealed partial class BrowserTests
     {
         var first = await WriterAsync(address);
         await first.GetByLabel("Title").FillAsync("First");
-        await first.GetByLabel("Text").FillAsync("Begun first");
+        await EditorIn(first).FillAsync("Begun first");
         await Assertions.Expect(first.GetByText("Draft saved")).ToBeVisibleAsync();
         var second = await first.Context.NewPageAsync();
         await VisitAsync(second, address);
-        await Assertions.Expect(second.GetByLabel("Text")).ToHaveValueAsync("");
+        await Assertions.Expect(MarkdownIn(second)).ToHaveValueAsync("");
         await second.GetByLabel("Title").FillAsync("Second");
-        await second.GetByLabel("Text").FillAsync("Posted first");
+        await EditorIn(second).FillAsync("Posted first");
         await second.GetByRole(AriaRole.Button, new() { Name = button }).ClickAsync();
         await ArriveAsync(second, "/t/");
         await first.ReloadAsync();
-        await Assertions.Expect(first.GetByLabel("Text")).ToHaveValueAsync("Begun first");
+        await Assertions.Expect(MarkdownIn(first)).ToHaveValueAsync("Begun first");
 
         // This one never reaches the servers.
         await first.RouteAsync("**/write/draft", route => route.FulfillAsync(new() { Status = 503 }));
@@ -57,7 +57,7 @@ public sealed partial class BrowserTests
     [Fact]
     public async Task Caret_focus_and_undo_stay_when_an_upload_ends()
     {
-        var page = await WriterAsync("/c/general/new");
+        var page = await WriterAsync("/c/general/new", inMarkdown: true);
         using var line = new SemaphoreSlim(0);
         await page.RouteAsync("**/write/file*", async route =>
         {
@@ -66,6 +66,7 @@ public sealed partial class BrowserTests
         });
         var (title, text) = (page.GetByLabel("Title"), page.GetByLabel("Text"));
         await text.PressSequentiallyAsync("See ");
+        await Assertions.Expect(text).ToHaveAttributeAsync("aria-autocomplete", "list");
         foreach (var name in new[] { "a.txt", "deleted.txt", "b.txt" })
         {
             await text.EvaluateAsync(Paste, new[] { "", "", name });
@@ -98,7 +99,7 @@ public sealed partial class BrowserTests
     [Fact]
     public async Task Pasted_rich_text_becomes_Markdown_and_formatting_leaves_no_stars()
     {
-        var page = await WriterAsync($"/t/{await ring.TopicAsync()}");
+        var page = await WriterAsync($"/t/{await ring.TopicAsync()}", inMarkdown: true);
         var text = page.GetByLabel("Your reply");
         // The first paste can come before the tools have loaded.
         string[] clipboard = ["<h1>A <b>bold</b> word</h1>", "A bold word", "picture of it.png"];
@@ -106,12 +107,6 @@ public sealed partial class BrowserTests
         await Assertions.Expect(text).ToHaveValueAsync("# A bold word\n\n");
         await text.PressAsync("Control+z");
         await Assertions.Expect(text).ToHaveValueAsync("A bold word");
-        foreach (var (name, html, plain, markdown) in Clipboards.All)
-            Assert.Equal((name, markdown ?? plain), (name, await ConvertAsync(html, plain, "")));
-        Assert.Equal("item", await ConvertAsync("<ul><li>item</li></ul>", "item", "In a line: "));
-        Assert.Equal("\n\n- a\n- b\n\n", await ConvertAsync("<ul><li>a<li>b</ul>", "a\nb", "In a line: "));
-        Assert.Equal("a", await ConvertAsync("<b>a</b>", "a", "```\n"));
-        Assert.False(await page.EvaluateAsync<bool>("'hasRun' in self"));
 
         // The selection is between ‹ and ›.
         (string Tool, string Before, string After)[] formats =
@@ -125,7 +120,8 @@ public sealed partial class BrowserTests
             ("Code", "a ‹b ›c", "a `b` c"),
             ("Code", "‹a`b›", "`` a`b ``"),
             ("Code", "Run ‹a\n  b› now", "Run \n```\na\n  b\n```\n now"),
-            ("Link", "‹word ›b", "[word](https://) b"),
+            ("Bold", "a **word ‹›**", "a **word** "),
+            ("Bold", "a **‹›**", "a "),
             ("Spoiler", "a ‹b ›c", "a [spoiler]b[/spoiler] c"),
             ("Spoiler", "a ‹b\n\nc›", "a \n[spoiler]\nb\n\nc\n[/spoiler]"),
             ("List", "‹a\nb\n›c", "- a\n- b\nc"),
@@ -136,13 +132,13 @@ public sealed partial class BrowserTests
                 "(text, v) => { text.value = v.replace(/[‹›]/g, ''); text.setSelectionRange(v.indexOf('‹'), v.indexOf('›') - 1) }",
                 before
             );
-            await page.Locator($"[data-tool={tool}]").DispatchEventAsync("click");
+            if (tool is "Code" or "Spoiler")
+                await ChooseToolAsync(page, "More", tool);
+            else
+                await page.Locator($"[data-tool={tool}]").DispatchEventAsync("click");
             Assert.Equal(after, await text.InputValueAsync());
         }
         Assert.Empty(_faults);
-
-        Task<string> ConvertAsync(string html, string plain, string before) =>
-            page.EvaluateAsync<string>("async all => (await import('/js/paste.js')).markdownOf(...all)", new[] { html, plain, before, "" });
     }
 
     /// <summary>The topic has a post every two hours. The second day of UTC begins with the ninth.</summary>
@@ -228,18 +224,18 @@ public sealed partial class BrowserTests
     {
         const string loaded = "name => performance.getEntriesByType('resource').some(file => file.name.includes(name))";
         var page = await WriterAsync($"/t/{await ring.TopicAsync()}");
-        foreach (var name in new[] { "editor.js", "paste.js", "cards.js" })
+        foreach (var name in new[] { "rich-text", "editor.css", "cards.js" })
             Assert.False(await page.EvaluateAsync<bool>(loaded, name), name);
         await page.Locator("article.post .author").HoverAsync();
         await Assertions.Expect(page.Locator(".person-card")).ToContainTextAsync("administrator");
 
         // The text stays usable if the tools cannot be loaded, and the next use asks again.
-        await page.RouteAsync("**/js/editor.js*", route => route.FulfillAsync(new() { Status = 503 }), new() { Times = 1 });
+        await page.RouteAsync(Bundle, route => route.FulfillAsync(new() { Status = 503 }), new() { Times = 1 });
         var text = page.GetByLabel("Your reply");
         await page.RunAndWaitForConsoleMessageAsync(() => text.FillAsync("word"), new() { Predicate = message => message.Type == "error" });
         await text.PressAsync("Control+a");
         await text.PressAsync("Control+b");
-        await Assertions.Expect(text).ToHaveValueAsync("**word**");
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("**word**");
         Assert.Empty(_faults);
     }
 
@@ -257,7 +253,7 @@ public sealed partial class BrowserTests
         await VisitAsync(later, "/drafts");
         await later.GetByRole(AriaRole.Link, new() { Name = "The other topic" }).ClickAsync();
         await ArriveAsync(later, $"/t/{into}");
-        await Assertions.Expect(later.GetByLabel("Your reply")).ToHaveValueAsync("Begun before the merge");
+        await Assertions.Expect(MarkdownIn(later)).ToHaveValueAsync("Begun before the merge");
 
         await open.GetByLabel("Your reply").PressAsync("Control+Enter");
         await ArriveAsync(open, $"/t/{into}");
@@ -267,7 +263,7 @@ public sealed partial class BrowserTests
     }
 
     /// <summary>Opens a page as a new member.</summary>
-    private async Task<IPage> WriterAsync(string address)
+    private async Task<IPage> WriterAsync(string address, bool inMarkdown = false)
     {
         using var member = new PlainBrowser(ring.A.Url);
         await member.SignUpAsync($"Ann {PageTests.Unique()}");
@@ -281,6 +277,8 @@ public sealed partial class BrowserTests
                 Url = ring.A.Url,
             },
         ]);
+        if (inMarkdown)
+            await page.AddInitScriptAsync("localStorage.editor = 'markdown'");
         await VisitAsync(page, address);
         return page;
     }

@@ -41,7 +41,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await SignUpAsync(bob, "Bob");
         await ann.GotoAsync(ring.A.Url + "/c/general/new");
         await ann.GetByLabel("Title").FillAsync("Which tea for rainy days?");
-        await ann.GetByLabel("Text")
+        await EditorIn(ann)
             .FillAsync(
                 "I am for **Assam**, strong, with milk.\n\n> It rains all week.\n\n"
                     + "See [the weather](https://weather.example/) and `make tea`."
@@ -60,7 +60,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
 
         await ann.Locator("article.post").Last.GetByRole(AriaRole.Link, new() { Name = "Reply" }).ClickAsync();
         await Assertions.Expect(ann.Locator(".answering b")).ToContainTextAsync("Bob");
-        await ann.GetByLabel("Your reply").FillAsync("Then I come round.");
+        await EditorIn(ann).FillAsync("Then I come round.");
         await ann.GetByRole(AriaRole.Button, new() { Name = "Post", Exact = true }).ClickAsync();
         await Assertions.Expect(bob.Locator("article.post")).ToHaveCountAsync(3);
         await Assertions.Expect(bob.Locator("article.post").Last.Locator(".replies-to")).ToContainTextAsync("Bob");
@@ -166,7 +166,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await page.EvaluateAsync("scrollTo(0, 1200)");
         await Assertions.Expect(first).Not.ToBeInViewportAsync();
         await Assertions.Expect(text).ToBeInViewportAsync();
-        await page.Locator("#reply").GetByRole(AriaRole.Button, new() { Name = "Close" }).ClickAsync();
+        await page.Locator("#reply").GetByRole(AriaRole.Button, new() { Name = "Minimize" }).ClickAsync();
         await Assertions.Expect(text).Not.ToBeInViewportAsync();
         await page.Keyboard.PressAsync("r");
         await Assertions.Expect(text).ToBeFocusedAsync();
@@ -416,8 +416,8 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await SignUpAsync(laptop, "Ann");
         var name = (await laptop.Locator(".me").TextContentAsync())!;
         await laptop.GotoAsync($"/t/{topic}");
-        var onLaptop = laptop.GetByLabel("Your reply");
-        await onLaptop.FillAsync("Begun on the laptop");
+        var onLaptop = EditorIn(laptop);
+        await laptop.GetByLabel("Your reply").FillAsync("Begun on the laptop");
         await Assertions.Expect(laptop.GetByText("Draft saved")).ToBeVisibleAsync();
 
         var phone = await OpenAsync(ring.B);
@@ -427,15 +427,15 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await phone.Locator("main").GetByRole(AriaRole.Button, new() { Name = "Sign in", Exact = true }).ClickAsync();
         await Assertions.Expect(phone.Locator(".me")).ToContainTextAsync(name);
         await phone.GotoAsync($"/t/{topic}");
-        var onPhone = phone.GetByLabel("Your reply");
-        await Assertions.Expect(onPhone).ToHaveValueAsync("Begun on the laptop");
+        var onPhone = EditorIn(phone);
+        await Assertions.Expect(onPhone).ToHaveTextAsync("Begun on the laptop");
         await onPhone.FillAsync("Begun on the laptop, continued on the phone");
         await Assertions.Expect(phone.GetByText("Draft saved")).ToBeVisibleAsync();
 
         // The laptop still shows the old text. It does not replace the new one.
         await onLaptop.FillAsync("Something else");
         await laptop.GetByRole(AriaRole.Button, new() { Name = "Show the other text" }).ClickAsync();
-        await Assertions.Expect(onLaptop).ToHaveValueAsync("Begun on the laptop, continued on the phone");
+        await Assertions.Expect(onLaptop).ToHaveTextAsync("Begun on the laptop, continued on the phone");
 
         await laptop.Context.ClearCookiesAsync(new() { Name = "connect" }); // the session ends
         await onLaptop.FillAsync("Finished");
@@ -445,14 +445,14 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await laptop.GetByLabel("Password").FillAsync(PlainBrowser.Password);
         await laptop.Locator("main").GetByRole(AriaRole.Button, new() { Name = "Sign in", Exact = true }).ClickAsync();
         await ArriveAsync(laptop, "/t/");
-        await Assertions.Expect(onLaptop).ToHaveValueAsync("Finished");
+        await Assertions.Expect(onLaptop).ToHaveTextAsync("Finished");
         await onLaptop.PressAsync("Control+Enter");
         await Assertions.Expect(laptop.Locator("article.post")).ToHaveCountAsync(2);
-        await Assertions.Expect(onLaptop).ToHaveValueAsync("");
+        await Assertions.Expect(MarkdownIn(laptop)).ToHaveValueAsync("");
         await phone.GotoAsync("/drafts");
         await Assertions.Expect(phone.GetByText("You have no drafts")).ToBeVisibleAsync();
         await phone.GotoAsync($"/t/{topic}");
-        await Assertions.Expect(onPhone).ToHaveValueAsync("");
+        await Assertions.Expect(MarkdownIn(phone)).ToHaveValueAsync("");
         // The page can save the draft once more when the session has ended.
         Assert.DoesNotContain(_faults, f => !f.Contains("status of 401", StringComparison.Ordinal));
     }
@@ -492,9 +492,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
     [Fact, Trait("Run", "all")]
     public async Task Names_files_formats_and_quotes_are_inserted_where_the_author_writes()
     {
-        var page = await OpenAsync(ring.A);
-        await SignUpAsync(page, "Ann");
-        await page.GotoAsync($"/t/{await ring.TopicAsync()}");
+        var page = await WriterAsync($"/t/{await ring.TopicAsync()}", inMarkdown: true);
         var text = page.GetByLabel("Your reply");
         await text.PressSequentiallyAsync("See #gene");
         await Assertions.Expect(page.GetByRole(AriaRole.Option)).ToHaveCountAsync(1);
@@ -524,7 +522,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await page.Locator(".post .prose p").First.EvaluateAsync("p => getSelection().selectAllChildren(p)");
         await Assertions.Expect(page.Locator(".quote-this")).ToBeVisibleAsync();
         await page.Keyboard.PressAsync("q"); // clicks this button
-        await Assertions.Expect(text).ToHaveValueAsync("@administrator\n> Its first post\n\n");
+        await Assertions.Expect(text).ToHaveValueAsync(new Regex(@"^> \[\*\*administrator\*\*\]\(/t/.+\):\n> Its first post\n\n$"));
         await text.PressSequentiallyAsync("Indeed.");
         await text.PressAsync("Control+Enter");
         var own = page.Locator("article.post").Nth(1);
@@ -630,7 +628,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
 
         await ann.Locator("article.post").Last.GetByRole(AriaRole.Link, new() { Name = "More" }).ClickAsync();
         await ann.GetByRole(AriaRole.Link, new() { Name = "Open on its own page" }).ClickAsync();
-        await ann.GetByLabel("Edit post").FillAsync("We met at the bridge.");
+        await EditorIn(ann).FillAsync("We met at the bridge.");
         await ann.GetByLabel("Reason (optional").FillAsync("spelling");
         await ann.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
         await ArriveAsync(ann, "/t/");
@@ -659,7 +657,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         ).EnsureSuccessStatusCode(); // administrators see all parts of a page
         await page.GotoAsync(ring.A.Url + "/c/general/new");
         await page.GetByLabel("Title").FillAsync("A title with_a_very_long_word_" + new string('x', 60));
-        await page.GetByLabel("Text")
+        await EditorIn(page)
             .FillAsync(
                 "# Heading\n\nA paragraph with `code`, **strong** and a very_long_word_"
                     + new string('y', 80)
@@ -690,7 +688,7 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         var topic = new Uri(page.Url).AbsolutePath;
         var post = (await page.Locator("article.post .post-foot > a").Last.GetAttributeAsync("href"))!;
         await page.GotoAsync(post);
-        await page.GetByLabel("Edit post").FillAsync("Another paragraph with another_very_long_word_" + new string('w', 80));
+        await EditorIn(page).FillAsync("Another paragraph with another_very_long_word_" + new string('w', 80));
         await page.GetByRole(AriaRole.Button, new() { Name = "Save" }).ClickAsync();
         await ArriveAsync(page, "/t/");
         var wide = $"```\n{new string('z', 90)}\n```\n\n|a|b|c|d|e|f|g|h|i|j|k|l|\n|-|-|-|-|-|-|-|-|-|-|-|-|";
@@ -954,20 +952,20 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await page.Keyboard.PressAsync("k");
         await page.Keyboard.PressAsync("j");
         await page.Keyboard.PressAsync("r");
-        var field = page.GetByLabel("Your reply");
+        var field = EditorIn(page);
         await Assertions.Expect(field).ToBeFocusedAsync();
         Assert.Equal(second, await page.Locator("#reply [name=InReplyTo]").InputValueAsync());
         await page.Keyboard.TypeAsync("jk?gh/");
-        await Assertions.Expect(field).ToHaveValueAsync("jk?gh/");
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("jk?gh/");
 
         await field.FillAsync("");
         await page.Locator($"#p-{second}").FocusAsync();
         await page.Keyboard.PressAsync("l");
         await Assertions.Expect(page.Locator($"#p-{second} [data-react=like]")).ToContainTextAsync("1");
         await page.Keyboard.PressAsync("q");
-        await Assertions.Expect(field).ToHaveValueAsync(new Regex("> second\\s+$"));
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync(new Regex("> second$"));
         await page.Keyboard.PressAsync("Control+Enter");
-        await Assertions.Expect(field).ToHaveValueAsync(""); // the next page
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync(""); // the next page
         var own = page.Locator("article.post").Nth(2);
         await own.GetByRole(AriaRole.Link, new() { Name = "Edit", Exact = true }).FocusAsync();
         await page.Keyboard.PressAsync("e");

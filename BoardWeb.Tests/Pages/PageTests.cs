@@ -246,7 +246,8 @@ public sealed class PageTests(MariaDbStage ring)
         await reader.SignUpAsync($"Quotes {Unique()}");
         await reader.GoAsync($"/t/{topic}");
         var form = await reader.FollowAsync("article.post .post-foot > a[href*=quote]");
-        Assert.Equal("> **administrator**:\n> One line\n> and *another*\n\n", form.QuerySelector("#body")!.TextContent);
+        var source = form.QuerySelector("article.post .when")!.GetAttribute("href");
+        Assert.Equal($"> [**administrator**]({source}):\n> One line\n> and *another*\n\n", form.QuerySelector("#body")!.TextContent);
         var shown = await reader.SendAsync("#reply", ("Body", form.QuerySelector("#body")!.TextContent + "So it is."));
         var answer = shown.QuerySelector("article.post:last-of-type")!;
         Assert.Contains("administrator", answer.QuerySelector(".replies-to")!.TextContent, StringComparison.Ordinal);

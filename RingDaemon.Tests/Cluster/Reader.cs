@@ -51,7 +51,7 @@ public sealed class Reader(IBrowserContext context, IPage page) : IAsyncDisposab
         await page.GotoAsync("/c/general");
         await page.GetByRole(AriaRole.Link, new() { Name = "New topic", Exact = true }).ClickAsync();
         await page.GetByLabel("Title").FillAsync(title);
-        await page.GetByLabel("Text").FillAsync(body);
+        await page.Locator(".ProseMirror").FillAsync(body);
         await page.GetByRole(AriaRole.Button, new() { Name = "Create topic" }).ClickAsync();
         // Do not wait for the load event: the browser's driver sometimes misses it after a redirect.
         await page.WaitForURLAsync(new Regex("/t/"), new() { WaitUntil = WaitUntilState.Commit });

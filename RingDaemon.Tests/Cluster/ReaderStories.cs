@@ -137,7 +137,7 @@ public sealed class ReaderStories(MariaDbRing ring, Chromium chromium) : IClassF
         {
             Assert.True(attempts < 100, $"{what} of {dying} killed: after {attempts} attempts it is still {status}");
             await dora.Page.GoBackAsync();
-            await Assertions.Expect(dora.Page.GetByLabel("Your reply")).ToHaveValueAsync("Typed before, sent after.");
+            await Assertions.Expect(dora.Page.Locator("#reply textarea")).ToHaveValueAsync("Typed before, sent after.");
         }
         await Assertions.Expect(dora.Saying("Typed before, sent after.")).ToHaveCountAsync(1);
         await Reader.OkAsync(() => dora.Page.GotoAsync(topic));

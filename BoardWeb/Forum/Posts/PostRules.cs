@@ -38,12 +38,14 @@ public static partial class PostRules
     }
 
     /// <summary>The start of a reply that quotes a post: up to <see cref="MaxQuoted"/> characters of its text.</summary>
-    public static string Quote(string author, string body)
+    /// <param name="address">The address of the post, to which the name then leads.</param>
+    public static string Quote(string author, string body, string? address = null)
     {
         var text = body.ReplaceLineEndings("\n").Trim();
         if (text.Length > MaxQuoted)
             text = Spoilers.RemoveUnfinished(UserText.Cut(text, MaxQuoted));
-        return $"> **{author}**:\n> {text.Replace("\n", "\n> ", StringComparison.Ordinal)}\n\n";
+        var source = address is null ? $"**{author}**" : $"[**{author}**]({address})";
+        return $"> {source}:\n> {text.Replace("\n", "\n> ", StringComparison.Ordinal)}\n\n";
     }
 
     /// <summary>The error in a title, or null.</summary>

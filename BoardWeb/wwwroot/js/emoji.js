@@ -1,4 +1,4 @@
-// The emoji picker of a form for writing. editor.js loads it.
+// The emoji picker of a form for writing. The editor loads it.
 
 import { showPopup, wasOpen } from './popup.js';
 

@@ -17,14 +17,17 @@ export function showPopup(panel, button) {
     button.ariaExpanded = `${panel.matches(':popover-open')}`;
     if (!panel.matches(':popover-open')) panel.remove();
   });
-  document.body.append(panel);
+  // The docked editor does not move with the page.
+  const isFixed = button.closest('.reply.open') !== null;
+  if (isFixed) panel.style.position = 'fixed';
+  (button.closest('.editor')?.closest('main') ?? document.body).append(panel);
   panel.showPopover();
   const at = button.getBoundingClientRect();
   const { clientWidth } = document.documentElement;
   const left = at.left > clientWidth / 2 ? at.right - panel.offsetWidth : at.left;
   const top = at.bottom + gap + panel.offsetHeight < innerHeight ? at.bottom + gap : at.top - gap - panel.offsetHeight;
-  panel.style.left = `${Math.max(gap, Math.min(left, clientWidth - panel.offsetWidth - gap)) + scrollX}px`;
-  panel.style.top = `${Math.max(gap, top) + scrollY}px`;
+  panel.style.left = `${Math.max(gap, Math.min(left, clientWidth - panel.offsetWidth - gap)) + (isFixed ? 0 : scrollX)}px`;
+  panel.style.top = `${Math.max(gap, top) + (isFixed ? 0 : scrollY)}px`;
 }
 
 /**

@@ -121,9 +121,9 @@ export function watchForms() {
     if (isHeld || (reconnecting && document.querySelector('.compose [readonly]'))) event.preventDefault();
     // Nothing tells whether the files of a form are still moving.
     if (event.defaultPrevented || form.method !== 'post' || [...form.querySelectorAll('input')].some(field => field.files?.length)) return;
-    const savesOnce = form.querySelector('[name=FormKey], .compose') && !event.submitter?.hasAttribute('formaction');
+    const savesOnce = form.querySelector('[name=FormKey], [name=Place]') && !event.submitter?.hasAttribute('formaction');
     // With another text, the next attempt would be a second post.
-    const locked = savesOnce ? form.querySelectorAll(':read-write') : [];
+    const locked = savesOnce ? form.querySelectorAll('[name]:read-write') : [];
     for (const field of locked) field.setAttribute('readonly', '');
     waiting = event;
     const cancel = () => {

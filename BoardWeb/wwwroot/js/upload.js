@@ -1,4 +1,4 @@
-// Sends the files of a form, one after the other, and shows their progress. editor.js loads it with the first file.
+// Sends the files of a form, one after the other, and shows their progress. The editor loads it with the first file.
 
 /** @type {Promise<typeof import('./request.js')>} */
 const requests = import(document.querySelector('link[href^="/js/request.js"]')?.getAttribute('href') ?? './request.js');
@@ -21,8 +21,6 @@ const maxAttempts = 14;
  * @property {(isRefused: boolean) => void} showPause
  */
 
-document.head.append(Object.assign(document.createElement('link'), { rel: 'stylesheet', href: '/css/upload.css' }));
-
 /** @type {Promise<unknown>} */
 let queue = Promise.resolve();
 let open = 0;
@@ -34,11 +32,13 @@ addEventListener('beforeunload', event => {
  * Fails with the board's reason as the cause, if there is one.
  * @param {HTMLFormElement} form
  * @param {File} file
+ * @param {HTMLElement} [place] Shows the progress. Without it, that is below the text.
  * @returns {Promise<string>} The Markdown of the file; empty if its author has cancelled it.
  */
-export async function upload(form, file) {
+export async function upload(form, file, place) {
   const stop = new AbortController();
   const { row, ...view } = addRow(form, file, () => stop.abort());
+  (place ?? form.querySelector('.bar')?.parentElement)?.append(row);
   const sent = queue.then(() => send({ form, file, signal: stop.signal, ...view }));
   queue = sent.catch(() => {});
   open++;
@@ -46,7 +46,8 @@ export async function upload(form, file) {
     return await Promise.race([sent, new Promise(done => stop.signal.addEventListener('abort', () => done('')))]);
   } finally {
     open--;
-    if (row.contains(document.activeElement)) form.querySelector('textarea')?.focus();
+    const text = form.querySelector('.compose > [aria-autocomplete]:not([hidden])');
+    if (row.contains(document.activeElement) && text instanceof HTMLElement) text.focus();
     row.remove();
   }
 }
@@ -68,11 +69,12 @@ function addRow(form, file, stop) {
   button.ariaLabel = `${cancel}: ${file.name}`;
   button.addEventListener('click', stop);
   row.append(name, state, bar, button);
-  ([...form.querySelectorAll('.bar, .upload')].at(-1) ?? box).after(row);
+  const percent = new Intl.NumberFormat(document.documentElement.lang || undefined, { style: 'percent' });
   const number = new Intl.NumberFormat(document.documentElement.lang || undefined, { maximumFractionDigits: file.size < 1e7 ? 1 : 0 });
   /** @param {number} bytes */
   const showProgress = bytes => {
     bar.value = bytes;
+    row.dataset.percent = percent.format(bar.position);
     state.textContent = progress.replace('{0}', number.format(bytes / 1e6)).replace('{1}', number.format(Math.max(file.size / 1e6, 0.1)));
   };
   /** @param {boolean} isRefused */
