@@ -14,6 +14,8 @@ using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Integrations;
 using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Moderation.People;
+using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Publishing;
 using Connect.BoardWeb.Publishing.Gate;
 using Connect.BoardWeb.Publishing.Moves;
@@ -103,6 +105,7 @@ internal static class CoreServices
         services.AddPresence();
         services.AddSingleton<SearchIndexer>().AddHostedService(p => p.GetRequiredService<SearchIndexer>()).AddSingleton<BoardSearch>();
         services.AddSingleton<ItemSearch>().AddSingleton<TopicTitles>().AddSingleton<RankedSearch>().AddSingleton<TopicSuggestions>();
+        services.AddSingleton<NameSearch>().AddSingleton<INameSource, PlacesInSearch>().AddSingleton<INameSource, PeopleInSearch>();
         services.AddSingleton<UnreadPace>();
         services.AddSingleton<PostHtml>().AddSingleton<CodeColors>().AddSingleton<LiveListHtml>().AddSingleton<LastWrite>();
     }

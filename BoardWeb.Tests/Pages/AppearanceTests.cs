@@ -245,6 +245,8 @@ public sealed class AppearanceTests : IAsyncLifetime
         Assert.Equal("1234", (await _member.GoAsync("/pages/gate-code")).QuerySelector(".prose")!.TextContent.Trim());
         Assert.DoesNotContain("Gate códe", (await _guest.GoAsync("/pages/gate-code")).Body!.TextContent, StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.NotFound, _guest.Status);
+        Assert.Equal("Gate códe", (await _member.GoAsync("/search?q=code")).QuerySelector(".named [href='/pages/gate-code']")!.TextContent);
+        Assert.Null((await _guest.GoAsync("/search?q=code")).QuerySelector(".named"));
         await _admin.GoAsync("/admin/pages/edit?of=gate-code");
         Assert.NotNull((await _admin.SendAsync("#page", ("Body", "1234"), ("Readers", "Board"))).QuerySelector("#more-readers"));
 

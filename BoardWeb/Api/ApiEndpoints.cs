@@ -136,6 +136,7 @@ public static class ApiEndpoints
         BoardSearch search,
         RankedSearch ranked,
         ItemSearch items,
+        NameSearch names,
         TopicReader topics,
         ApiCall call,
         CancellationToken cancel
@@ -173,7 +174,8 @@ public static class ApiEndpoints
         var shown = found.Hits.Select(hit => hit with { Post = titled(hit.Post) });
         List<SearchItem> hits = [.. shown.Select(h => isBest ? SearchItem.Ranked(h, query, call.Names) : SearchItem.Of(h, call.Names))];
         var next = found.NextRank?.ToString() ?? found.Next?.ToString();
-        return Results.Ok(new ListingOfSearchItem(hits, next, others) { Partial = isBest ? found.IsPartial : null });
+        var named = topic is null && string.IsNullOrEmpty(kind + after) ? await names.FindAsync(query, user, cancel) : [];
+        return Results.Ok(new ListingOfSearchItem(hits, next, others) { Names = named, Partial = isBest ? found.IsPartial : null });
     }
 
     private static async Task<IResult> CreateTopic(

@@ -10,6 +10,9 @@ namespace Connect.BoardWeb.Api;
 /// <param name="Others">The results that are no posts, by kind.</param>
 public sealed record ListingOfSearchItem(IReadOnlyList<SearchItem> Items, string? Next, IReadOnlyList<FoundItems> Others)
 {
+    /// <summary>The channels, people and pages with such a name. Only the first page of a search without filters has some.</summary>
+    public IReadOnlyList<FoundName> Names { get; init; } = [];
+
     /// <summary>With <c>order=best</c>: true if so many posts match that only titles and the newest posts were ranked.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Partial { get; init; }

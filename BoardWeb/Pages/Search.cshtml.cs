@@ -13,6 +13,7 @@ public sealed class SearchModel(
     BoardSearch search,
     RankedSearch ranked,
     ItemSearch items,
+    NameSearch names,
     TopicReader topics,
     ChannelReader channels,
     PageLook look
@@ -50,7 +51,10 @@ public sealed class SearchModel(
 
     public SearchResult? Result { get; private set; }
 
-    /// <summary>The results that are no posts.</summary>
+    /// <summary>The channels, people and pages, which come first.</summary>
+    public IReadOnlyList<FoundName> Names { get; private set; } = [];
+
+    /// <summary>The other results that are no posts.</summary>
     public IReadOnlyList<FoundItems> Others { get; private set; } = [];
 
     /// <summary>Only results of this kind of <see cref="Others"/> are shown; empty for all.</summary>
@@ -123,6 +127,8 @@ public sealed class SearchModel(
             Result = await search.FindAsync(query, scope, before, BoardSearch.PageSize, User, cancel);
         if (after is null)
             Others = await items.FindAsync(query, scope, (kind, before, BoardSearch.PageSize), User, cancel);
+        if (HasOrders && after is null && before is null)
+            Names = await names.FindAsync(query, User, cancel);
         Fault = Result.Fault;
         IsIncomplete = Fault is null && ((hasPosts && !search.IsComplete) || Others.Any(others => !others.Complete));
         return Fault is null ? Page() : FormWithErrors(StatusCodes.Status503ServiceUnavailable);

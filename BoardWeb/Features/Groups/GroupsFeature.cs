@@ -7,6 +7,7 @@ using Connect.BoardWeb.Pages.Administration;
 using Connect.BoardWeb.Pages.Frame;
 using Connect.BoardWeb.Publishing.Undoing;
 using Connect.BoardWeb.Reading.Notifications;
+using Connect.BoardWeb.Reading.Search;
 
 namespace Connect.BoardWeb.Features.Groups;
 
@@ -16,6 +17,7 @@ internal sealed class GroupsFeature : Feature
     public override void AddServices(IServiceCollection services)
     {
         services.AddSingleton<GroupWriter>().AddSingleton<MemberReader>().AddSingleton<PeopleList>();
+        services.AddSingleton<INameSource, GroupsInSearch>();
         services.AddSingleton<MemberWriter>().AddSingleton<IClosingStep>(p => p.GetRequiredService<MemberWriter>());
         services.AddSingleton<JoinWriter>().AddSingleton<OwnerWriter>().AddSingleton<TitleWriter>();
         services.AddProjection<GroupTitles>().AddSingleton<IPostPart>(p => p.GetRequiredService<GroupTitles>());

@@ -18,7 +18,7 @@ internal sealed class TagsFeature : Feature
         services.AddProjection<TagDirectory>().AddSingleton<ITopicPart>(p => p.GetRequiredService<TagDirectory>());
         services.AddProjection<TagFollowing>().AddSingleton<IFollowedTopics>(p => p.GetRequiredService<TagFollowing>());
         services.AddSingleton<TagWriter>().AddSingleton<ITopicField>(p => p.GetRequiredService<TagWriter>());
-        services.AddSingleton<TagModeration>().AddSingleton<ISearchFilter, TagFilter>();
+        services.AddSingleton<TagModeration>().AddSingleton<ISearchFilter, TagFilter>().AddSingleton<INameSource, TagsInSearch>();
         services
             .AddSingleton<IReportedPart, ReportedTags>()
             .AddSingleton<IUndoRule, TagUndoing>()

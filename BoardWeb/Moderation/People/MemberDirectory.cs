@@ -10,7 +10,7 @@ namespace Connect.BoardWeb.Moderation.People;
 
 /// <summary>
 /// Keeps the <see cref="MemberTable"/>. Rows never change, so no index can sort or filter people by their present state. The first request
-/// of an administrator reads all accounts. From then on the feed notes which have new rows, and the next request reads only those.
+/// or search reads all accounts. From then on the feed notes which have new rows, and the next request reads only those.
 /// </summary>
 public sealed class MemberDirectory(
     BoardDatabase database,
@@ -23,6 +23,9 @@ public sealed class MemberDirectory(
     /// <summary>With more changed accounts, all are read again.</summary>
     private const int MaxChanged = 20_000;
 
+    /// <summary>For the search that begins a long read.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(3);
+
     private readonly Lock _gate = new();
 
     private readonly Cache<int, MemberTable> _known = new(1, feed.Versions, (_, _) =>
@@ -32,6 +35,8 @@ public sealed class MemberDirectory(
     /// <summary>Null if all accounts have to be read.</summary>
     private HashSet<Guid>? _changed;
 
+    private volatile bool _isLongRead;
+
     private DateTimeOffset? VisitsUpTo => feed.Has(CoreTables.LastVisit) ? Uuid7.TimeOf(Uuid7.Horizon(time.GetUtcNow())) : null;
 
     /// <summary>The members after <see cref="ChangeFeed.CurrentAsync"/>.</summary>
@@ -39,6 +44,20 @@ public sealed class MemberDirectory(
     {
         await feed.CurrentAsync(cancel);
         return await _known.GetAsync(0, LoadAsync, cancel);
+    }
+
+    /// <summary>As <see cref="CurrentAsync"/> for a search, which must not wait while all accounts of a large board are read. Until then
+    /// it gets the earlier table, or null.</summary>
+    public async Task<MemberTable?> SoonAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return _isLongRead ? _known.Last(0) : await _known.GetAsync(0, LoadAsync, cancel).AsTask().WaitAsync(MaxWait, cancel);
+        }
+        catch (Exception e) when (e is TimeoutException or DatabaseUnavailableException)
+        {
+            return _known.Last(0);
+        }
     }
 
     public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
@@ -101,6 +120,10 @@ public sealed class MemberDirectory(
             Replace(null);
             throw;
         }
+        finally
+        {
+            _isLongRead = false;
+        }
     }
 
     private async Task<MemberTable> ReadAllAsync()
@@ -111,6 +134,7 @@ public sealed class MemberDirectory(
         {
             Add(table, found);
             last = end.Id;
+            _isLongRead = table.Count > MemberTable.MaxSearched;
         }
         return table;
     }

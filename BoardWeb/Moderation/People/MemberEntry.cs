@@ -2,13 +2,14 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Reading.Search;
 using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Moderation.People;
 
 /// <summary>A member in the <see cref="MemberTable"/>.</summary>
 /// <param name="Visit">As in <see cref="StoredMember"/>.</param>
-/// <param name="Words">The keys of all their names, from the beginning of each word on, sorted.</param>
+/// <param name="Words">The keys of all their names, also without accents, from the beginning of each word on, sorted.</param>
 /// <param name="Lists">Their groups, their role, and each standing that they have at some time, if it <see cref="HasList"/>.</param>
 /// <param name="Decided">What decides their role and standing; null for an ordinary member.</param>
 public sealed record MemberEntry(Guid Id, long Visit, string[] Words, object[] Lists, AccountView? Decided)
@@ -39,7 +40,7 @@ public sealed record MemberEntry(Guid Id, long Visit, string[] Words, object[] L
         return new(
             stored.Id,
             stored.Visit,
-            [.. names.Select(AccountName.KeyOf).SelectMany(WordsOf).Distinct().Order(StringComparer.Ordinal)],
+            [.. names.SelectMany(SpellingsOf).Select(AccountName.KeyOf).SelectMany(WordsOf).Distinct().Order(StringComparer.Ordinal)],
             [.. decided, .. groups.Cast<object>()],
             decided.Count == 0 ? null : account
         );
@@ -47,6 +48,8 @@ public sealed record MemberEntry(Guid Id, long Visit, string[] Words, object[] L
 
     /// <summary>The first of <see cref="Words"/> that begins like this; null if none does.</summary>
     public string? WordWith(string key) => Array.Find(Words, word => word.StartsWith(key, StringComparison.Ordinal));
+
+    private static string[] SpellingsOf(string name) => [name, SearchWords.Joined(SearchWords.Of(name))];
 
     private static IEnumerable<string> WordsOf(string key) =>
         Enumerable.Range(0, key.Length).Where(i => i == 0 || !char.IsLetterOrDigit(key[i - 1])).Select(i => key[i..]);

@@ -93,6 +93,26 @@ public sealed class MemberTable(Func<Guid, RemainingAccount?> mergedInto)
             && (filter.Standing is null || StandingOf(entry, now) == filter.Standing);
     }
 
+    /// <summary>The members whose names have words that begin with all of these. Whole names come first. The order does not depend on
+    /// visits, which only the staff may know.</summary>
+    /// <param name="wanted">For each of at least one word, the keys of its spellings.</param>
+    public List<Guid> WithWords(IReadOnlyList<string[]> wanted, int limit)
+    {
+        var whole = string.Join('-', wanted.Select(keys => keys[0]));
+        var beginnings = wanted.MaxBy(keys => keys[0].Length)!.Prepend(whole).Distinct();
+        lock (_gate)
+            return
+            [
+                .. beginnings
+                    .SelectMany(key => Named(key, null).Take(MaxSearched))
+                    .Where(entry => wanted.All(keys => keys.Any(key => entry.WordWith(key) is not null)))
+                    .OrderBy(entry => entry.WordWith(whole) == whole ? entry.Words.Length : int.MaxValue)
+                    .Select(entry => entry.Id)
+                    .Distinct()
+                    .Take(limit),
+            ];
+    }
+
     private static DateTime DayOf(Guid id) => Uuid7.TimeOf(id).UtcDateTime.Date;
 
     private Standing StandingOf(MemberEntry entry, DateTimeOffset now) =>

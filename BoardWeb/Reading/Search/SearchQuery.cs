@@ -11,6 +11,13 @@ public sealed record SearchTerm(IReadOnlyList<string> Words, bool IsExact, bool 
 
     /// <summary>Other spellings that match too.</summary>
     public IReadOnlyList<SearchTerm> Alternatives { get; init; } = [];
+
+    /// <summary>This term, which then also matches as the beginning of a word.</summary>
+    public SearchTerm OrBegun() =>
+        this with
+        {
+            Alternatives = [.. Alternatives.Prepend(this).Select(term => new SearchTerm(term.Words, IsExact: true, IsBeginning: true))],
+        };
 }
 
 /// <summary>
@@ -29,6 +36,9 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
 
     /// <summary>Phones write these instead of straight quotes.</summary>
     private const string CurlyQuotes = "“”„«»";
+
+    /// <summary>What the user typed.</summary>
+    public string Text { get; private init; } = "";
 
     /// <summary>Parses the input of a user.</summary>
     /// <param name="filters">Filters from other fields. Filters in the text replace them.</param>
@@ -60,7 +70,7 @@ public sealed record SearchQuery(IReadOnlyList<SearchTerm> Wanted, IReadOnlyList
         // Posts cannot be found only by what they do not contain.
         return wanted.Count == 0 && (filters.IsEmpty || unwanted.Count > 0 && !filters.HasNames)
             ? (null, T["SearchNoWord"])
-            : (new(wanted, unwanted, filters), null);
+            : (new(wanted, unwanted, filters) { Text = text }, null);
     }
 
     private static SearchTerm? TermOf(Part part)

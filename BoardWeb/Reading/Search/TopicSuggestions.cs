@@ -8,14 +8,15 @@ using Connect.BoardWeb.Languages;
 
 namespace Connect.BoardWeb.Reading.Search;
 
-/// <summary>A topic that a page suggests while somebody types.</summary>
+/// <summary>A topic or a <see cref="FoundName"/> that a page suggests while somebody types.</summary>
 /// <param name="Title">Safe HTML, with the matching words in <c>mark</c> elements.</param>
-/// <param name="Channel">Its title; empty for a private conversation.</param>
+/// <param name="Channel">Its title; empty for a private conversation. For a name, its kind.</param>
 public sealed record SuggestedTopic(string Url, string Title, string Channel);
 
-/// <summary>Suggests topics by their titles. It reads only memory.</summary>
+/// <summary>Suggests topics by their titles, from memory, and for a search also names.</summary>
 public sealed class TopicSuggestions(
     BoardSearch search,
+    NameSearch nameSearch,
     TopicTitles titles,
     TopicDirectory directory,
     ChannelReader channels,
@@ -23,6 +24,7 @@ public sealed class TopicSuggestions(
 )
 {
     private const int MaxForSearch = 7,
+        MaxNames = 4,
         MaxSimilar = 5;
 
     /// <summary>A similar topic needs this part of the best one's score.</summary>
@@ -38,7 +40,7 @@ public sealed class TopicSuggestions(
         .Split(' ')
         .ToFrozenSet();
 
-    /// <summary>The topics whose titles match a search that is being typed. None if it is not valid yet.</summary>
+    /// <summary>The names, and then the titles, that match a search that is being typed. None if it is not valid yet.</summary>
     public async Task<List<SuggestedTopic>> ForSearchAsync(string typed, ClaimsPrincipal user, CancellationToken cancel)
     {
         if (
@@ -49,13 +51,14 @@ public sealed class TopicSuggestions(
         // The page with the field can have the own CSS, which must get no words of conversations.
         if (scope.Conversations is not null && board.Current.Look.Css is not null)
             return [];
+        var named = (await nameSearch.FindAsync(query, user, cancel))
+            .Take(MaxNames)
+            .Select(name => new SuggestedTopic(name.Url, NameSearch.Marked(query, name), name.Details))
+            .ToList();
         if (!char.IsWhiteSpace(typed[^1]) && typed[^1] != '"')
-        {
-            var begun = last.Alternatives.Prepend(last).Select(term => new SearchTerm(term.Words, IsExact: true, IsBeginning: true));
-            query = query with { Wanted = [.. query.Wanted.SkipLast(1), last with { Alternatives = [.. begun] }] };
-        }
+            query = query with { Wanted = [.. query.Wanted.SkipLast(1), last.OrBegun()] };
         var found = await FindAsync(query, scope, user, cancel);
-        return await DescribeAsync(TopicTitles.WithAllTerms(found, query, scope).Take(MaxForSearch), query, user, cancel);
+        return [.. named, .. await DescribeAsync(TopicTitles.WithAllTerms(found, query, scope).Take(MaxForSearch), query, user, cancel)];
     }
 
     /// <summary>The topics whose titles share the most words with this one. A word counts more if few visible titles have it.</summary>
