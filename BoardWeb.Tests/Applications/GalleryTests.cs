@@ -96,6 +96,16 @@ public sealed class GalleryTests(MariaDbStage ring, MySqlStage mysql)
         }
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task The_thumbnail_of_a_portrait_is_not_cut()
+    {
+        using var gallery = await CreateAsync(ring, "gallery");
+        await JsonAsync(gallery.UploadAsync(gallery.Admin, "ann", Publishing.Photos.Jpeg(1000, 500, orientation: 6)));
+        using var browser = new PlainBrowser(ring.A.Url);
+        var thumbnail = (await browser.GoAsync($"/c/{gallery.Slug}")).QuerySelector(".pictures img")!;
+        Assert.Equal(("200", "400"), (thumbnail.GetAttribute("width"), thumbnail.GetAttribute("height")));
+    }
+
     [Fact]
     public async Task The_pictures_of_a_private_gallery_have_no_address_for_others()
     {

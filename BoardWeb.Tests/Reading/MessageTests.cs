@@ -53,6 +53,37 @@ public sealed class MessageTests(MariaDbStage ring, MySqlStage mysql)
     }
 
     [Fact]
+    public async Task The_list_tells_a_first_message_from_being_added_and_has_faces_and_current_excerpts()
+    {
+        using var ann = await Reader.NewAsync(ring);
+        using var bob = await Reader.NewAsync(ring);
+        using var cyd = await Reader.NewAsync(ring);
+        var talk = await bob.WriteToAsync(ann);
+        Assert.Equal($"{bob.Name} sent you a private message", (await LatestAsync(ann)).Text);
+        await ann.AddAsync(talk, cyd);
+        var added = await LatestAsync(cyd);
+        Assert.Equal((ann.Name, $"{ann.Name} added you to a private conversation"), (added.Face, added.Text));
+
+        var post = await bob.PostAsync(talk, "> Who won?\n\n**Ida** `<b>` ||Rosebud||");
+        var news = await LatestAsync(ann);
+        Assert.Equal(bob.Name, news.Face);
+        Assert.StartsWith("Ida <b>", news.Excerpt, StringComparison.Ordinal);
+        Assert.DoesNotContain("Rosebud", news.Excerpt, StringComparison.Ordinal);
+        Assert.Equal(news, await LatestAsync(ann)); // without a new read mark, this page stays in the cache
+        await bob.CallAsync($"PUT posts/{post}", new { body = "Nobody" });
+        Assert.Equal("Nobody", (await LatestAsync(ann)).Excerpt);
+        await bob.CallAsync($"DELETE posts/{post}");
+        Assert.NotEqual("Nobody", (await LatestAsync(ann)).Excerpt);
+
+        static async Task<(string? Face, string Text, string? Excerpt)> LatestAsync(Reader reader)
+        {
+            var row = (await reader.Browser.GoAsync("/notifications")).QuerySelector(".notified li")!;
+            var face = row.QuerySelector(".avatar")!.GetAttribute("title");
+            return (face, row.QuerySelector(".title")!.TextContent, row.QuerySelector(".excerpt")?.TextContent);
+        }
+    }
+
+    [Fact]
     public async Task Somebody_who_has_left_a_conversation_is_asked_once_and_returns_only_if_they_agree()
     {
         using var ann = await Reader.NewAsync(ring);

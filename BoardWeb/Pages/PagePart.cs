@@ -23,6 +23,9 @@ public enum PageSlot
     /// <summary>Below the name on a profile, for every reader. The model is the <c>AccountView</c> of the profile.</summary>
     Person,
 
+    /// <summary>At the end of a profile, with the same model.</summary>
+    BelowPerson,
+
     /// <summary>Beside the name on a profile and on its card, with the same model.</summary>
     BesideName,
 

@@ -11,7 +11,8 @@ internal sealed class BlocksFeature : Feature
     {
         services.AddSingleton<BlockWriter>();
         services.AddSingleton<BlockReader>().AddSingleton<IIgnoreLists>(p => p.GetRequiredService<BlockReader>());
-        services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Blocks/_BlockPerson.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.Person, "/Features/Blocks/_Blocked.cshtml"));
+        services.AddSingleton(new PagePart(PageSlot.BelowPerson, "/Features/Blocks/_BlockPerson.cshtml"));
         services.AddSingleton(
             new Section(SectionGroup.Account, 45, "/account/blocks", () => T["Blocks"]) { Help = "/help/messages#blocking" }
         );

@@ -216,7 +216,7 @@ public sealed class GalleryWriter(
         return
             entry.Thumbnail is null
             && Math.Min(placement.File.Whole.Width, placement.File.Whole.Height) > ThumbnailSide
-            && await storage.SquareOfAsync(placement.File, ThumbnailSide, cancel) is { Whole: var small, Kind.Type: var type }
+            && await storage.ThumbnailOfAsync(placement.File, ThumbnailSide, cancel) is { Whole: var small, Kind.Type: var type }
             ? entry with
             {
                 Thumbnail = await storage.StoreContentAsync(small.Bytes, small.Width, small.Height),

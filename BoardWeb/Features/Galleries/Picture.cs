@@ -7,7 +7,7 @@ namespace Connect.BoardWeb.Features.Galleries;
 
 /// <summary>The document of a key in a gallery.</summary>
 /// <param name="File">The id of the picture as the board stores it: encoded again, without metadata.</param>
-/// <param name="Thumbnail">A small square for the grid; null if the picture is small itself.</param>
+/// <param name="Thumbnail">A small version for the grid; null if the picture is small itself.</param>
 /// <param name="ThumbnailType">Its media type.</param>
 /// <param name="Original">The uploaded bytes, if a program uploaded them. Only the same account gets them back.</param>
 public sealed record PictureEntry(Guid File, Content? Thumbnail = null, string? ThumbnailType = null, Content? Original = null)

@@ -116,7 +116,7 @@ public sealed class JoinWriter(
     }
 
     private static Refusal TooSoon(DateTimeOffset free, DateTimeOffset now) =>
-        new(StatusCodes.Status429TooManyRequests, [("", T["Groups.AskAgain", Times.Format(free)])], free - now);
+        new(StatusCodes.Status429TooManyRequests, [("", T["Groups.AskAgain", $"{Times.Format(free)} UTC"])], free - now);
 
     /// <summary>The owners; the administrators if no owner can answer, as in a group that moderates a channel.</summary>
     private async Task<List<Guid>> AnswerersAsync(Group group, CancellationToken cancel) =>

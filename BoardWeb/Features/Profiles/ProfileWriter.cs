@@ -124,7 +124,7 @@ public sealed class ProfileWriter(
         var own = earlier.FindAll(decision => decision.ById == account.Id);
         if (own.Count < MaxRenames || own[^MaxRenames].At.AddDays(RenameDays) is var free && free <= time.GetUtcNow())
             return null;
-        var message = T["Profile.TooManyNames", MaxRenames, RenameDays, Times.Format(free)];
+        var message = T["Profile.TooManyNames", MaxRenames, RenameDays, $"{Times.Format(free)} UTC"];
         return new(StatusCodes.Status429TooManyRequests, [("name", message)], free - time.GetUtcNow());
     }
 }

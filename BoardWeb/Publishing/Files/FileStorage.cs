@@ -101,11 +101,15 @@ public sealed class FileStorage(
         return content;
     }
 
-    /// <summary>The middle of a stored picture, which decodes much faster than its upload; null if that fails.</summary>
-    public async Task<CleanPicture?> SquareOfAsync(StoredFile file, int side, CancellationToken cancel)
+    /// <summary>The middle of a stored picture, which decodes much faster than its upload; null if that fails. A portrait stays whole,
+    /// because a square would cut off heads.</summary>
+    public async Task<CleanPicture?> ThumbnailOfAsync(StoredFile file, int side, CancellationToken cancel)
     {
         var bytes = await stores.BytesAsync(file.Shown ?? file.Whole, cancel);
-        return (await pictures.DrawAsync(bytes, FileKind.Named(file.Type)!, side, cancel)).Picture;
+        var kind = FileKind.Named(file.Type)!;
+        return file.Whole.Height > file.Whole.Width
+            ? (await pictures.FitAsync(bytes, kind, new(side, side, PictureFit.Whole), cancel)).Picture
+            : (await pictures.DrawAsync(bytes, kind, side, cancel)).Picture;
     }
 
     /// <summary>The message for a logo or an avatar that is too large.</summary>

@@ -2,6 +2,7 @@ using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum;
 using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Posts;
 using Connect.BoardWeb.Languages;
 using Connect.Node.Database;
 
@@ -91,6 +92,15 @@ public sealed record Notification(
     /// <summary>The author of the topic, if its first post is the only new one; else null.</summary>
     public string? StartedBy { get; init; }
 
+    /// <summary>The conversation began with the user in it.</summary>
+    public bool IsFirstMessage { get; init; }
+
+    /// <summary>Who wrote, reacted or decided; null for notices.</summary>
+    public (Guid Id, string Name)? Face { get; init; }
+
+    /// <summary>The beginning of its post, for the list; null if there is none that the user should read.</summary>
+    public Excerpt? Excerpt { get; init; }
+
     private string PostAddress =>
         Decision?.Property == DecisionProperty.PostsMoved ? $"/p/{Post}" // leads to the new place
         : IsVisible ? $"/t/{Topic}?at={Post}#p-{Post}"
@@ -106,6 +116,7 @@ public sealed record Notification(
             NotificationKind.Mention when MentionedGroup is not null => T["NotifiedGroupMention", By, MentionedGroup],
             NotificationKind.Mention => T["NotifiedMention", By],
             NotificationKind.Decision => Decision!.Reason.Length > 0 ? T["NotifiedBecause", Decided, Decision.Reason] : Decided,
+            NotificationKind.Conversation when IsFirstMessage => T["NotifiedMessage", By],
             NotificationKind.Conversation => T["NotifiedConversation", By],
             NotificationKind.Moderators => T["NotifiedModerators", By],
             _ when StartedBy is not null => T["NotifiedNewTopic", StartedBy],

@@ -53,11 +53,14 @@ public sealed class NotificationReader(
     /// <summary>A page that depends on so many rows, including invisible ones, is valid only until any row arrives.</summary>
     private const int MaxSources = 1000;
 
-    /// <summary>16 MiB: about 600 full pages, and the sizes of a notification, of a row and of an id.</summary>
+    /// <summary>16 MiB: about 400 full pages, and the sizes of a notification, of a row and of an id.</summary>
     private const int MaxBytes = 16 << 20,
-        ItemBytes = 500,
+        ItemBytes = 800,
         RowBytes = 100,
         IdBytes = 16;
+
+    /// <summary>The ids of rows that are written together are closer than this.</summary>
+    private static readonly TimeSpan OneWrite = TimeSpan.FromSeconds(2);
 
     /// <summary>Pages without their <see cref="INoticeDetails"/>. People return to them, and programs poll them.</summary>
     private readonly Cache<PageKey, KnownPage> _pages = new(MaxBytes, versions, (key, known) =>
@@ -158,11 +161,7 @@ public sealed class NotificationReader(
         var silent = await scopes.SilentAsync(scope, page.Select(p => p.Topic), cancel);
         page.RemoveAll(p => !p.IsClosing && p.Kind != NotificationKind.Decision && silent.Contains(p.Topic));
         var visible = (await topics.FindAsync([.. page.Select(p => p.Topic).Distinct()], user, cancel)).ToDictionary(t => t.Id);
-        var written = await posts.FindAsync(
-            [.. page.Where(p => p.Kind is not (NotificationKind.Topic or NotificationKind.Decision)).Select(p => p.Post).Distinct()],
-            user,
-            cancel
-        );
+        var written = await posts.FindAsync([.. page.Where(NeedsPost).Select(p => p.Post).Distinct()], user, cancel);
         var (decided, titles, groups) = await database.ReadAsync(
             c =>
             {
@@ -192,6 +191,8 @@ public sealed class NotificationReader(
         foreach (var found in page.Where(p => p.IsClosing || table.IsOpenTo(scope.Viewer, p.Topic)))
         {
             var topic = visible.GetValueOrDefault(found.Topic);
+            var quoted = written.GetValueOrDefault(found.Post) is { } read && IsQuoted(read) ? read : null;
+            var excerpt = quoted is null ? null : Excerpt.Of(quoted.ShownBody);
             if (notices.FirstOrDefault(n => n.Name == found.Kind) is { } kind)
                 items.Add(
                     new(found.Id, found.Kind, found.Topic, kind.Title(), found.Post, null, 1, !found.Seen)
@@ -227,6 +228,9 @@ public sealed class NotificationReader(
                     decision = decision with { Reason = "" };
                 items.Add(
                     new(found.Id, found.Kind, found.Topic, title, found.Post, decision.By, 1, !found.Seen, decision, topic is not null)
+                    {
+                        Face = (decision.ById, decision.By),
+                    }
                 );
             }
             else if (topic is null)
@@ -238,6 +242,8 @@ public sealed class NotificationReader(
                         IsPrivate = topic.IsConversation,
                         IsOwnTopic = topic.AuthorId == Identity.AccountOf(user),
                         StartedBy = found.Posts == 1 && found.Mark < topic.Id && found.By == topic.AuthorId ? topic.Author : null,
+                        Face = quoted is null ? null : (quoted.AuthorId, quoted.Author),
+                        Excerpt = excerpt,
                     }
                 );
             else if (!written.TryGetValue(found.Post, out var post))
@@ -253,22 +259,34 @@ public sealed class NotificationReader(
                     {
                         People = some.People,
                         Group = some.Kind,
+                        Face = (some.Latest, by),
+                        Excerpt = excerpt,
                     }
                 );
             }
             else
             {
-                var by = found.Kind == NotificationKind.Conversation ? names.GetValueOrDefault(found.By, post.Author) : post.Author;
+                var isAdded = found.Kind == NotificationKind.Conversation;
+                var (who, by) = isAdded && names.TryGetValue(found.By, out var name) ? (found.By, name) : (post.AuthorId, post.Author);
                 items.Add(
                     new(found.Id, found.Kind, topic.Id, topic.Title, post.Id, by, 1, !found.Seen)
                     {
                         IsPrivate = topic.IsConversation,
                         MentionedGroup = found.Item,
+                        IsFirstMessage =
+                            isAdded && found.By == post.StoredAuthor && Uuid7.TimeOf(found.Id) - Uuid7.TimeOf(post.Id) < OneWrite,
+                        Face = (who, by),
+                        Excerpt = excerpt,
                     }
                 );
             }
         }
         return new(new(items, next, latest), sources);
+
+        // Emails read their posts themselves.
+        bool NeedsPost(Candidate one) => one.Kind != NotificationKind.Decision && (key.WithGrouped || one.Kind != NotificationKind.Topic);
+
+        bool IsQuoted(PostView post) => key.WithGrouped && !post.IsDeleted && !scope.Ignored.Contains(post.AuthorId);
     }
 
     /// <summary>The decisions, and the <see cref="NotificationQueries.Titles"/> of their topics.</summary>
