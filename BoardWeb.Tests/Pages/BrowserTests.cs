@@ -101,7 +101,9 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
         await bob.GotoAsync("/account");
         await Assertions.Expect(line).Not.ToContainTextAsync(bobsName);
         await bob.GetByRole(AriaRole.Switch, new() { Name = "Show when I am online", Checked = true }).ClickAsync();
-        await Assertions.Expect(bob.GetByRole(AriaRole.Switch, new() { Name = "Show when I am online", Checked = false })).ToBeVisibleAsync();
+        await Assertions
+            .Expect(bob.GetByRole(AriaRole.Switch, new() { Name = "Show when I am online", Checked = false }))
+            .ToBeVisibleAsync();
         await bob.GotoAsync($"/t/{topic}");
         await Assertions.Expect(bob.Locator("#here")).ToContainTextAsync(annsName);
         await Assertions.Expect(bob.Locator("#here")).Not.ToContainTextAsync(bobsName);

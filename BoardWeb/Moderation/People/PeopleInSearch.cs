@@ -24,7 +24,10 @@ internal sealed class PeopleInSearch(MemberDirectory members, AccountReader acco
         return found.Take(ReadAtOnce);
 
         List<FoundName> Listed(IEnumerable<AccountView> all) =>
-            [.. all.Where(a => IsListed(a, query)).Select(a => new FoundName("person", a.Name, $"/u/{a.Id}", T["SearchIs.Person"]) { Face = a.Id })];
+            [
+                .. all.Where(a => IsListed(a, query))
+                    .Select(a => new FoundName("person", a.Name, $"/u/{a.Id}", T["SearchIs.Person"]) { Face = a.Id }),
+            ];
     }
 
     private static string[] KeysOf(SearchTerm term) =>
