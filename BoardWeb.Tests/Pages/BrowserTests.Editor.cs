@@ -121,6 +121,7 @@ public sealed partial class BrowserTests
         await page.Locator(".post a[data-reply]").ClickAsync();
         await EditorIn(page).FillAsync("Begun here");
         await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("Begun here");
+        await page.WaitForFunctionAsync("() => sessionStorage.dock");
 
         var session = (await browser.CookiesAsync()).Single(cookie => cookie.Name == "connect").Value;
         await browser.ClearCookiesAsync(new() { Name = "connect" });
@@ -141,7 +142,7 @@ public sealed partial class BrowserTests
         var resume = page.GetByRole(AriaRole.Link, new() { Name = "Continue writing: Slings" });
         await VisitAsync(page, "/help");
         await resume.ClickAsync();
-        await Assertions.Expect(EditorIn(page)).ToBeFocusedAsync();
+        await Assertions.Expect(EditorIn(page)).ToHaveTextAsync("Begun here");
         await KeysAsync(page, ", and on");
         await VisitAsync(page, $"/t/{other}");
         await resume.WaitForAsync();
@@ -160,6 +161,22 @@ public sealed partial class BrowserTests
         await VisitAsync(page, $"/t/{other}");
         await page.EvaluateAsync("import('/js/carry.js').then(() => 1)");
         await Assertions.Expect(page.Locator(".resume, article.post")).ToHaveCountAsync(1);
+    }
+
+    [Fact]
+    public async Task A_reply_survives_if_no_script_for_writing_can_be_loaded()
+    {
+        var page = await WriterAsync($"/t/{await ring.TopicAsync()}");
+        await using var browser = page.Context;
+        await page.RouteAsync("**/js/**", route => route.AbortAsync());
+        await page.Locator(".post a[data-reply]").ClickAsync();
+        await KeysAsync(page, "From the tunnel");
+        await page.GotoAsync("about:blank");
+        await page.UnrouteAllAsync();
+        await page.GoBackAsync();
+        await page.ReloadAsync();
+        await Assertions.Expect(EditorIn(page)).ToHaveTextAsync("From the tunnel");
+        await Assertions.Expect(page.Locator(".answering b")).ToHaveTextAsync("administrator");
     }
 
     [Fact]

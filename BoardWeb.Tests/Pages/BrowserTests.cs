@@ -473,6 +473,9 @@ public sealed partial class BrowserTests(MariaDbStage ring, BrowserTests.Chromiu
                 async text => {
                   const compose = await import(document.querySelector('script[src^="/js/compose.js"]').src);
                   await compose.request('/health/live'); // all scripts for requests are loaded
+                  text.dispatchEvent(new Event('focusin', { bubbles: true }));
+                  await import('/js/draft.js#0');
+                  await new Promise(done => setTimeout(done));
                   let requests = 0;
                   window.fetch = address => { requests += address === '/write/draft'; return new Promise(() => {}); };
                   Object.defineProperty(document, 'hidden', { value: true });

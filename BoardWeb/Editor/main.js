@@ -1,7 +1,6 @@
 // The editor of a form (docs/writing.md). The form's field always has the text as Markdown, so drafts and posting do not know the editor.
 
 import { watchDock } from './dock.js';
-import { listLocalDrafts } from './drafts.js';
 import { part, settled } from './elements.js';
 import { uploads } from './files.js';
 import { markdownOfRange } from './markdown/index.js';
@@ -9,9 +8,8 @@ import { convert, plainSurface } from './plain.js';
 import { preview } from './preview.js';
 import { richSurface } from './rich.js';
 import { fieldOf, inPage, inPost, inRecipients, mention, suggest } from './suggestions.js';
-import { toolbar } from './toolbar.js';
+import { loadPopups, toolbar } from './toolbar.js';
 
-export { fill } from './drafts.js';
 export { editHere } from './in-place.js';
 export * as markdown from './markdown/index.js';
 
@@ -25,7 +23,7 @@ export * as markdown from './markdown/index.js';
  * @property {HTMLTextAreaElement} text
  * @property {HTMLElement} fault
  * @property {Step[]} steps Those from before the editor was ready.
- * @property {boolean} isTyped The field was empty, and all its text comes from keys.
+ * @property {boolean} [isTyped] The field was empty, and all its text comes from keys.
  * @property {boolean} [isComposing] An input method is building a word.
  * @property {object} [editor] The result of equip.
  * @property {string} suggestions The word that announces them.
@@ -67,6 +65,7 @@ async function quoteOf(host, post, range) {
 
 /** @param {Host} host */
 export async function equip(host) {
+  await loadPopups();
   await settled(host);
   const { form, text, steps } = host;
   const bar = part(form, '.bar');
@@ -144,7 +143,6 @@ export async function equip(host) {
   for (const field of [plain, rich]) suggest(host, field, part(form, '.compose .names'), isPost ? inPost : inPage);
   for (const box of form.querySelectorAll('.suggests'))
     suggest(host, fieldOf(/** @type {HTMLInputElement} */ (part(box, 'input')), host.insert), part(box, '.names'), inRecipients);
-  listLocalDrafts(form);
   if (form.matches('.reply')) watchDock(form);
   host.editor = { run, quote, attach: files.attach, focus: () => surface.focus() };
   return host.editor;

@@ -112,7 +112,7 @@ export function convert(host, { html, plain }, at) {
   const markdown = markdownOf(html, plain, value.slice(0, from), value.slice(from + plain.length), pictures);
   // The author may have changed it already, or pasted the address of a link.
   if (from >= 0 && markdown !== plain && !value.endsWith('](', from)) replaceQuietly(host, markdown, from, from + plain.length);
-  return pictures;
+  return pictures.map(({ src, alt }) => ({ src, alt }));
 }
 
 /**

@@ -31,7 +31,7 @@ export function clipboard(files) {
     const address = words.trim() && !words.includes('://') && /^https?:\/\/\S+$/.test(plain.trim()) && addressOf(plain.trim());
     // Office programs add a picture of a copied text.
     if (data.files.length && (!plain || event.type === 'drop')) files.attach([...data.files], event.type === 'drop');
-    else if (wantsPlain || !(html || plain) || (html.includes('data-pm-slice') && !/ src="(data|blob):/.test(html))) return;
+    else if (wantsPlain || !(html || plain) || (html.includes('data-pm-slice') && !/<img(?![^>]*data-image)/.test(html))) return;
     else if (!address || !commandOf('Link', address)(view.state, view.dispatch))
       put(view, data.types.includes('vscode-editor-data') ? '' : html, plain, rtf);
     event.preventDefault();

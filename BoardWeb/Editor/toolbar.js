@@ -1,6 +1,5 @@
 // The buttons above the text, with their menus and dialogs.
 
-import { showPopup, wasOpen } from '/js/popup.js';
 import { make, part } from './elements.js';
 import { addressOf } from './markdown/index.js';
 
@@ -18,6 +17,16 @@ const local = ['Description', 'Language', 'Cells', 'Done', 'Summary'];
 
 /** @type {Record<string, string>} The tools that ask for a value, with the word for it. */
 const questions = { Link: 'Address', Description: 'Description', Language: 'Language', Summary: 'Summary', Details: 'Summary' };
+
+/** @type {typeof import('/js/popup.js') | undefined} */
+let popups;
+let failures = 0;
+
+/** Writing works without them. A browser does not ask again for an address whose import has failed. */
+export async function loadPopups() {
+  const address = failures ? `/js/popup.js#${failures}` : '/js/popup.js';
+  popups ??= await import(address).catch(() => void failures++);
+}
 
 /**
  * People leave out "https://" and "mailto:". Null if the board would make no link.
@@ -65,7 +74,7 @@ export function toolbar(bar, words, surface) {
       event.preventDefault();
     });
     menu.append(...items);
-    showPopup(menu, button);
+    popups?.showPopup(menu, button);
     items[0].focus({ preventScroll: true });
   }
 
@@ -99,7 +108,7 @@ export function toolbar(bar, words, surface) {
       else return;
       event.preventDefault();
     });
-    showPopup(panel, buttonOf(tool));
+    popups?.showPopup(panel, buttonOf(tool));
     field.focus({ preventScroll: true });
     field.select();
     for (const type of ['pointerdown', 'focusin'])
@@ -110,8 +119,9 @@ export function toolbar(bar, words, surface) {
 
   /** @param {string} tool */
   function use(tool) {
-    if (wasOpen(buttonOf(tool))) return;
-    if (tool in menus) showMenu(tool);
+    if (popups?.wasOpen(buttonOf(tool))) return;
+    if (!popups && (tool in menus || tool in questions)) void loadPopups().then(() => popups && use(tool));
+    else if (tool in menus) showMenu(tool);
     else if (tool in questions) ask(tool);
     else if (tool !== 'Emoji') surface().use(tool);
     else

@@ -51,7 +51,7 @@ public sealed class Reader(IBrowserContext context, IPage page) : IAsyncDisposab
         await page.GotoAsync("/c/general");
         await page.GetByRole(AriaRole.Link, new() { Name = "New topic", Exact = true }).ClickAsync();
         await page.GetByLabel("Title").FillAsync(title);
-        await page.Locator(".ProseMirror").FillAsync(body);
+        await WriteAsync("Text", body);
         await page.GetByRole(AriaRole.Button, new() { Name = "Create topic" }).ClickAsync();
         // Do not wait for the load event: the browser's driver sometimes misses it after a redirect.
         await page.WaitForURLAsync(new Regex("/t/"), new() { WaitUntil = WaitUntilState.Commit });
@@ -61,9 +61,18 @@ public sealed class Reader(IBrowserContext context, IPage page) : IAsyncDisposab
 
     public async Task ReplyAsync(string body)
     {
-        await page.GetByLabel("Your reply").FillAsync(body);
+        await WriteAsync("Your reply", body);
         Assert.Equal(200, await PostAsync());
         await Assertions.Expect(Saying(body)).ToHaveCountAsync(1);
+    }
+
+    /// <summary>With scripts, the editor replaces the field a moment after it got the focus.</summary>
+    private async Task WriteAsync(string label, string body)
+    {
+        var field = page.GetByLabel(label);
+        await field.FocusAsync();
+        var hasScripts = await page.EvaluateAsync<bool>("matchMedia('(scripting: enabled)').matches");
+        await (hasScripts ? page.Locator(".ProseMirror") : field).FillAsync(body);
     }
 
     /// <summary>Presses the "Post" button and waits for the next page, also if it is an error page.</summary>

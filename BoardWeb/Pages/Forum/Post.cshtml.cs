@@ -71,7 +71,7 @@ public sealed class PostModel(
         Body = Post.Body;
         if (MayEdit && await FindKeptAsync(FormPlace.OfEdit(id), cancel) is { } draft)
         {
-            Body = draft.Body;
+            Body = TypedNumbers.Keep(draft.Body, Post.Body);
             Version = Guid.TryParse(draft.About, out var version) ? version : null;
         }
         return Page();

@@ -249,7 +249,7 @@ function openInPlace(event) {
 
 // --- Drafts -------------------------------------------------------------------------------------------------------------
 
-// compose.js keeps a copy of each draft in this browser. It is deleted when the server says that the text was posted or discarded, and when
+// draft.js keeps a copy of each draft in this browser. It is deleted when the server says that the text was posted or discarded, and when
 // the user signs out.
 function forgetDrafts() {
   const begin = `draft:${document.querySelector('.me')?.pathname.slice(3)}:`;

@@ -1,7 +1,7 @@
 // Offers the draft that this tab has changed last on every other page. A reply opens over that page. board.js loads this.
 
 /**
- * @typedef {object} Carry What compose.js stores with a draft.
+ * @typedef {object} Carry What draft.js stores with a draft.
  * @property {string} page The address to which its form is sent.
  * @property {string} [subject] The title of the topic of a reply.
  * @property {string[]} resume The words for continuing and for closing.
@@ -52,6 +52,7 @@ export function offer() {
   if (isReply) address.searchParams.set('end', '1');
 
   const bar = Object.assign(document.createElement('p'), { className: 'resume' });
+  bar.classList.toggle('carried', formOf(document, place)?.id === 'carried');
   const link = Object.assign(document.createElement('a'), { href: mayShow ? address : '/drafts', textContent: carry.resume[0] });
   const subject = mayShow && (carry.subject ?? title);
   if (subject) link.append(': ', Object.assign(document.createElement('b'), { textContent: subject, dir: 'auto' }));
@@ -62,7 +63,10 @@ export function offer() {
     link.ariaBusy = 'true';
     try {
       const form = formOf(document, place) ?? (await fetchForm(address, place));
-      (await script('compose')).compose(form).open();
+      const host = (await script('compose')).compose(form);
+      await host.restored;
+      host.text.selectionStart = host.text.value.length;
+      host.open();
     } catch {
       location.assign(address);
     }

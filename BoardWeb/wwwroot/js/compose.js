@@ -2,8 +2,7 @@
 // so the tools that only writers need are in the editor (BoardWeb/Editor), which loads on first use.
 
 const me = document.querySelector('.me')?.pathname.slice(3);
-const [draftSaved, onlyHere, elsewhere, useOther, cancel, edit, quote, suggestions, waits, uploadFailed, ...resume] =
-  document.querySelector('.compose').dataset.words.split('|');
+const [, , , , cancel, edit, quote, suggestions, waits, uploadFailed] = document.querySelector('.compose').dataset.words.split('|');
 
 function make(tag, className, textContent = '') {
   return Object.assign(document.createElement(tag), { className, textContent });
@@ -57,12 +56,11 @@ export function compose(form) {
   fault.role = 'alert';
   form.querySelector('.bar').after(fault);
   try { form.classList.toggle('markdown', localStorage.editor === 'markdown'); } catch { /* storage is not allowed */ }
-  if (form.elements.Place) keepDraft(form, text, tell);
   let equipped;
   const host = {
     form, text, fault, request, send, insert, suggestions, uploadFailed,
     steps: [],
-    isTyped: !text.value,
+    restored: form.elements.Place && watchDraft(form, text, tell),
     track: waitForJobs(form, text, tell),
     load: () => loadEditor().then(editor => equipped ??= editor.equip(host)),
     focus: () => (host.editor ?? text).focus({ preventScroll: true }),
@@ -75,14 +73,12 @@ export function compose(form) {
 
 // --- Drafts --------------------------------------------------------------------------------------------------------------
 
-// Each change is saved in this browser at once, and on the servers after a few seconds. The server numbers its versions.
-function keepDraft(form, text, tell) {
-  const box = form.querySelector('.compose');
+// draft.js keeps drafts. Until it has loaded, which needs the network, the text is saved in this browser.
+function watchDraft(form, text, tell) {
   const { Title: title, Place: { value: place } } = form.elements;
   // The same fields as in DraftForm. Only the form for a new topic can have two of them.
   const about = ['In', 'InReplyTo', 'Version', 'To', 'Audience'].map(name => form.elements[name]).filter(Boolean);
   const key = `draft:${me}:${place}`;
-  const [, name] = place.split('.'); // see FormPlace.Key
   const more = [...form.querySelectorAll('.fields [name]')];
   const read = () => ({
     title: title?.value ?? '',
@@ -90,138 +86,25 @@ function keepDraft(form, text, tell) {
     body: text.value,
     fields: `${new URLSearchParams(more.filter(f => f.checked || f.type !== 'checkbox').map(f => [f.name, f.value]))}`,
   });
-  const same = (a, b) => a.title === b.title && a.about === b.about && a.body === b.body && (a.fields ?? '') === b.fields;
-  const first = read();
-  // Texts that the server may have saved without an answer. They are not from another device.
-  const unanswered = new Set();
-  let saved = first, seen = Number(box.dataset.version), timer, saving, sent, other, isStored;
-
-  const show = draft => {
-    if (title) title.value = draft.title;
-    const values = about.length > 1 ? draft.about.split(' ') : [draft.about];
-    about.forEach((field, i) => {
-      field.value = values[i] ?? '';
-      if (field.name !== 'Audience') return;
-      // The choices can have changed since. Nobody must see more than the author wanted.
-      if (field.selectedIndex < 0) field.selectedIndex = values[i] ? field.length - 1 : 0;
-      if (field.selectedIndex > 0) field.closest('details').open = true;
-    });
-    text.value = draft.body;
-    text.dispatchEvent(new Event('change'));
-    if (draft.fields) loadEditor().then(editor => editor.fill(more, draft.fields)).then(changed, () => {});
-    if (about[0]?.name === 'InReplyTo') answer(form, draft.about, draft.to);
-  };
-
-  const store = () => {
-    const now = read();
-    try {
-      const isBegun = now.title || now.body || now.fields !== first.fields;
-      isStored = false;
-      if (!isBegun) return localStorage.removeItem(key);
-      const [to, subject] = ['.answering b', '.subject b'].map(part => form.querySelector(part)?.textContent);
-      const carry = { subject, resume, page: form.action, isStyled: !!document.querySelector('link[href^="/look/own/"]') };
-      localStorage.setItem(key, JSON.stringify({ ...now, seen, sent: same(now, saved), to, carry }));
-      isStored = true;
-      text.autocomplete = 'off'; // after "Back", the browser would fill in an older text
-    } catch { /* storage is full or not allowed */ }
-  };
-
-  const changed = () => {
-    store();
-    try { if (isStored && !form.elements.Version) sessionStorage.dock = key; } catch { /* carry.js then offers nothing */ }
-    tell('');
-    // With this address, the page shows the same draft when it is loaded again.
-    const address = new URL(location);
-    if (name && address.searchParams.get('draft') !== name) {
-      address.searchParams.set('draft', name);
-      history.replaceState(history.state, '', address);
-    }
-    if (!other) timer ??= setTimeout(save, 3000);
-  };
-
-  async function save(leaving) {
-    clearTimeout(timer);
-    timer = undefined;
-    const now = read();
-    if (saving || sent || other || same(now, saved)) return;
-    let wait = 3000;
-    saving = new AbortController();
-    try {
-      const reply = await send(form, 'draft',
-        [...Object.entries({ Place: place, Title: now.title, About: now.about, Body: now.body, Seen: seen }),
-          ...new URLSearchParams(now.fields)],
-        { keepalive: leaving === true, signal: saving.signal });
-      if (!reply.ok) throw new Error();
-      const draft = await reply.json();
-      seen = draft.version;
-      if (draft.body === null) {
-        saved = now;
-        unanswered.clear();
-        store();
-        tell(draftSaved);
-      } else if ((draft.title || draft.body || draft.fields) && !unanswered.has(draft.title + draft.body)) offer(draft);
-    } catch {
-      unanswered.add(now.title + now.body);
-      tell(onlyHere);
-      wait = 15000;
-    }
-    saving = undefined;
-    if (!sent && !other && !same(read(), saved)) timer ??= setTimeout(save, wait);
-  }
-
-  // Two devices have changed the text. Nothing is saved on the servers until the user has chosen.
-  function offer(draft) {
-    other = draft;
-    const note = make('p', 'notice', `${elsewhere} `);
-    const button = make('button', 'plain', useOther);
-    button.type = 'button';
-    button.addEventListener('click', () => {
-      const mine = read();
-      show(draft);
-      draft = mine;
-      other = undefined;
-      changed();
-    });
-    note.role = 'status';
-    note.append(button);
-    box.before(note);
-  }
-
   const stored = () => {
     try { return JSON.parse(localStorage.getItem(key)); } catch { /* storage is not allowed */ }
   };
-  const own = stored();
-  isStored = !!own;
-  if (box.dataset.typed) { // the form was sent and has come back, or a quote was added
-    seen = Math.max(seen, own?.seen ?? 0);
-    saved = {};
-    changed();
-  } else if (own && !same(own, saved)) {
-    if (own.seen >= seen) {
-      seen = own.seen;
-      show(own);
-      changed();
-    } else if (!own.sent) offer(own);
-  }
-  form.addEventListener('input', event => { if (event.target.name !== 'Reason') changed(); });
-  form.addEventListener('submit', () => {
-    sent = true;
-    clearTimeout(timer);
-    timer = undefined;
-    saving?.abort();
+  const watched = { form, text, title, about, more, key, read, stored, tell, answer, send, first: read(), own: stored() };
+  let loading, isKept;
+  const load = (attempt = 0) => import(`./draft.js#${attempt}`).then(draft => {
+    isKept = true;
+    draft.keepDraft(watched);
+  }, () => setTimeout(load, 3000, attempt + 1));
+  const start = () => loading ??= load();
+  form.addEventListener('focusin', start);
+  form.addEventListener('input', () => {
+    watched.isChanged = true;
+    start();
+    try {
+      if (!isKept && !watched.own) localStorage.setItem(key, JSON.stringify({ ...read(), seen: +text.parentElement.dataset.version }));
+    } catch { /* storage is full or not allowed */ }
   });
-  // The draft may have been continued or posted on another page.
-  addEventListener('pageshow', event => {
-    sent = false;
-    if (!event.persisted || !isStored || other) return;
-    const draft = stored() ?? { ...first, title: '', body: '', seen, sent: true };
-    if (!form.matches('.reply') || same(draft, read())) return;
-    show(draft);
-    seen = draft.seen;
-    if (draft.sent) saved = read();
-  });
-  // Only a change that waits is saved. After "Back", the browser fills the form with the text that was already posted.
-  document.addEventListener('visibilitychange', () => { if (document.hidden && timer) save(true); });
+  if (watched.own || text.value || title) return start();
 }
 
 // --- Tools ---------------------------------------------------------------------------------------------------------------
@@ -236,11 +119,13 @@ function takeInput(host) {
     return load();
   };
   form.addEventListener('focusin', load);
+  text.addEventListener('change', load); // draft.js has filled it
+  text.addEventListener('beforeinput', () => { host.isTyped ??= !text.value; });
   if (text.value || form.contains(document.activeElement)) load();
   for (const type of ['compositionstart', 'compositionend', 'focusout'])
     form.addEventListener(type, () => { host.isComposing = type === 'compositionstart'; });
   text.addEventListener('input', ({ inputType, data }) => {
-    if (/Paste|Drop/.test(inputType) || (inputType === 'insertText' && data?.length > 2)) host.isTyped = false;
+    if (!inputType || /Paste|Drop/.test(inputType) || (inputType === 'insertText' && data?.length > 2)) host.isTyped = false;
   });
   form.querySelector('[name=preview]')?.addEventListener('click', event => {
     event.preventDefault();
@@ -301,7 +186,7 @@ function waitForJobs(form, text, tell) {
     if (isWaiting) return;
     isWaiting = true;
     tell(waits);
-    const results = await Promise.all(jobs);
+    const results = await Promise.all(jobs).catch(() => [false]);
     isWaiting = false;
     tell('');
     if (!results.includes(false)) form.requestSubmit(event.submitter);
@@ -322,7 +207,6 @@ function waitForJobs(form, text, tell) {
 // Says to which post the reply belongs; an empty id means the topic. The post need not be on the page.
 function answer(form, id, author) {
   const note = form.querySelector('.answering');
-  if (form.elements.InReplyTo.value === id) return;
   form.elements.InReplyTo.value = id;
   note.hidden = !id;
   note.querySelector('b').textContent = document.querySelector(`a[data-reply="${CSS.escape(id)}"]`)?.dataset.author ?? author ?? '…';
@@ -357,8 +241,8 @@ function handleReplies(reply) {
   button.type = 'button';
   button.hidden = true;
   document.getElementById('main').append(button);
-  // An open draft of another topic (carry.js) takes quotes too.
-  const target = () => document.querySelector('.reply.open') ?? reply;
+  // A draft of another topic that was opened here (carry.js) takes quotes too.
+  const target = () => document.querySelector('.reply.open') ?? document.querySelector('.resume.carried ~ #carried') ?? reply;
 
   // The selected text of a post. One that is not public must not be quoted.
   const selected = () => {
@@ -378,12 +262,9 @@ function handleReplies(reply) {
     const host = compose(target());
     const before = host.text.value;
     host.open(post, host.form === reply && !(range && reply.elements.InReplyTo.value) ? post.dataset.id : undefined);
-    const job = host.load().then(editor => editor.quote(post, range, before)).catch(() => {
-      const words = range ?? post.querySelector('.prose').innerText;
-      if (!range && host.form === reply) location.assign(post.querySelector('.post-foot a[href*="quote="]').href);
-      else insert(host.text, `\n\n${`${words}`.trim().replace(/^/gm, '> ')}\n\n`, host.text.value.length, host.text.value.length);
-    });
-    host.track(job);
+    // Without the editor, the server quotes the whole post.
+    const link = host.form === reply && post.querySelector('.post-foot a[href*="quote="]');
+    host.track(host.load().then(editor => editor.quote(post, range, before)).catch(() => link && location.assign(link.href)));
   };
 
   document.addEventListener('selectionchange', () => {

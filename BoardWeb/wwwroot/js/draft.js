@@ -1,0 +1,221 @@
+// Saves each change of a form in this browser at once, and on the servers after a few seconds. The server numbers its versions.
+// compose.js loads this when a form is used or has a draft.
+
+/** @typedef {{ title: string, about: string, body: string, fields?: string, to?: string }} Draft See FormText. */
+/** @typedef {Draft & { seen: number, sent?: boolean }} Copy In this browser, with the last version that it knew. */
+
+/**
+ * @typedef {object} Watched What compose.js knows of a form.
+ * @property {HTMLFormElement} form
+ * @property {HTMLTextAreaElement} text
+ * @property {HTMLInputElement} [title]
+ * @property {(HTMLInputElement | HTMLSelectElement)[]} about
+ * @property {HTMLInputElement[]} more
+ * @property {string} key That of its copy in the storage.
+ * @property {() => Draft} read
+ * @property {() => Copy | null} stored
+ * @property {Draft} first What the server has put into it.
+ * @property {Copy | null} own Its copy when the page was opened.
+ * @property {boolean} isChanged By its author, before this script has loaded.
+ * @property {(message: string) => void} tell
+ * @property {(form: HTMLFormElement, id: string, author?: string) => void} answer
+ * @property {(form: HTMLFormElement, what: string, fields: string[][], options: RequestInit) => Promise<Response>} send
+ */
+
+/** @type {(tag: string, textContent: string) => HTMLElement} */
+const make = (tag, textContent) => Object.assign(document.createElement(tag), { textContent });
+
+/** @type {(a: Draft, b: Draft | null) => boolean} */
+const same = (a, b) => a.title === b?.title && a.about === b.about && a.body === b.body && (a.fields ?? '') === b.fields;
+
+/** @param {Watched} watched */
+export function keepDraft({ form, text, title, about, more, key, read, stored, first, own, isChanged, tell, answer, send }) {
+  const box = /** @type {HTMLElement} */ (text.parentElement);
+  const [draftSaved, onlyHere, elsewhere, useOther, ...words] = `${box.dataset.words}`.split('|');
+  const [, , place] = key.split(':');
+  const [, name] = place.split('.'); // see FormPlace.Key
+  // Texts that the server may have saved without an answer. They are not from another device.
+  const unanswered = new Set();
+  /** @type {Draft | null} */
+  let saved = first;
+  /** @type {AbortController | undefined} */
+  let saving;
+  /** @type {number | undefined} */
+  let timer;
+  let seen = Number(box.dataset.version);
+  let sent = text.readOnly;
+  let isStored = Boolean(own);
+  let hasConflict = false;
+
+  /** @param {Draft} draft */
+  const show = draft => {
+    if (title) title.value = draft.title;
+    const values = about.length > 1 ? draft.about.split(' ') : [draft.about];
+    about.forEach((field, i) => {
+      field.value = values[i] ?? '';
+      if (field.name !== 'Audience' || !(field instanceof HTMLSelectElement)) return;
+      // The choices can have changed since. Nobody must see more than the author wanted.
+      if (field.selectedIndex < 0) field.selectedIndex = values[i] ? field.length - 1 : 0;
+      if (field.selectedIndex > 0) field.closest('details')?.setAttribute('open', '');
+    });
+    text.value = draft.body;
+    text.dispatchEvent(new Event('change'));
+    if (draft.fields) fill(more, draft.fields);
+    if (about[0]?.name === 'InReplyTo') answer(form, draft.about, draft.to);
+  };
+
+  const store = () => {
+    const now = read();
+    try {
+      const isBegun = now.title || now.body || now.fields !== first.fields;
+      isStored = false;
+      if (!isBegun) return localStorage.removeItem(key);
+      const [to, subject] = ['.answering b', '.subject b'].map(part => form.querySelector(part)?.textContent);
+      const carry = { subject, resume: words.slice(-2), page: form.action, isStyled: !!document.querySelector('link[href^="/look/own/"]') };
+      localStorage.setItem(key, JSON.stringify({ ...now, seen, sent: same(now, saved), to, carry }));
+      isStored = true;
+      text.autocomplete = 'off'; // after "Back", the browser would fill in an older text
+    } catch { /* storage is full or not allowed */ }
+  };
+
+  const changed = () => {
+    store();
+    try { if (isStored && !place.startsWith('edit-')) sessionStorage.dock = key; } catch { /* carry.js then offers nothing */ }
+    tell('');
+    // With this address, the page shows the same draft when it is loaded again.
+    const address = new URL(location.href);
+    if (name && address.searchParams.get('draft') !== name) {
+      address.searchParams.set('draft', name);
+      history.replaceState(history.state, '', address);
+    }
+    if (!hasConflict) timer ??= setTimeout(save, 3000);
+  };
+
+  async function save(leaving = false) {
+    clearTimeout(timer);
+    timer = undefined;
+    const now = read();
+    if (saving || sent || hasConflict || same(now, saved)) return;
+    let wait = 3000;
+    saving = new AbortController();
+    try {
+      const reply = await send(form, 'draft',
+        [...Object.entries({ Place: place, Title: now.title, About: now.about, Body: now.body, Seen: `${seen}` }),
+          ...new URLSearchParams(now.fields)],
+        { keepalive: leaving, signal: saving.signal });
+      if (!reply.ok) throw new Error();
+      const draft = await reply.json();
+      seen = draft.version;
+      if (draft.body === null) {
+        saved = now;
+        unanswered.clear();
+        store();
+        tell(draftSaved);
+      } else if ((draft.title || draft.body || draft.fields) && !unanswered.has(draft.title + draft.body)) offer(draft);
+    } catch {
+      unanswered.add(now.title + now.body);
+      tell(onlyHere);
+      wait = 15000;
+    }
+    saving = undefined;
+    if (!sent && !hasConflict && !same(read(), saved)) timer ??= setTimeout(save, wait);
+  }
+
+  /**
+   * Two devices have changed the text. Nothing is saved on the servers until the user has chosen.
+   * @param {Draft} draft
+   */
+  function offer(draft) {
+    hasConflict = true;
+    const note = Object.assign(make('p', `${elsewhere} `), { className: 'notice', role: 'status' });
+    const button = Object.assign(make('button', useOther), { className: 'plain', type: 'button' });
+    button.addEventListener('click', () => {
+      if (text.readOnly) return;
+      const mine = read();
+      show(draft);
+      draft = mine;
+      hasConflict = false;
+      changed();
+    });
+    note.append(button);
+    (box.closest('.editor') ?? box).before(note);
+  }
+
+  if (box.dataset.typed) { // the form was sent and has come back, or a quote was added
+    seen = Math.max(seen, own?.seen ?? 0);
+    saved = null;
+    changed();
+  } else if (own && !same(own, saved)) {
+    if (own.seen >= seen && isChanged && text.value !== first.body) offer(own);
+    else if (own.seen >= seen) {
+      seen = own.seen;
+      show(own);
+      changed();
+    } else if (!own.sent) offer(own);
+    else store(); // it was continued or posted on another device
+  }
+  if (isChanged) changed();
+  listLocalDrafts(form);
+  form.addEventListener('input', event => { if (/** @type {HTMLInputElement} */ (event.target).name !== 'Reason') changed(); });
+  form.addEventListener('submit', () => {
+    sent = true;
+    clearTimeout(timer);
+    timer = undefined;
+    saving?.abort();
+  });
+  // The draft may have been continued or posted on another page.
+  window.addEventListener('pageshow', event => {
+    sent = false;
+    if (!event.persisted || !isStored || hasConflict) return;
+    const draft = stored() ?? { ...first, title: '', body: '', seen, sent: true };
+    if (!form.matches('.reply') || draft.seen < seen || same(draft, read())) return;
+    show(draft);
+    seen = draft.seen;
+    if (draft.sent) saved = read();
+  });
+  // Only a change that waits is saved. After "Back", the browser fills the form with the text that was already posted.
+  document.addEventListener('visibilitychange', () => { if (document.hidden && timer) save(true); });
+}
+
+/**
+ * Puts the values of a draft into the fields that features add to a form. A value whose checkbox is gone joins the text of that name.
+ * @param {HTMLInputElement[]} fields
+ * @param {string} query
+ */
+function fill(fields, query) {
+  const values = new URLSearchParams(query);
+  const boxes = fields.filter(field => field.type === 'checkbox');
+  for (const box of boxes) {
+    box.checked = values.getAll(box.name).includes(box.value);
+    values.delete(box.name, box.value);
+  }
+  for (const field of fields.filter(other => !boxes.includes(other))) {
+    field.value = values.getAll(field.name).filter(Boolean).join(', ');
+    const folded = field.closest('details');
+    if (folded && field.value && field.type !== 'hidden') folded.open = true;
+  }
+}
+
+/**
+ * Adds the drafts that have not reached the servers to the list of other new topics or messages (_Draft.cshtml).
+ * @param {HTMLFormElement} form
+ */
+function listLocalDrafts(form) {
+  const list = form.querySelector('.other-drafts');
+  if (!(list instanceof HTMLElement)) return;
+  const own = `draft:${document.querySelector('.me')?.getAttribute('href')?.slice(3)}:${new FormData(form).get('Place')}`;
+  try {
+    for (const [key, value] of Object.entries(localStorage)) {
+      const [place, name = ''] = key.split('.');
+      if (key === own || place !== own.split('.')[0] || list.querySelector(`[data-key="${CSS.escape(name)}"]`)) continue;
+      const { title, sent } = JSON.parse(value);
+      if (sent) continue;
+      const address = new URL(location.href);
+      address.searchParams.set('draft', name);
+      list.append(' ', Object.assign(make('a', title || list.dataset.untitled), { href: address, dir: 'auto' }));
+      list.hidden = false;
+    }
+  } catch {
+    // Storage is not allowed.
+  }
+}
