@@ -34,7 +34,7 @@ export function generate(seed) {
     paragraph,
     paragraph,
     () => schema.node('heading', { level: 1 + below(6) }, line(false)),
-    () => schema.node('code_block', { language: oneOf(['', 'sh']) }, schema.text(some(3, text).join(oneOf(['\n', '\n\n  ', '\n\t'])))),
+    () => schema.node('code_block', { language: oneOf(['', 'sh']) }, schema.text(some(3, text).join(oneOf(['\n', '\n\n  ', '\t'])))),
     () => schema.node('horizontal_rule'),
     () => {
       const sides = some(3, () => oneOf([null, 'center', 'right']));
@@ -131,15 +131,33 @@ export function inserted(text, index, blocks) {
   return serialize(doc.type.create(doc.attrs, doc.children.toSpliced(index, 0, ...parse(blocks).children)));
 }
 
-/** Saves a text unchanged, and with one word changed, for up to so many words. Returns the results in which something else has changed. */
+/**
+ * Saves a text unchanged, and with one word changed, for up to so many words. Returns the results in which something else has changed.
+ * Words that also say where a link leads are skipped: the scheme of an address, and the label of a definition.
+ */
 export function damages(text, most) {
   const [doc, places] = [parse(text), []];
+  const targets = `http https mailto ${text.match(/^[ >]*\[(?:\\.|[^\]])+\]:/gm)}`.toLowerCase().match(/\p{L}+/gu);
   doc.descendants((node, pos) => {
     for (const found of node.text?.matchAll(/[\p{L}\p{N}]+/gu) ?? [])
-      if (/^\p{L}{2,}$/u.test(found[0]) && text.includes(found[0])) places.push([pos + found.index, found[0]]);
+      if (/^\p{L}{2,}$/u.test(found[0]) && text.includes(found[0]) && !targets.includes(found[0].toLowerCase()))
+        places.push([pos + found.index, found[0]]);
   });
   const results = places.filter((_, i) => i % Math.ceil(places.length / most) === 0)
     .map(([at, word]) => [saveWith(doc, at, word, 'Quagga'), word])
     .filter(([saved, word]) => saved === text || saved.replace('Quagga', word) !== text).map(([saved]) => saved);
   return serialize(doc) === text ? results : [serialize(doc), ...results];
 }
+
+/** The quote of what a post has between ‹ and ›. */
+export function quoted(html) {
+  const range = new Range();
+  const texts = document.createTreeWalker(Object.assign(document.createElement('div'), { className: 'prose', innerHTML: html }), 4);
+  for (let text = texts.nextNode(); text; text = texts.nextNode()) {
+    if (text.data.includes('‹')) range.setStart(text, text.data.indexOf('‹') + 1);
+    if (text.data.includes('›')) range.setEnd(text, text.data.indexOf('›'));
+  }
+  return markdown.markdownOfRange(range);
+}
+
+export { markdown };

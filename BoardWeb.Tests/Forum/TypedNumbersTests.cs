@@ -14,7 +14,9 @@ public sealed class TypedNumbersTests
         ("3) Mai\n\n3) Juni", "3\\) Mai\n\n3\\) Juni"),
         ("> 03. Mai\n> 04. Mai", "> 03\\. Mai\n> 04\\. Mai"),
         (" 3. Mai\n17. Mai", " 3\\. Mai\n17\\. Mai"),
-        ("3. Mai\n   - tea\n17. Mai", "3\\. Mai\n   - tea\n\n17\\. Mai"),
+        ("3. Mai\n   - tea\n17. Mai", "3\\. Mai\n- tea\n\n17\\. Mai"),
+        ("> 3. Mai\n>\n>     tea\n>\n> 17. Mai\n>\n>     milk", "> 3\\. Mai\n>\n>  tea\n>\n> 17\\. Mai\n>\n> milk"),
+        ("3 m²*4 and 2 m²*5, 3個*4 と 2個*15", @"3 m²\*4 and 2 m²\*5, 3個\*4 と 2個\*15"),
         ("3*4 m, fee 2*15", @"3\*4 m, fee 2\*15"),
         ("- **Size**\n  2*3*4, or 2**8 and (a+b)**2", "- **Size**\n  2\\*3\\*4, or 2\\*\\*8 and (a+b)\\*\\*2"),
         ("| a |\n| - |\n| 3*4*5 |", "| a |\n| - |\n| 3\\*4\\*5 |"),
@@ -43,6 +45,8 @@ public sealed class TypedNumbersTests
 
     [Theory]
     [InlineData("3. Mai\n17. Mai\n28. Juni", "<p>3. Mai<br />17. Mai<br />28. Juni</p>")]
+    [InlineData("1. Mai\n\n1. Juni\n\n15. Juli", "<p>1. Mai</p><p>1. Juni</p><p>15. Juli</p>")]
+    [InlineData("15. April\n1. Mai\n1. Juni", "<p>15. April<br />1. Mai<br />1. Juni</p>")]
     [InlineData("3*4 m, fee 2*15", "<p>3*4 m, fee 2*15</p>")]
     [InlineData("1. a\n1. b\n1. c", "<ol><li>a</li><li>b</li><li>c</li></ol>")]
     public void Emails_keep_their_numbers(string text, string html) =>

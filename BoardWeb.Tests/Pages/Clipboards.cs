@@ -60,7 +60,7 @@ internal static class Clipboards
             <li><p><b>Two</b></p></li></ol></body></html>
             """,
             "Run …",
-            "Run `make_tea` for my_cup \\* 2\n\n1. One\n2. **Two**\n\n"
+            "Run `make_tea` for my_cup * 2\n\n1. One\n2. **Two**\n\n"
         ),
         (
             "Excel",
@@ -90,7 +90,26 @@ internal static class Clipboards
             <tr><td><a href="javascript:void(0)">More</a><span style="display:none">Hidden</span></td></tr></table>
             """,
             "Hello …",
-            "Hello **Ann**\nSee https://tea.example/a_b_\n\nMore"
+            "Hello **Ann**\nSee https://tea.example/a_b\\_\n\nMore"
+        ),
+        (
+            "Word, with labels that Markdown does not have",
+            """
+            <p style='mso-list:l0 level1'><span style='mso-list:Ignore'>§ 3<span>&nbsp; </span></span><b>Fees</b></p>
+            <p style='mso-list:l0 level2'><span style='mso-list:Ignore'>a)</span>Tea</p>
+            <p style='mso-list:l1 level1'><span style='mso-list:Ignore'>3.</span>Mai</p>
+            <p style='mso-list:l2 level1'><span style='mso-list:Ignore'>17.</span>Mai</p>
+            """,
+            "§ 3 …",
+            "§ 3 **Fees**\n\na) Tea\n\n3. Mai\n\n17) Mai\n\n"
+        ),
+        ("numbers of items", "<ol><li value=3>a<li>b<li value=17>c</ol>", "a\nb\nc", "3. a\n4. b\n\n17) c\n\n"),
+        ("power in Google Docs", "<p>10<span style='vertical-align:super'>3</span></p>", "103", "10³"),
+        (
+            "picture and emoji",
+            "<img src='https://tea.example/a.png' alt='© Ann'><img src='https://tea.example/b.png' alt='👍🏽'>",
+            "",
+            "![© Ann](https://tea.example/a.png)👍🏽"
         ),
         ("chat", "<span style='white-space: pre-wrap'>A\n\nB\n<b>C</b></span>", "A\n\nB\nC", "A\n\nB\n**C**"),
         ("typewriter font", "<ul style='font-family:Courier'><li>One<li>Two</ul>", "One\nTwo", "- One\n- Two\n\n"),

@@ -67,6 +67,20 @@ function read(html, plain, isInLine) {
 }
 
 /**
+ * Reads text as Markdown. If that formats nothing, it was no Markdown, and its backslashes stay.
+ * @param {string} text
+ * @param {boolean} isProse It comes from a document, where a tab indents a paragraph.
+ */
+function readPlain(text, isProse) {
+  const doc = parse(isProse && !text.includes('```') ? text.replace(/^\t+/gm, '') : text, '');
+  /** @param {Node} node */
+  const isFormatted = node => node.marks.length > 0 || node.type === nodes.image;
+  if (!text.includes('\\') || doc.children.some(block => block.type !== nodes.paragraph || block.children.some(isFormatted))) return doc;
+  return schema.node('doc', null, text.trim().split(/\n\s*\n/).map(lines =>
+    nodes.paragraph.create(null, lines.split('\n').flatMap(line => [nodes.hard_break.create(), schema.text(line)]).slice(1))));
+}
+
+/**
  * All words and pictures of a document in one line.
  * @param {Node} block
  * @returns {Node[]}
@@ -86,19 +100,21 @@ function lineOf(block) {
 export function paste(tr, html, plain) {
   const { $from } = tr.selection;
   const text = plain.replace(/\r\n?/g, '\n').replace(/^\ufeff|\0/g, '');
-  const [around, isInLine, isOneLine] = [tr.storedMarks ?? $from.marks(), $from.parent.inlineContent && $from.parentOffset > 0,
-    !text.includes('\n')];
+  const around = tr.storedMarks ?? $from.marks();
+  const isInLine = $from.parent.inlineContent && $from.parentOffset > 0;
+  const isOneLine = !text.includes('\n');
   const isVerbatim = $from.parent.type.spec.code || (isOneLine && marks.code.isInSet(around));
   let { doc, isCode } = isVerbatim ? {} : read(html, text, isInLine);
   if (!doc) {
-    doc = isCode && text ? schema.node('doc', null, nodes.code_block.create(null, schema.text(text))) : parse(text, '');
-    const isNoBlock = isOneLine && doc.child(0).type !== nodes.paragraph && (isInLine || doc.child(0).type.spec.code);
+    doc = isCode && text ? schema.node('doc', null, nodes.code_block.create(null, schema.text(text))) : readPlain(text, html !== '');
+    const isNoBlock = isOneLine && doc.child(0).type !== nodes.paragraph
+      && (isInLine || doc.child(0).type.spec.code || /^ *\d/.test(text));
     if (isVerbatim || isNoBlock || !text.trim()) {
       if (text) tr.insertText(isVerbatim ? text : text.replaceAll('\n', ' '));
       return [];
     }
   }
-  const isInCell = Boolean($from.parent.type.spec.tableRole);
+  const isInCell = [nodes.table_cell, nodes.table_header].includes($from.parent.type);
   /** @param {Node | null} block */
   const isParagraph = block => block?.type === nodes.paragraph;
   if (isInCell || (doc.childCount === 1 && isParagraph(doc.firstChild))) {
@@ -148,18 +164,23 @@ export function markdownOfRange(range) {
   // A few words of a spoiler are a spoiler too, and those of a struck-out sentence are struck out.
   for (let around = common instanceof Element ? common : common.parentElement; around?.matches('.prose *'); around = around.parentElement) {
     const hasParts = holder.querySelector(':scope > :is(li, td, th, tr, thead, tbody)');
-    if (!hasParts && !around.matches('.spoiler, a, del, strong, em, code, pre')) continue;
+    if (!hasParts && !around.matches('.spoiler, .as-typed, a, del, strong, em, code, pre')) continue;
     const copy = /** @type {Element} */ (around.cloneNode());
     copy.append(...holder.childNodes);
     holder.append(copy);
   }
-  // A list that begins before the selection keeps its numbers.
-  const lists = [...(common.parentElement?.closest('.prose') ?? /** @type {Element} */ (common)).querySelectorAll?.('ol') ?? []]
-    .filter(list => list.contains(range.startContainer) && (list === common || !list.contains(common)));
-  for (const [i, list] of lists.entries()) {
-    const skipped = Math.max(0, [...list.children].findIndex(item => range.intersectsNode(item)));
-    holder.querySelectorAll('ol')[i]?.setAttribute('start', String(list.start + skipped));
+  // Lists and rows that begin before the selection keep their numbers and columns.
+  /** @type {Element[]} */
+  const begun = [];
+  for (let each = range.startContainer; each !== common && each.parentNode; each = each.parentNode)
+    if (each instanceof Element) begun.unshift(each);
+  for (const [i, item] of begun.filter(each => each.matches('ol > li')).entries()) {
+    const list = /** @type {HTMLOListElement} */ (item.parentElement);
+    holder.querySelectorAll('ol')[i]?.setAttribute('start', String(list.start + [...list.children].indexOf(item)));
   }
+  const skipped = begun.some(each => each.matches('tr')) ? begun.find(each => each instanceof HTMLTableCellElement)?.cellIndex : 0;
+  for (let x = 0; x < (skipped ?? 0); x++) holder.querySelector('tr')?.insertCell(0);
+  for (const text of holder.querySelectorAll('.as-typed')) text.setAttribute('data-style', 'white-space: pre');
   for (const heading of holder.querySelectorAll('h3, h4, h5, h6')) heading.setAttribute('data-level', `${Number(heading.tagName[1]) - 2}`);
   // As in the clipboard, addresses are absolute.
   for (const link of holder.querySelectorAll('a')) link.setAttribute('href', link.href);

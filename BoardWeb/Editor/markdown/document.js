@@ -3,6 +3,7 @@
 import { align, mergesOf } from './merge.js';
 import { readBlocks, sourceBlock } from './read.js';
 import { schema } from './schema.js';
+import { keysOf } from './typed-numbers.js';
 import { write, writeBlocks } from './write.js';
 import { target } from './write-line.js';
 
@@ -47,11 +48,12 @@ let opened = { source: '', blocks: blocksOf('') };
 
 /**
  * @param {string} source Markdown.
- * @param {string} stored The text that the board has. Other blocks were just typed, and keep their numbers.
+ * @param {string} stored The text that the board has. Lists and products that are not in it keep their typed numbers.
  */
 export function parse(source, stored = source) {
-  const known = stored.replaceAll('\r', '');
-  const content = blocksOf(source, block => !known.includes(block.replaceAll('\r', ''))).flatMap(block => block.nodes);
+  const asTyped = readBlocks(stored, () => true);
+  const known = new Set(readBlocks(stored).flatMap((block, i) => (block.nodes[0].eq(asTyped[i].nodes[0]) ? [] : keysOf(block.text))));
+  const content = blocksOf(source, block => !keysOf(block).some(key => known.has(key))).flatMap(block => block.nodes);
   return schema.node('doc', { source }, content.length ? content : schema.node('paragraph'));
 }
 
@@ -81,13 +83,32 @@ function originsOf(now, before) {
  * @param {ReturnType<typeof blocksOf>[number]} old
  * @param {string} now The block as the editor writes it.
  */
-function spellingsOf({ text, nodes, references }, now) {
+function* spellingsOf({ text, nodes, references }, now) {
   // The board shows a definition that no link names any more.
   let named = now;
   for (const { label, address, title } of references) named = named.split(`]${target(address, title)}`).join(`][${label}]`);
   const before = write(nodes[0]);
-  const merged = before === now ? [text] : mergesOf(text, before, now);
-  return named === now ? [...merged, now] : [merged[0], ...mergesOf(text, before, named), named, now];
+  if (before === now) yield text;
+  else if (named !== now) yield mergesOf(text, before, now).next().value ?? now;
+  yield* mergesOf(text, before, named);
+  yield* [named, now];
+}
+
+/**
+ * One of several texts. The next one is only made if this one fails.
+ * @param {Iterator<string>} texts
+ */
+function choiceOf(texts) {
+  return {
+    text: String(texts.next().value),
+    /** False if there is no other one. */
+    advance() {
+      let next = texts.next();
+      while (next.value === this.text) next = texts.next();
+      this.text = next.value ?? this.text;
+      return !next.done;
+    },
+  };
 }
 
 /**
@@ -110,8 +131,7 @@ export function serialize(doc) {
     const follows = old && origin === (i ? origins[i - 1] + 1 : 0) && (origin > 0 || i === 0);
     const usual = i ? '\n\n' : '';
     const gaps = follows ? [source.slice(blocks[origin - 1]?.to, old.from), usual] : [usual];
-    const texts = old ? spellingsOf(old, now[i]) : [now[i]];
-    return { gaps: [...new Set(gaps)], texts: [...new Set(texts)] };
+    return { gap: choiceOf(gaps.values()), block: choiceOf(old ? spellingsOf(old, now[i]) : [now[i]].values()) };
   });
   const end = origins.at(-1) === blocks.length - 1 ? source.slice(blocks.at(-1)?.to) : '';
   const definitions = keptDefinitions(source, plain);
@@ -119,20 +139,19 @@ export function serialize(doc) {
   for (let check = 0; check < maxChecks; check++) {
     let text = '';
     const ends = parts.map(part => {
-      text += part.gaps[0] + part.texts[0];
+      text += part.gap.text + part.block.text;
       return text.length;
     });
     if (text === plain) return text + end;
-    wanted ??= meaningOf(plain).map(block => block.text);
     const found = meaningOf(text + end, definitions);
+    if (found.length === now.length && found.every((block, i) => block.text === now[i])) return text + end;
+    wanted ??= meaningOf(plain).map(block => block.text);
     const wrong = [...wanted, undefined].findIndex((block, i) => block !== found[i]?.text);
     if (wrong < 0) return text + end;
     const { from, to } = found[wrong] ?? { from: text.length, to: text.length };
     const at = ends.findIndex(place => place >= from);
     const next = to > ends[at] ? parts[at + 1] : undefined;
-    const choices = [next?.gaps, parts[at]?.texts, next?.texts, parts[at]?.gaps].find(all => all && all.length > 1);
-    if (!choices) break;
-    choices.shift();
+    if (![next?.gap, parts[at]?.block, next?.block, parts[at]?.gap].some(choice => choice?.advance())) break;
   }
   return plain;
 }

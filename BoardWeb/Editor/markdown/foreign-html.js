@@ -25,13 +25,14 @@ export function reduceHtml(html) {
   const texts = textsIn(body).filter(text => text.data.trim());
   const isMonospaced = texts.length > 0 && texts.every(text => lookOf(text).code);
   const isCode = isMonospaced && !body.querySelector('code, table, li, a[href], img, .spoiler');
+  const hasSmallDigits = writeSmallDigits(body);
   keepLineBreaks(body);
   reduceLinks(body);
   reduceInlines(body, isMonospaced);
   reduceBlocks(body);
   body.querySelectorAll('table').forEach(reduceTable);
   reduceLines(body);
-  return { body, isCode, isFormatted: body.querySelector(formatted) !== null };
+  return { body, isCode, isFormatted: hasSmallDigits || body.querySelector(formatted) !== null };
 }
 
 // --- Reading ---------------------------------------------------------------------------------------------------------------
@@ -181,12 +182,19 @@ function rebuildWordLists(body) {
     const level = Number(/level(\d)/.exec(styleOf(paragraph, 'mso-list') ?? '')?.[1]);
     if (!level) continue;
     const sign = [...paragraph.querySelectorAll('span')].find(span => styleOf(span, 'mso-list') === 'ignore');
-    const number = /^\(?(\w+)[.)]/.exec(sign?.textContent?.trim() ?? '')?.[1];
+    const label = sign?.textContent?.trim() ?? '';
+    const number = /^(\d+)[.)]$/.exec(label)?.[1];
+    // Markdown has no labels such as "§ 3" or "a)".
+    if (!number && /\d|../u.test(label)) {
+      sign?.replaceWith(`${label} `);
+      continue;
+    }
     const tag = number ? 'ol' : 'ul';
     sign?.remove();
     open = open[0] === paragraph.previousElementSibling ? open.slice(0, level) : [];
     if (open.length === level && !open[level - 1].matches(tag)) open.pop();
     const item = wrap(paragraph, 'li');
+    if (number) item.setAttribute('value', number);
     if (open.length === level) open[level - 1].append(item);
     else {
       const list = wrap(item, tag);
@@ -231,7 +239,7 @@ function keepLineBreaks(body) {
 function reduceLinks(body) {
   for (const picture of body.querySelectorAll('img')) {
     const address = picture.getAttribute('src') ?? '';
-    const isEmoji = /^(\p{Extended_Pictographic}|:\w+:$)/u.test(picture.alt);
+    const isEmoji = /^(?:\p{Extended_Pictographic}[^\p{L}\p{N}\s]*|\p{RI}{2}|:[\w+-]+:)$/u.test(picture.alt);
     if (isEmoji || !address) picture.replaceWith(picture.alt);
     picture.dataset.image = /^[a-z]+:/i.test(address) ? pathOf(address) : `file:${address}`;
     picture.dataset.alt = picture.alt;
@@ -242,6 +250,21 @@ function reduceLinks(body) {
     else if (link.matches('.file-card')) link.setAttribute('href', pathOf(address));
   }
   for (const box of body.querySelectorAll('input')) box.replaceWith(box.type === 'checkbox' ? `${box.checked ? '☑' : '☐'} ` : '');
+}
+
+/**
+ * Without this, 10³ would become 103. True if there were such digits.
+ * @param {HTMLElement} body
+ */
+function writeSmallDigits(body) {
+  const before = body.textContent;
+  for (const each of body.querySelectorAll('sup, sub, span[data-style]')) {
+    const place = each.matches('span') ? styleOf(each, 'vertical-align')?.slice(0, 3) : each.localName;
+    const digits = { sup: '⁰¹²³⁴⁵⁶⁷⁸⁹', sub: '₀₁₂₃₄₅₆₇₈₉' }[String(place)];
+    if (!digits) continue;
+    for (const text of textsIn(each)) if (/^\d+$/.test(text.data)) text.data = text.data.replace(/\d/g, digit => digits[Number(digit)]);
+  }
+  return body.textContent !== before;
 }
 
 /**
@@ -257,10 +280,6 @@ function reduceInlines(body, isMonospaced) {
     code.replaceChildren(code.textContent?.replace(/\n$/, '') ?? '');
     code.dataset.language = language ?? '';
   }
-  // Without this, 10³ would become 103.
-  for (const [tag, digits] of [['sup', '⁰¹²³⁴⁵⁶⁷⁸⁹'], ['sub', '₀₁₂₃₄₅₆₇₈₉']])
-    for (const each of body.querySelectorAll(tag))
-      for (const text of textsIn(each)) if (/^\d+$/.test(text.data)) text.data = text.data.replace(/\d/g, digit => digits[Number(digit)]);
   const looks = textsIn(body)
     .filter(text => !text.parentElement?.closest('pre') && (text.data.trim() || !text.parentElement?.matches(`body, ${blocks}`)))
     .map(text => ({ text, look: lookOf(text), isFont: !text.parentElement?.closest('code, kbd, samp, tt') }));
@@ -282,6 +301,17 @@ function reduceInlines(body, isMonospaced) {
 function reduceBlocks(body) {
   // Google Docs puts an inner list beside its item.
   for (const list of body.querySelectorAll(':is(ul, ol) > :is(ul, ol)')) list.previousElementSibling?.closest('li')?.append(list);
+  // An item whose number is not the next one begins another list.
+  for (const item of body.querySelectorAll('ol > li[value]')) {
+    const [list, number] = [/** @type {HTMLOListElement} */ (item.parentElement), Number(item.getAttribute('value'))];
+    const index = [...list.children].indexOf(item);
+    if (index > 0 && list.start + index !== number) {
+      const earlier = /** @type {Element} */ (list.cloneNode());
+      earlier.append(...[...list.children].slice(0, index));
+      list.before(earlier);
+    }
+    if (item === list.firstElementChild) list.start = number;
+  }
   for (const paragraph of body.querySelectorAll('li > p:only-of-type')) unwrap(paragraph);
   // Word processors have no blocks of code, only paragraphs in a monospaced font, or one block for each line.
   for (const code of body.querySelectorAll(':not(td, th) > :is(p, div) > code[data-font]:only-child')) {

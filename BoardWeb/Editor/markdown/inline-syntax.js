@@ -1,12 +1,11 @@
 // Teaches markdown-it what the server's parsers in Forum/Posts find within a line.
 
-// @ts-expect-error The package has no types.
-import emojiByName from 'markdown-it-emoji/lib/data/full.mjs';
 import { bareAddressAt, hasScheme, inWord } from './addresses.js';
+import emojiByName from './emoji.json';
 
 /** @import { MarkdownIt, StateInline, Token } from 'markdown-it' */
 
-/** @type {Record<string, string>} */
+/** @type {Record<string, string>} The names that the server knows. EmojiNamesTests writes the file. */
 export const emoji = Object.assign(Object.create(null), emojiByName);
 
 /** An invisible character. It stands where Markdown needs a letter, and is no part of a document. */
@@ -33,7 +32,7 @@ function match(pattern, state) {
 function textAt(state) {
   const address = bareAddressAt(state.src.slice(0, state.posMax), state.pos);
   if (address) return [address, address.replace(/&amp;/gi, '&')];
-  const name = match(/(?<![a-z\d]):[\w+-]+:/iy, state);
+  const name = match(/(?<![\p{L}\p{Nd}]):[\w+-]+:/uy, state);
   if (emoji[name.slice(1, -1)]) return [name, emoji[name.slice(1, -1)]];
   const angled = match(/<[a-z][a-z\d+.-]+:[^\s<>]*>/iy, state);
   if (angled && !hasScheme(angled.slice(1, -1))) return ['<'];

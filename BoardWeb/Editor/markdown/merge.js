@@ -62,5 +62,7 @@ function merge(original, before, after, [unit, ...smaller]) {
  * @param {string} before The same block as the editor writes it.
  * @param {string} after The changed block as the editor writes it.
  */
-export const mergesOf = (original, before, after) => [[lines, words, characters], [words], [lines]]
-  .map(units => merge(`${original}\n`, `${before}\n`, `${after}\n`, units).replace(/\r?\n$/, ''));
+export function* mergesOf(original, before, after) {
+  for (const units of [[lines, words, characters], [words], [lines]])
+    yield merge(`${original}\n`, `${before}\n`, `${after}\n`, units).replace(/\r?\n$/, '');
+}

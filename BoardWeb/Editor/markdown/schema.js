@@ -13,13 +13,11 @@ const ownDirection = { dir: 'auto' };
 /** @param {string | number | boolean} usual */
 const attribute = usual => ({ default: usual, validate: typeof usual });
 
-/** @type {(tag: string, tableRole: string) => NodeSpec} */
-const cell = (tag, tableRole) => ({
+/** @type {(tag: string) => NodeSpec} */
+const cell = tag => ({
   content: oneLine,
-  tableRole,
   isolating: true,
-  // prosemirror-tables needs the last three.
-  attrs: { align: { default: null }, colspan: attribute(1), rowspan: attribute(1), colwidth: { default: null } },
+  attrs: { align: { default: null } },
   parseDOM: [{ tag, getAttrs: dom => ({ align: ['center', 'right'].find(side => dom.classList.contains(side)) ?? null }) }],
   toDOM: node => [tag, { class: node.attrs.align }, 0],
 });
@@ -106,21 +104,24 @@ export const schema = new Schema({
     table: {
       group: 'block',
       content: 'table_row+',
-      tableRole: 'table',
+      allowGapCursor: false,
       isolating: true,
       parseDOM: [{ tag: 'table' }],
       toDOM: () => ['table', ownDirection, ['tbody', 0]],
     },
-    table_row: { content: '(table_cell | table_header)*', tableRole: 'row', parseDOM: [{ tag: 'tr' }], toDOM: () => ['tr', 0] },
-    table_cell: cell('td', 'cell'),
-    table_header: cell('th', 'header_cell'),
+    table_row: { content: '(table_cell | table_header)*', allowGapCursor: false, parseDOM: [{ tag: 'tr' }], toDOM: () => ['tr', 0] },
+    table_cell: cell('td'),
+    table_header: cell('th'),
     text: { group: 'inline' },
     image: {
       group: 'inline',
       inline: true,
       draggable: true,
       attrs: { src: { validate: 'string' }, alt: attribute('') },
-      parseDOM: [{ tag: '[data-image]', priority: 60, getAttrs: ({ dataset }) => ({ src: dataset.image, alt: dataset.alt }) }],
+      parseDOM: [
+        { tag: '[data-image]', priority: 60, getAttrs: ({ dataset }) => ({ src: dataset.image, alt: dataset.alt }) },
+        { tag: 'img[src^=http]', getAttrs: dom => ({ src: dom.getAttribute('src'), alt: dom.getAttribute('alt') ?? '' }) },
+      ],
       toDOM: showImage,
     },
     hard_break: {

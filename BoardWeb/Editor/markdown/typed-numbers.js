@@ -6,6 +6,17 @@ import { inWord } from './addresses.js';
 
 const factors = new RegExp(`^(?:${inWord}|\\))(?:${inWord}|\\()$`, 'u');
 
+/** The pattern of a star between a number or unit and a digit. */
+export const afterAmount = '(?<=[\\p{N}\\p{Sc}%°]|\\p{Nd}\\p{L})\\*\\p{Nd}';
+const timesAmount = new RegExp(`${afterAmount}$`, 'u');
+
+/**
+ * Pieces by which the lists and products of a block are recognized after an edit.
+ * @param {string} block
+ */
+export const keysOf = block =>
+  [...(block.match(/\d+[.)] .*\S/g) ?? []), ...(block.match(/[^\s*]\*+[^\s*]/g) ?? []), block.match(/\d+(?=[.)]\s)/g)?.join() ?? block];
+
 /** @param {string[]} numbers Those of the items of a list, as they were typed. */
 export const areRenumbered = numbers =>
   numbers.some(number => number !== '1') && numbers.some((number, i) => number !== String(Number(numbers[0]) + i));
@@ -30,7 +41,8 @@ export function productsIn(line) {
     const open = opened.pop() ?? 0;
     const hasSpace = tokens.slice(open, close).some(inner => / /.test(inner.content + inner.attrs) || inner.tag === 'br');
     const beginsProduct = factors.test(around(open)) && (/^\p{Nd}/u.test(around(open)) || (hasSpace && factors.test(around(close))));
-    if (beginsProduct || (hasSpace && /^\p{Nd}{2}$/u.test(around(close)))) found.push(tokens[open], token);
+    const followsAmount = timesAmount.test(textOf(tokens[open - 1]).slice(-2) + token.markup + textOf(tokens[open + 1])[0]);
+    if (beginsProduct || followsAmount || (hasSpace && /^\p{Nd}{2}$/u.test(around(close)))) found.push(tokens[open], token);
   }
   return found;
 }

@@ -9,6 +9,7 @@ import { cellsOf, isUnderHead, sectionOf } from './block-syntax.js';
 import { emoji, noteMark } from './inline-syntax.js';
 import { readBlocks, readLine, withNumbersAsText } from './read.js';
 import { schema } from './schema.js';
+import { afterAmount } from './typed-numbers.js';
 import { writeLine } from './write-line.js';
 
 /** @import { MarkType, Node, ResolvedPos } from 'prosemirror-model' */
@@ -50,8 +51,8 @@ const markRule = (pattern, ...types) => rule(pattern, (tr, match, start, end) =>
  * @param {string} sign
  * @param {number} count
  */
-const between = (sign, count) =>
-  new RegExp(`(?<!${inWord}|[${sign}\\\\)])([${sign}]{${count}})([^\\s${sign}](?:[^${sign}]*[^\\s${sign}\\\\])?)\\1$`, 'u');
+const between = (sign, count) => new RegExp(
+  `(?<!${inWord}|[${sign}\\\\)])(?!${afterAmount})([${sign}]{${count}})([^\\s${sign}](?:[^${sign}]*[^\\s${sign}\\\\])?)\\1$`, 'u');
 
 /** @param {ResolvedPos} $pos */
 const beginsItem = $pos => $pos.depth > 2 && $pos.node(-1).type === nodes.list_item && $pos.index(-1) === 0;
@@ -63,11 +64,13 @@ const beginsItem = $pos => $pos.depth > 2 && $pos.node(-1).type === nodes.list_i
 function numberInList(tr, [, number, sign], start, end) {
   const $start = tr.doc.resolve(start);
   if (!beginsItem($start) || $start.node(-2).type !== nodes.ordered_list) return null;
-  const [{ order }, index] = [$start.node(-2).attrs, $start.index(-2)];
-  const isOwn = index > 0 && [String(order + index), '1'].includes(number);
-  if (isOwn) return tr.delete(start, end);
+  const [{ order, repeats }, index] = [$start.node(-2).attrs, $start.index(-2)];
+  /** @param {number} i */
+  const numberAt = i => String(repeats ? 1 : order + i);
+  if (index > 0 && number === numberAt(index)) return tr.delete(start, end);
+  if (index === 1 && order === 1 && number === '1') return tr.delete(start, end).setNodeAttribute($start.before(-2), 'repeats', true);
   if (index === 0 || index < $start.node(-2).childCount - 1) return tr;
-  const above = withNumbersAsText($start.node(-2).children.slice(0, index), i => order + i + sign, false);
+  const above = withNumbersAsText($start.node(-2).children.slice(0, index), i => numberAt(i) + sign, false);
   tr.replaceWith($start.before(-2), $start.after(-2), [...above, ...$start.node(-1).children]);
   return moveTo(tr, above.reduce((pos, block) => pos + block.nodeSize, $start.before(-2)) + 1 + end - start);
 }

@@ -26,7 +26,7 @@ const signs = new RegExp([
 /** @type {(text: string, isInLink?: boolean) => string} */
 function escaped(text, isInLink) {
   if (isInLink) return text.split(']').map(part => escaped(part)).join('\\]');
-  return text.replace(signs, (sign, kept, name) => (kept || (name && !emoji[name] && !/^[a-z]/.test(name)) ? sign : `\\${sign}`));
+  return text.replace(signs, (sign, kept, name) => (kept || (name && !emoji[name]) ? sign : `\\${sign}`));
 }
 
 /** @type {(address: string, title?: string | null) => string} */
@@ -195,6 +195,13 @@ function storable(node) {
 }
 
 /**
+ * False for the sign of an emphasis that does not plainly stand at the edge of a word.
+ * @type {(piece: Piece, i: number, all: Piece[]) => boolean}
+ */
+const isAroundWords = ({ side }, i, all) => !side || (side === 'open' ? /^[ \n]\p{L}/u : /^\p{L}[ \n.,]/u)
+  .test((all[i - 1]?.text.at(-1) ?? ' ') + (all[i + 1]?.text[0] ?? ' '));
+
+/**
  * Whether stars count depends on what is around them. So the plainest form that is read back correctly is taken.
  * @param {Node} block
  */
@@ -205,7 +212,7 @@ export function writeLine(block) {
     for (const em of '*_') {
       const pieces = parts.flatMap(part => piecesOf(part, em, false));
       const text = assemble(pieces, false);
-      if (!pieces.some(piece => piece.side)) return text;
+      if (pieces.every(isAroundWords)) return text;
       // Parsers disagree about where to divide a run of stars that both ends and begins something.
       if (pieces.some((piece, i) => piece.side === 'close' && pieces[i + 1]?.side === 'open' && piece.text[0] === pieces[i + 1].text[0]))
         continue;

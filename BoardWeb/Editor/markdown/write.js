@@ -57,8 +57,8 @@ function list({ type, children, attrs: { order, repeats, tight } }, sign) {
   return items.map((blocks, i) => {
     const number = repeats && order === 1 ? 1 : order + i;
     const start = type === nodes.ordered_list ? number + sign : sign;
-    // On the line of the sign, a rule or empty items could make a rule of all of it.
-    const content = (/^[-* ]{3,}(?:\n|$)/.test(blocks[0]) ? '\n' : ' ') + blocks.join(gap);
+    // With the sign before them, a rule or empty items could become one rule.
+    const content = ` ${blocks.join(gap).replace(/^---(?=\n|$)/, '___').replace(/^[-*] [-*](?=\n|$)/, `$& ${joiner}`)}`;
     return blocks.length ? start + content.replace(/\n(?!\n)/g, `\n ${' '.repeat(start.length)}`) : start;
   }).join(gap);
 }

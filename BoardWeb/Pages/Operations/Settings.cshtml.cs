@@ -83,6 +83,7 @@ public sealed class SettingsModel(
     {
         await OnGetAsync(cancel);
         var (name, welcome) = (Name?.Trim() ?? "", Welcome?.ReplaceLineEndings("\n").Trim() ?? "");
+        welcome = TypedNumbers.Keep(welcome, Current.Welcome);
         if (name.Length is 0 or > BoardSettings.MaxName || name.Any(char.IsControl))
             ModelState.AddModelError(nameof(Name), T["BoardNameFault", BoardSettings.MaxName]);
         if (welcome.Length > BoardSettings.MaxWelcome || welcome.Any(c => char.IsControl(c) && c != '\n'))
@@ -106,8 +107,8 @@ public sealed class SettingsModel(
             MembersCreateChannels = MembersCreateChannels ?? Current.MembersCreateChannels,
             DefaultLanguage = Sent(nameof(DefaultLanguage)) is null ? Current.DefaultLanguage : LanguageTag.Of(DefaultLanguage),
         };
-        if (Sent(nameof(Rules))?.Trim() is { } text && text != await boardRules.ReadAsync(cancel))
-            Remember(await boardRules.SaveAsync(User, text));
+        if (Sent(nameof(Rules))?.Trim() is { } text && await boardRules.ReadAsync(cancel) is var stored && text != stored)
+            Remember(await boardRules.SaveAsync(User, TypedNumbers.Keep(text, stored)));
         var result = (await decisions.SaveAsync(User, null, [.. ChangesTo(wanted), .. ofEntry, .. ofLook])).Result!;
         await settings.ReadAsync(cancel);
         var done = result.Ids.Count == 0 && Sent(nameof(Rules)) is null ? (Confirmation?)null : Confirmation.SettingsSaved;

@@ -190,8 +190,9 @@ public static partial class MailText
             )
                 end++;
             var joined = WrappedLines.Join([.. lines.GetRange(i, end - i).Select(l => l.Content)]).ToList();
+            var later = lines.Skip(end).TakeWhile(l => l.Quotes == quotes).Select(l => l.Content);
             foreach (var (at, line) in joined.Index())
-                Write(quotes, escaper.Line(line, joined.ElementAtOrDefault(at + 1) ?? ""));
+                Write(quotes, escaper.Line(line, joined.Skip(at + 1).Concat(later)));
             i = end - 1;
         }
         return written.ToString().Trim('\n');

@@ -11,10 +11,16 @@ internal sealed partial class MarkdownEscaper
     /// <summary>A paragraph that is indented by this many columns is code, in which backslashes would be visible.</summary>
     private const int CodeIndent = 4;
 
-    /// <summary>The open lists, innermost on top, with the number that Markdown gives to the next item; null for bullets. A list
-    /// whose items all have the number 1 counts up.</summary>
-    private readonly Stack<(int Indent, int? Next, bool HasOnlyOnes)> _lists = new();
+    /// <summary>How many lines below the first item of a list are searched for its numbers.</summary>
+    private const int MaxAhead = 100;
+
+    /// <summary>The open lists, innermost on top, with the number that Markdown gives to the next item; null for bullets.</summary>
+    private readonly Stack<(int Indent, int? Next)> _lists = new();
     private bool _inParagraph;
+
+    /// <summary>The numbers of the coming items of the outermost list, if they do not count up.</summary>
+    private Queue<int> _uncounted = new();
+    private bool _areDates;
 
     /// <summary>Whether Markdown shows the next line as code. Such a line must not be escaped.</summary>
     public bool IsCode(string line) => !_inParagraph && _lists.Count == 0 && IndentOf(line) >= CodeIndent;
@@ -26,15 +32,16 @@ internal sealed partial class MarkdownEscaper
     {
         EndParagraph();
         _lists.Clear();
+        _uncounted.Clear();
     }
 
-    /// <param name="next">The next line of the paragraph; empty if there is none.</param>
-    public string Line(string line, string next)
+    /// <param name="below">The following lines with the same quote level.</param>
+    public string Line(string line, IEnumerable<string> below)
     {
         var (text, indent, isFirst) = (line.TrimStart(' ', '\t'), IndentOf(line), !_inParagraph);
         var space = isFirst && indent >= CodeIndent ? new string(' ', CodeIndent - 1) : line[..^text.Length];
         _inParagraph = true;
-        if (Item().Match(text) is { Success: true } item && !BeginsDates(item, indent, next) && TryAddItem(indent, item))
+        if (Item().Match(text) is { Success: true } item && IsItem(indent, NumberOf(item), below))
             return $"{space}{item.Value.TrimEnd()} {Checkbox().Replace(Text(text[item.Length..]), @"\[")}";
         if (isFirst && indent == 0)
             _lists.Clear();
@@ -52,32 +59,40 @@ internal sealed partial class MarkdownEscaper
     private static int? NumberOf(Match item) =>
         item.Groups["number"] is { Success: true } digits ? int.Parse(digits.ValueSpan, CultureInfo.InvariantCulture) : null;
 
-    /// <summary>True for "3. Mai" above "17. Mai". As a list, the first line would contain the second one.</summary>
-    private bool BeginsDates(Match item, int indent, string next) =>
-        _lists.Count == 0
-        && IndentOf(next) <= indent + 1
-        && (NumberOf(item), NumberOf(Item().Match(next.TrimStart(' ', '\t')))) is ({ } number, { } following) and not (1, 1)
-        && following != number + 1;
+    /// <summary>The numbers of the items with which these lines continue an outermost list.</summary>
+    private static IEnumerable<int> NumbersIn(IEnumerable<string> lines) =>
+        lines
+            .Take(MaxAhead)
+            .Where(line => line.Length > 0 && IndentOf(line) <= 1)
+            .Select(line => NumberOf(Item().Match(line.TrimStart(' '))))
+            .TakeWhile(number => number is not null)
+            .OfType<int>();
+
+    /// <summary>"3. Mai" above "17. Mai" is no item. A list whose items all have the number 1 counts up.</summary>
+    private bool IsItem(int indent, int? number, IEnumerable<string> below)
+    {
+        if (number is null || indent > 1)
+            return TryAddItem(indent, number);
+        if (_uncounted.TryDequeue(out var expected) && expected == number)
+            return !_areDates && TryAddItem(indent, _lists.LastOrDefault().Next ?? number);
+        _uncounted = new(_lists.Count == 0 && NumbersIn(below).FirstOrDefault() != number + 1 ? NumbersIn(below) : []);
+        _areDates = _uncounted.Any(next => next != 1 || number != 1);
+        return !_areDates && TryAddItem(indent, number);
+    }
 
     /// <returns>False if Markdown would show another number.</returns>
-    private bool TryAddItem(int indent, Match item)
+    private bool TryAddItem(int indent, int? number)
     {
-        var number = NumberOf(item);
         while (_lists.TryPeek(out var inner) && inner.Indent > indent + 1)
             _lists.Pop();
         // Numbers can be aligned on the right, so one column makes no difference.
         if (_lists.TryPeek(out var list) && list.Indent >= indent - 1)
         {
-            if (number == 1 && list.HasOnlyOnes)
-            {
-                _lists.Push(_lists.Pop() with { Next = list.Next + 1 });
-                return true;
-            }
             if (number is not null && list.Next is not null && number != list.Next)
                 return false;
             _lists.Pop();
         }
-        _lists.Push((indent, number + 1, number == 1));
+        _lists.Push((indent, number + 1));
         return true;
     }
 
