@@ -164,9 +164,12 @@ function assemble(pieces, joins) {
     if (joins && side === 'open') text += joiner;
     if (joins && side && [side, pieces[i - 1]?.side].includes('close')) text = joiner + text;
     if (instead && bareAddressAt(before + text + rest, 1) !== text) text = instead;
-    // Together they would be a picture, or the definition of a link.
+    // Together they would be a picture, the definition of a link, or a link to one.
     if (text.endsWith('!') && rest[0] === '[') text = `${text.slice(0, -1)}\\!`;
     if (text === '[spoiler]' && rest[0] === ':') text += '\\';
+    if (rest[0] === '[' && /\[\^[^\]]+\]$/.test(text)) text += joiner;
+    // Markdig begins no code after a backtick, even an escaped one.
+    if (rest[0] === '`') text = text.replace(/\\`$/, '&#96;');
     rest = text + rest;
   }
   return rest;
