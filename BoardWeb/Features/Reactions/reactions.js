@@ -34,7 +34,7 @@ export async function show(link) {
   const form = new DOMParser().parseFromString(page, 'text/html').getElementById('react');
   if (!form) throw new Error('The reader cannot react.');
   const choices = [...form.querySelectorAll('button')];
-  const panel = Object.assign(document.createElement('div'), { className: 'signs', role: 'group', ariaLabel: link.textContent });
+  const panel = Object.assign(document.createElement('div'), { className: 'signs', role: 'dialog', ariaLabel: link.textContent });
   panel.append(...choices);
   for (const choice of choices) {
     choice.title = choice.querySelector('.sr')?.textContent ?? '';
