@@ -66,6 +66,10 @@ public static class Standings
     /// <summary>The person reads no more than guests do, except their own data.</summary>
     public static bool IsExcluded(this Standing standing) => standing is Standing.Refused or Standing.Banned or Standing.Closed;
 
+    /// <summary>The board offers the person's name to others. This uses only what profiles show, so it treats all readers as
+    /// applicants.</summary>
+    public static bool IsSuggested(AccountView account, DateTimeOffset now) => RoleOf(account, now) != Roles.Reader;
+
     /// <summary>The role whose permissions the account has now.</summary>
     public static string RoleOf(AccountView account, DateTimeOffset now) => Of(account, now).IsMember() ? account.Role : Roles.Reader;
 

@@ -37,8 +37,5 @@ internal sealed class PeopleInSearch(MemberDirectory members, AccountReader acco
     private bool IsListed(AccountView account, SearchQuery query) =>
         account is { IsClosed: false, IsUnclaimed: false, MergedInto: null }
         && !account.IsRemovedAt(time.GetUtcNow())
-        && (
-            Standings.Of(account, time.GetUtcNow()) is not (Standing.Applicant or Standing.Refused or Standing.Banned)
-            || AccountName.KeyOf(account.Name) == AccountName.KeyOf(query.Text)
-        );
+        && (Standings.IsSuggested(account, time.GetUtcNow()) || AccountName.KeyOf(account.Name) == AccountName.KeyOf(query.Text));
 }
