@@ -38,7 +38,7 @@ public sealed partial class BrowserTests
 
     [Theory]
     [InlineData(true)]
-    [InlineData(false)]
+    [InlineData(false, Traits = ["Run", "all"])]
     public async Task Posts_come_and_go_without_a_jump_and_the_reader_returns_to_their_place(bool browserAnchors)
     {
         var (topic, posts) = await FilledTopicAsync(ring, 260);
