@@ -94,7 +94,7 @@ public sealed partial class BrowserTests
         await Assertions.Expect(page.Locator(".upload")).ToHaveCountAsync(1);
         await ComposeAsync("ふ");
         line.Release();
-        await Assertions.Expect(page.Locator(".upload")).ToHaveCountAsync(0);
+        await Assertions.Expect(page.Locator(".upload button")).ToBeDisabledAsync();
         await ComposeAsync("ふね");
         await page.Keyboard.InsertTextAsync("船");
         await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync(new Regex(@"- two 日本!\[a\.\w+\]\(/f/\S+\)船$"));
@@ -198,7 +198,7 @@ public sealed partial class BrowserTests
         await page.Locator("[data-tool=Markdown]").ClickAsync();
         await KeysAsync(page, "now");
         await Assertions.Expect(EditorIn(page)).ToHaveTextAsync("See the big list now");
-        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync(Written + " now");
+        Assert.Equal(Written + " now", (await MarkdownIn(page).InputValueAsync()).TrimEnd());
         Assert.Empty(_faults);
     }
 

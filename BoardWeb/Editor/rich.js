@@ -53,6 +53,11 @@ export function richSurface(host, words, files, moved) {
     dispatchTransaction(tr) {
       if (tr.docChanged && text.readOnly) return;
       view.updateState(view.state.apply(tr));
+      // Chromium reports the caret of an empty text in its paragraph, but would type before blocks that were inserted above it.
+      if (tr.before.content.size === 2 && tr.doc.childCount > 1 && view.hasFocus() && !view.composing) {
+        const { node, offset } = view.domAtPos(view.state.selection.head);
+        getSelection()?.collapse(node, offset);
+      }
       if (tr.docChanged) {
         text.value = serialize(view.state.doc);
         shown = text.value;

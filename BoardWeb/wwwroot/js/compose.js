@@ -122,8 +122,8 @@ function takeInput(host) {
   text.addEventListener('change', load); // draft.js has filled it
   text.addEventListener('beforeinput', () => { host.isTyped ??= !text.value; });
   if (text.value || form.contains(document.activeElement)) load();
-  for (const type of ['compositionstart', 'compositionend', 'focusout'])
-    form.addEventListener(type, () => { host.isComposing = type === 'compositionstart'; });
+  for (const type of ['compositionstart', 'compositionend', 'beforeinput', 'focusout'])
+    form.addEventListener(type, event => { host.isComposing = type === 'compositionstart' || event.isComposing; });
   text.addEventListener('input', ({ inputType, data }) => {
     if (!inputType || /Paste|Drop/.test(inputType) || (inputType === 'insertText' && data?.length > 2)) host.isTyped = false;
   });

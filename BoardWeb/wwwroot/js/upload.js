@@ -48,7 +48,9 @@ export async function upload(form, file, place) {
     open--;
     const text = form.querySelector('.compose > [aria-autocomplete]:not([hidden])');
     if (row.contains(document.activeElement) && text instanceof HTMLElement) text.focus();
-    row.remove();
+    // The editor removes its own place. In Chromium, an empty one would end the word that an input method builds beside it.
+    if (place) row.querySelector('button')?.setAttribute('disabled', '');
+    else row.remove();
   }
 }
 
