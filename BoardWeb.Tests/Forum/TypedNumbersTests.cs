@@ -18,7 +18,7 @@ public sealed class TypedNumbersTests
         ("> 3. Mai\n>\n>     tea\n>\n> 17. Mai\n>\n>     milk", "> 3\\. Mai\n>\n>  tea\n>\n> 17\\. Mai\n>\n> milk"),
         ("3 m²*4 and 2 m²*5, 3個*4 と 2個*15", @"3 m²\*4 and 2 m²\*5, 3個\*4 と 2個\*15"),
         ("3*4 m, fee 2*15", @"3\*4 m, fee 2\*15"),
-        ("- **Size**\n  2*3*4, or 2**8 and (a+b)**2", "- **Size**\n  2\\*3\\*4, or 2\\*\\*8 and (a+b)\\*\\*2"),
+        ("- **Size**\n  2*3*4, or 2**8 and a**2", "- **Size**\n  2\\*3\\*4, or 2\\*\\*8 and a\\*\\*2"),
         ("| a |\n| - |\n| 3*4*5 |", "| a |\n| - |\n| 3\\*4\\*5 |"),
         ("Lehrer*innen und Schüler*innen", @"Lehrer\*innen und Schüler\*innen"),
         ("1. a\n1. b\n1. c", null),

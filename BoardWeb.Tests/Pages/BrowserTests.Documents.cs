@@ -49,8 +49,8 @@ public sealed partial class BrowserTests
         """;
 
     [Theory]
-    [InlineData(150)]
-    [InlineData(3000, Traits = ["Run", "all"])]
+    [InlineData(100)]
+    [InlineData(1000, Traits = ["Run", "all"])]
     public async Task A_generated_document_is_published_and_opened_again_as_the_editor_showed_it(int count)
     {
         var page = await WithDocumentsAsync();

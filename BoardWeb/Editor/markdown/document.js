@@ -53,7 +53,16 @@ let opened = { source: '', blocks: blocksOf('') };
 export function parse(source, stored = source) {
   const asTyped = readBlocks(stored, () => true);
   const known = new Set(readBlocks(stored).flatMap((block, i) => (block.nodes[0].eq(asTyped[i].nodes[0]) ? [] : keysOf(block.text))));
-  const content = blocksOf(source, block => !keysOf(block).some(key => known.has(key))).flatMap(block => block.nodes);
+  const blocks = blocksOf(source, block => !keysOf(block).some(key => known.has(key)));
+  /** @type {Node[]} */
+  const content = [];
+  for (const [i, { from, nodes: [first, ...rest] }] of blocks.entries()) {
+    // Dates directly under a paragraph are lines of it.
+    const continues = [content.at(-1), first].every(node => node?.type === schema.nodes.paragraph)
+      && /^\r?\n$/.test(source.slice(blocks[i - 1].to, from));
+    const above = continues && content.pop();
+    content.push(above ? above.copy(above.content.addToEnd(schema.node('hard_break')).append(first.content)) : first, ...rest);
+  }
   return schema.node('doc', { source }, content.length ? content : schema.node('paragraph'));
 }
 

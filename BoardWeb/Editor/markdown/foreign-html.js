@@ -379,6 +379,7 @@ function reduceLines(body) {
     line.remove();
   }
   for (const end of body.querySelectorAll(':is(h1, h2, h3, h4, h5, h6) br')) end.replaceWith(' ');
+  body.normalize();
   for (const end of body.querySelectorAll(':is(body, p, div) > br + br'))
     if (end.previousSibling?.nodeName === 'BR') {
       end.previousSibling.remove();

@@ -24,6 +24,19 @@ export function align(from, to) {
   return places;
 }
 
+/**
+ * Spellings differ in their signs and numbers, so lines and words are recognized by their letters. Parts without letters have no index.
+ * @type {typeof align}
+ */
+function alignByLetters(from, to) {
+  const [left, right] = [from, to]
+    .map(parts => parts.map((part, index) => ({ index, key: part.replace(/\P{L}/gu, '') })).filter(part => part.key));
+  const places = from.map(() => -1);
+  for (const [i, place] of align(left.map(part => part.key), right.map(part => part.key)).entries())
+    places[left[i].index] = right[place]?.index ?? -1;
+  return places;
+}
+
 /** Texts are divided into lines, then into words and what is between them, then into characters. */
 const [lines, words, characters] = [/[^\n]*\n|[^\n]+/g, /[\p{L}\p{N}]+|[^\p{L}\p{N}]+/gu, /./gsu];
 
@@ -39,10 +52,7 @@ function merge(original, before, after, [unit, ...smaller]) {
   if (before === after) return original;
   if (before === original || !unit) return after;
   const [own, base, changed] = [original, before, after].map(text => text.match(unit) ?? []);
-  // The spellings differ in their signs and numbers, so lines and words are recognized by their letters.
-  /** @param {string[]} parts */
-  const keys = parts => (unit === characters ? parts : parts.map(part => part.replace(/\P{L}/gu, '')));
-  const inOwn = [...align(keys(base), keys(own)), own.length];
+  const inOwn = [...(unit === characters ? align(base, own) : alignByLetters(base, own)), own.length];
   // A word that was replaced by another one still has its place.
   const inChanged = [...(unit === words && base.length === changed.length ? base.keys() : align(base, changed)), changed.length];
   let [result, o, b, c] = ['', 0, 0, 0];
@@ -63,6 +73,13 @@ function merge(original, before, after, [unit, ...smaller]) {
  * @param {string} after The changed block as the editor writes it.
  */
 export function* mergesOf(original, before, after) {
+  const [own, base, changed] = [original, before, after].map(text => [...(text.match(words) ?? [])]);
+  const at = base.findIndex((word, i) => word !== changed[i]);
+  // One changed word needs no comparison, if both spellings have it equally often.
+  if (at >= 0 && /[\p{L}\p{N}]/u.test(base[at]) && base.with(at, changed[at]).join('') === after) {
+    const [inOwn, inBase] = [own, base].map(parts => parts.flatMap((word, i) => (word === base[at] ? i : [])));
+    if (inOwn.length === inBase.length) yield own.with(inOwn[inBase.indexOf(at)], changed[at]).join('');
+  }
   for (const units of [[lines, words, characters], [words], [lines]])
     yield merge(`${original}\n`, `${before}\n`, `${after}\n`, units).replace(/\r?\n$/, '');
 }
