@@ -80,7 +80,7 @@ public sealed partial class BrowserTests
         await VisitAsync(page, $"/p/{(await Reader.AdminAsync(ring, $"GET topics/{topic}/posts"))["items"]![0]!["id"]}");
         await Reader.AdminAsync(ring, $"PUT accounts/{account}/ban", new { until = DateTime.UtcNow.Date.AddDays(3), reason = "<b>Spam" });
         var local = new Regex("banned until .*, 09:00: <b>Spam");
-        await FollowAsync(page, page.Locator("#react button").First);
+        await page.Locator("#react button").First.ClickAsync();
         await Assertions.Expect(page.Locator("main")).ToContainTextAsync(local);
         await VisitAsync(page, $"/t/{topic}");
         await Assertions.Expect(page.Locator("#standing")).ToContainTextAsync(local);

@@ -11,8 +11,7 @@ namespace Connect.BoardWeb.Tests.Pages;
 [Trait("Run", "all")]
 public sealed class JourneyTests(MariaDbStage ring)
 {
-    private const string Text = ".compose textarea[name=Body]",
-        LastPost = "#posts article.post:last-of-type",
+    private const string LastPost = "#posts article.post:last-of-type",
         PageDown = "\uE00F";
 
     [Fact]
@@ -53,8 +52,8 @@ public sealed class JourneyTests(MariaDbStage ring)
     private async Task WriteAsync(DrivenBrowser browser)
     {
         await browser.OpenAsync($"{ring.A.Url}/c/general/new");
-        await browser.ClickAsync(Text);
-        await browser.TypeAsync("The fee is "); // while the editor loads
+        await browser.ClickAsync(".compose");
+        await browser.TypeAsync("The fee is "); // the editor can still be loading
         await browser.UntilAsync("document.activeElement.matches('.ProseMirror')");
         await browser.TypeAsync("~~20~~ ");
         await browser.ClickAsync("[data-tool=Bold]");
