@@ -193,8 +193,15 @@ public sealed partial class BrowserTests
     /// <summary>Waits until the board has saved what the page has reached, and returns the number of that post.</summary>
     private static async Task<int> ReadOnScreenAsync(IPage page, Reader reader, Guid topic, List<Guid> posts)
     {
-        var number = posts.IndexOf(Guid.Parse((await page.Locator("#posts[data-read]").GetAttributeAsync("data-read"))!)) + 1;
-        await Wait.UntilAsync(async () => await reader.FirstUnreadAsync(topic) == posts[number], $"{number} posts are read");
+        var number = 0;
+        await Wait.UntilAsync(
+            async () =>
+            {
+                number = posts.IndexOf(Guid.Parse((await page.Locator("#posts[data-read]").GetAttributeAsync("data-read"))!)) + 1;
+                return await reader.FirstUnreadAsync(topic) == posts[number];
+            },
+            "the board has saved what the page has reached"
+        );
         return number;
     }
 
