@@ -170,7 +170,7 @@ public sealed partial class PrivatePlaceTests(MariaDbStage ring, MySqlStage mysq
         Assert.Equal([ann, ben], page.QuerySelectorAll(".participant span[dir]").Select(p => p.TextContent));
         var path = anns.Path.Split('?')[0];
 
-        Assert.Contains($"{ann} added you", (await bens.GoAsync("/notifications")).Body!.TextContent, StringComparison.Ordinal);
+        Assert.Contains($"{ann} sent you", (await bens.GoAsync("/notifications")).Body!.TextContent, StringComparison.Ordinal);
         Assert.NotNull((await bens.GoAsync("/messages")).QuerySelector($".has-unread a[href^='{path}']"));
         Assert.Null((await bens.GoAsync("/")).QuerySelector($"#topics a[href^='{path}']"));
         await IsHiddenFromAsync(cids, moderators);
