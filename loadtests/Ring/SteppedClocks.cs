@@ -48,7 +48,9 @@ public sealed class SteppedClocks : IDisposable
     private async Task CompileAsync(CancellationToken cancel)
     {
         var source = Path.Combine(_folder, Source);
-        using (var text = new StreamReader(typeof(SteppedClocks).Assembly.GetManifestResourceStream(Source)!))
+        var embedded = typeof(SteppedClocks).Assembly.GetManifestResourceStream(Source)
+            ?? throw new MeasurementException($"This build lacks {Source}. Build the load tests again.");
+        using (var text = new StreamReader(embedded))
             await File.WriteAllTextAsync(source, await text.ReadToEndAsync(cancel), cancel);
         await SystemProgram.RunAsync("cc", cancel, "-shared", "-fPIC", "-O2", "-o", Library, source);
     }
