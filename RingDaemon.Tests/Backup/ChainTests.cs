@@ -255,6 +255,22 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         Assert.Equal("d e f a b c", (await _stage.RestoreAsync()).Posts);
     }
 
+    [Fact, Trait("Run", "all")]
+    public async Task A_clock_that_is_set_back_brings_no_post_into_the_times_of_earlier_senders()
+    {
+        var sender = await _stage.SenderAsync();
+        await SendAsync(sender, "a");
+        var time = _stage.Now;
+        await _stage.StepAsync(sender, after: 120);
+        _stage.Pass(20);
+        var successor = await _stage.SenderAsync();
+        _stage.Now -= TimeSpan.FromMinutes(10);
+        await SendAsync(successor, "b");
+        await SendAsync(await _stage.SenderAsync(), "c");
+        Assert.Equal("a", (await _stage.RestoreAsync(time, drop: true)).Posts);
+        Assert.Equal("a", (await _stage.RestoreAsync(time.AddSeconds(130), drop: true)).Posts);
+    }
+
     [Theory, Trait("Run", "all"), InlineData(-600), InlineData(45), InlineData(600)]
     public async Task Posts_count_at_their_true_time_after_a_wrong_clock_was_corrected(int seconds)
     {
@@ -328,9 +344,11 @@ public abstract class ChainTests(TestServers servers, ChainServers shared, Engin
         Assert.Equal("a", (await _stage.RestoreAsync()).Posts);
     }
 
-    [Theory, InlineData("lost"), InlineData("alive"), InlineData("restored in part")]
+    [Theory, InlineData("lost"), InlineData("alive"), InlineData("of two passphrases"), InlineData("restored in part")]
     public async Task The_files_of_another_ring_expire_only_if_this_board_has_all_of_it(string old)
     {
+        if (old == "of two passphrases")
+            await SendAsync(await _stage.SenderAsync(passphrase: new("other words are long enough") { WorkFactor = 10 }), "unread");
         var sender = await _stage.SenderAsync();
         await SendAsync(sender, "secret");
         var restored = await _stage.RestoreAsync(old == "restored in part" ? _stage.Now : null, drop: true);

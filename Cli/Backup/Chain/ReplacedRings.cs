@@ -21,7 +21,7 @@ internal sealed class ReplacedRings(IBackupStore store)
     {
         using var text = new MemoryStream();
         List<string> files = [];
-        foreach (var run in runs.Where(run => !newest.Follows(run.Full)))
+        foreach (var run in runs)
         {
             var names = await store.ListAsync(run.Folder, cancel);
             files.AddRange(run.At(Run.FileOf(Run.LastOf(names))), run.At(Run.Head));

@@ -1,10 +1,12 @@
+using Connect.Node.Ring;
+
 namespace Connect.Cli.Backup;
 
 /// <summary>When the rows of one run were written, by the clock that has shown the time of <c>--until</c>. Their ids do not say it if the
 /// clock has jumped. Of a time that was shown twice, the first counts.</summary>
 internal sealed class RunTimes
 {
-    /// <summary>The other side of a partition has a sender within this time.</summary>
+    /// <summary>After a sender has died or was cut off, another one runs within this time.</summary>
     private static readonly TimeSpan Takeover = TimeSpan.FromMinutes(1);
 
     private readonly IReadOnlyList<ClockSpan> _spans;
@@ -12,22 +14,34 @@ internal sealed class RunTimes
     private readonly DateTimeOffset _until;
     private readonly bool _beganLater;
 
-    /// <summary>The span to which the time belongs; null if the run did not see it.</summary>
+    /// <summary>The span to which the time belongs; null if that is not known.</summary>
     private readonly ClockSpan? _showing;
 
-    /// <param name="all">The heads of all runs.</param>
+    /// <param name="all">The heads of all runs, in the order of their starts.</param>
     public RunTimes(RunHead head, IEnumerable<RunHead> all, DateTimeOffset until)
     {
         (_spans, _until) = (head.Clock, until);
         _believed = [.. ClockSpan.Lasting(_spans).Where(HasCome)];
-        _beganLater = head.BeganAfter(until);
-        _showing = _believed.Find(span => span.Contains(until)) ?? _believed.FindLast(span => span.Until < until && WentOn(span));
+        _beganLater = head.BeganAfter(until) || head.Passed.Any(LeadsTo);
+        _showing =
+            _spans.Take(1).FirstOrDefault(LeadsTo)
+            ?? _believed.Find(span => span.Contains(until))
+            ?? _believed.FindLast(WentOn);
 
         bool HasCome(ClockSpan span) => !Chain.IsAhead(span.Until) || Chain.IsAhead(until);
 
+        // The clock has run from the time to that span, from one sender to the next.
+        bool LeadsTo(ClockSpan span)
+        {
+            var earlier = all.TakeWhile(other => other != head).SelectMany(other => ClockSpan.Lasting(other.Clock));
+            var shown = earlier.Where(one => one.Until <= span.Until + Takeover).Append(span);
+            var joined = Chain.Join(shown.Select(one => new TimeRange(one.From - Takeover, one.Until)));
+            return until < span.From && HasCome(span) && joined.Exists(range => range.Contains(until) && range.Contains(span.From));
+        }
+
         // The clock returned to it, or jumped only on this side of a partition.
         bool WentOn(ClockSpan span) =>
-            After(span).Any(later => later.From > until && !later.IsAheadOf(span) && !span.IsAheadOf(later))
+            After(span).Any(later => span.Until < until && until < later.From && !later.IsAheadOf(span) && !span.IsAheadOf(later))
             || (After(span).Count() == 1 && all.Any(other => head.Absent.Contains(other.Node) && HasKept(other, span)));
 
         bool HasKept(RunHead other, ClockSpan span) =>

@@ -62,7 +62,9 @@ internal sealed class Drill(DrillRing ring, int number, ulong seed, int limit)
     {
         var (ledger, topic, before) = loss;
         var report = (await ring.RestoreAsync(["--ring", ledger.Ring, .. options])).Read<BackupReport>();
-        _restored = (topic, await topic.MissingOnAsync(ring.Outside));
+        var empty = await RestoredRows.EmptyFilesAsync(ring.Ring);
+        DrillPost[] broken = [.. topic.Posts.Where(post => post.File is { } file && empty.Contains(file.Id))];
+        _restored = (topic, [.. broken, .. await topic.MissingOnAsync(ring.Outside, except: broken)]);
         var missing = ledger.Posts.IntersectBy(_restored.Missing.Select(post => post.Id), post => post.Id).ToList();
         Judge.Say(
             $"{ledger.Posts.Count} posts ({ledger.Posts.Count(post => post.Status == 202)} with 202), "

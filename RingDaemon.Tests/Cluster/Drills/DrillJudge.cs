@@ -59,11 +59,13 @@ internal sealed class DrillJudge(int number, ulong seed)
                     $"are too late for {until}"
                 );
                 Require(ledger.Before.All(board.HasRow), $"{until} lacks rows of earlier drills.");
+                RequireNone(WithLaterFiles(ledger, time).Where(post => board.HasRow(post.File!.Id)), $"have files too late for {until}");
+                RequireNone(due.Where(post => board.LacksContent(post.File)), $"have files without contents with {until}");
                 var isWarned = ledger.Posts.Exists(post => IsWarnedOf(post, board.Result));
-                Require(board.Result.NewMissingObjects == 0 || isWarned, $"{until} lacks the contents of files.");
+                Require(board.Result.NewMissingObjects == 0 || isWarned, $"{until} lacks the contents of files, and does not warn.");
                 counts.Add(ledger.Posts.Count(board.Has));
             }
-            Say($"--until gave {string.Join(", ", counts)} posts. Full backups: {chain.Fulls.Count}. Runs: {chain.AllRuns.Count}.");
+            Say($"--until gave {string.Join(", ", counts)} posts. With a wrong clock: {ledger.Posts.Count(post => !post.HasRightClock)}.");
         }
     }
 
@@ -100,6 +102,13 @@ internal sealed class DrillJudge(int number, ulong seed)
 
     private static TimeSpan DoubtOf(DrillPost post) => post.HasRightClock ? TimeSpan.Zero : Near;
 
+    /// <summary>A node gets an upload after it has answered the post before.</summary>
+    private static IEnumerable<DrillPost> WithLaterFiles(DrillLedger ledger, DateTimeOffset time) =>
+        from posts in ledger.Posts.GroupBy(post => post.Node)
+        from pair in posts.Zip(posts.Skip(1))
+        where pair.Second.File is not null && pair.First.Answered - new[] { pair.First, pair.Second }.Max(DoubtOf) >= time
+        select pair.Second;
+
     private static bool IsWarnedOf(DrillPost post, ChainResult result) =>
         result.Warnings.Any(warning => new[] { $" {post.Node}", "ends in the future" }.Any(warning.Contains));
 
@@ -115,7 +124,8 @@ internal sealed class DrillJudge(int number, ulong seed)
     private List<DateTimeOffset> TimesIn(RingListing listed, DrillLedger ledger)
     {
         var (right, random) = (ledger.Posts.FindAll(post => post.HasRightClock), new FaultRandom(seed, number, Drill.Nodes));
-        var unlisted = right.Where(post => ledger.AgeOf(post) > ledger.Limit && !IsReachable(Uuid7.TimeOf(post.Id)));
+        var near = ledger.Posts.Where(post => (Uuid7.TimeOf(post.Id) - post.Answered).Duration() < Near);
+        var unlisted = near.Union(right).Where(post => ledger.AgeOf(post) > ledger.Limit && !IsReachable(Uuid7.TimeOf(post.Id)));
         RequireNone(unlisted, $"are outside the listed times. {string.Concat(listed.Describe())}");
         var times = right.Select(post => random.Coin() ? post.Sent : post.Answered.AddMilliseconds(1)).Where(IsReachable).ToList();
         Require(times.Count >= PointsInTime, "Too few times can be reached.");

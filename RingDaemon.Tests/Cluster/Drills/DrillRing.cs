@@ -96,10 +96,16 @@ internal sealed class DrillRing(TestBucket? server = null, SteppedClocks? clocks
                 AWS_SECRET_ACCESS_KEY={server?.SecretKey}
                 """
             );
-        var status = await Ring.UntilAsync(s => s.Backup?.UnprotectedSeconds is not null && RingOf(s) is not null, "a first backup");
-        return RingOf(status)!;
+        SenderReport? sender = null;
+        await Eventually.IsTrueAsync(IsProtectedAsync, () => $"There is no first backup: {sender}", TimeSpan.FromSeconds(1));
+        return sender!.Ring;
 
-        static string? RingOf(RingReport status) => status.Backup?.Targets.Select(t => t.Sender?.Ring).FirstOrDefault(r => r?.Length > 0);
+        // A whole status costs all daemons much more.
+        async Task<bool> IsProtectedAsync()
+        {
+            sender = (await Ring.AskDaemonAsync<BackupStatus>(HttpMethod.Get, "n1", "/v1/backups")).Best?.Sender;
+            return sender is { UnprotectedSeconds: not null, Ring.Length: > 0 };
+        }
 
         string[] Access(string section) =>
             server is null
@@ -161,6 +167,7 @@ internal sealed class DrillRing(TestBucket? server = null, SteppedClocks? clocks
         var enter = RingNetwork.CommandOn(ring, ring.Nodes.Single(other => other.Name == node));
         string[] words = ["backup", Target, "--passphrase-file", PassphraseFile, "--settings", settings, .. options];
         var result = await StartAsync([.. enter, "env", $"AWS_ENDPOINT_URL={_nodesEndpoint}"], words);
+        Assert.True(result.ExitCode == (MissingObjects == 0 ? 0 : 1), $"backup on {node}: {result.Output}");
         var expected = MissingObjects == 0 ? "Wrote " : $"was written, but lacks {MissingObjects} objects";
         Assert.True(result.Output.Contains(expected, StringComparison.Ordinal), $"backup on {node}: {result.Output}");
     }

@@ -31,6 +31,8 @@ internal sealed class RestoredPosts(DateTimeOffset time, ChainResult result)
 
     public bool HasRow(Guid id) => _bodies.ContainsKey(id) || _contentsOfFiles.ContainsKey(id);
 
+    public bool LacksContent(DrillFile? file) => file is not null && HasRow(file.Id) && TextOf(file) != file.Text;
+
     /// <summary>With its text and the whole content of its file.</summary>
     public bool Has(DrillPost post) =>
         _bodies.GetValueOrDefault(post.Id) == post.Body && (post.File is null || TextOf(post.File) == post.File.Text);

@@ -20,6 +20,13 @@ internal sealed record RestoredRows(Dictionary<Guid, ulong> Posts, HashSet<Guid>
                 );
             });
 
+    /// <summary>A restored ring has all contents in its database. For these files, its boards would wait for a bucket.</summary>
+    public static Task<HashSet<Guid>> EmptyFilesAsync(TestRing ring)
+    {
+        const string Sql = "SELECT HEX(id) FROM file WHERE content_id NOT IN (SELECT content_id FROM file_part)";
+        return ring.Administrator("n1").RunAsync(connection => connection.Query<string>(Sql).Select(Guid.Parse).ToHashSet());
+    }
+
     public bool Has(Guid id) => Posts.ContainsKey(id) || Files.Contains(id);
 
     public (int Posts, string Digest, int Files) Summary(Func<Guid, bool> counts) =>
