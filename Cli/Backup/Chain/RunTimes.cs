@@ -23,10 +23,7 @@ internal sealed class RunTimes
         (_spans, _until) = (head.Clock, until);
         _believed = [.. ClockSpan.Lasting(_spans).Where(HasCome)];
         _beganLater = head.BeganAfter(until) || head.Passed.Any(LeadsTo);
-        _showing =
-            _spans.Take(1).FirstOrDefault(LeadsTo)
-            ?? _believed.Find(span => span.Contains(until))
-            ?? _believed.FindLast(WentOn);
+        _showing = _spans.Take(1).FirstOrDefault(LeadsTo) ?? _believed.Find(span => span.Contains(until)) ?? _believed.FindLast(WentOn);
 
         bool HasCome(ClockSpan span) => !Chain.IsAhead(span.Until) || Chain.IsAhead(until);
 

@@ -54,7 +54,13 @@ internal sealed class RunWriter(NodeSettings node, Chain chain, Run run, RunHead
     /// <summary>Sends what is waiting. It can be repeated after a failure.</summary>
     public async Task FlushAsync(int schemaStep, ObjectSender objects, CancellationToken cancel)
     {
-        while (_unconfirmed is not null || _rows.Count > 0 || objects.HasCopied)
+        if (_unconfirmed is not null)
+            await SendAsync();
+        // Only once: a queue of objects completes further copies meanwhile, and new rows must not wait for its end.
+        if (_rows.Count > 0 || objects.HasCopied)
+            await SendAsync();
+
+        async Task SendAsync()
         {
             var (next, file) = _unconfirmed ??= Seal(schemaStep, objects, clock.Look());
             await PutAsync(Run.FileOf(next.Pieces), file, cancel);

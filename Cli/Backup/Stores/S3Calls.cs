@@ -91,6 +91,11 @@ internal sealed class S3Calls(Func<AmazonS3Config, AmazonS3Client> connect, IRin
                 }
                 or AmazonServiceException
                 {
-                    ErrorCode: "InternalError" or "SlowDown" or "RequestTimeout" or "IncompleteBody" or "BadDigest"
+                    ErrorCode: "InternalError"
+                        or "SlowDown"
+                        or "RequestTimeout"
+                        or "RequestTimeTooSkewed"
+                        or "IncompleteBody"
+                        or "BadDigest"
                 };
 }
