@@ -43,7 +43,7 @@ export function keepDraft({ form, text, title, about, more, key, read, stored, f
   /** @type {number | undefined} */
   let timer;
   let seen = Number(box.dataset.version);
-  let sent = text.readOnly;
+  let sent = text.readOnly || 'sent' in form.dataset; // see board.js
   let isStored = Boolean(own);
   let hasConflict = false;
 
@@ -142,19 +142,21 @@ export function keepDraft({ form, text, title, about, more, key, read, stored, f
   }
 
   if (box.dataset.typed) { // the form was sent and has come back, or a quote was added
+    if (own && !own.sent && location.search.includes('quote=') && !text.value.includes(own.body.trim())) offer(own);
     seen = Math.max(seen, own?.seen ?? 0);
     saved = null;
     changed();
   } else if (own && !same(own, saved)) {
-    if (own.seen >= seen && isChanged && text.value !== first.body) offer(own);
-    else if (own.seen >= seen) {
+    if (own.seen >= seen && !sent) {
+      // Words that were typed while this script was loading follow those of the copy.
+      const added = isChanged ? text.value.replace(first.body, '') : '';
       seen = own.seen;
-      show(own);
+      show({ ...own, body: added.trim() ? `${own.body}\n\n${added}` : own.body });
       changed();
     } else if (!own.sent) offer(own);
     else store(); // it was continued or posted on another device
   }
-  if (isChanged) changed();
+  if (isChanged && !hasConflict && !sent) changed();
   listLocalDrafts(form);
   form.addEventListener('input', event => { if (/** @type {HTMLInputElement} */ (event.target).name !== 'Reason') changed(); });
   form.addEventListener('submit', () => {
