@@ -192,6 +192,7 @@ public sealed partial class BrowserTests
         await Assertions.Expect(page.GetByLabel("Text")).ToHaveValueAsync(Written);
         await page.ReloadAsync();
         await Assertions.Expect(page.Locator("[data-tool=Markdown]")).ToHaveAttributeAsync("aria-pressed", "true");
+        await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync(Written);
         await MarkdownIn(page).FillAsync("");
         await KeysAsync(page, Keys + " ");
         await ShowAsync(page, "editor-markdown");
@@ -276,6 +277,28 @@ public sealed partial class BrowserTests
         await CheckEditorAsync(page, "editor-menu");
         await KeysAsync(page, "{Escape}{Control+k}");
         await CheckEditorAsync(page, "editor-link");
+        Assert.Empty(_faults);
+    }
+
+    [Fact, Trait("Run", "all")]
+    public async Task Free_pages_and_announcements_have_the_editor_without_files()
+    {
+        var page = await WriterAsync("/help");
+        await using var browser = page.Context;
+        using var admin = ring.Admin(ring.A);
+        var account = (await page.Locator(".me").GetAttributeAsync("href"))!["/u/".Length..];
+        (await admin.PutAsJsonAsync($"/api/v1/accounts/{account}/role", new { role = "administrator" })).EnsureSuccessStatusCode();
+        foreach (var address in new[] { "/admin/pages/edit", "/admin/announcements" })
+        {
+            await VisitAsync(page, address);
+            await MarkdownIn(page).FocusAsync();
+            await KeysAsync(page, "Dear **members**");
+            await Assertions.Expect(EditorIn(page).Locator("strong")).ToHaveTextAsync("members");
+            await EditorIn(page).EvaluateAsync(DropPdf, new object[] { "a.pdf", 100 });
+            await Assertions.Expect(page.Locator(".editor .fault")).ToContainTextAsync("cannot contain uploaded files");
+            await Assertions.Expect(MarkdownIn(page)).ToHaveValueAsync("Dear **members**");
+        }
+        await ShowAsync(page, "editor-announcement");
         Assert.Empty(_faults);
     }
 

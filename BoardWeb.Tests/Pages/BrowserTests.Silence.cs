@@ -16,7 +16,7 @@ public sealed partial class BrowserTests
     public void Only_one_script_of_the_pages_makes_requests() =>
         Assert.Equal(
             ["request.js"],
-            from folder in (string[])["wwwroot/js", "Features"]
+            from folder in (string[])["wwwroot/js", "Features", "Editor"]
             from file in Directory.GetFiles(Path.Combine(Programs.Repository, "BoardWeb", folder), "*.js", SearchOption.AllDirectories)
             where Regex.IsMatch(File.ReadAllText(file), @"\bfetch\(|new XMLHttpRequest|sendBeacon")
             select Path.GetFileName(file)

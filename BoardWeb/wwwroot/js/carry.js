@@ -53,6 +53,7 @@ export function offer() {
 
   const bar = Object.assign(document.createElement('p'), { className: 'resume' });
   bar.classList.toggle('carried', formOf(document, place)?.id === 'carried');
+  bar.classList.toggle('own', formOf(document, place)?.id === 'reply');
   const link = Object.assign(document.createElement('a'), { href: mayShow ? address : '/drafts', textContent: carry.resume[0] });
   const subject = mayShow && (carry.subject ?? title);
   if (subject) link.append(': ', Object.assign(document.createElement('b'), { textContent: subject, dir: 'auto' }));

@@ -264,7 +264,8 @@ function handleReplies(reply) {
     host.open(post, host.form === reply && !(range && reply.elements.InReplyTo.value) ? post.dataset.id : undefined);
     // Without the editor, the server quotes the whole post. It may not have the latest text.
     const link = host.form === reply && post.querySelector('.post-foot a[href*="quote="]');
-    host.track(host.load().then(editor => editor.quote(post, range, before)).catch(() => !host.text.value && link && location.assign(link.href)));
+    host.track(host.load().then(editor => editor.quote(post, range, before))
+      .catch(() => !host.text.value && link && location.assign(link.href)));
   };
 
   document.addEventListener('selectionchange', () => {
