@@ -257,7 +257,7 @@ public sealed partial class BrowserTests
             ("{More/Spoiler}a{More/Spoiler} {More/Code}b{More/Code} {More/Strikethrough}c", "[spoiler]a[/spoiler] `b` ~~c~~"),
             ("a{More/Folded part}Times\n\n\nb", "[details=\"Times\"]\na\n[/details]\n\nb"),
             ("a{More/Divider}b", "a\n\n---\n\nb"),
-            ("a :smil\nb", "a 😄 b"),
+            ("a :smil\n, b", "a 😄, b"),
             ("a{Control+a}{Control+k}javascript:x\n{Escape}", "a"),
             ("a{Control+a}{Control+k}ann@example.org{Bold/}", "[a](mailto:ann@example.org)"),
         ];

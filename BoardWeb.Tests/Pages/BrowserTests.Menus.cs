@@ -16,6 +16,7 @@ public sealed partial class BrowserTests
             var (typed, written) in new[]
             {
                 ("- a\nb\n\nc", "- a\n- b\n\nc"),
+                ("3. Mai\n17. Mai\n28. Juni", "3. Mai\n17. Mai\n28. Juni"),
                 ("9. a\nb", "9. a\n10. b"),
                 ("> * [x] a\nb", "> * [x] a\n> * [ ] b"),
                 ("```\n- a\nb", "```\n- a\nb"),

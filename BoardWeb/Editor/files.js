@@ -36,11 +36,11 @@ export function uploads(host, words, surface) {
   /** @type {Set<Promise<boolean>>} */
   const running = new Set();
 
-  /** @type {(file: File, place: ReturnType<Surface['reserve']>[0]) => Promise<boolean>} */
-  async function send(file, place) {
+  /** @type {(file: File, place: ReturnType<Surface['reserve']>[0], script: Promise<typeof import('/js/upload.js')>) => Promise<boolean>} */
+  async function send(file, place, script) {
     let link = '';
     try {
-      link = await (await import('/js/upload.js')).upload(form, file, place.element);
+      link = await (await script).upload(form, file, place.element);
     } catch (error) {
       fault.append(`${file.name}: ${/** @type {Error} */ (error).cause ?? host.uploadFailed} `);
     }
@@ -57,8 +57,9 @@ export function uploads(host, words, surface) {
   function attach(files, isAttached, positions) {
     fault.textContent = files.length && !takesFiles ? words.NoFiles : '';
     if (!files.length || !takesFiles || host.text.readOnly) return;
+    const script = import('/js/upload.js'); // once, because several imports can end in any order
     for (const [i, place] of surface().reserve(files, isAttached, positions).entries()) {
-      const job = send(files[i], place).finally(() => running.delete(job));
+      const job = send(files[i], place, script).finally(() => running.delete(job));
       running.add(job);
       host.track(job);
     }

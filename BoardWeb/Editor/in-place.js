@@ -26,4 +26,5 @@ export async function editHere(post, link, { cancel, request, compose }) {
   const host = compose(form);
   host.text.selectionStart = host.text.value.length;
   host.text.focus();
+  form.scrollIntoView({ block: 'nearest' });
 }

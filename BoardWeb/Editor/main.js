@@ -56,7 +56,8 @@ export * as markdown from './markdown/index.js';
 async function quoteOf(host, post, range) {
   if (range) {
     const name = part(post, '.author').textContent.replace(/[\\[\]*`<]/g, '\\$&');
-    return `[**${name}**](${part(post, '.when').getAttribute('href')}):\n${markdownOfRange(range).trim()}`.replace(/^/gm, '> ');
+    const words = markdownOfRange(range).trim().replaceAll(`](${location.origin}/`, '](/');
+    return `[**${name}**](${part(post, '.when').getAttribute('href')}):\n${words}`.replace(/^/gm, '> ');
   }
   const answer = await host.request(`/write/quote?post=${post.dataset.id}`);
   if (!answer.ok) throw new Error(`Status ${answer.status}`);

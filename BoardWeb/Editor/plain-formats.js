@@ -139,6 +139,14 @@ export function formats({ text, insert }) {
  * @param {Host} host
  */
 export function continueLists({ text, insert }) {
+  // An author who types a sign or a date of their own does not want the one that Enter has added.
+  text.addEventListener('beforeinput', event => {
+    const before = event.data === ' ' && event.cancelable ? text.value.slice(0, text.selectionStart) : '';
+    const [, added, own] = /\n[ \t>]*(\d+[.)] +)(\d+[.)])$/.exec(before) ?? /\n[ \t>]*(- +)(-)$/.exec(before) ?? [];
+    if (!own) return;
+    event.preventDefault();
+    insert(text, `${own} `, before.length - added.length - own.length);
+  });
   text.addEventListener('keydown', event => {
     const isPlain = !(event.shiftKey || event.ctrlKey || event.metaKey || event.altKey || event.isComposing || event.defaultPrevented);
     if (event.key !== 'Enter' || !isPlain) return;

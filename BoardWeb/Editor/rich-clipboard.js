@@ -15,8 +15,9 @@ export function clipboard(files) {
   function put(view, html, plain, rtf) {
     const tr = closeHistory(view.state.tr);
     const pictures = paste(tr, html, plain);
-    view.dispatch(tr.scrollIntoView());
+    view.dispatch(tr);
     files.takePictures(pictures, rtf);
+    view.dispatch(view.state.tr.scrollIntoView());
   }
 
   /**

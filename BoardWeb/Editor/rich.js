@@ -35,6 +35,8 @@ export function richSurface(host, words, files, moved) {
   ];
   /** The text of the field that the view shows. */
   let shown = '';
+  /** @type {{ doc: unknown, end: number } | undefined} The text right after a suggestion was taken. */
+  let completed;
   label.id = `${id}-label`;
   const view = new EditorView(null, {
     state: EditorState.create({ schema, plugins }),
@@ -50,6 +52,12 @@ export function richSurface(host, words, files, moved) {
       'aria-required': 'true',
       'aria-labelledby': label.id,
     }),
+    // Punctuation replaces the space after a suggestion.
+    handleTextInput({ state, dispatch }, from, to, typed) {
+      if (state.doc !== completed?.doc || from !== completed.end || !/^[,.!?;]$/.test(typed)) return false;
+      dispatch(state.tr.insertText(typed, from - 1, to));
+      return true;
+    },
     dispatchTransaction(tr) {
       if (tr.docChanged && text.readOnly) return;
       view.updateState(view.state.apply(tr));
@@ -134,6 +142,7 @@ export function richSurface(host, words, files, moved) {
       if (markdown[0] !== '[') tr.insertText(`${markdown} `, from - length, from);
       else tr.replaceWith(from - length, from, parse(markdown).child(0).content.addToEnd(schema.text(' ')));
       view.dispatch(tr);
+      completed = { doc: view.state.doc, end: view.state.selection.from };
     },
     quote(markdown, next, isWriting) {
       const { tr, doc, selection: { $from } } = view.state;
