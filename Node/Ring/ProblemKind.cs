@@ -76,7 +76,7 @@ public sealed class ProblemKind
         NameServerDown = Add("its name server is down", "dns"),
         NotInDns = Add("is missing in DNS", "dns"),
         NoGeoIp = Add("cannot use the GeoIP file", "dns"),
-        WrongDelegation = Add("the delegation does not match the members", "dns"),
+        WrongDelegation = Add("the delegation is wrong or unknown", "dns"),
         PublicAddressDown = Add("a public address fails its health check", "dns"),
         RingStopped = Add("the ring is stopped", "ring-stopped"),
         RingNotRunning = Add("the ring does not run", "ring-stopped"),
