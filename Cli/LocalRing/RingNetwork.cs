@@ -110,7 +110,8 @@ internal static class RingNetwork
         }
     }
 
-    private static bool HasWire(string name) => NetworkInterface.GetAllNetworkInterfaces().Any(i => i.Name == name);
+    /// <summary>The list of <see cref="NetworkInterface"/> can throw while a link disappears.</summary>
+    private static bool HasWire(string name) => File.ReadLines("/proc/net/dev").Any(line => line.Split(':')[0].Trim() == name);
 
     private static bool Exists(string name) => File.Exists(Path.Combine(Folder, name));
 
