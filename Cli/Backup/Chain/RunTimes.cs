@@ -31,8 +31,8 @@ internal sealed class RunTimes
         bool LeadsTo(ClockSpan span)
         {
             var earlier = all.TakeWhile(other => other != head).SelectMany(other => ClockSpan.Lasting(other.Clock));
-            var shown = earlier.Where(one => one.Until <= span.Until + Takeover).Append(span);
-            var joined = Chain.Join(shown.Select(one => new TimeRange(one.From - Takeover, one.Until)));
+            var shown = earlier.Where(one => one.From < span.From && one.Until <= span.Until + Takeover);
+            var joined = Chain.Join(shown.Select(one => new TimeRange(one.From - Takeover, one.Until + Takeover)));
             return until < span.From && HasCome(span) && joined.Exists(range => range.Contains(until) && range.Contains(span.From));
         }
 
