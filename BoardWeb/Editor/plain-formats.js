@@ -139,11 +139,12 @@ export function formats({ text, insert }) {
  * @param {Host} host
  */
 export function continueLists({ text, insert }) {
+  let continued = '';
   // An author who types a sign or a date of their own does not want the one that Enter has added.
   text.addEventListener('beforeinput', event => {
     const before = event.data === ' ' && event.cancelable ? text.value.slice(0, text.selectionStart) : '';
     const [, added, own] = /\n[ \t>]*(\d+[.)] +)(\d+[.)])$/.exec(before) ?? /\n[ \t>]*(- +)(-)$/.exec(before) ?? [];
-    if (!own) return;
+    if (!own || before !== continued + own) return;
     event.preventDefault();
     insert(text, `${own} `, before.length - added.length - own.length);
   });
@@ -159,5 +160,6 @@ export function continueLists({ text, insert }) {
     if (words.trim() || !/^\s*$/.test(text.value.slice(text.selectionStart).split('\n')[0]))
       insert(text, `\n${indent}${sign.replace(/\d+/, number => `${Number(number) + 1}`)}${box ? '[ ] ' : ''}`);
     else insert(text, '\n', before.length - line.length);
+    continued = text.value.slice(0, text.selectionStart);
   });
 }

@@ -109,5 +109,12 @@ export const evenRows = new Plugin({
     });
     return tr.docChanged ? tr : null;
   },
-  props: { handleDOMEvents: { keypress: view => void emptyCells(view.state, view.dispatch) } },
+  props: {
+    handleDOMEvents: {
+      // Safari also sends this for shortcuts. AltGr counts as Ctrl and Alt.
+      keypress(view, { charCode, metaKey, ctrlKey, altKey }) {
+        if (charCode && !metaKey && (!ctrlKey || altKey)) emptyCells(view.state, view.dispatch);
+      },
+    },
+  },
 });

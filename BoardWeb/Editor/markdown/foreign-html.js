@@ -5,7 +5,8 @@
 const blocks = 'p, div, h1, h2, h3, h4, h5, h6, ul, ol, li, blockquote, pre, hr, dl, dt, dd, table, caption, thead, tbody, tfoot, tr, '
   + 'td, th, section, article, header, footer, main, aside, nav, figure, figcaption, address, center, details, summary';
 const formatted = 'a, img, strong, em, del, code, pre, hr, li, table, blockquote, h1, h2, h3, h4, h5, h6, details, .spoiler, [data-note]';
-const invisible = 'script, noscript, template, title, meta, xml, svg, button, select, textarea, iframe, object, colgroup, [hidden]';
+const invisible = 'script, noscript, template, title, meta, xml, svg, select, textarea, iframe, object, colgroup, [hidden], '
+  + 'button:not(:is(h1, h2, h3, h4, h5, h6, dt) > [aria-expanded])';
 const monospace = /^[^,]*(mono(?!type)|courier|consolas|menlo|monaco|console|\bcode\b)/;
 
 /** A joined cell can ask for a thousand columns. */
@@ -200,7 +201,7 @@ function rebuildWordLists(body) {
       const list = wrap(item, tag);
       list.setAttribute('start', number ?? '');
       open.at(-1)?.lastElementChild?.append(list);
-      open.push(list);
+      while (open.length < level) open.push(list);
     }
   }
 }
@@ -260,9 +261,10 @@ function writeSmallDigits(body) {
   const before = body.textContent;
   for (const each of body.querySelectorAll('sup, sub, span[data-style]')) {
     const place = each.matches('span') ? styleOf(each, 'vertical-align')?.slice(0, 3) : each.localName;
-    const digits = { sup: '⁰¹²³⁴⁵⁶⁷⁸⁹', sub: '₀₁₂₃₄₅₆₇₈₉' }[String(place)];
+    const digits = { sup: '⁰¹²³⁴⁵⁶⁷⁸⁹⁻', sub: '₀₁₂₃₄₅₆₇₈₉₋' }[String(place)];
     if (!digits) continue;
-    for (const text of textsIn(each)) if (/^\d+$/.test(text.data)) text.data = text.data.replace(/\d/g, digit => digits[Number(digit)]);
+    for (const text of textsIn(each))
+      if (/^[-−–]?\d+$/.test(text.data)) text.data = text.data.replace(/./g, sign => digits[Number(sign)] ?? digits[10]);
   }
   return body.textContent !== before;
 }
@@ -312,7 +314,10 @@ function reduceBlocks(body) {
     }
     if (item === list.firstElementChild) list.start = number;
   }
-  for (const paragraph of body.querySelectorAll('li > p:only-of-type')) unwrap(paragraph);
+  for (const paragraph of body.querySelectorAll('li > p:only-of-type')) {
+    const siblings = [...(paragraph.parentNode?.childNodes ?? [])].filter(node => node.nodeType !== node.COMMENT_NODE);
+    if (!siblings.slice(0, siblings.indexOf(paragraph)).some(node => node.textContent?.trim())) unwrap(paragraph);
+  }
   // Word processors have no blocks of code, only paragraphs in a monospaced font, or one block for each line.
   for (const code of body.querySelectorAll(':not(td, th) > :is(p, div) > code[data-font]:only-child')) {
     const paragraph = /** @type {HTMLElement} */ (code.parentElement);

@@ -145,9 +145,10 @@ export function keepDraft({ form, text, title, about, more, key, read, stored, f
     if (own && !own.sent && location.search.includes('quote=') && !text.value.includes(own.body.trim())) offer(own);
     seen = Math.max(seen, own?.seen ?? 0);
     saved = null;
-    changed();
+    if (!hasConflict) changed();
   } else if (own && !same(own, saved)) {
-    if (own.seen >= seen && !sent) {
+    if (own.seen >= seen && isChanged && !text.value.includes(first.body)) offer(own);
+    else if (own.seen >= seen && !sent) {
       // Words that were typed while this script was loading follow those of the copy.
       const added = isChanged ? text.value.replace(first.body, '') : '';
       seen = own.seen;
