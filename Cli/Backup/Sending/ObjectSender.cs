@@ -36,8 +36,9 @@ internal sealed class ObjectSender(NodeSettings node, Chain chain, Run run, Guid
     /// <summary>How long the oldest object has waited.</summary>
     public TimeSpan Delay => _waiting.Select(one => Stopwatch.GetElapsedTime(one.Value.Since)).DefaultIfEmpty().Max();
 
-    /// <summary>The time of the first row whose object waits; null if none does.</summary>
-    public DateTimeOffset? FirstWaiting => _waiting.Min(one => (DateTimeOffset?)Uuid7.TimeOf(one.Value.Row));
+    /// <summary>The time of the first row whose object waits, or is named in no piece yet; null if there is none.</summary>
+    public DateTimeOffset? FirstWaiting =>
+        _waiting.Select(one => one.Value.Row).Concat(_copied.Select(one => one.After)).Min(row => (DateTimeOffset?)Uuid7.TimeOf(row));
 
     /// <summary>The object that a row of <c>content_place</c> names; null for the database.</summary>
     public static BucketContent? ContentOf(PieceRow place) =>
