@@ -34,6 +34,7 @@ public sealed partial class BrowserTests
         await page.Locator(".accept-answer").ClickAsync();
         await Assertions.Expect(page.Locator(".answer")).ToContainTextAsync("Try Assam");
         await Assertions.Expect(page.Locator(".badge.answered")).ToBeVisibleAsync();
+        await page.EvaluateAsync("scrollTo(0, 0)"); // axe takes a link that has scrolled half under the title for a small one
         await CheckAsync("answer");
         await VisitAsync(page, "/tag/tea");
         await CheckAsync("tag");
