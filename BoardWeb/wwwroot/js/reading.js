@@ -153,7 +153,8 @@ const loadScrolling = () => scrolling && import(scrolling).catch(() => {});
 if (!restore() && !scrollY) target?.scrollIntoView();
 if (scrollY) loadScrolling();
 for (const event of ['scroll', 'wheel', 'touchmove', 'keydown']) addEventListener(event, loadScrolling, { once: true, passive: true });
-for (const event of ['scroll', 'resize', 'visibilitychange']) addEventListener(event, follow);
+for (const event of ['scroll', 'resize']) addEventListener(event, follow);
+addEventListener('visibilitychange', () => requestAnimationFrame(follow)); // as in scrolling.js
 // Phones send only the second event. The first comes before the next page is asked for.
 for (const event of ['beforeunload', 'visibilitychange']) addEventListener(event, report);
 const observer = new MutationObserver(follow);

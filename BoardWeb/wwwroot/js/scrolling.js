@@ -277,6 +277,7 @@ addEventListener('scroll', () => {
   update();
   unloadAtRest();
 });
-addEventListener('visibilitychange', update);
+// After "Back", WebKit sends this event while the page is at its top, and only then returns to the reader's place.
+addEventListener('visibilitychange', () => requestAnimationFrame(update));
 new ResizeObserver(update).observe(element('main'));
 new MutationObserver(unloadAtRest).observe(posts, { childList: true }); // live posts
