@@ -37,7 +37,7 @@ public sealed class RankedSearchTests(MariaDbStage stage)
         Assert.Equal([exact, guide, asked, chat, once], TopicsIn(await PagesAsync(ann, $"q={_word}&order=best")));
         Assert.Equal(2, (await PagesAsync(ann, $"q={_word}&order=best&topic={guide}")).Count);
         var plain = await ann.CallAsync($"GET search?q={_word}");
-        Assert.Equal(["items", "next", "others"], plain.AsObject().Select(field => field.Key));
+        Assert.Equal(["items", "next", "others", "names"], plain.AsObject().Select(field => field.Key));
         Assert.Equal(["post", "topic", "title", "excerpt"], plain["items"]![0]!.AsObject().Select(field => field.Key));
 
         var page = await ann.Browser.GoAsync($"/search?q={_word}");
