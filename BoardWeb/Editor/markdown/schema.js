@@ -45,7 +45,8 @@ export const schema = new Schema({
         getAttrs: dom => ({ level: Number(/^[1-6]$/.exec(dom.dataset.level ?? '')?.[0] ?? dom.tagName[1]) }),
       }],
       // The first two levels belong to the page.
-      toDOM: ({ attrs: { level } }) => [`h${Math.min(6, level + 2)}`, { 'data-level': level, ...ownDirection }, 0],
+      toDOM: ({ attrs: { level } }) =>
+        [`h${Math.min(6, level + 2)}`, { 'aria-level': Math.max(2, level), 'data-level': level, ...ownDirection }, 0],
     },
     blockquote: { ...container, parseDOM: [{ tag: 'blockquote' }], toDOM: () => ['blockquote', ownDirection, 0] },
     code_block: {
