@@ -160,7 +160,11 @@ public static class DaemonHost
         services.AddSingleton<ILoadBalancer>(p =>
             settings.LoadBalancer.Kind switch
             {
-                "haproxy" => new HaproxyRuntime(settings.Resolve(settings.LoadBalancer.Socket), settings.LoadBalancer.Backend),
+                "haproxy" => new HaproxyRuntime(settings.Resolve(settings.LoadBalancer.Socket), settings.LoadBalancer.Backend)
+                {
+                    WaitsForSlowNodes = settings.LoadBalancer.PerNode && ZoneName.Of(settings.Zone) != ZoneName.Default,
+                    Logger = p.GetRequiredService<ILogger<HaproxyRuntime>>(),
+                },
                 ElbSettings.TargetGroupKind or ElbSettings.ClassicKind => p.GetRequiredService<ElasticLoadBalancer>(),
                 NoLoadBalancer.Kind => new NoLoadBalancer(),
                 var kind => throw new SettingsException($"loadBalancer:kind is '{kind}'; it must be haproxy, elbv2, elb-classic or none."),

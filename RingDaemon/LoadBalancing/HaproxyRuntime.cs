@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Connect.RingDaemon.LoadBalancing;
 
@@ -8,7 +9,7 @@ namespace Connect.RingDaemon.LoadBalancing;
 /// <param name="socketPath">The path of the runtime socket.</param>
 /// <param name="backend">The backend with the boards. It has a server for each node, with the node's name.</param>
 /// <param name="deadline">The deadline of one command; half a second if null.</param>
-public sealed class HaproxyRuntime(string socketPath, string backend, TimeSpan? deadline = null) : ILoadBalancer
+public sealed partial class HaproxyRuntime(string socketPath, string backend, TimeSpan? deadline = null) : ILoadBalancer
 {
     /// <summary>HAProxy normally answers within a millisecond.</summary>
     private readonly TimeSpan _deadline = deadline ?? TimeSpan.FromMilliseconds(500);
@@ -24,6 +25,12 @@ public sealed class HaproxyRuntime(string socketPath, string backend, TimeSpan? 
     /// backend shows that both must be repeated.
     /// </summary>
     private const string Readable = "readable";
+
+    /// <summary>Whether a node that accepts connections, but is too slow for the checks, may finish its requests within the limit. Between
+    /// zones, the way alone takes much of a check's time.</summary>
+    public bool WaitsForSlowNodes { get; init; }
+
+    public ILogger Logger { get; init; } = NullLogger.Instance;
 
     public async Task RegisterAsync(string node, string host, int port, CancellationToken cancel = default)
     {
@@ -74,6 +81,8 @@ public sealed class HaproxyRuntime(string socketPath, string backend, TimeSpan? 
         Task? attemptsEnded = null;
         foreach (var server in servers.Where(s => s.Sessions > 0 && (s.Backend == backend || s.Backend == Readable)))
         {
+            if (WaitsForSlowNodes && server.IsSlow && server.Since < limit)
+                continue;
             var anotherIsReady = working.Any(s => s.Backend == backend || s.Backend == server.Backend);
             if (server.MustBeCut(limit, anotherIsReady) || (anotherIsReady && server.IsInMaintenance && await isSilent(server.Name)))
             {
@@ -81,6 +90,7 @@ public sealed class HaproxyRuntime(string socketPath, string backend, TimeSpan? 
                 if (server.IsUnreachable)
                     await (attemptsEnded ??= Task.Delay(ConnectTakes, cancel));
                 await CommandAsync($"shutdown sessions server {server.Backend}/{server.Name}", cancel);
+                LogCut(Logger, server.Sessions, server.Name, server.Status, server.Check);
             }
         }
     }
@@ -210,6 +220,9 @@ public sealed class HaproxyRuntime(string socketPath, string backend, TimeSpan? 
             throw new LoadBalancerException($"HAProxy did not answer within {_deadline.TotalMilliseconds:0} ms at {socketPath}.", e);
         }
     }
+
+    [LoggerMessage(309, LogLevel.Information, "Load balancer: {Count} requests to {Server} were cut off ({Status}, last check: {Check})")]
+    private static partial void LogCut(ILogger logger, int count, string server, string status, string check);
 
     /// <summary>Checks a name and a host before they become part of a command.</summary>
     private static void RequireAddress(string node, string host)

@@ -26,6 +26,9 @@ internal sealed record HaproxyServer(string Backend, string Name, int Sessions, 
     /// <summary>Its last check got no connection in time, so requests may still be waiting for one too.</summary>
     public bool IsUnreachable => Check.Contains("L4TOUT", StringComparison.Ordinal) || Check.Contains("L6TOUT", StringComparison.Ordinal);
 
+    /// <summary>Its last check got a connection, but no handshake or no answer in time.</summary>
+    public bool IsSlow => Check.Contains("L6TOUT", StringComparison.Ordinal) || Check.Contains("L7TOUT", StringComparison.Ordinal);
+
     /// <summary>In maintenance, there are no checks.</summary>
     private bool Answers =>
         Check.Length == 0 || Check.Contains("OK", StringComparison.Ordinal) || Check.Contains("L7STS", StringComparison.Ordinal);

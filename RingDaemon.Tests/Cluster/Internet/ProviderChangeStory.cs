@@ -74,6 +74,8 @@ public sealed class ProviderChangeStory(ITestOutputHelper output) : IAsyncDispos
             {
                 _failures.Enqueue($"{body}: {failure.Message}");
                 output.WriteLine($"{DateTime.UtcNow:T} {body} failed: {failure.Message}");
+                foreach (var (address, node) in _board.Machines.ToArray())
+                    output.WriteLine($"{address}:\n{string.Join('\n', node.Output.Split('\n').TakeLast(20))}");
             }
             times.Add(TimeProvider.System.GetElapsedTime(started));
             _posts.Enqueue(body);
