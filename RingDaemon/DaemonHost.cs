@@ -162,7 +162,7 @@ public static class DaemonHost
             {
                 "haproxy" => new HaproxyRuntime(settings.Resolve(settings.LoadBalancer.Socket), settings.LoadBalancer.Backend)
                 {
-                    WaitsForSlowNodes = settings.LoadBalancer.PerNode && ZoneName.Of(settings.Zone) != ZoneName.Default,
+                    WaitsForSlowNodes = settings.LoadBalancer.PerNode && ZoneName.Of(settings.Zone) is not null,
                     Logger = p.GetRequiredService<ILogger<HaproxyRuntime>>(),
                 },
                 ElbSettings.TargetGroupKind or ElbSettings.ClassicKind => p.GetRequiredService<ElasticLoadBalancer>(),

@@ -183,6 +183,29 @@ public sealed class HaproxyRuntimeTests : IAsyncLifetime
         await EndsAsync(stream);
     }
 
+    [Fact]
+    public async Task Between_zones_a_node_that_is_too_slow_for_its_checks_keeps_its_requests_until_the_limit()
+    {
+        var patient = new HaproxyRuntime(_temporary.At("admin.sock"), "boards", Deadline) { WaitsForSlowNodes = true };
+        await BothReadyAsync();
+        var cookie = await CookieOfAsync("n2");
+        using var stream = await OpenStreamAsync(cookie);
+        using var post = new HttpRequestMessage(HttpMethod.Post, $"http://127.0.0.1:{_port}/held");
+        post.Headers.Add("Cookie", cookie);
+        var answer = _browser.SendAsync(post, Cancel);
+        await Until(() => Task.FromResult(_boards[1].Holds));
+        _boards[1].IsSilent = true;
+        await Until(async () => !(await StateOfAsync("n2")).TakesTraffic);
+
+        await patient.CutAsync(limit: 2 * Deadline, Cancel);
+        _boards[1].Release();
+        using var answered = await answer;
+        Assert.Equal(HttpStatusCode.OK, answered.StatusCode);
+
+        await patient.CutAsync(TimeSpan.Zero, Cancel);
+        await EndsAsync(stream);
+    }
+
     /// <summary>The kernel would hold each event back for 200 ms. One fast event is proof, so a busy machine does not matter.</summary>
     [Fact]
     public async Task A_live_event_is_passed_on_without_a_delay()
