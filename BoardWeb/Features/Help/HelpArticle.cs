@@ -9,11 +9,16 @@ namespace Connect.BoardWeb.Features.Help;
 /// </summary>
 public sealed record HelpArticle(string Name, string Tag, string Title, string Summary, string Html)
 {
-    public static readonly IReadOnlyList<string> ForMembers = ["writing", "topics", "notifications", "search", "messages", "account"];
+    private const string English = "Help/en/";
+
+    private static readonly string[] Basics = ["writing", "topics", "notifications", "search", "messages", "account"];
 
     public static readonly IReadOnlyList<string> ForModerators = ["moderation", "members"];
 
     public static readonly IReadOnlyList<string> ForOwners = ["setup", "sign-up", "channels"];
+
+    /// <summary>The basics, and then the pages in the folders of other features.</summary>
+    public static readonly IReadOnlyList<string> ForMembers = [.. Basics.Union(Embedded()).Except(ForModerators).Except(ForOwners)];
 
     public static readonly IReadOnlyList<string> Names = [.. ForMembers, .. ForModerators, .. ForOwners];
 
@@ -28,6 +33,13 @@ public sealed record HelpArticle(string Name, string Tag, string Title, string S
     /// <param name="language">The reader's language, such as <c>de-AT</c>. One without a translation gets English.</param>
     public static HelpArticle Of(string name, string language) =>
         Rendered.GetOrAdd((name, language.Split('-')[0] == "de" ? "de" : "en"), key => Read(key.Name, key.Tag));
+
+    private static IEnumerable<string> Embedded() =>
+        typeof(HelpArticle)
+            .Assembly.GetManifestResourceNames()
+            .Where(name => name.StartsWith(English, StringComparison.Ordinal))
+            .Select(name => name[English.Length..])
+            .Order(StringComparer.Ordinal);
 
     private static HelpArticle Read(string name, string tag)
     {
