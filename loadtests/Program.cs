@@ -22,6 +22,7 @@ var root = new RootCommand(
     DrawingsVerb.Create(),
     QueriesVerb.Create(),
     MembersVerb.Create(),
+    ViewsVerb.Create(),
     PoolsVerb.Create(),
     AbuseVerb.Create(),
     AbuseVerb.CreateAttacker(),

@@ -89,7 +89,7 @@ public sealed class OutputFormatTests(MariaDbStage ring)
         Assert.NotEmpty(received.TextBody!);
         Assert.NotEmpty(received.HtmlBody!);
 
-        var hook = JsonOf(Encoding.UTF8.GetString((await HookAsync(post))!));
+        var hook = JsonOf(Encoding.UTF8.GetString((await HookAsync(post))!.In(WebhookFormat.Json)));
         Assert.Equal(body, hook.GetProperty("data").GetProperty("post").GetProperty("body").GetString());
 
         async Task<JsonElement> SendAsync(string path, object value)
@@ -125,7 +125,7 @@ public sealed class OutputFormatTests(MariaDbStage ring)
         Assert.Equal(HttpStatusCode.BadRequest, (await admin.PostAsync("/api/v1/channels/general/topics", content)).StatusCode);
     }
 
-    private Task<byte[]?> HookAsync(Guid post) =>
+    private Task<WebhookPayload?> HookAsync(Guid post) =>
         ring.A.Service<WebhookPayloads>().OfAsync(WebhookEvent.PostCreated, post, post, TestContext.Current.CancellationToken);
 
     private static JsonElement JsonOf(string text) => JsonDocument.Parse(text).RootElement;

@@ -27,7 +27,7 @@ public sealed class BoardJobTests(MariaDbStage stage)
         ("It must follow a change of rows at once.", ["RowDating", "TopicRenewal"]),
         ("It keeps a file or a connection open, and reports its own faults.", ["DocumentIndexer", "InboxReader", "SearchIndexer"]),
         ("It paces live drawings, several times a second.", ["CursorWatch", "OpenDrawings"]),
-        ("It writes its counts when the board stops.", ["MailLog"]),
+        ("It writes its counts when the board stops.", ["MailLog", "ViewWriter"]),
         ("It runs at the same time of day on all nodes.", ["TrafficReporter"]),
     ];
 

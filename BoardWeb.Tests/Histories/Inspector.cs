@@ -16,6 +16,7 @@ internal sealed class Inspector(Scene scene, HistoryBoard running, Random random
     private static readonly string[] Overviews =
     [
         "/",
+        "/top",
         "/channels",
         "/unread",
         "/notifications",

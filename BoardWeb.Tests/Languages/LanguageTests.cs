@@ -113,7 +113,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
             Assert.Contains("DigestFrequency." + frequency, English.Keys);
         foreach (var key in MailKind.All.Select(kind => "MailKind." + kind).Concat(MailResult.All.Select(name => "MailResult." + name)))
             Assert.Contains(key, English.Keys);
-        foreach (var name in WebhookEvent.All)
+        foreach (var name in WebhookEvent.OfAllReleases)
             Assert.Contains("HookEvent." + name, English.Keys);
         foreach (var effect in WordEffect.All)
             Assert.Contains("WordEffect." + effect, English.Keys);

@@ -2,6 +2,7 @@ using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Writes;
 using Connect.BoardWeb.Features.Previews;
+using Connect.BoardWeb.Features.Views;
 using Connect.BoardWeb.Integrations.Callbacks;
 using Connect.BoardWeb.Web;
 using Connect.BoardWeb.Web.Overload;
@@ -101,8 +102,9 @@ public sealed class BoardNode : IAsyncDisposable
             s.AddSingleton(p => new RequestAdmission(p.GetRequiredService<OverloadMeter>(), TimeProvider.System, crowd: int.MaxValue));
             // No notification leaves a board unless its test asks for that.
             s.AddSingleton(new CallbackDelays(CallbackRules.MaxAge, CallbackRules.MaxAge));
-            // The same for visits, whose rows would arrive between any two lines of a test.
+            // The same for visits and views, whose rows would arrive between any two lines of a test.
             s.AddSingleton(new VisitDelay(Timeout.InfiniteTimeSpan));
+            s.AddSingleton(new ViewPace(TimeSpan.FromDays(1), int.MaxValue));
             // No board asks a real site for a preview.
             s.AddSingleton(new PreviewNetwork((_, _) => throw new IOException(), (_, _, _) => throw new IOException()));
             s.AddSingleton<IWriteGate>(p => ActivatorUtilities.CreateInstance<PatientGate>(p, daemon));

@@ -35,6 +35,7 @@ public sealed partial class BoardTour(BoardNode node, string token, WebhookRecei
         "/search?q=first",
         "/sitemap.xml",
         $"/sitemap/{DateTime.UtcNow:yyyy-MM}.xml",
+        "/top",
         "/tags",
         "/tag/trip",
         "/signin",

@@ -6,11 +6,28 @@ using static Connect.BoardWeb.Api.ApiResponses;
 
 namespace Connect.BoardWeb.Api;
 
-/// <param name="Events"><c>post.created</c>, <c>topic.created</c>, <c>post.changed</c>, <c>report.created</c>, <c>ring.health</c>.</param>
-public sealed record NewWebhookBody(string? Url, IReadOnlyList<string>? Events);
+/// <param name="Events">Such as <c>post.created</c>, <c>topic.created</c> or <c>ring.health</c>. The manual lists all.</param>
+/// <param name="Format"><c>json</c> (the default), <c>slack</c>, <c>discord</c> or <c>mattermost</c>.</param>
+/// <param name="Channels">Slugs. It gets only topics in these channels and their subchannels; without any, those of all channels.</param>
+/// <param name="Tags">It gets only topics with one of these tags; without any, all topics.</param>
+public sealed record NewWebhookBody(
+    string? Url,
+    IReadOnlyList<string>? Events,
+    string? Format = null,
+    IReadOnlyList<string?>? Channels = null,
+    IReadOnlyList<string?>? Tags = null
+);
 
 /// <param name="On">False disables the webhook.</param>
-public sealed record WebhookBody(string? Url, IReadOnlyList<string>? Events, bool? On);
+/// <param name="Channels">An empty list ends the limit, as for <c>tags</c>.</param>
+public sealed record WebhookBody(
+    string? Url,
+    IReadOnlyList<string>? Events,
+    bool? On,
+    string? Format = null,
+    IReadOnlyList<string?>? Channels = null,
+    IReadOnlyList<string?>? Tags = null
+);
 
 /// <param name="State"><c>on</c>, <c>off</c>, or <c>failing</c>: disabled by the board after too many failures.</param>
 public sealed record WebhookItem(
@@ -19,10 +36,17 @@ public sealed record WebhookItem(
     IReadOnlyList<string> Events,
     string State,
     DateTimeOffset CreatedAt,
-    DateTimeOffset ChangedAt
+    DateTimeOffset ChangedAt,
+    string Format,
+    IReadOnlyList<string> Channels,
+    IReadOnlyList<string> Tags
 )
 {
-    public static WebhookItem Of(Webhook hook) => new(hook.Id, hook.Url, hook.Events, hook.State, hook.CreatedAt, hook.ChangedAt);
+    public static async Task<WebhookItem> OfAsync(Webhook hook, WebhookLimits limits, CancellationToken cancel)
+    {
+        var (channels, tags) = await limits.NamesAsync(hook.Options, cancel);
+        return new(hook.Id, hook.Url, hook.Events, hook.State, hook.CreatedAt, hook.ChangedAt, hook.Options.Format, channels, tags);
+    }
 }
 
 /// <param name="Secret">The secret that signs deliveries. It is not shown again.</param>
@@ -57,6 +81,8 @@ internal static class WebhookEndpoints
             .AddSingleton<WebhookSecrets>()
             .AddSingleton<WebhookClient>()
             .AddSingleton<WebhookReader>()
+            .AddSingleton<WebhookLimits>()
+            .AddSingleton<FeatureEvents>()
             .AddSingleton<WebhookPayloads>()
             .AddSingleton<WebhookEditor>()
             .AddSingleton<WebhookSender>()
@@ -79,7 +105,7 @@ internal static class WebhookEndpoints
         api.MapGet("/{id:guid}", Get).Returns<WebhookItem>(404).WithSummary("Get a webhook");
         api.MapPatch("/{id:guid}", Change)
             .Changes<WebhookChanged>(404, 422)
-            .WithSummary("Change a webhook's URL or events, or enable or disable it");
+            .WithSummary("Change a webhook's URL, events, format or limits, or enable or disable it");
         api.MapDelete("/{id:guid}", Delete).Changes<WebhookChanged>(404).WithSummary("Delete a webhook");
         api.MapPost("/{id:guid}/secret", Rotate)
             .Changes<WebhookSecretItem>(404)
@@ -90,23 +116,34 @@ internal static class WebhookEndpoints
             .WithSummary("List a webhook's recent deliveries, latest first");
     }
 
-    private static async Task<IResult> List(WebhookReader hooks, CancellationToken cancel) =>
-        Listed((await hooks.AllAsync(cancel)).Select(WebhookItem.Of));
+    private static async Task<IResult> List(WebhookReader hooks, WebhookLimits limits, CancellationToken cancel) =>
+        Listed(await Task.WhenAll((await hooks.AllAsync(cancel)).Select(hook => WebhookItem.OfAsync(hook, limits, cancel))));
 
     private static async Task<IResult> Create(NewWebhookBody body, ApiCall call, WebhookEditor editor)
     {
-        var (secret, outcome) = await editor.CreateAsync(call.User, body.Url ?? "", body.Events ?? [], call.Cancel);
+        var request = new WebhookRequest(body.Url, body.Events, body.Format, body.Channels, body.Tags);
+        var (secret, outcome) = await editor.CreateAsync(call.User, request, call.Cancel);
         return outcome.Result is { } result
             ? Created($"/hooks/{result.Ids[0]}", new WebhookSecretItem(result.Ids[0], secret, call.Node, result.Copies), result)
             : call.Refused(outcome.Refusal!);
     }
 
-    private static async Task<IResult> Get(Guid id, WebhookReader hooks, CancellationToken cancel) =>
-        await hooks.FindAsync(id, cancel) is { } hook ? Results.Ok(WebhookItem.Of(hook)) : NoWebhook();
+    private static async Task<IResult> Get(Guid id, WebhookReader hooks, WebhookLimits limits, CancellationToken cancel) =>
+        await hooks.FindAsync(id, cancel) is { } hook ? Results.Ok(await WebhookItem.OfAsync(hook, limits, cancel)) : NoWebhook();
 
     private static async Task<IResult> Change(Guid id, WebhookBody body, ApiCall call, WebhookReader hooks, WebhookEditor editor) =>
         await hooks.FindAsync(id, call.Cancel) is { } hook
-            ? Changed(id, await editor.ChangeAsync(hook, call.User, body.Url, body.Events, body.On), call)
+            ? Changed(
+                id,
+                await editor.ChangeAsync(
+                    hook,
+                    call.User,
+                    new(body.Url, body.Events, body.Format, body.Channels, body.Tags),
+                    body.On,
+                    call.Cancel
+                ),
+                call
+            )
             : NoWebhook();
 
     private static async Task<IResult> Delete(Guid id, ApiCall call, WebhookReader hooks, WebhookEditor editor) =>

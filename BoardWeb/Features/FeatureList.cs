@@ -19,6 +19,7 @@ internal static class FeatureList
         new Documents.ConditionalWritesFeature(),
         new Galleries.GalleriesFeature(),
         new Rides.RidesFeature(),
+        new Views.ViewsFeature(),
         new Groups.GroupsFeature(),
         new Tags.TagsFeature(),
         new SlowMode.SlowModeFeature(),

@@ -18,7 +18,7 @@ public sealed class GuestPageVersions(ChangeFeed feed, TopicDirectory directory,
     : IGuestPageVersions
 {
     /// <summary>The tables whose rows can change any page.</summary>
-    private static readonly Table[] General = [CoreTables.Decision, CoreTables.Account, CoreTables.Channel];
+    private static readonly Table[] General = [CoreTables.Decision, CoreTables.Account, CoreTables.Channel, CoreTables.ViewCount];
 
     /// <summary>Also those whose topic is known only after a step.</summary>
     private readonly Table[] _unplaced =

@@ -16,6 +16,7 @@ public static class TopicKinds
         PostsMoved = "posts-moved",
         SplitFrom = "split-from",
         MergedInto = "merged-into",
+        ViewsReset = "views-reset",
         Drawing = "drawing",
         DrawingEdit = "drawing-edit",
         TagRenamed = "tag-renamed",
@@ -26,6 +27,8 @@ public static class TopicKinds
     public const int MaxSlowSeconds = 7 * 24 * 3600;
 
     public static readonly Right SlowDown = new("set the slow mode of a topic, and post in spite of it", Holders.InChannel);
+
+    public static readonly Right ResetViews = new("reset the views of a topic", Holders.InChannel);
 
     internal static IEnumerable<DecisionKind> All =>
         [
@@ -83,6 +86,13 @@ public static class TopicKinds
             {
                 Log = d => d.IsEmpty ? Line.About("Log.Unmerged") : Line.About("Log.Merged", d.Value),
                 Undo = Undo.Move,
+            },
+            new(ViewsReset, ResetViews, Values.Text)
+            {
+                Log = d => d.IsEmpty ? Line.About("Log.ViewsRestored") : Line.About("Log.ViewsReset"),
+                Undo = Undo.Plain,
+                IsUndoneInLog = _ => true,
+                Step = 22,
             },
             new(Drawing, Right.ProtectDrawing, Values.Text) { Log = _ => Line.About("Log.Drawing"), Undo = Undo.Never },
             new(DrawingEdit, Right.ProtectDrawing, Values.Text)

@@ -116,6 +116,21 @@ public static partial class CoreTables
         Grants = "x.state = 'on'",
     };
 
+    public static readonly Table HookOption = new()
+    {
+        Name = "hook_option",
+        Step = 22,
+        Columns = [Text("events", 1000).Code(), Text("format", 20).Code(), Text("channels", 2000).Code(), Text("tags", 4000).Setting()],
+        Owner = null,
+        Needs = (Right.ChangeWebhooks, null),
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+        Grants = Table.Never,
+    };
+
     public static readonly Table HookDelivery = new()
     {
         Name = "hook_delivery",

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Connect.BoardWeb.Tests.Histories.Model;
+using Connect.BoardWeb.Tests.Stage;
 using Xunit;
 
 namespace Connect.BoardWeb.Tests.Histories.TwoSides;
@@ -197,6 +198,8 @@ internal sealed class SidesHistory(Sides sides, int seed)
                 post.Limit = new[] { post.Limit, known.Topics[(Guid)(await side.FollowAsync(post.Id))["topic"]!] }.Max();
             foreach (var topic in known.Topics.Keys)
                 await side.ReadAsync(topic, sides.Guest); // so that caches have it
+            await side.Board.Node.ViewAsync(_topics[0]);
+            await side.Board.Node.ViewAsync(_topics.FindLast(known.Topics.ContainsKey));
         }
         _known[sides.A].Learn(_known[sides.B]);
         _known[sides.B].Learn(_known[sides.A]);
@@ -230,6 +233,10 @@ internal sealed class SidesHistory(Sides sides, int seed)
             var list = await EqualAsync(async side =>
                 (await side.Board.GetAsync(who, who == sides.Guest ? "/" : "/api/v1/topics")).Comparable
             );
+            var top = await EqualAsync(async side =>
+                (await side.Board.GetAsync(who, who == sides.Guest ? "/top" : "/api/v1/top")).Comparable
+            );
+            Assert.DoesNotContain(_topics, t => reader < _known[sides.A].Topics[t] && top.Contains($"{t}", StringComparison.Ordinal));
             foreach (var topic in _topics)
             {
                 var (text, name) = (await EqualAsync(side => side.ReadAsync(topic, who)), $"T{_topics.IndexOf(topic)} for {who}");

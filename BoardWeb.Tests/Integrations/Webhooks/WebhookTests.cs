@@ -23,7 +23,7 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Integrations.Webhooks;
 
 /// <summary>Webhooks, with two boards and a real receiver.</summary>
-public sealed class WebhookTests(WebhookStages stages) : IClassFixture<WebhookStages>
+public sealed partial class WebhookTests(WebhookStages stages) : IClassFixture<WebhookStages>
 {
     private const string Script = "<script>alert(1)</script>\"'><img src=x onerror=alert(2)>";
 

@@ -1,5 +1,6 @@
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Integrations.Webhooks;
 using Connect.BoardWeb.Moderation;
 using Connect.BoardWeb.Pages;
 using Connect.BoardWeb.Pages.Forum;
@@ -21,6 +22,7 @@ internal sealed class TagsFeature : Feature
         services.AddSingleton<TagModeration>().AddSingleton<ISearchFilter, TagFilter>().AddSingleton<INameSource, TagsInSearch>();
         services
             .AddSingleton<IReportedPart, ReportedTags>()
+            .AddSingleton<IWebhookTags, WebhookTags>()
             .AddSingleton<IUndoRule, TagUndoing>()
             .AddSingleton<IReturningWords, ReturningTags>();
         AddTopicField<IReadOnlyList<string?>>(services, TagWriter.Field);

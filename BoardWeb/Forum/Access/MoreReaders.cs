@@ -282,6 +282,7 @@ public sealed class MoreReaders(
         var queries =
             from table in feed.Followed.Where(feed.Has)
             where table.Place is { Kind: PlaceKind.Topic or PlaceKind.Post } && table != CoreTables.Report
+            where table is not { Place.Kind: PlaceKind.Topic, Owner: null } // figures that the board writes
             let rows = table.Place.Kind == PlaceKind.Topic
                 ? $"{table} x WHERE x.{table.Place.Column} = @topic"
                 : $"post p JOIN {table} x ON x.{table.Place.Column} = p.id WHERE p.topic_id = @topic AND {IsNoNote("p.id")}"

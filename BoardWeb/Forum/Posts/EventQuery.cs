@@ -4,6 +4,7 @@ using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Moves;
 using Connect.BoardWeb.Forum.Topics;
+using Connect.Node.Tables;
 using Dapper;
 
 namespace Connect.BoardWeb.Forum.Posts;
@@ -85,6 +86,10 @@ internal sealed record EventQuery(string Event, string Post, string Rows, string
             """;
         return connection.QueryOnce<(byte[] End, long Origin, byte[] Row)>(sql).ConvertAll(r => (Ids.Of(r.End), r.Origin, Ids.Of(r.Row)));
     }
+
+    /// <summary>The post that one row is about; null if either is missing.</summary>
+    public Guid? PostOf(DbConnection connection, Table table, Guid row) =>
+        Ids.OrNull(connection.ExecuteScalar<byte[]?>($"SELECT {Post} FROM {table} e WHERE e.id = @id", new { id = Ids.Bytes(row) }));
 
     /// <summary>The first events between <c>@after</c> and <c>@last</c> whose posts guests get, or would get if their topics were not
     /// hidden.</summary>

@@ -20,7 +20,11 @@ public sealed record Alert(IReadOnlyList<RingProblem> Begun, IReadOnlyList<RingP
     /// <summary>The text of the email.</summary>
     /// <param name="node">The node that sends it.</param>
     /// <param name="board">The public address of the board.</param>
-    public string Text(string node, string board)
+    public string Text(string node, string board) =>
+        $"{Problems()}The current state: {board}/ops\n{node} sent this email to the administrators of the board.\n";
+
+    /// <summary>A paragraph for each problem.</summary>
+    public string Problems()
     {
         var text = new StringBuilder();
         foreach (var problem in Begun)
@@ -29,7 +33,7 @@ public sealed record Alert(IReadOnlyList<RingProblem> Begun, IReadOnlyList<RingP
             Describe("Not resolved yet", problem);
         foreach (var problem in Resolved)
             text.Append($"Resolved: {Title(problem)}\n\n");
-        return text.Append($"The current state: {board}/ops\n{node} sent this email to the administrators of the board.\n").ToString();
+        return text.ToString();
 
         void Describe(string word, RingProblem problem)
         {

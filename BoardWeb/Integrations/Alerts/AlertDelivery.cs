@@ -32,7 +32,8 @@ public sealed class AlertDelivery(
     {
         var (id, board, subject) = (ids.Next(), settings.MailLinksBegin(), alert.Subject(settings.Cluster));
         var text = alert.Text(settings.Name, board);
-        var body = WebhookPayloads.Text(WebhookEvent.RingHealth, time.GetUtcNow(), alert.Data(settings.Name, board));
+        var message = new ChatMessage(settings.Name, subject, $"{board}/ops", alert.Problems());
+        var body = new WebhookPayload(WebhookEvent.RingHealth, time.GetUtcNow(), alert.Data(settings.Name, board), message);
         log.LogInformation("Sending an alert: {Subject}", subject);
         (_waiting, _attempt) = ([], 0);
         foreach (var administrator in receivers.Administrators)
@@ -63,7 +64,7 @@ public sealed class AlertDelivery(
         return await mails.SendAsync(message, MailKind.Alert, null, cancel) is MailOutcome.NotSent or MailOutcome.Deferred;
     }
 
-    private async Task<bool> PostAsync(Guid webhook, Guid id, byte[] body, CancellationToken cancel)
+    private async Task<bool> PostAsync(Guid webhook, Guid id, WebhookPayload body, CancellationToken cancel)
     {
         if (receivers.Webhooks.FirstOrDefault(h => h.Id == webhook) is not { } hook)
             return false;

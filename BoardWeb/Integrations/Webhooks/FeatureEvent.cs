@@ -19,6 +19,9 @@ public sealed record FeatureEvent(string Name, Table Table, string Subject, Func
 
     /// <summary>Reads what guests may know of the event at the time of sending. With a null result, nothing is sent.</summary>
     public required Func<EventRow, CancellationToken, Task<EventDetail?>> DescribeAsync { get; init; }
+
+    internal EventQuery Query =>
+        new(Name, IsAboutPost ? $"e.{Subject}" : FirstPost.In($"e.{Subject}"), $"{Table} e WHERE e.node = @origin AND ({Where})");
 }
 
 /// <param name="Id">The row that is the event.</param>

@@ -31,8 +31,6 @@ public sealed class PendingDeliveries
     /// <summary>The maximum number of events in memory.</summary>
     public const int MaxWaiting = 200;
 
-    public static readonly Table[] Tables = [CoreTables.Post, CoreTables.PostRevision, CoreTables.Decision, CoreTables.Report];
-
     /// <summary>The number of rows of one origin in a query.</summary>
     private const int AtOnce = 50;
 
@@ -51,6 +49,9 @@ public sealed class PendingDeliveries
     /// <summary>Those of <see cref="EventQuery.AfterDisputes"/> that were read again.</summary>
     private readonly HashSet<(Guid End, long Origin, Guid Row)> _reread = [];
 
+    /// <summary>When the events were chosen that the webhook did not always want. It does not get their past.</summary>
+    private readonly Dictionary<string, Guid> _chosen = [];
+
     /// <summary>When decisions had last changed, if all of those were read.</summary>
     private long? _reviews;
 
@@ -61,8 +62,9 @@ public sealed class PendingDeliveries
     private int? _rewinds;
 
     private readonly RowDates _dates;
+    private readonly FeatureEvents _events;
 
-    private PendingDeliveries(Webhook hook, RowDates dates) => (Webhook, _dates) = (hook, dates);
+    private PendingDeliveries(Webhook hook, RowDates dates, FeatureEvents events) => (Webhook, _dates, _events) = (hook, dates, events);
 
     public Webhook Webhook { get; set; }
 
@@ -81,9 +83,16 @@ public sealed class PendingDeliveries
     private bool HasRoom => Waiting.Count + AtOnce <= MaxWaiting;
 
     /// <summary>Loads the state from the database, where the previous node stopped.</summary>
-    public static PendingDeliveries Load(DbConnection connection, Webhook hook, RowDates dates, DateTimeOffset now, HookSettings settings)
+    public static PendingDeliveries Load(
+        DbConnection connection,
+        Webhook hook,
+        RowDates dates,
+        FeatureEvents events,
+        DateTimeOffset now,
+        HookSettings settings
+    )
     {
-        var queue = new PendingDeliveries(hook, dates);
+        var queue = new PendingDeliveries(hook, dates, events);
         var of = new
         {
             hook = Ids.Bytes(hook.Id),
@@ -91,6 +100,7 @@ public sealed class PendingDeliveries
             since = Ids.Bytes(hook.Since),
             lately = Ids.Bytes(Later(hook.Since, Uuid7.LowestAt(now - WebhookRules.GiveUpAfter - TimeSpan.FromHours(1)))),
         };
+        queue.ReadChoices(connection);
         foreach (
             var (origin, id) in connection.Query<(long, byte[])>(
                 """
@@ -187,14 +197,25 @@ public sealed class PendingDeliveries
         return isAll;
     }
 
+    private void ReadChoices(DbConnection connection)
+    {
+        var sql = $"SELECT id, url, events FROM hook WHERE hook_id = @me AND id <= 0x{Webhook.Version:N} ORDER BY id DESC LIMIT {AtOnce}";
+        var rows = connection.QueryOnce<(byte[] Id, string Url, string Events)>(sql, Webhook.Id);
+        foreach (var (change, before) in rows.Zip(rows.Skip(1)))
+        foreach (var added in Webhook.Events.Except(WebhookOptions.Read(connection, before.Url, before.Events).Options.Events))
+            _chosen.TryAdd(added, _dates.Of(Ids.Of(change.Id)));
+    }
+
+    private string SinceOf(string type) => $"0x{Later(Webhook.Since, _chosen.GetValueOrDefault(type)):N}";
+
     /// <returns>The id up to which the events were read; the highest possible one if none is left.</returns>
     private Guid Add(DbConnection connection, TopicSql topics, long origin, Guid after, DateTimeOffset now)
     {
         var sql = string.Join(
             " UNION ALL ",
-            (origin == 0 ? EventQuery.OfReports : EventQuery.OfOrigin)
+            (origin == 0 ? EventQuery.OfReports : _events.Queries)
                 .Where(query => Webhook.Events.Contains(query.Event))
-                .Select(query => query.Sql(topics, $"{IsUntried(query.Id)} AND {_dates.Sql("e.id")} > @since", AtOnce))
+                .Select(query => query.Sql(topics, $"{IsUntried(query.Id)} AND {_dates.Sql("e.id")} > {SinceOf(query.Event)}", AtOnce))
         );
         if (sql.Length == 0)
             return Guid.AllBitsSet;
@@ -205,7 +226,6 @@ public sealed class PendingDeliveries
             hook = Ids.Bytes(Webhook.Id),
             origin,
             after = Ids.Bytes(Later(after, Webhook.Since)),
-            since = Ids.Bytes(Webhook.Since),
             horizon = Ids.Bytes(_dates.Horizon),
             last = Ids.Bytes(_dates.Horizon),
         };
@@ -258,7 +278,7 @@ public sealed class PendingDeliveries
         $"(SELECT 1 FROM hook_delivery h WHERE h.hook_id = @hook AND h.origin = @origin AND h.event_id = {id} "
         + $"AND {counts} LIMIT 1) IS NULL";
 
-    private static (long, int) StateOf(ChangeFeed feed) => (feed.Versions.Of(Tables), feed.Seen.Origins.Count());
+    private (long, int) StateOf(ChangeFeed feed) => (feed.Versions.Of(_events.Tables), feed.Seen.Origins.Count());
 
     private static Guid Earlier(Guid one, Guid other) => one < other ? one : other;
 

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Changes;
@@ -16,7 +17,7 @@ public sealed record Webhook(
     Guid Version,
     Guid Author,
     string Url,
-    IReadOnlyList<string> Events,
+    WebhookOptions Options,
     string Secret,
     string Before,
     long BeforeUntil,
@@ -24,6 +25,8 @@ public sealed record Webhook(
     Guid Since
 )
 {
+    public IReadOnlyList<string> Events => Options.Events;
+
     public DateTimeOffset CreatedAt => Uuid7.TimeOf(Id);
 
     public DateTimeOffset ChangedAt => Uuid7.TimeOf(Version);
@@ -118,7 +121,7 @@ public sealed class WebhookReader(BoardDatabase database, Versions versions, Row
     private async Task<List<Stored>> ReadAsync(Guid? id, CancellationToken cancel)
     {
         var sql = $"{Columns} WHERE {IsLatest} {(id is null ? "ORDER BY h.hook_id LIMIT 100" : "AND h.hook_id = @id")}";
-        var found = await database.ReadAsync(c => Views(c.Query(sql, new { id = Ids.Bytes(id ?? Guid.Empty) })), cancel);
+        var found = await database.ReadAsync(c => Views(c, c.Query(sql, new { id = Ids.Bytes(id ?? Guid.Empty) })), cancel);
         if (!found.Exists(hook => hook.IsOn))
             return found.ConvertAll(hook => new Stored(hook, []));
         var editors = await database.ReadAsync(
@@ -136,23 +139,23 @@ public sealed class WebhookReader(BoardDatabase database, Versions versions, Row
         return found.ConvertAll(hook => new Stored(hook, ofHook[hook.Id]));
     }
 
-    private List<Webhook> Views(IEnumerable<dynamic> rows)
-    {
-        var found = rows.Select(r => new Webhook(
+    private List<Webhook> Views(DbConnection connection, IEnumerable<dynamic> rows) =>
+        [
+            .. from r in rows
+            let stored = WebhookOptions.Read(connection, (string)r.url, (string)r.events)
+            select new Webhook(
                 Ids.Of((byte[])r.hook_id),
                 Ids.Of((byte[])r.id),
                 Ids.Of((byte[])r.author_id),
-                (string)r.url,
-                ((string)r.events).Split(' '),
+                stored.Url,
+                stored.Options,
                 (string)r.secret,
                 (string)r.secret_before,
                 (long)r.before_until,
                 (string)r.state,
                 dates.Of(Ids.Of((byte[])r.since_id))
-            ))
-            .ToList();
-        return found;
-    }
+            ),
+        ];
 
     private sealed record Stored(Webhook Hook, IEnumerable<(Guid Author, Guid At)> Edits);
 }

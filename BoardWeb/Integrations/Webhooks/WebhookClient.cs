@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Http.Headers;
 using Connect.Node.Settings;
+using Microsoft.AspNetCore.WebUtilities;
 
 namespace Connect.BoardWeb.Integrations.Webhooks;
 
@@ -46,7 +47,10 @@ public sealed class WebhookClient : IDisposable
             return new(0, "This node cannot decrypt the webhook's secret. Create a new secret.");
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(TimeSpan.FromSeconds(_settings.TimeoutSeconds));
-        using var request = new HttpRequestMessage(HttpMethod.Post, hook.Url)
+        // Unless it is asked to wait, Discord reports success before it has saved the message.
+        var mustWait = hook.Options.Format == WebhookFormat.Discord && !hook.Url.Contains("wait=", StringComparison.Ordinal);
+        var url = mustWait ? QueryHelpers.AddQueryString(hook.Url, "wait", "true") : hook.Url;
+        using var request = new HttpRequestMessage(HttpMethod.Post, url)
         {
             Content = new ByteArrayContent(body) { Headers = { ContentType = new("application/json") { CharSet = "utf-8" } } },
         };

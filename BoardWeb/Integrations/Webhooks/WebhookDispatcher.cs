@@ -19,6 +19,7 @@ public sealed class WebhookDispatcher(
     ChangeFeed feed,
     RowDates dates,
     ReadAccess access,
+    FeatureEvents events,
     WebhookReader hooks,
     WebhookEditor editor,
     WebhookSender deliveries,
@@ -45,7 +46,7 @@ public sealed class WebhookDispatcher(
     private Exception? FirstDefect() => _queues.Values.FirstOrDefault(queue => queue.Defect is not null)?.Defect;
 
     private Task ChangedAsync(CancellationToken cancel) =>
-        _idleSince is { } since ? feed.WaitAsync(since, PendingDeliveries.Tables, MaxWait, cancel) : Task.CompletedTask;
+        _idleSince is { } since ? feed.WaitAsync(since, events.Tables, MaxWait, cancel) : Task.CompletedTask;
 
     private async Task LookAsync(CancellationToken cancel)
     {
@@ -86,7 +87,7 @@ public sealed class WebhookDispatcher(
             || !queue.Webhook.Events.SequenceEqual(hook.Events)
         )
             _queues[hook.Id] = queue = await database.ReadAsync(
-                c => PendingDeliveries.Load(c, hook, dates, time.GetUtcNow(), settings.Hooks),
+                c => PendingDeliveries.Load(c, hook, dates, events, time.GetUtcNow(), settings.Hooks),
                 cancel
             );
         queue.Webhook = hook;
@@ -124,7 +125,7 @@ public sealed class WebhookDispatcher(
             queue.Waiting.Remove(task.Id);
             if (answer is null)
             {
-                results.Add((task, WebhookOutcome.Skipped, new(0, "Nothing to send: the post is not public any more.")));
+                results.Add((task, WebhookOutcome.Skipped, new(0, "Nothing to send: the post is not public, or not for this webhook.")));
                 continue;
             }
             if (answer.IsAccepted)

@@ -6,50 +6,60 @@ using Connect.Node.Settings;
 
 namespace Connect.BoardWeb.Integrations.Webhooks;
 
+/// <summary>What an administrator has entered. Null keeps a value.</summary>
+/// <param name="Channels">Their slugs.</param>
+public sealed record WebhookRequest(
+    string? Url,
+    IReadOnlyList<string>? Events,
+    string? Format,
+    IReadOnlyList<string?>? Channels,
+    IReadOnlyList<string?>? Tags
+);
+
 /// <summary>Creates, changes and deletes webhooks. Each change is a row with all properties of the webhook.</summary>
-public sealed class WebhookEditor(WriteBatcher writes, WebhookReader hooks, WebhookSecrets secrets, NodeSettings node, TimeProvider time)
+public sealed class WebhookEditor(
+    WriteBatcher writes,
+    WebhookReader hooks,
+    WebhookSecrets secrets,
+    WebhookLimits limits,
+    FeatureEvents events,
+    NodeSettings node,
+    TimeProvider time
+)
 {
     /// <summary>Creates a webhook and returns its secret, which is not shown again. The secret is empty with a refusal.</summary>
-    public async Task<(string Secret, Outcome Outcome)> CreateAsync(
-        ClaimsPrincipal by,
-        string url,
-        IReadOnlyList<string> events,
-        CancellationToken cancel
-    )
+    public async Task<(string Secret, Outcome Outcome)> CreateAsync(ClaimsPrincipal by, WebhookRequest request, CancellationToken cancel)
     {
-        if (Invalid(url, events) is { } invalid)
+        var (secret, author) = (WebhookSecrets.New(), Identity.ActorOf(by, null));
+        var blank = new Webhook(
+            default,
+            default,
+            author,
+            "",
+            WebhookOptions.None,
+            secrets.Encrypt(secret),
+            "",
+            0,
+            WebhookState.On,
+            default
+        );
+        var (hook, invalid) = await ApplyAsync(request with { Url = request.Url ?? "", Events = request.Events ?? [] }, blank, cancel);
+        if (invalid is not null)
             return ("", invalid);
         if ((await hooks.AllAsync(cancel)).Count >= WebhookRules.MaxHooks)
             return ("", new Refusal(StatusCodes.Status409Conflict, [("url", T["HooksFull", WebhookRules.MaxHooks])]));
-        var secret = WebhookSecrets.New();
-        var encrypted = secrets.Encrypt(secret);
-        return (
-            secret,
-            await writes.WriteAsync(
-                new(next =>
-                {
-                    var id = next();
-                    return [new NewWebhook(id, id, Identity.ActorOf(by, null), url, Joined(events), encrypted, "", 0, WebhookState.On, id)];
-                })
-            )
-        );
+        return (secret, await WriteAsync(hook, author, true));
     }
 
     /// <summary>Changes the properties that are not null. A webhook that is enabled gets events from then on.</summary>
-    public async Task<Outcome> ChangeAsync(Webhook hook, ClaimsPrincipal by, string? url, IReadOnlyList<string>? events, bool? on)
+    public async Task<Outcome> ChangeAsync(Webhook hook, ClaimsPrincipal by, WebhookRequest request, bool? on, CancellationToken cancel)
     {
-        if (Invalid(url, events) is { } invalid)
+        var (wanted, invalid) = await ApplyAsync(request, hook, cancel);
+        if (invalid is not null)
             return invalid;
-        var wanted = hook with
-        {
-            Url = url ?? hook.Url,
-            Events = events is null ? hook.Events : Joined(events).Split(' '),
-            State =
-                on is null || on == hook.IsOn ? hook.State
-                : on.Value ? WebhookState.On
-                : WebhookState.Off,
-        };
-        return HasSameProperties(wanted, hook)
+        if (on is { } isOn && isOn != hook.IsOn)
+            wanted = wanted with { State = isOn ? WebhookState.On : WebhookState.Off };
+        return wanted == hook
             ? await writes.WriteAsync(Write.Nothing)
             : await WriteAsync(wanted, Identity.ActorOf(by, null), wanted.IsOn && !hook.IsOn);
     }
@@ -80,37 +90,50 @@ public sealed class WebhookEditor(WriteBatcher writes, WebhookReader hooks, Webh
     /// <summary>Disables a webhook that failed too often.</summary>
     internal Task<WriteResult> DisableAsync(Webhook hook) => WriteAsync(hook with { State = WebhookState.Failing }, hook.Author, false);
 
-    private Refusal? Invalid(string? url, IReadOnlyList<string>? events) =>
-        Refusal.OfFields(
-            ("url", url is null ? null : WebhookRules.UrlFault(url, node.Hooks)),
-            ("events", events is null ? null : WebhookRules.EventsFault(events))
+    private async Task<(Webhook Wanted, Refusal? Invalid)> ApplyAsync(WebhookRequest request, Webhook hook, CancellationToken cancel)
+    {
+        const int MaxUrlWithOptions = WebhookRules.MaxUrl - WebhookOptions.FragmentLength;
+        var (url, before) = (request.Url ?? hook.Url, hook.Options with { Tags = (await limits.NamesAsync(hook.Options, cancel)).Tags });
+        var channels = await limits.ParseChannelsAsync(request.Channels ?? [], before, cancel);
+        var tags = limits.ParseTags(request.Tags ?? []);
+        var options = new WebhookOptions(
+            request.Events is null ? before.Events : [.. events.Names.Intersect(request.Events)],
+            request.Format ?? before.Format,
+            request.Channels is null ? before.Channels : channels.Ids,
+            request.Tags is null ? before.Tags : tags.Names
         );
+        var tooLong = options.NeedsRow && url.Length > MaxUrlWithOptions ? T["HookUrlInvalid", MaxUrlWithOptions] : null;
+        var invalid = Refusal.OfFields(
+            ("url", tooLong ?? (request.Url is null ? null : WebhookRules.UrlFault(url, node.Hooks))),
+            ("events", request.Events is null ? null : WebhookRules.EventsFault(request.Events, events.Names)),
+            ("format", WebhookFormat.All.Contains(options.Format) ? null : T["HookFormatUnknown", string.Join(", ", WebhookFormat.All)]),
+            ("channels", channels.Fault),
+            ("tags", tags.Fault)
+        );
+        return (hook with { Url = url, Options = options.SayTheSame(before) ? hook.Options : options }, invalid);
+    }
 
+    /// <param name="hook">A new one has the empty id as its version.</param>
     private Task<WriteResult> WriteAsync(Webhook hook, Guid author, bool isEnabled) =>
         writes.WriteAsync(
             new(next =>
             {
                 var id = next();
-                return
-                [
-                    new NewWebhook(
-                        id,
-                        hook.Id,
-                        author,
-                        hook.Url,
-                        Joined(hook.Events),
-                        hook.Secret,
-                        hook.Before,
-                        hook.BeforeUntil,
-                        hook.State,
-                        isEnabled ? id : hook.Since
-                    ),
-                ];
+                var added = hook.Options is { NeedsRow: true, Row: null } ? hook.Options.ToRow(next()) : null;
+                var options = added?.Id ?? hook.Options.Row;
+                var row = new NewWebhook(
+                    id,
+                    hook.Version == Guid.Empty ? id : hook.Id,
+                    author,
+                    options is null ? hook.Url : $"{hook.Url}#{options:N}",
+                    options is null ? string.Join(' ', hook.Events) : "",
+                    hook.Secret,
+                    hook.Before,
+                    hook.BeforeUntil,
+                    hook.State,
+                    isEnabled ? id : hook.Since
+                );
+                return added is null ? [row] : [row, added];
             })
         );
-
-    private static string Joined(IEnumerable<string> events) => string.Join(' ', WebhookEvent.All.Where(events.Contains));
-
-    private static bool HasSameProperties(Webhook one, Webhook other) =>
-        one.Url == other.Url && one.State == other.State && one.Events.SequenceEqual(other.Events);
 }

@@ -1,5 +1,3 @@
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using Connect.BoardWeb.Accounts;
 using Connect.BoardWeb.Forum.Access;
 using Connect.BoardWeb.Forum.Channels;
@@ -12,8 +10,8 @@ using Connect.Node.Settings;
 namespace Connect.BoardWeb.Integrations.Webhooks;
 
 /// <summary>
-/// Creates the JSON for receivers, with <c>type</c>, <c>timestamp</c> and <c>data</c>. It describes the current state, so a post that was
-/// deleted in the meantime has no text. Webhooks get nothing about places that not everybody can see.
+/// Reads what receivers get about an event. It describes the current state, so a post that was deleted in the meantime has no text.
+/// Webhooks get nothing about places that not everybody can see.
 /// </summary>
 public sealed class WebhookPayloads(
     PostReader posts,
@@ -21,29 +19,42 @@ public sealed class WebhookPayloads(
     ChannelReader channels,
     Reports reports,
     ReadAccess access,
+    FeatureEvents events,
     NodeSettings settings
 )
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
-
     private string Board => settings.Web.LinksBegin;
 
-    public byte[] OfTest(Guid id) => Text(WebhookEvent.Test, Uuid7.TimeOf(id), new { message = "This is a test." });
+    public WebhookPayload OfTest(Guid id) =>
+        new(
+            WebhookEvent.Test,
+            Uuid7.TimeOf(id),
+            new { message = "This is a test." },
+            new(T["Webhook"], T["HookText.Test"], $"{Board}/", "")
+        );
 
-    /// <summary>Creates the body of an event; null if guests would not get its post now.</summary>
-    /// <param name="subject">The post. It is not used for a report.</param>
-    public async Task<byte[]?> OfAsync(string type, Guid id, Guid subject, CancellationToken cancel)
+    /// <summary>Null if guests would not get the event's post now.</summary>
+    /// <param name="subject">The post. It is not used for a report and for a <see cref="FeatureEvent"/>.</param>
+    public async Task<WebhookPayload?> OfAsync(string type, Guid id, Guid subject, CancellationToken cancel)
     {
+        var feature = events.Find(type);
         var report = type == WebhookEvent.ReportCreated ? await reports.FindAsync(id, cancel) : null;
-        if (await FindAsync(report?.Post ?? subject, cancel) is not { } found || (type == WebhookEvent.ReportCreated && report is null))
+        Guid? about = type switch
+        {
+            WebhookEvent.ReportCreated => report?.Post,
+            _ => feature is null ? subject : await events.PostOfAsync(feature, id, cancel),
+        };
+        if (about is null || await FindAsync(about.Value, cancel) is not { } post)
             return null;
-        var data = new Dictionary<string, object?> { ["topic"] = await TopicAsync(found.Topic, cancel), ["post"] = Of(found) };
+        var topic = await topics.FindAsync(post.Topic, Identity.Staff, cancel);
+        var channel = topic is null ? null : await channels.FindAsync(topic.Channel, Identity.Guest, cancel);
+        var data = new Dictionary<string, object?> { ["topic"] = topic is null ? null : Of(topic, channel), ["post"] = Of(post) };
+        var isShown = topic is { IsHidden: false, IsEmpty: false, Removal: null };
+        var text = isShown && !post.IsDeleted ? Words(post.Author, Excerpt.Of(post.ShownBody).Text) : null;
         if (type == WebhookEvent.PostChanged)
             data["change"] = id;
         if (report is not null)
+        {
             data["report"] = new
             {
                 report.Id,
@@ -51,7 +62,22 @@ public sealed class WebhookPayloads(
                 report.Reason,
                 report.Post,
             };
-        return Text(type, Uuid7.TimeOf(id), data);
+            text = isShown ? "" : null; // the reported person can be in the chat
+        }
+        if (feature is not null)
+        {
+            if (!isShown || await events.DescribeAsync(feature, new(id, topic!, post), cancel) is not { } detail)
+                return null;
+            data[detail.Field] = detail.Value;
+            text = detail.Text;
+        }
+        var heading = channel is null ? events.LabelOf(type) : $"{events.LabelOf(type)} · {channel.FullTitle}";
+        return new(type, Uuid7.TimeOf(id), data, topic is null || text is null ? null : new(heading, topic.Title, UrlOf(post), text))
+        {
+            Topic = post.Topic,
+        };
+
+        static string Words(string author, string text) => text.Length == 0 ? author : T["ExcerptBy", author, text];
     }
 
     /// <summary>What guests get, and the posts of hidden topics.</summary>
@@ -62,22 +88,16 @@ public sealed class WebhookPayloads(
             ? post
             : null;
 
-    /// <summary>Null if the topic has not arrived on this node.</summary>
-    private async Task<object?> TopicAsync(Guid id, CancellationToken cancel)
-    {
-        if (await topics.FindAsync(id, Identity.Staff, cancel) is not { } topic)
-            return null;
-        var channel = (await channels.AllAsync(Identity.Guest, cancel)).FirstOrDefault(c => c.Id == topic.Channel)?.Slug;
-        return new
+    private object Of(TopicView topic, ChannelView? channel) =>
+        new
         {
             topic.Id,
             topic.Title,
-            channel,
+            channel = channel?.Slug,
             topic.Author,
             url = $"{Board}/t/{topic.Id}",
             hidden = topic.IsHidden,
         };
-    }
 
     private object Of(PostView post) =>
         new
@@ -90,18 +110,8 @@ public sealed class WebhookPayloads(
             createdAt = post.CreatedAt,
             deleted = post.IsDeleted,
             edited = post.State.EditedAt is not null,
-            url = $"{Board}/t/{post.Topic}?at={post.Id}#p-{post.Id}",
+            url = UrlOf(post),
         };
 
-    /// <summary>The body of an event with this data.</summary>
-    public static byte[] Text(string type, DateTimeOffset at, object data) =>
-        JsonSerializer.SerializeToUtf8Bytes(
-            new
-            {
-                type,
-                timestamp = at.UtcDateTime,
-                data,
-            },
-            Json
-        );
+    private string UrlOf(PostView post) => $"{Board}/t/{post.Topic}?at={post.Id}#p-{post.Id}";
 }

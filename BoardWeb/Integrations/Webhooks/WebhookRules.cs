@@ -19,7 +19,28 @@ public static class WebhookEvent
     /// <summary>Sent only on request.</summary>
     public const string Test = "test";
 
-    public static readonly IReadOnlyList<string> All = [PostCreated, TopicCreated, PostChanged, ReportCreated, RingHealth];
+    /// <summary>It never changes. Later events are in <see cref="FeatureEvents"/>.</summary>
+    public static readonly IReadOnlyList<string> OfAllReleases = [PostCreated, TopicCreated, PostChanged, ReportCreated, RingHealth];
+}
+
+/// <summary>The forms of a request's body.</summary>
+public static class WebhookFormat
+{
+    public const string Json = "json",
+        Slack = "slack",
+        Discord = "discord",
+        Mattermost = "mattermost";
+
+    public static readonly IReadOnlyList<string> All = [Json, Slack, Discord, Mattermost];
+
+    public static string TitleOf(string format) =>
+        format switch
+        {
+            Slack => "Slack",
+            Discord => "Discord",
+            Mattermost => "Mattermost",
+            _ => T["HookJson"],
+        };
 }
 
 /// <summary>The states of a webhook.</summary>
@@ -84,9 +105,9 @@ public static class WebhookRules
     }
 
     /// <summary>The error in a list of events, or null.</summary>
-    public static string? EventsFault(IReadOnlyList<string>? events) =>
-        events is null || events.Count == 0 ? T["HookEventMissing"]
-        : events.Any(e => !WebhookEvent.All.Contains(e)) ? T["HookEventUnknown", string.Join(", ", WebhookEvent.All)]
+    public static string? EventsFault(IReadOnlyList<string> events, IReadOnlyList<string> known) =>
+        events.Count == 0 ? T["HookEventMissing"]
+        : events.Any(e => !known.Contains(e)) ? T["HookEventUnknown", string.Join(", ", known)]
         : null;
 
     /// <summary>The pause before an event is retried, by the number of its failed attempts.</summary>

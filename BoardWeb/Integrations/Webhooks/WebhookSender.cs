@@ -1,15 +1,32 @@
+using System.Globalization;
+using Connect.BoardWeb.Data;
 using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Languages;
 using Connect.BoardWeb.Metrics;
 using Connect.Node.Database;
 
 namespace Connect.BoardWeb.Integrations.Webhooks;
 
 /// <summary>Sends events to webhooks and records the results.</summary>
-public sealed class WebhookSender(WriteBatcher writes, WebhookClient client, WebhookPayloads texts, Uuid7 ids, BoardMetrics metrics)
+public sealed class WebhookSender(
+    BoardDatabase database,
+    WriteBatcher writes,
+    WebhookClient client,
+    WebhookPayloads texts,
+    WebhookLimits limits,
+    IBoardLanguages languages,
+    Uuid7 ids,
+    BoardMetrics metrics
+)
 {
-    /// <returns>Null if there is nothing to send, as in <see cref="WebhookPayloads.OfAsync"/>.</returns>
+    /// <returns>Null if the event is not public, or not for this webhook. Each attempt decides that anew.</returns>
     public async Task<WebhookResponse?> SendAsync(Webhook hook, WebhookTask task, CancellationToken cancel) =>
-        await texts.OfAsync(task.Event, task.Id, task.Post, cancel) is { } text ? await SendAsync(hook, task.Id, text, cancel) : null;
+        await ReadAsync(hook, task, cancel) is { } payload
+        && await limits.AllowAsync(hook.Options, payload.Topic, cancel)
+        && (!hook.Options.IsForChat || (payload.Message is not null && !await RepeatsTopicAsync(hook, task, payload.Topic, cancel)))
+            ? await SendAsync(hook, task.Id, payload, cancel)
+            : null;
 
     /// <summary>Sends a test event once, also to a webhook that is disabled.</summary>
     public async Task<WebhookDelivery> TestAsync(Webhook hook, CancellationToken cancel)
@@ -44,10 +61,22 @@ public sealed class WebhookSender(WriteBatcher writes, WebhookClient client, Web
         );
 
     /// <summary>Sends a body once, and records nothing.</summary>
-    public async Task<WebhookResponse> SendAsync(Webhook hook, Guid id, byte[] text, CancellationToken cancel)
+    public async Task<WebhookResponse> SendAsync(Webhook hook, Guid id, WebhookPayload payload, CancellationToken cancel)
     {
-        var answer = await client.SendAsync(hook, id, text, cancel);
+        var answer = await client.SendAsync(hook, id, payload.In(hook.Options.Format), cancel);
         (answer.IsAccepted ? metrics.HooksDelivered : metrics.HooksFailed).Inc();
         return answer;
     }
+
+    /// <summary>Chats get the language of the board. The task keeps the language in which it began.</summary>
+    private Task<WebhookPayload?> ReadAsync(Webhook hook, WebhookTask task, CancellationToken cancel) =>
+        Language.RunIn(hook.Options.IsForChat ? languages.Fallback : CultureInfo.CurrentUICulture, () =>
+            texts.OfAsync(task.Event, task.Id, task.Post, cancel)
+        );
+
+    /// <summary>A chat that gets new topics and new posts would show each first post twice.</summary>
+    private async Task<bool> RepeatsTopicAsync(Webhook hook, WebhookTask task, Guid topic, CancellationToken cancel) =>
+        task.Event == WebhookEvent.PostCreated
+        && hook.Events.Contains(WebhookEvent.TopicCreated)
+        && await database.ReadAsync(c => FirstPost.Of(c, topic), cancel) == task.Post;
 }

@@ -23,6 +23,7 @@ namespace Connect.BoardWeb.Pages.Forum;
 /// <param name="People">The people in a private conversation; empty for topics in channels.</param>
 /// <param name="ModeratorsRead">Moderators can read this conversation too.</param>
 /// <param name="HasNextUnread">The board has unread posts that are not on this page.</param>
+/// <param name="Figures">The texts of all <see cref="ITopicFigure"/>s.</param>
 public sealed record TopicPage(
     TopicView Topic,
     ChannelView? Channel,
@@ -36,7 +37,8 @@ public sealed record TopicPage(
     PostView? Answered,
     IReadOnlyList<AccountView> People,
     bool ModeratorsRead,
-    bool HasNextUnread
+    bool HasNextUnread,
+    string Figures
 );
 
 /// <summary>Reads everything that the page of a topic shows.</summary>
@@ -49,7 +51,8 @@ public sealed class TopicPageReader(
     Unread unread,
     PresenceWatch readers,
     Participants participants,
-    IEnumerable<ITopicPart> parts
+    IEnumerable<ITopicPart> parts,
+    IEnumerable<ITopicFigure> figures
 )
 {
     /// <param name="key">The post or cursor that <paramref name="from"/> refers to.</param>
@@ -85,7 +88,8 @@ public sealed class TopicPageReader(
             await FindAnsweredAsync(topic, answered, user, cancel),
             topic.IsConversation ? await participants.OfAsync(topic.Id, cancel) : [],
             topic.IsConversation && (await participants.PeopleAsync(topic.Id, cancel)).Contains(Conversations.Moderators),
-            (some is not null && page.HasLater) || await unread.AnyAsync(user, topic.Id, cancel)
+            (some is not null && page.HasLater) || await unread.AnyAsync(user, topic.Id, cancel),
+            string.Join(" · ", figures.Select(figure => figure.TextOf(topic.Id)).OfType<string>())
         );
     }
 

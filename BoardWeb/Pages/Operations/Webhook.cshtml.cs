@@ -1,36 +1,26 @@
 using Connect.BoardWeb.Data.Decisions;
 using Connect.BoardWeb.Integrations.Webhooks;
 using Microsoft.AspNetCore.Mvc;
-using Microsoft.AspNetCore.Mvc.RazorPages;
 
 namespace Connect.BoardWeb.Pages.Operations;
 
 /// <summary>The settings and deliveries of a webhook.</summary>
 [Needs(nameof(Right.ChangeWebhooks))]
-public sealed class WebhookModel(WebhookReader hooks, WebhookEditor editor, WebhookSender deliveries) : BoardPage
+public sealed class WebhookModel(WebhookReader hooks, WebhookEditor editor, WebhookSender deliveries, WebhookLimits limits)
+    : WebhookFormPage(limits)
 {
     public Webhook Webhook { get; private set; } = null!;
 
     public IReadOnlyList<WebhookDelivery> Deliveries { get; private set; } = [];
 
-    /// <summary>The new secret.</summary>
-    public string? Secret { get; private set; }
-
-    [BindProperty]
-    public string? Address { get; set; }
-
-    [BindProperty]
-    public List<string> Events { get; set; } = [];
-
     [BindProperty]
     public bool On { get; set; }
 
-    public async Task<IActionResult> OnGetAsync(Guid id, CancellationToken cancel) => await LoadAsync(id, cancel) ? Shown() : NotFound();
+    public async Task<IActionResult> OnGetAsync(Guid id, CancellationToken cancel) =>
+        await LoadAsync(id, cancel) ? await ShowAsync(Webhook.Url, Webhook.Options) : NotFound();
 
     public async Task<IActionResult> OnPostChangeAsync(Guid id, CancellationToken cancel) =>
-        await LoadAsync(id, cancel)
-            ? Written($"/hooks/{id}", await editor.ChangeAsync(Webhook, User, Address ?? "", Events, On))
-            : NotFound();
+        await LoadAsync(id, cancel) ? Written($"/hooks/{id}", await editor.ChangeAsync(Webhook, User, Entered, On, cancel)) : NotFound();
 
     public async Task<IActionResult> OnPostTestAsync(Guid id, CancellationToken cancel)
     {
@@ -46,19 +36,12 @@ public sealed class WebhookModel(WebhookReader hooks, WebhookEditor editor, Webh
             return NotFound();
         (Secret, var result) = await editor.RotateAsync(Webhook, User);
         Remember(result);
-        return Shown();
+        return await ShowAsync(Webhook.Url, Webhook.Options);
     }
 
     public async Task<IActionResult> OnPostDeleteAsync(Guid id, CancellationToken cancel) =>
         // the form can be sent twice
         await LoadAsync(id, cancel) ? Written("/hooks", await editor.DeleteAsync(Webhook, User)) : LocalRedirect("/hooks");
-
-    private PageResult Shown()
-    {
-        ModelState.Clear();
-        (Address, Events) = (Webhook.Url, [.. Webhook.Events]);
-        return Page();
-    }
 
     private async Task<bool> LoadAsync(Guid id, CancellationToken cancel)
     {

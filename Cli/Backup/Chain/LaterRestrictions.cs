@@ -99,6 +99,7 @@ internal sealed class LaterRestrictions
             CoreTables.UsedCode,
             CoreTables.PasskeyUse,
             CoreTables.BlockedIdentity,
+            CoreTables.HookOption,
             CoreTables.Restriction,
             CoreTables.RemovedRow,
         ];

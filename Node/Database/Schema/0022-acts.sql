@@ -35,3 +35,21 @@ CREATE TABLE IF NOT EXISTS held_grant (         -- of each act the latest counts
   KEY by_act (act_id, id),
   KEY by_state (state, id)
 ) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
+CREATE TABLE IF NOT EXISTS hook_option (        -- the url of a row in hook names it, after a #
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  events VARCHAR(1000) NOT NULL,                -- separated by spaces, like the channels and tags
+  format VARCHAR(20) NOT NULL,                  -- json, slack, discord, mattermost
+  channels VARCHAR(2000) NOT NULL,              -- their ids; empty for all
+  tags VARCHAR(4000) NOT NULL                   -- their names at that time; empty for all topics
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
+CREATE TABLE IF NOT EXISTS topic_view (         -- docs/views.md; all rows of a topic are added up
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  topic_id BINARY(16) NOT NULL,
+  views INT UNSIGNED NOT NULL,                  -- what one board has counted since its last row
+  KEY by_topic (topic_id, id, views),
+  KEY by_origin (node, id)                      -- for the change feed
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;

@@ -99,7 +99,7 @@ internal sealed partial class Rights
             "channel" => ChangesTopic(topic) && Me.ModeratesChannel(value),
             "topic-audience" => ChangesTopic(topic) && Me.IsStaff,
             "waits" => Reviews(topic, topic),
-            "slow-mode" => Me.Moderates(topic),
+            "slow-mode" or "views-reset" => Me.Moderates(topic),
             "drawing-edit" => Renames(topic),
             _ => false,
         };

@@ -78,7 +78,7 @@ internal sealed partial class Rights(Step step)
             "file" or "file_part" or "file_use" or "upload" or "upload_end" or "content_place" => Me.Writes,
             "document" => ChangesDocument(row),
             "document_parent" => Me.Writes || Me.Collection is not null,
-            "hook" or "hook_delivery" or "announcement" or "appearance_text" or "board_text" => Me.Administers,
+            "hook" or "hook_option" or "hook_delivery" or "announcement" or "appearance_text" or "board_text" => Me.Administers,
             "held_grant" => Me.Administers || row["state"] == "discarded", // by the board, once another row has replaced the grant
             // The board itself ends what a closed account has left, and discards replaced grants.
             "act" when row["account_id"] == "" && row["gives"] == "0" && State.Accounts.Exists(Closes) => true,
@@ -86,6 +86,7 @@ internal sealed partial class Rights(Step step)
             "act" => row["account_id"] == Me.Account ? row["maker_id"] == (Me.Giver ?? "") : !Me.IsSignedIn || IsSelf(row["account_id"]),
             // They accompany other rows, which are judged.
             "mention" or "restriction" or "import_note" => step.Rows.Exists(other => other.Table != row.Table),
+            "topic_view" => false, // only the job writes it, and never a request
             // They only count what was tried or sent.
             "wrong_password" or "used_code" or "mail_log" => true,
             _ => false,
