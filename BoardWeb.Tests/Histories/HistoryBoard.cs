@@ -3,6 +3,7 @@ using Connect.BoardWeb.Data.Acts;
 using Connect.BoardWeb.Data.Changes;
 using Connect.BoardWeb.Data.Rows;
 using Connect.BoardWeb.Features.Rides;
+using Connect.BoardWeb.Features.SharedPosts;
 using Connect.BoardWeb.Forum.Topics;
 using Connect.BoardWeb.Moderation.Holds;
 using Connect.BoardWeb.Publishing.Repeats;
@@ -50,6 +51,7 @@ internal sealed class HistoryBoard(BoardNode node) : IAsyncDisposable
                 // They would write between the two answers of a comparison.
                 foreach (var writer in (Type[])[typeof(RideNotices), typeof(LateOriginalWatch), typeof(RowDating), typeof(GrantWatch)])
                     services.Remove(services.Single(s => !s.IsKeyedService && s.ImplementationType == writer));
+                services.Remove(services.Single(s => !s.IsKeyedService && s.ImplementationType == typeof(SharedPostWatch)));
                 change?.Invoke(services);
             }
         );

@@ -19,6 +19,7 @@ internal sealed class Inspector(Scene scene, HistoryBoard running, Random random
         "/top",
         "/channels",
         "/unread",
+        "/assigned",
         "/notifications",
         "/messages",
         "/bookmarks",

@@ -9,6 +9,8 @@ internal static class FeatureList
         new Robots.RobotsFeature(),
         new Polls.PollsFeature(),
         new Answers.AnswersFeature(),
+        new Ideas.IdeasFeature(),
+        new SharedPosts.SharedPostsFeature(),
         new Reactions.ReactionsFeature(),
         new Drafts.DraftsFeature(),
         new StaffNotes.StaffNotesFeature(),

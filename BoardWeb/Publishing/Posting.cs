@@ -35,6 +35,7 @@ public sealed class Posting(
     Participants participants,
     VisibleFiles files,
     IEnumerable<ITopicField> topicFields,
+    ICoauthors coauthors,
     IReplyPace? pace = null
 )
 {
@@ -276,9 +277,12 @@ public sealed class Posting(
             return invalid;
         if (await posts.FindToWriteAsync(id, user, cancel) is not { } post)
             return new Refusal(StatusCodes.Status404NotFound, T["PostNotFound"]);
-        if ((PostPermissions.WhyNotEdit(post, user) ?? await locks.WhyLockedAsync(post.Topic, user, cancel)) is { } why)
+        var asCoauthor = !user.May(Right.EditText, post) && await coauthors.IncludeAsync(user, post, cancel);
+        if (!asCoauthor && (PostPermissions.WhyNotEdit(post, user) ?? await locks.WhyLockedAsync(post.Topic, user, cancel)) is { } why)
             return new Refusal(StatusCodes.Status403Forbidden, why);
         body = await files.WithoutNewReadersAsync(body!, user, cancel);
+        if (asCoauthor)
+            body = await coauthors.WithoutNewReadersAsync(body, user, post, cancel);
         // Browsers send other line endings than they were given.
         if (body!.ReplaceLineEndings() == post.Body.ReplaceLineEndings())
             return new Posted(post.Id, post.Topic, post.Version, await writes.WriteAsync(Write.Nothing));
@@ -286,7 +290,7 @@ public sealed class Posting(
             return new Refusal(StatusCodes.Status409Conflict, T["PostChanged"]);
         return await review.ReviewEditAsync(user, post.Body, body, cancel) is { } refusal
             ? refusal
-            : await SaveEditAsync(post, AuthorOf(user), body, reason ?? "", cancel);
+            : await SaveEditAsync(post, await PlanEditAsync(post, AuthorOf(user), body, reason ?? "", cancel, asCoauthor));
     }
 
     /// <summary>The text as it will look, as HTML. Null if it is too long: then it cannot be posted either.</summary>
@@ -425,9 +429,9 @@ public sealed class Posting(
         return earlier is { } e && (e.Topic != topic || e.Body != body) ? KeyUsed() : new Posted(existing, topic, existing, result);
     }
 
-    private async Task<PostingResult> SaveEditAsync(PostView post, Guid author, string body, string reason, CancellationToken cancel)
+    private async Task<PostingResult> SaveEditAsync(PostView post, Func<Func<Guid>, IReadOnlyList<NewRow>> rows)
     {
-        var result = await writes.WriteAsync(new(await PlanEditAsync(post, author, body, reason, cancel)) { After = post.State.Newest });
+        var result = await writes.WriteAsync(new(rows) { After = post.State.Newest });
         return new Posted(post.Id, post.Topic, result.Ids[0], result);
     }
 
@@ -437,16 +441,19 @@ public sealed class Posting(
         Guid author,
         string body,
         string reason,
-        CancellationToken cancel
+        CancellationToken cancel,
+        bool asCoauthor = false
     )
     {
         var to = await recipientFinder.OfEditAsync(author, body, cancel);
+        var further = await coauthors.PlanEditAsync(post, cancel);
         return next =>
         {
-            var edit = next();
+            var edit = asCoauthor ? CoauthorMark.On(next()) : next();
             return
             [
                 new NewPostRevision(edit, post.Id, author, RevisionKind.Edit, reason, body),
+                .. further(edit),
                 .. PostPermissions.Logged(next, post, author, RevisionKind.Edit, reason),
                 .. Files(next, body, post.Topic, author),
                 .. to.Rows(next, edit, post.Id, post.Topic),

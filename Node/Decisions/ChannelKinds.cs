@@ -96,7 +96,7 @@ public static class ChannelKinds
             },
             new(Kind, Right.ChangeChannel, Values.Text)
             {
-                Log = d => Line.About("Log.Kind", Line.Word("ChannelTab." + d.Value)),
+                Log = d => Line.About("Log.Kind", Line.Word(d.IsEmpty ? "ChannelOfTopics" : "ChannelTab." + d.Value)),
                 Undo = Undo.Never,
             },
             new(Removed, Right.RemoveItem, Values.Text)

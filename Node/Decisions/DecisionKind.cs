@@ -9,6 +9,9 @@ public sealed record DecisionKind(string Name, Right Right, Values Values)
     /// <summary>Its sentence in the moderation log; null for a value that it does not know.</summary>
     public required Func<Decided, Line?> Log { get; init; }
 
+    /// <summary>Its sentence in a notification, from the name of who decided and the value; null if the board has its own.</summary>
+    public Func<string, string, Line>? Notice { get; init; }
+
     public required Undo Undo { get; init; }
 
     /// <summary>What a rewind says about <see cref="Undo.Never"/>; null for the usual sentence.</summary>

@@ -14,6 +14,8 @@ public static class DecisionKinds
         .. ChannelKinds.All,
         .. TopicKinds.All,
         .. PostKinds.All,
+        .. IdeaKinds.All,
+        .. SharedPostKinds.All,
         .. GroupKinds.All,
         .. EntryKinds.All,
         .. AppearanceKinds.All,

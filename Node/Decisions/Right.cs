@@ -39,6 +39,7 @@ public sealed record Right(string Name, Holders Holders)
     public static readonly Right MarkRead = new("mark topics as read", Members);
     public static readonly Right Follow = new("follow a channel or a tag", Members);
     public static readonly Right EditPost = new("edit a post", InChannel | Owner);
+    public static readonly Right EditText = new("edit the text of a post", InChannel | Owner);
     public static readonly Right DeletePost = new("delete or restore a post", InChannel | Owner);
     public static readonly Right HideVersion = new("hide an earlier version", Staff | Owner);
     public static readonly Right RenameTopic = new("rename a topic", InChannel | Owner);

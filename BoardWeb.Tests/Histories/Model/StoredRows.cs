@@ -16,6 +16,8 @@ internal sealed class StoredRows(IEnumerable<Row> rows)
     /// <summary>A merge or a move has written this decision, and no moderator has chosen it.</summary>
     public static bool IsDerived(Row decision) => decision["id"].EndsWith("c077ecff", StringComparison.Ordinal);
 
+    public static bool IsOfCoauthor(Row edit) => edit["id"].EndsWith("c077ec40", StringComparison.Ordinal);
+
     public IEnumerable<Row> Of(string table) => (_tables ??= All.ToLookup(row => row.Table))[table];
 
     public IEnumerable<Row> With(string table, string column, string value)

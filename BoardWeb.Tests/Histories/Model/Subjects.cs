@@ -185,6 +185,9 @@ internal sealed class PostVersion(string id, string word)
     /// <summary>Somebody has hidden it, or a moderator has edited or moved the post since.</summary>
     public bool IsHidden { get; set; }
     public bool WasClosedToGuests { get; set; }
+
+    /// <summary>Who wrote it, if the post was shared.</summary>
+    public Person? Coauthor { get; set; }
 }
 
 internal sealed class Post(string id, Topic topic, Person author) : ISubject
@@ -221,7 +224,7 @@ internal sealed class Post(string id, Topic topic, Person author) : ISubject
 
     public bool Allows(PostVersion version, Person p)
     {
-        if (p.Moderates || p == author)
+        if (p.Moderates || p == author || p == version.Coauthor)
             return !IsErased && FormerTopics.Append(Topic).Any(topic => topic.IsOpenTo(p));
         var wasOpen = !version.IsHidden && (p != Person.Guest || !version.WasClosedToGuests);
         var moderates = IsHeld ? Topic.IsHandledBy(p, _written) : Topic.IsModeratedBy(p);

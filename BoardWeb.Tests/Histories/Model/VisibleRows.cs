@@ -59,6 +59,9 @@ internal sealed partial class VisibleRows
         ("participant", (v, row) => Private(v, row) ?? If(v._sight.SeesTopic(row["topic_id"]), row)),
         ("topic_view", (v, row) => If(v._sight.SeesTopic(row["topic_id"]), row)),
         ("import_note", (v, row) => If(v._sight.SeesPlace(row["topic_id"]), row)),
+        ("idea_vote", (v, row) => v.IdeaVote(row)),
+        ("topic_template", (v, row) => v.Contribution(row, v._sight.SeesChannel(row["channel_id"]))),
+        ("edit_parent", (_, _) => null),
         ("topic_tag", (v, row) => v.Contribution(row, v._sight.SeesTopic(row["topic_id"]))),
         ("drawing_edit", (v, row) => v.DrawingEdit(row)),
         ("post", (v, row) => v.Post(row)),
@@ -151,7 +154,8 @@ internal sealed partial class VisibleRows
             return result;
         if (property == "group" && !KnownThings.HasTakenName(_sight, row))
             result = Replaced(result, "value");
-        var restricts = Restrictions.Contains(property) || property.StartsWith("reader-", StringComparison.Ordinal);
+        // The sharing of a post also holds for its copies.
+        var restricts = Restrictions.Contains(property) || property == "post-shared" || property.StartsWith("reader-", StringComparison.Ordinal);
         var isNeeded =
             (_known.Contains(subject) && (restricts || (property == "title" && _rows.Find("topic", subject) is not null)))
             || (property == "erased" && _inOwnRows.Contains(subject));
@@ -249,6 +253,10 @@ internal sealed partial class VisibleRows
         var isNoticeForMe = row["kind"] != "decision" && row["account_id"] == _sight.Me;
         return If(isNoticeForMe || (_sight.Moderates && _sight.SeesPlace(row["topic_id"])), row);
     }
+
+    /// <summary>It also counts for the topics that its own was merged into.</summary>
+    private Row? IdeaVote(Row row) =>
+        Contribution(row, Reachable([row["topic_id"]], topic => [_rows.Decided(topic, "merged-into")]).Any(_sight.SeesTopic));
 
     /// <summary>Its choices count, but nobody learns who voted.</summary>
     private Row? SecretVote(Row row) => IsMine(row) ? row : If(_sight.SeesContentOf(row["post_id"]), Anonymous(row, "author_id"));

@@ -32,6 +32,7 @@ public sealed class TwoSidesHistoryTests(MariaDbStage mariaDb, MySqlStage mysql,
                     boards = new();
                 }
                 await new SidesHistory(await boards.OnAsync(StageOf(seed)), seed).RunAsync();
+                await new IdeaSidesHistory(await boards.OnAsync(StageOf(seed)), seed).RunAsync();
                 return null;
             });
         }

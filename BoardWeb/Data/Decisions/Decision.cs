@@ -75,7 +75,7 @@ public static class DecisionProperty
     /// <summary>Channel, <see cref="Yes"/> or empty: it is read-only.</summary>
     public const string Archived = ChannelKinds.Archived;
 
-    /// <summary>Channel: the name of a <c>ChannelKind</c>. It is written with the channel, and never changes.</summary>
+    /// <summary>Channel: the name of a <c>ChannelKind</c>. It changes only between kinds that have nothing but topics.</summary>
     public const string Kind = ChannelKinds.Kind;
 
     /// <summary>Channel: its color as <c>#rrggbb</c>; empty for the default.</summary>

@@ -6,6 +6,21 @@ namespace Connect.BoardWeb.Forum.Channels;
 /// <param name="Step">The schema step that all members need.</param>
 public sealed record ChannelKind(string Name, string Page, int Step)
 {
+    /// <summary>The view that is the ordinary list of topics.</summary>
+    public const string Latest = "latest";
+
     /// <summary>It shows local times, so the forms of a channel ask for its time zone.</summary>
     public bool UsesTimeZone { get; init; }
+
+    /// <summary>The tabs of the channel, by whether the reader is signed in. Its page gets their names as <c>view</c>.</summary>
+    public Func<bool, IEnumerable<(string? Name, string Title)>> Views { get; init; } =
+        _ => [(null, T["ChannelTab." + Name]), (Latest, T["ChannelTopics"])];
+
+    public string AddressOf(string slug, string? view) =>
+        view switch
+        {
+            null => $"/c/{slug}/{Page}",
+            Latest => $"/c/{slug}?sort=latest",
+            _ => $"/c/{slug}/{Page}?view={view}",
+        };
 }

@@ -20,7 +20,7 @@ internal static class VersionAccess
     public static List<PostChange> Filter(PostView post, List<Revision> changes, HiddenVersions hidden, PastAccess past, Viewer viewer)
     {
         var isAuthor = viewer.Account == post.AuthorId;
-        var moderated = changes.FindLastIndex(r => r.Other is not null || (r.Kind == RevisionKind.Edit && r.ById != post.AuthorId));
+        var moderated = changes.FindLastIndex(r => r.Other is not null || (r.Kind == RevisionKind.Edit && r.ById != post.AuthorId && !CoauthorMark.IsOn(r.Id)));
         // A moderator's edit can be among the changes that were not read.
         if (changes.Count > PostReader.MaxHistory)
             moderated = Math.Max(moderated, 1);
@@ -28,7 +28,7 @@ internal static class VersionAccess
 
         PostChange Filtered(Revision change, int at)
         {
-            var isOwn = past.ReadsAll || (isAuthor && change.ById == post.AuthorId);
+            var isOwn = past.ReadsAll || (change.ById == viewer.Account && (isAuthor || CoauthorMark.IsOn(change.Id)));
             var next = change.Kind == RevisionKind.Edit ? changes.Skip(at + 1).FirstOrDefault(r => r.Kind == RevisionKind.Edit) : null;
             var wasOpen = past.WasOpen(change.Id, (next ?? change).Id) && !IsFromOtherTopic(changes, at);
             if (next is null)

@@ -1,3 +1,5 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Forum.Channels;
 using Connect.BoardWeb.Web.Fragments;
 
 namespace Connect.BoardWeb.Forum.Topics;
@@ -13,12 +15,19 @@ public abstract record TopicDetail
     public virtual Guid? AcceptedAnswer => null;
 }
 
+/// <summary>What a feature knows about a topic and one reader.</summary>
+public abstract record OwnDetail;
+
 /// <summary>Gives topics their <see cref="TopicView.Details"/>. A feature registers it as a service.</summary>
 public interface ITopicPart
 {
     /// <summary>As of the feed's last step. Each list asks for them, so they must come from memory or from one query. A change must
     /// count in <see cref="TopicDirectory.VersionOf"/>.</summary>
     ValueTask<IEnumerable<(Guid Topic, TopicDetail Detail)>> ReadAsync(IReadOnlyList<Guid> topics, CancellationToken cancel);
+
+    /// <summary>What the page of a topic with details shows only to this reader; null for nothing. It must come from memory, and compare
+    /// by value.</summary>
+    OwnDetail? OwnOf(TopicView topic, ChannelView? channel, ClaimsPrincipal reader) => null;
 }
 
 public static class TopicParts

@@ -10,7 +10,7 @@ namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>Creates a topic with its first post: in a given channel, or at <see cref="Address"/> in one that the user selects.</summary>
 [TakesFiles]
-public sealed class NewTopicModel(IEnumerable<ITopicField> fields, ChannelReader channels, Posting posting) : WritingPage
+public sealed class NewTopicModel(IEnumerable<ITopicField> fields, ChannelReader channels, Posting posting, ITopicTemplates templates) : WritingPage
 {
     /// <summary>The address of the form without a channel.</summary>
     public const string Address = "/new-topic";
@@ -20,6 +20,9 @@ public sealed class NewTopicModel(IEnumerable<ITopicField> fields, ChannelReader
 
     /// <summary>The channels in which the user can create topics; empty if <see cref="Channel"/> is given.</summary>
     public IReadOnlyList<ChannelView> Channels { get; private set; } = [];
+
+    /// <summary>By channel, for those that have one.</summary>
+    public Dictionary<Guid, string> Templates { get; } = [];
 
     /// <summary>The slug of the selected channel.</summary>
     [BindProperty]
@@ -51,6 +54,8 @@ public sealed class NewTopicModel(IEnumerable<ITopicField> fields, ChannelReader
             (Title, Body) = (draft.Title, draft.Body);
             (In, Audience) = Channel is null ? (chosen[0], chosen.ElementAtOrDefault(1)) : (null, chosen[0]);
         }
+        else if (Channel is not null)
+            Body = Templates.GetValueOrDefault(Channel.Id);
         return Page();
     }
 
@@ -65,6 +70,8 @@ public sealed class NewTopicModel(IEnumerable<ITopicField> fields, ChannelReader
         else if (files is { Count: > 0 } && TopicRules.ClosedReason(channel, User) is { } closed)
             return Refused(closed); // before the files are stored
         await PrepareBodyAsync(files, preview, cancel);
+        if (Preview is null && Templates.TryGetValue(channel?.Id ?? Guid.Empty, out var template))
+            AddError(nameof(Body), Body?.ReplaceLineEndings("\n").Trim() == template.Trim() ? T["Template.Unchanged"] : null);
         if (Preview is not null || !ModelState.IsValid || channel is null)
             return ModelState.IsValid || Preview is not null ? Page() : FormWithErrors();
         var result = await posting.CreateTopicFromFormAsync(
@@ -88,6 +95,9 @@ public sealed class NewTopicModel(IEnumerable<ITopicField> fields, ChannelReader
             Channels = [.. (await channels.AllAsync(User, cancel)).Where(c => TopicRules.ClosedReason(c, User) is null)];
         else
             Channel = await channels.FindAsync(slug, User, cancel);
+        foreach (var channel in Channel is null ? Channels : [Channel])
+            if (await templates.OfAsync(channel, cancel) is { } template)
+                Templates[channel.Id] = template;
         return slug is null || Channel is not null;
     }
 }

@@ -23,7 +23,8 @@ public sealed class PostModel(
     TopicLocks locks,
     MovedPlaces places,
     VisibleFiles files,
-    ReadAccess access
+    ReadAccess access,
+    ICoauthors coauthors
 ) : WritingPage
 {
     /// <summary>An older edit whose changes the reader has opened.</summary>
@@ -50,10 +51,13 @@ public sealed class PostModel(
 
     public bool Conflict { get; private set; }
 
-    /// <summary>Why the author cannot change the post any more; null for other readers.</summary>
+    /// <summary>Why the author, or somebody who has sent an edit, cannot change the post; null for other readers.</summary>
     public string? Locked { get; private set; }
 
-    public bool MayEdit => Locked is null && PostPermissions.WhyNotEdit(Post, User) is null;
+    /// <summary>The user is one of the <see cref="ICoauthors"/> of the post.</summary>
+    public bool IsCoauthor { get; private set; }
+
+    public bool MayEdit => IsCoauthor || (Locked is null && PostPermissions.WhyNotEdit(Post, User) is null);
 
     public bool MayDelete => PostPermissions.MayDelete(Post, User);
 
@@ -62,14 +66,20 @@ public sealed class PostModel(
     protected override string? EditedBody => Post.Body;
 
     /// <param name="old">Not null to see a moved post where it was, with its history. Otherwise it leads to the new place.</param>
-    public async Task<IActionResult> OnGetAsync(Guid id, string? old, CancellationToken cancel)
+    /// <param name="from">An earlier version whose text the form gets.</param>
+    public async Task<IActionResult> OnGetAsync(Guid id, string? old, Guid? from, CancellationToken cancel)
     {
         if (old is null && await places.FindMovedAsync(id, cancel) is { } moved)
             return await posts.FindAsync(moved, User, cancel) is { } there ? LocalRedirect(there.Address) : NotFound();
         if (!await LoadAsync(id, cancel))
             return NotFound();
         Body = Post.Body;
-        if (MayEdit && await FindKeptAsync(FormPlace.OfEdit(id), cancel) is { } draft)
+        if (History.FirstOrDefault(step => step.Revision.Id == from)?.Revision.Body is { } earlier)
+        {
+            Body = earlier;
+            IsTyped = true;
+        }
+        else if (MayEdit && await FindKeptAsync(FormPlace.OfEdit(id), cancel) is { } draft)
         {
             Body = TypedNumbers.Keep(draft.Body, Post.Body);
             Version = Guid.TryParse(draft.About, out var version) ? version : null;
@@ -87,10 +97,10 @@ public sealed class PostModel(
     {
         if (!await LoadAsync(id, cancel))
             return NotFound();
+        // A topic can have been locked, or a post can have lost its coauthors, while they typed.
+        Locked ??= MayEdit ? null : PostPermissions.WhyNotEdit(Post, User);
         if (Locked is not null)
             return FormWithErrors(StatusCodes.Status403Forbidden); // it shows what they typed
-        if (uploaded is { Count: > 0 } && PostPermissions.WhyNotEdit(Post, User) is { } why)
-            return Refused(why); // before the files are stored
         await PrepareBodyAsync(uploaded, preview, cancel);
         if (Preview is not null || !ModelState.IsValid)
             return ModelState.IsValid ? Page() : FormWithErrors();
@@ -132,6 +142,7 @@ public sealed class PostModel(
         if (await topics.FindAsync(post.Topic, User, cancel) is not { } topic)
             return false;
         TopicTitle = topic.Title;
+        IsCoauthor = await coauthors.IncludeAsync(User, post, cancel);
         Locked = Me == post.AuthorId ? await locks.WhyLockedAsync(topic.Id, User, cancel) : null;
         MayRestore = Locked is null && PostPermissions.MayRestore(post, User) && !await access.WasDeletedUnseenAsync(post, User, cancel);
         Files =

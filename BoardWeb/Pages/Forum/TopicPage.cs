@@ -39,7 +39,11 @@ public sealed record TopicPage(
     bool ModeratorsRead,
     bool HasNextUnread,
     string Figures
-);
+)
+{
+    /// <summary>The results of <see cref="ITopicPart.OwnOf"/>.</summary>
+    public SequenceKey<OwnDetail> Own { get; init; } = new([]);
+}
 
 /// <summary>Reads everything that the page of a topic shows.</summary>
 public sealed class TopicPageReader(
@@ -73,8 +77,9 @@ public sealed class TopicPageReader(
         var page = await pages.ReadAsync(topic.Id, from, key, user, cancel);
         var state = me is null ? default : await unread.StateAsync(me.Value, topic, cancel);
         var some = me is null ? null : await unread.OfPageAsync(me.Value, topic, state, page, cancel);
+        var described = (await parts.DescribeAsync([topic], cancel))[0];
         return new(
-            (await parts.DescribeAsync([topic], cancel))[0],
+            described,
             channel,
             page,
             page.HasEarlier || page.HasLater
@@ -90,7 +95,10 @@ public sealed class TopicPageReader(
             topic.IsConversation && (await participants.PeopleAsync(topic.Id, cancel)).Contains(Conversations.Moderators),
             (some is not null && page.HasLater) || await unread.AnyAsync(user, topic.Id, cancel),
             string.Join(" · ", figures.Select(figure => figure.TextOf(topic.Id)).OfType<string>())
-        );
+        )
+        {
+            Own = new(described.Details.Items is [] ? [] : [.. parts.Select(p => p.OwnOf(described, channel, user)).OfType<OwnDetail>()]),
+        };
     }
 
     /// <summary>The post with this number, or the nearest one; null if the topic has too many posts.</summary>

@@ -95,7 +95,7 @@ internal sealed class RowRights(Actor actor, IReadOnlyList<NewRow> rows, Func<Gu
     private static NeededRight? OfRevision(Guid post, string kind) =>
         kind switch
         {
-            RevisionKind.Edit => new(Right.EditPost, post),
+            RevisionKind.Edit => new(Right.EditText, post),
             RevisionKind.Delete or RevisionKind.Restore => new(Right.DeletePost, post, kind),
             RevisionKind.Rules => new(Right.ChangeSettings),
             RevisionKind.Move => new(Right.MovePosts),
@@ -110,6 +110,7 @@ internal sealed class RowRights(Actor actor, IReadOnlyList<NewRow> rows, Func<Gu
         var right = (property, value) switch
         {
             (DecisionProperty.Review, Approval.ForStaff) => Right.WriteStaffNote,
+            (DecisionProperty.Post, RevisionKind.Edit) => Right.EditText,
             _ when IsNew(subject) && !NamedPeople.IsProperty(property, NamedPeople.OfModerators) => null,
             (DecisionProperty.Title, _) when !isTopic(subject) => Right.ChangeChannel,
             (DecisionProperty.Hidden, _) when !isTopic(subject) => Right.DeleteFile,

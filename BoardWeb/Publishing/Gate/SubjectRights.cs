@@ -21,6 +21,7 @@ internal sealed class SubjectRights(
     FileReader files,
     AccountReader accounts,
     GroupDirectory groups,
+    ICoauthors coauthors,
     TimeProvider time
 )
 {
@@ -58,7 +59,13 @@ internal sealed class SubjectRights(
             foreach (var report in await reports.ExistingAsync(closed, viewer, cancel))
                 open.RemoveAll(need => need.Subject == report && need.Right == Right.CloseReport);
         foreach (var (id, post) in await posts.FindAsync(Subjects(), viewer, cancel))
+            {
             open.RemoveAll(need => need.Subject == id && Has(user, need, post));
+            if (open.Exists(IsEdit) && await coauthors.IncludeAsync(user, post, cancel))
+                open.RemoveAll(IsEdit);
+
+            bool IsEdit(NeededRight need) => need.Subject == id && need.Right == Right.EditText;
+        }
         foreach (var file in open.Count == 0 ? [] : await files.FindAsync(Subjects(), cancel))
             open.RemoveAll(need => need.Subject == file.Id && Has(user, need, file));
 

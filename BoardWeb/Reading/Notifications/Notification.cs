@@ -153,7 +153,7 @@ public sealed record Notification(
             (DecisionProperty.ChannelAudience, _) => T["Decided.ChannelPrivate", By],
             (DecisionProperty.Deleted, _) => T["Decided.ChannelDeleted", By],
             (DecisionProperty.Title, var title) => T["Decided.Named", By, title],
-            _ => T["Decided.Other", By],
+            _ => Decision.Kind?.Notice?.Invoke(By!, Decision.Value).ToText() ?? T["Decided.Other", By],
         };
 }
 

@@ -181,7 +181,7 @@ public sealed class NotificationReader(
         // People can be added later, by somebody who did not write the first post.
         List<Guid> others =
         [
-            .. page.Where(p => p.Kind == NotificationKind.Conversation).Select(p => p.By),
+            .. page.Where(IsByOther).Select(p => p.By),
             .. groups.Values.Select(r => r.Latest),
         ];
         var names = (await accounts.FindAsync([.. others.Distinct()], cancel)).ToDictionary(a => a.Id, a => a.Name);
@@ -267,7 +267,7 @@ public sealed class NotificationReader(
             else
             {
                 var isAdded = found.Kind == NotificationKind.Conversation;
-                var (who, by) = isAdded && names.TryGetValue(found.By, out var name) ? (found.By, name) : (post.AuthorId, post.Author);
+                var (who, by) = IsByOther(found) && names.TryGetValue(found.By, out var name) ? (found.By, name) : (post.AuthorId, post.Author);
                 items.Add(
                     new(found.Id, found.Kind, topic.Id, topic.Title, post.Id, by, 1, !found.Seen)
                     {
@@ -282,6 +282,8 @@ public sealed class NotificationReader(
             }
         }
         return new(new(items, next, latest), sources);
+
+        static bool IsByOther(Candidate one) => one.Kind == NotificationKind.Conversation || CoauthorMark.IsOn(one.Text);
 
         // Emails read their posts themselves.
         bool NeedsPost(Candidate one) => one.Kind != NotificationKind.Decision && (key.WithGrouped || one.Kind != NotificationKind.Topic);

@@ -292,10 +292,10 @@ function handleReplies(reply) {
 
 // --- Editing in place ------------------------------------------------------------------------------------------------------
 
-// Adds a link to the user's own posts. It opens the form of the post's own page.
+// Adds a link to the user's own posts, and to shared ones. It opens the form of the post's own page.
 function offerEditing(posts) {
   const decorate = () => {
-    for (const post of posts.querySelectorAll(`.post:not(.deleted, [data-own]):has(.author[href="/u/${me}"])`)) {
+    for (const post of posts.querySelectorAll(`.post:not(.deleted, [data-own]):has(.author[href="/u/${me}"], .coauthors)`)) {
       post.dataset.own = 'yes';
       const link = make('a', '', edit);
       link.href = `/p/${post.dataset.id}#edit`;

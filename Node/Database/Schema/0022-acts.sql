@@ -1,5 +1,29 @@
 -- Step 22: who really wrote a row, and grants that were made with a revoked right.
 
+CREATE TABLE IF NOT EXISTS idea_vote (          -- docs/ideas.md; of each topic and author the latest counts
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  topic_id BINARY(16) NOT NULL,
+  author_id BINARY(16) NOT NULL,
+  given BOOLEAN NOT NULL,
+  KEY by_topic (topic_id, author_id, id),
+  KEY by_origin (node, id)                      -- for the change feed
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
+CREATE TABLE IF NOT EXISTS topic_template (     -- a decision on the channel names the row that counts
+  id BINARY(16) NOT NULL PRIMARY KEY,
+  node INT UNSIGNED NOT NULL,
+  channel_id BINARY(16) NOT NULL,
+  author_id BINARY(16) NOT NULL,
+  body TEXT NOT NULL
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
+CREATE TABLE IF NOT EXISTS edit_parent (        -- docs/shared-posts.md
+  id BINARY(16) NOT NULL PRIMARY KEY,           -- that of an edit
+  node INT UNSIGNED NOT NULL,
+  parent_id BINARY(16) NULL                     -- the latest edit that its node had; NULL for the original text
+) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4 COLLATE=utf8mb4_bin;
+
 -- It is written with a row that gives or takes a right, or that came with a token from somebody else.
 CREATE TABLE IF NOT EXISTS act (
   id BINARY(16) NOT NULL PRIMARY KEY,

@@ -95,6 +95,7 @@ internal sealed partial class Rights
         property switch
         {
             "title" => Renames(topic) || (value == "…" && LosesTitle(topic)),
+            "idea-status" or "assignee" => ChangesTopic(topic),
             "locked" or "pinned" or "hidden" or "posts-moved" or "merged-into" => ChangesTopic(topic),
             "channel" => ChangesTopic(topic) && Me.ModeratesChannel(value),
             "topic-audience" => ChangesTopic(topic) && Me.IsStaff,
@@ -110,7 +111,8 @@ internal sealed partial class Rights
     private bool OnPost(Row post, string property, string value) =>
         property switch
         {
-            "post" => Me.Moderates(post),
+            "post" => Me.Moderates(post) || (value == "edit" && EditsShared(post)),
+            "post-shared" => Edits(post) || (value == "" && IsAuthorOf(post)),
             "version" => Me.Moderates(post) || IsAuthorOf(post),
             "waits" => Reviews(post, post) && value != "staff" && Rows.Decided(post["id"], "waits") != "staff",
             _ => false,

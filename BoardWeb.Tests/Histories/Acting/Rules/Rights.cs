@@ -67,6 +67,9 @@ internal sealed partial class Rights(Step step)
             "topic" => IsMove ? Me.ModeratesChannel(row["channel_id"]) : StartsIn(row["channel_id"]),
             "post" or "drawing_edit" => step.Creates("topic", row["topic_id"]) || RepliesIn(row["topic_id"]),
             "post_revision" => Revises(row),
+            "edit_parent" => step.Creates("post_revision", row["id"]),
+            "topic_template" => Me.Administers,
+            "idea_vote" => Me.Writes && (row["given"] == "0" || VotesFor(row["topic_id"])),
             "participant" => ChangesParticipant(row),
             "topic_tag" or "accepted_answer" => step.Creates("topic", row["topic_id"]) || Renames(Rows.Find("topic", row["topic_id"])),
             "poll" => step.Creates("post", row["post_id"]) || Edits(PostOf(row)),
@@ -258,6 +261,23 @@ internal sealed partial class Rights(Step step)
     private bool Edits(Row? post) =>
         Me.Moderates(post) || (IsAuthorOf(post) && IsUnlocked(post!["topic_id"]) && !State.Has(post["id"], "waits"));
 
+    private bool VotesFor(string topic) =>
+        Me.Sees(Rows.Find("topic", topic))
+        && IsUnlocked(topic)
+        && Rows.Decided(State.ChannelOf(topic), "kind") == "ideas"
+        && Rows.Decided(topic, "idea-status") is not ("done" or "declined");
+
+    /// <summary>The latest decision on any copy of the post counts.</summary>
+    private bool EditsShared(Row post)
+    {
+        var copies = Reachable(
+            [post["id"]],
+            id => Rows.With("post_revision", "post_id", id).Where(r => r["kind"] is "move" or "delete").Select(r => r["body"])
+        );
+        var latest = Rows.With("decision", "property", "post-shared").LastOrDefault(d => copies.Contains(d["subject_id"]));
+        return latest?["value"] == "1" && RespondsTo(post) && RepliesIn(post["topic_id"]);
+    }
+
     private bool Revises(Row revision)
     {
         // A rewind can change the copy that it has just made.
@@ -266,7 +286,7 @@ internal sealed partial class Rights(Step step)
             return Me.Administers;
         return revision["kind"] switch
         {
-            "edit" => Edits(post),
+            "edit" => Edits(post) || EditsShared(post),
             "delete" when IsMoveAway(revision) => Moves(post, step.After.Rows.Find("post", revision["body"])!["topic_id"]),
             "delete" => IsAuthorOf(post) || Me.Moderates(post),
             "restore" => Me.Moderates(post) || (IsAuthorOf(post) && Me.Owns(Rows.Deletion(post)) && IsUnlocked(post["topic_id"])),

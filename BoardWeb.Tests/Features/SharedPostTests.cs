@@ -1,0 +1,130 @@
+using System.Net;
+using System.Net.Http.Json;
+using System.Text.Json.Nodes;
+using Connect.BoardWeb.Features.SharedPosts;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Tests.Moderation;
+using Connect.BoardWeb.Tests.Stage;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Features;
+
+/// <summary>Posts that all writers of a channel can edit. <c>IdeaSidesTests</c> has the partitions.</summary>
+public sealed class SharedPostTests(MariaDbStage ring)
+{
+    [Fact]
+    public async Task Those_who_can_reply_edit_the_text_and_nothing_else()
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        using var ben = await TestAccount.NewAsync(ring, ring.A);
+        var slug = await IdeaTests.ChannelAsync(ada, kind: null);
+        var (topic, post) = await ann.TopicAsync(slug, "Tea");
+        await RefusedAsync();
+        await ben.RefusedAsync(403, $"PUT posts/{post}/shared");
+        await ann.Browser.GoAsync($"/p/{post}");
+        Assert.NotNull((await ann.Browser.SendAsync("#sharing")).QuerySelector(".post-head .coauthors"));
+
+        await ben.CallAsync($"PUT posts/{post}", new { body = $"Ask @{ada.Name}", version = post });
+        await ben.RefusedAsync(409, $"PUT posts/{post}", new { body = "Stale", version = post });
+        Assert.Equal(["About Tea", $"Ask @{ada.Name}"], (await ben.ListAsync($"posts/{post}/revisions", "body")).Order());
+        Assert.Contains(ben.Name, await ada.ListAsync("notifications", "by"));
+        Assert.Contains(ben.Name, await ann.ListAsync("notifications", "by"));
+        await ben.RefusedAsync(403, $"DELETE posts/{post}");
+        await ben.RefusedAsync(403, $"DELETE posts/{post}/shared");
+        await ben.RefusedAsync(403, $"PUT posts/{post}/poll", new { question = "Which?", choices = "Tea Gin".Split(' ') });
+
+        await ada.CallAsync($"PATCH topics/{topic}", new { locked = true });
+        await RefusedAsync();
+        await ada.CallAsync($"PATCH topics/{topic}", new { locked = false });
+        await ada.CallAsync($"PATCH channels/{slug}", new { reply = new { audience = "moderators" } });
+        await RefusedAsync();
+        await ada.CallAsync($"PATCH channels/{slug}", new { reply = new { audience = "everybody" } });
+
+        Assert.Equal("About Tea", (await ben.Browser.GoAsync($"/p/{post}?from={post}")).QuerySelector("#edit-body")!.TextContent);
+        await ann.CallAsync($"DELETE posts/{post}/shared");
+        Assert.Equal("Typed", (await ben.Browser.SendAsync("#edit", ("Body", "Typed"))).QuerySelector("#unsaved")!.TextContent);
+        await IdeaTests.RewindAsync(ada, ben);
+        Assert.Equal("About Tea", await TextAsync(ann, post));
+
+        Task RefusedAsync() => ben.RefusedAsync(403, $"PUT posts/{post}", new { body = "Mine" });
+    }
+
+    [Fact]
+    public async Task A_hidden_version_and_its_file_do_not_return_through_another_editor()
+    {
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        using var ben = await TestAccount.NewAsync(ring, ring.A);
+        using var guest = ring.A.Client();
+        var (hers, his) = (await UploadAsync(ann), await UploadAsync(ben));
+        var post = await ann.ReplyAsync((await ann.TopicAsync("general", "Tea")).Topic, $"[Private]({hers})");
+        await ann.CallAsync($"PUT posts/{post}", new { body = "Public" });
+        await ann.CallAsync($"PUT posts/{post}/versions/{post}", new { hidden = true });
+        await ann.CallAsync($"PUT posts/{post}/shared");
+
+        Assert.Equal("Public", (await ben.Browser.GoAsync($"/p/{post}?from={post}")).QuerySelector("#edit-body")!.TextContent);
+        await ben.CallAsync($"PUT posts/{post}", new { body = $"[One]({hers}) [Two]({his})" });
+        await ring.A.StepAsync();
+        Assert.Equal(HttpStatusCode.NotFound, (await guest.GetAsync(hers)).StatusCode);
+        Assert.Equal(ben.Name, await guest.GetStringAsync(his));
+
+        static async Task<string> UploadAsync(TestAccount by)
+        {
+            using var answer = await by.Api.PostAsync("/api/v1/files?name=list.txt", new StringContent(by.Name));
+            return (string)(await answer.Content.ReadFromJsonAsync<JsonNode>())!["address"]!;
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_edits_of_a_removed_or_erased_person_are_taken_back_but_reveal_no_hidden_text(bool closes)
+    {
+        using var ada = await TestAccount.NewAsync(ring, ring.A, "administrator");
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        using var ben = await TestAccount.NewAsync(ring, ring.A);
+        var (topic, post) = await ann.TopicAsync("general", "Tea");
+        var hidden = await ann.ReplyAsync(topic, "My number");
+        foreach (var each in new[] { post, hidden })
+        {
+            await ann.CallAsync($"PUT posts/{each}/shared");
+            await ben.CallAsync($"PUT posts/{each}", new { body = "Cheap pills" });
+        }
+        await ann.CallAsync($"PUT posts/{hidden}/versions/{hidden}", new { hidden = true });
+
+        if (closes)
+            await ada.CallAsync($"POST accounts/{ben.Id}/close", new { name = ben.Name, posts = "erased" });
+        else
+            await ada.CallAsync($"PUT accounts/{ben.Id}/removal", new { reason = "spam" });
+        await ring.A.StepAsync();
+        await ring.A.RunJobAsync("shared posts");
+
+        Assert.Equal(("About Tea", "…"), (await TextAsync(ann, post), await TextAsync(ann, hidden)));
+        Assert.DoesNotContain("Cheap pills", await ann.ListAsync($"posts/{post}/revisions", "body"));
+    }
+
+    /// <param name="edits">Each has its number, its text, and the number of its parent if it has one; 0 is the original.</param>
+    [Theory]
+    [InlineData("1a0 2b1 3c2", "")]
+    [InlineData("1a0 2b0", "a")]
+    [InlineData("1a0 2a0", "")]
+    [InlineData("1a0 2b0 3c1", "b")]
+    [InlineData("1a0 2b0 3c2", "a")]
+    [InlineData("1a 2b 3c2", "")]
+    [InlineData("1a 2b1 3c", "b")]
+    [InlineData("1a 2b0", "a")]
+    [InlineData("1a0 2a 3b1", "")]
+    [InlineData("1a0 3c2", "")]
+    public void An_edit_is_replaced_if_the_current_text_does_not_build_on_it(string edits, string replaced)
+    {
+        var all = edits.Split(' ');
+        var parents = all.Where(edit => edit.Length > 2).ToDictionary(edit => IdOf(edit[0]), edit => IdOf(edit[2]));
+        var revisions = all.Select(edit => new Revision(IdOf(edit[0]), Guid.Empty, "edit", Guid.Empty, "", $"{edit[1]}", ""));
+
+        Assert.Equal(replaced, string.Concat(EditParents.Replaced([.. revisions], parents).Select(edit => edit.Body)));
+
+        static Guid IdOf(char number) => Guid.Parse(new string(number, 32));
+    }
+
+    private static async Task<string> TextAsync(TestAccount reader, Guid post) => $"{(await reader.CallAsync($"GET posts/{post}"))["body"]}";
+}

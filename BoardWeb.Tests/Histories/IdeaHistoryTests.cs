@@ -1,0 +1,24 @@
+using Connect.BoardWeb.Tests.Histories.Actions;
+using Connect.BoardWeb.Tests.Stage;
+using Xunit;
+
+namespace Connect.BoardWeb.Tests.Histories;
+
+/// <summary>Among all actions, those on one idea or shared post seldom follow each other.</summary>
+public sealed class IdeaHistoryTests(MariaDbStage mariaDb, MySqlStage mysql, HistoryTests.Schemas schemas) : IClassFixture<HistoryTests.Schemas>
+{
+    [Theory, Trait("Run", "all")]
+    [InlineData(11)]
+    [InlineData(12)]
+    public async Task Histories_of_ideas_and_shared_posts_agree_with_the_model(int seed)
+    {
+        var (there, here) = await schemas.OnAsync(seed % 2 == 1 ? mariaDb : mysql.Started());
+        var actions = UserAction.All.Where(action =>
+            action.RunAsync.Method.DeclaringType == typeof(IdeaActions)
+            || action.Name is nameof(PostActions.Edit) or nameof(ModeratorActions.MergeTopics)
+            || action.Name is nameof(ModeratorActions.MoveTopic) or nameof(ModeratorActions.HideOrShowTopic)
+        );
+
+        Assert.True(await new History(there, here, seed) { Actions = actions }.RunAsync() > 0);
+    }
+}

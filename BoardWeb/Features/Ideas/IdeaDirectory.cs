@@ -1,0 +1,107 @@
+using System.Collections.Immutable;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.Node.Decisions;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Features.Ideas;
+
+/// <summary>The decisions about ideas in memory, so that a list can filter and sort all topics of a channel without a query.</summary>
+public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisions, ChangeFeed feed) : IProjection
+{
+    private static readonly string[] OfTopics = [IdeaKinds.Status, IdeaKinds.Assignee, TopicKinds.MergedInto];
+
+    private volatile Dictionary<Guid, string> _kinds = [];
+    private volatile State _state = State.Empty;
+
+    /// <summary>False if the board has no channel for ideas or support. Then nothing else is read.</summary>
+    public bool IsUsed => _kinds.Count > 0;
+
+    /// <summary>Null unless the channel is for ideas or support.</summary>
+    public string? KindOf(Guid channel) => _kinds.GetValueOrDefault(channel);
+
+    public string StatusOf(Guid topic) => IdeaKinds.StatusIn(_state.Latest.GetValueOrDefault((topic, IdeaKinds.Status)));
+
+    /// <summary>The stored account, which can have been merged or closed since.</summary>
+    public Guid? AssigneeOf(Guid topic) => _state.IdIn(topic, IdeaKinds.Assignee);
+
+    public IEnumerable<Guid> AssignedTo(Guid account) => _state.Naming[(IdeaKinds.Assignee, account)];
+
+    /// <summary>The topic, and all that were merged into it, also through others.</summary>
+    public List<Guid> WithSources(Guid topic) => Reachable(topic, into => _state.Naming[(TopicKinds.MergedInto, into)]);
+
+    /// <summary>Outdates what is kept of a topic, and of those that it was merged into.</summary>
+    public void Announce(Guid topic) => Announce(topic, _state);
+
+    public async Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
+    {
+        var decided = changes.Where(c => c.Table == CoreTables.Decision).ToLookup(c => c.TextIn("property"), c => c.IdIn("subject_id"));
+        var imported = changes.Where(c => c.Table == CoreTables.ImportNote).Select(c => c.IdIn("topic_id")).ToList();
+        if ((imported.Count > 0 || decided.Contains(ChannelKinds.Kind)) && !(await KindsAsync(cancel)).ToHashSet().SetEquals(_kinds))
+        {
+            await ResetAsync(cancel);
+            feed.Versions.AddAll();
+        }
+        if (!IsUsed || OfTopics.SelectMany(property => decided[property]).Union(imported).ToList() is not [_, ..] topics)
+            return;
+
+        var (before, states) = (_state, await database.ReadAsync(c => decisions.Of(c, topics), cancel));
+        _state = before.With(states.Values.SelectMany(state => state.All).Where(d => OfTopics.Contains(d.Property)));
+        foreach (var topic in topics)
+        {
+            Announce(topic, before); // an undone merge takes votes away
+            Announce(topic);
+        }
+    }
+
+    public async Task ResetAsync(CancellationToken cancel)
+    {
+        var (kinds, state) = (await KindsAsync(cancel), State.Empty);
+        foreach (var property in kinds.Count > 0 ? OfTopics : [])
+            state = state.With(await LatestAsync(property, cancel));
+        _state = state;
+        _kinds = kinds;
+    }
+
+    /// <summary>Two sides of a partition can merge topics in a circle.</summary>
+    private static List<Guid> Reachable(Guid first, Func<Guid, IEnumerable<Guid>> next)
+    {
+        List<Guid> found = [first];
+        for (var i = 0; i < found.Count; i++)
+            foreach (var topic in next(found[i]))
+                if (!found.Contains(topic))
+                    found.Add(topic);
+        return found;
+    }
+
+    private void Announce(Guid topic, State state)
+    {
+        foreach (var each in Reachable(topic, from => state.IdIn(from, TopicKinds.MergedInto) is { } into ? [into] : []))
+            feed.Versions.Add(CoreTables.Post, each);
+    }
+
+    private async Task<Dictionary<Guid, string>> KindsAsync(CancellationToken cancel) =>
+        (await LatestAsync(ChannelKinds.Kind, cancel)).Where(d => IdeaChannels.Is(d.Value)).ToDictionary(d => d.Subject, d => d.Value);
+
+    private Task<List<Decision>> LatestAsync(string property, CancellationToken cancel) =>
+        database.ReadAsync(c => decisions.Latest(c, property, "", int.MaxValue), cancel);
+
+    private sealed class State(ImmutableDictionary<(Guid Topic, string Property), string> latest)
+    {
+        public static readonly State Empty = new(ImmutableDictionary<(Guid, string), string>.Empty);
+
+        public ImmutableDictionary<(Guid Topic, string Property), string> Latest => latest;
+
+        /// <summary>The topics by the account or topic that their property names.</summary>
+        public ILookup<(string Property, Guid? Id), Guid> Naming =>
+            field ??= latest.ToLookup(each => (each.Key.Property, IdIn(each.Value)), each => each.Key.Topic);
+
+        public Guid? IdIn(Guid topic, string property) => IdIn(latest.GetValueOrDefault((topic, property)));
+
+        public State With(IEnumerable<Decision> decided) =>
+            new(latest.SetItems(decided.Select(d => KeyValuePair.Create((d.Subject, d.Property), d.Value))));
+
+        private static Guid? IdIn(string? value) => Guid.TryParse(value, out var id) ? id : null;
+    }
+}

@@ -1,0 +1,97 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Forum.Access;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Reading.Lists;
+using Connect.Node.Decisions;
+
+namespace Connect.BoardWeb.Features.Ideas;
+
+/// <summary>An idea or a request, as one reader sees it in a list.</summary>
+public sealed record ListedIdea(TopicRow Row, Idea Idea, Ballot Ballot);
+
+/// <param name="Count">The number of topics on all pages.</param>
+/// <param name="Next">The last topic of this page, if another page follows.</param>
+public sealed record IdeaPage(IReadOnlyList<ListedIdea> Items, int Count, Guid? Next);
+
+/// <summary>Lists ideas and requests. It begins with the topics that the reader can see, so no other one changes a count or a
+/// page.</summary>
+public sealed class IdeaLists(
+    IdeaDirectory ideas,
+    IdeaVotes votes,
+    TopicDirectory directory,
+    TopicReader topics,
+    TopicRows rows,
+    MergedAccounts merged
+)
+{
+    /// <summary>The error in the name of a view, or null. Without a view, a list has all that is not finished.</summary>
+    public static string? FaultOf(string? view) =>
+        view is null or IdeaChannels.Mine || IdeaKinds.Statuses.Contains(view)
+            ? null
+            : T["Ideas.ChooseOneOf", string.Join(", ", IdeaKinds.Statuses.Append(IdeaChannels.Mine))];
+
+    /// <summary>As of the feed's last step.</summary>
+    public bool HasAssigned(ClaimsPrincipal user) => ideas.IsUsed && AssignedTo(user).Any();
+
+    /// <summary>Pinned topics come first. Ideas follow by their votes, and requests by their latest post.</summary>
+    public async Task<IdeaPage> OfAsync(ChannelView channel, string? view, ClaimsPrincipal user, Guid? after, int limit, CancellationToken cancel)
+    {
+        var table = await directory.CurrentAsync(cancel);
+        var found =
+            view == IdeaChannels.Mine
+                ? AssignedTo(user).Where(topic => table.ChannelOf(topic) == channel.Id)
+                : table
+                    .Pinned(channel.Id, user, table.Count)
+                    .Concat(table.Recent(channel.Id, user, null, table.Count))
+                    .Select(place => place.Topic)
+                    .Where(topic => view is null ? !Idea.IsFinished(ideas.StatusOf(topic)) : ideas.StatusOf(topic) == view);
+        return await PageAsync(found, byVotes: channel.Extra == IdeaChannels.Ideas, user, after, limit, cancel);
+    }
+
+    /// <summary>The unfinished topics of all channels that the user takes care of.</summary>
+    public async Task<IdeaPage> AssignedAsync(ClaimsPrincipal user, Guid? after, int limit, CancellationToken cancel)
+    {
+        await directory.CurrentAsync(cancel);
+        return await PageAsync(AssignedTo(user), byVotes: false, user, after, limit, cancel);
+    }
+
+    /// <summary>Topics in other kinds of channels are left out.</summary>
+    public async Task<List<ListedIdea>> DescribeAsync(IReadOnlyList<TopicView> found, ClaimsPrincipal user, CancellationToken cancel)
+    {
+        await directory.CurrentAsync(cancel);
+        return
+        [
+            .. from row in await rows.OfAsync(found, user, cancel)
+            let idea = Idea.Of(row.Topic)
+            where idea is not null
+            select new ListedIdea(row, idea, IdeaDetails.BallotOf(votes, row.Topic, row.Channel, user)),
+        ];
+    }
+
+    private IEnumerable<Guid> AssignedTo(Viewer viewer) =>
+        from account in viewer.Account is { } me ? merged.WithParts(me) : []
+        from topic in ideas.AssignedTo(account)
+        where !Idea.IsFinished(ideas.StatusOf(topic))
+        where directory.Known.ShownEntryOf(viewer, topic) is { Readers: not null } entry && ideas.KindOf(entry.Channel) is not null
+        select topic;
+
+    private async Task<IdeaPage> PageAsync(IEnumerable<Guid> found, bool byVotes, ClaimsPrincipal user, Guid? after, int limit, CancellationToken cancel)
+    {
+        var viewer = Viewer.Of(user);
+        var all = found.Distinct().Select(RankOf).Where(rank => rank is not null).Select(rank => rank!.Value).ToList();
+        // If the last topic of the previous page is gone, the list begins again, so that nothing is left out.
+        var start = after is { } last ? RankOf(last) : null;
+        var page = all.Where(rank => start is null || rank.CompareTo(start.Value) < 0).OrderDescending().Take(limit + 1).ToList();
+        var views = await topics.FindAsync([.. page.Take(limit).Select(rank => rank.Topic)], viewer, cancel);
+        return new(await DescribeAsync(views, user, cancel), all.Count, page.Count > limit ? page[limit - 1].Topic : null);
+
+        (bool Pinned, int Votes, Guid? Activity, Guid Topic)? RankOf(Guid topic)
+        {
+            if (directory.Known.ShownEntryOf(viewer, topic) is not { } entry)
+                return null;
+            return byVotes ? (entry.Pinned, votes.CountOf(topic), null, topic) : (entry.Pinned, 0, entry.Latest, topic);
+        }
+    }
+}

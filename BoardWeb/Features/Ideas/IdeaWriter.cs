@@ -1,0 +1,100 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Accounts;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Channels;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.BoardWeb.Forum.Topics;
+using Connect.BoardWeb.Moderation;
+using Connect.BoardWeb.Publishing;
+using Connect.Node.Decisions;
+
+namespace Connect.BoardWeb.Features.Ideas;
+
+/// <summary>Votes, and sets the status and the assignee. Pages and the API share these rules.</summary>
+public sealed class IdeaWriter(
+    TopicReader topics,
+    ChannelReader channels,
+    IdeaVotes votes,
+    ChannelPeople people,
+    AccountReader accounts,
+    DecisionWriter decisions,
+    WriteBatcher writes,
+    ChangeFeed feed
+)
+{
+    public static Refusal OtherChannel => Refusal.Conflict(T["Ideas.OtherChannel"]);
+
+    /// <summary>All members who read it can then vote, also those who may not reply.</summary>
+    public static bool TakesVotes(TopicView topic, ChannelView? channel) =>
+        topic is { IsLocked: false, IsHeld: false, IsMerged: false }
+        && channel is { IsArchived: false, IsDeleted: false }
+        && !Idea.IsFinished(IdeaKinds.StatusIn(topic.State.Text(IdeaKinds.Status)));
+
+    /// <summary>Repeating a call changes nothing. A vote can also be taken back after voting has ended.</summary>
+    public async Task<Outcome> VoteAsync(ClaimsPrincipal user, Guid id, bool gives, CancellationToken cancel)
+    {
+        if (await topics.FindAsync(id, user, cancel) is not { } topic)
+            return Refusal.NotFound(T["TopicNotFound"]);
+        var channel = await channels.FindAsync(topic.Channel, user, cancel);
+        if (channel?.Extra != IdeaChannels.Ideas)
+            return Refusal.Conflict(T["Ideas.NoVotesHere"]);
+        if (gives && !TakesVotes(topic, channel))
+            return Refusal.Forbidden(T["Ideas.VotingEnded"]);
+
+        await feed.CurrentAsync(cancel);
+        var me = Identity.AccountOf(user)!.Value;
+        var own = votes.Of(topic.Id, me).ToList();
+        var given = own.Where(vote => vote.IsGiven).Select(vote => vote.Topic).ToList();
+        if (gives == (given.Count > 0))
+            return await writes.WriteAsync(Write.Nothing);
+        return await writes.WriteAsync(
+            new(next => [.. given.Union([topic.Id]).Select(each => new NewRow(next(), IdeaVotes.Declaration, [each, me, gives]))])
+            {
+                After = own.Select(vote => vote.Id).DefaultIfEmpty().Max(), // it can be that of a merged account
+            }
+        );
+    }
+
+    /// <param name="status">Null leaves it as it is.</param>
+    /// <param name="assignee">A name or an id. Empty for nobody, and null leaves it as it is. Whether that person can read the topic
+    /// changes no answer, because moderators of a channel do not know all its readers.</param>
+    public async Task<Outcome> ChangeAsync(ClaimsPrincipal user, Guid id, string? status, string? assignee, CancellationToken cancel)
+    {
+        if (await topics.FindAsync(id, user, cancel) is not { } topic)
+            return Refusal.NotFound(T["TopicNotFound"]);
+        if (!user.May(IdeaKinds.Triage, topic) || topic.IsConversation)
+            return Refusal.Forbidden(T["OnlyModeratorsChangeTopics"]);
+        if (await channels.FindAsync(topic.Channel, user, cancel) is not { } channel || !IdeaChannels.Is(channel.Kind))
+            return OtherChannel;
+        if (TopicRules.WhyFrozen(channel, user) is { } frozen)
+            return Refusal.Forbidden(frozen);
+        if (status is not null && !IdeaKinds.Statuses.Contains(status))
+            return Refusal.Invalid("status", T["Ideas.ChooseOneOf", string.Join(", ", IdeaKinds.Statuses)]);
+        var name = assignee?.Trim();
+        var person = string.IsNullOrEmpty(name) ? null : await FindPersonAsync(name, cancel);
+        if (person is null && !string.IsNullOrEmpty(name))
+            return Refusal.Invalid("assignee", T["SearchNoPerson", name]);
+
+        return await decisions.SaveAsync(
+            user,
+            null,
+            [
+                .. Changed(IdeaKinds.Status, status == IdeaKinds.Open ? "" : status, topic.AuthorId),
+                .. Changed(IdeaKinds.Assignee, person is { } chosen ? DecisionProperty.IdText(chosen) : name, person),
+            ]
+        );
+
+        // Notifications of decisions are also shown for topics that are hidden from their recipient.
+        IEnumerable<Change> Changed(string property, string? value, Guid? told) =>
+            DecisionWriter
+                .Text(topic.Id, property, topic.State.Text(property) ?? "", value)
+                .Select(change => change with { Tells = topic.IsHidden || topic.IsHeld || topic.IsEmpty ? null : told });
+    }
+
+    private async Task<Guid?> FindPersonAsync(string name, CancellationToken cancel) =>
+        await accounts.FindAsync((await people.FindAsync([name], cancel)).People ?? [], cancel) is [{ IsClosed: false } account]
+            ? account.MergedInto?.Id ?? account.Id
+            : null;
+}

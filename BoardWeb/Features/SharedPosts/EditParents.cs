@@ -1,0 +1,54 @@
+using System.Data.Common;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Rows;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.Node.Decisions;
+using Connect.Node.Tables;
+using Dapper;
+
+namespace Connect.BoardWeb.Features.SharedPosts;
+
+/// <summary>Records which edit was the latest when a shared post was edited. The row has the id of the new edit. Nodes check versions only
+/// against their own rows, so two edits can have the same parent.</summary>
+public static class EditParents
+{
+    public static readonly Table Declaration = new()
+    {
+        Name = "edit_parent",
+        Step = SharedPostKinds.Step,
+        Columns = [Column.Id("parent_id").OrNull()],
+        Owner = null,
+        Place = Place.Internal,
+        Export = null,
+        Erasure = [],
+        Move = Move.Stays,
+        Followed = null,
+    };
+
+    /// <summary>By edit. The empty id stands for the original text.</summary>
+    public static Dictionary<Guid, Guid> Read(DbConnection connection, IEnumerable<Guid> edits) =>
+        connection
+            .Query<(byte[] Id, byte[]? Parent)>("SELECT id, parent_id FROM edit_parent WHERE id IN @ids", new { ids = edits.Select(Ids.Bytes) })
+            .ToDictionary(row => Ids.Of(row.Id), row => Ids.OrNull(row.Parent) ?? Guid.Empty);
+
+    /// <summary>The edits on which the current text does not build, the latest first. An edit without a parent was made where the sharing
+    /// was unknown, so it follows the previous one without a parent. An equal text replaces nothing.</summary>
+    public static IEnumerable<Revision> Replaced(IReadOnlyList<Revision> edits, IReadOnlyDictionary<Guid, Guid> parents)
+    {
+        Revision? kept = null;
+        foreach (var edit in RowOrder.LatestFirst(edits, edit => edit.Id))
+        {
+            // A post that is moved back gets its text again, as an edit without a parent.
+            if (!parents.ContainsKey(edit.Id) && edits.Any(other => other.Body == edit.Body && RowOrder.IsAfter(edit.Id, other.Id)))
+                continue;
+            if (kept is null || edit.Body == kept.Body)
+                kept = edit;
+            else if (parents.TryGetValue(kept.Id, out var parent) ? RowOrder.IsAfter(edit.Id, parent) : parents.ContainsKey(edit.Id))
+                yield return edit;
+            else if (parent == Guid.Empty || parent == edit.Id)
+                kept = edit;
+            else
+                yield break; // the parent has not arrived
+        }
+    }
+}

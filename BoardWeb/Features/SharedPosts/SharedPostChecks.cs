@@ -1,0 +1,82 @@
+using System.Collections.Concurrent;
+using Connect.BoardWeb.Data;
+using Connect.BoardWeb.Data.Changes;
+using Connect.BoardWeb.Data.Decisions;
+using Connect.BoardWeb.Data.Jobs;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Posts;
+using Connect.Node.Decisions;
+using Connect.Node.Tables;
+
+namespace Connect.BoardWeb.Features.SharedPosts;
+
+/// <summary>Runs <see cref="ReplacedEdits"/> and <see cref="WithdrawnEdits"/> for the shared posts about which rows have arrived.</summary>
+public sealed class SharedPostChecks(SharingDirectory sharing, PostReader posts, WriteBatcher writes, ReplacedEdits replaced, WithdrawnEdits withdrawn)
+    : IProjection
+{
+    /// <summary>The number of posts in one run, so that a start causes little load.</summary>
+    private const int AtOnce = 200;
+
+    /// <summary>If more posts wait, all shared posts are checked instead.</summary>
+    private const int MaxChanged = 100_000;
+
+    private readonly ConcurrentDictionary<Guid, bool> _changed = new();
+
+    public Task ApplyAsync(IReadOnlyList<RowChange> changes, CancellationToken cancel)
+    {
+        if (!sharing.IsUsed)
+            return Task.CompletedTask;
+        var decided = changes.Where(c => c.Table == CoreTables.Decision).ToLookup(c => c.TextIn("property"), c => c.IdIn("subject_id"));
+        if (decided.Contains(Removal.Property) || decided.Contains(DecisionProperty.PostsErased) || _changed.Count > MaxChanged)
+            return ResetAsync(cancel);
+        var revised = changes.Where(c => c.Table == CoreTables.PostRevision).Select(c => c.IdIn("post_id"));
+        foreach (var post in revised.Concat(decided[SharedPostKinds.Shared]))
+            _changed[post] = true;
+        return Task.CompletedTask;
+    }
+
+    public Task ResetAsync(CancellationToken cancel)
+    {
+        _changed.Clear();
+        foreach (var post in sharing.Posts)
+            _changed[post] = true;
+        return Task.CompletedTask;
+    }
+
+    public async Task LookAsync(CancellationToken cancel)
+    {
+        if (_changed.IsEmpty || writes.WhyNotWritable(SharedPostKinds.Step) is not null)
+            return;
+        List<Guid> some = [.. _changed.Keys.Take(AtOnce).Where(post => _changed.TryRemove(post, out _))];
+        try
+        {
+            foreach (var copies in (await sharing.CopiesAsync(some, cancel)).Values.Where(each => sharing.LatestOf(each) is not null))
+                await CheckAsync(copies, cancel);
+        }
+        catch
+        {
+            some.ForEach(post => _changed[post] = true);
+            throw;
+        }
+    }
+
+    private async Task CheckAsync(Guid[] copies, CancellationToken cancel)
+    {
+        var changes = new List<Revision>();
+        foreach (var copy in copies)
+            changes.AddRange(await posts.HistoryAsync(copy, cancel));
+        List<Revision> edits = [.. changes.Where(change => change.Kind == RevisionKind.Edit).OrderBy(edit => edit.Id)];
+        if (edits.Count == 0 || changes.Exists(change => change.Kind == RevisionKind.Erase))
+            return;
+        await replaced.TellAsync(edits, cancel);
+        await withdrawn.TakeBackAsync(copies, edits, cancel);
+    }
+}
+
+/// <summary>Its job needs no query unless rows have arrived.</summary>
+public sealed class SharedPostWatch(SharedPostChecks checks) : IJobSource
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+
+    public IEnumerable<Job> Jobs => [Job.Every("shared posts", Pause, checks.LookAsync)];
+}

@@ -1,0 +1,18 @@
+using System.Security.Claims;
+using Connect.BoardWeb.Data.Writes;
+using Connect.BoardWeb.Forum.Posts;
+
+namespace Connect.BoardWeb.Publishing;
+
+/// <summary>Gives <see cref="Right.EditText"/> to people besides the author and moderators. A feature registers it as a service.</summary>
+public interface ICoauthors
+{
+    /// <param name="post">One that the user can see.</param>
+    ValueTask<bool> IncludeAsync(ClaimsPrincipal user, PostView post, CancellationToken cancel);
+
+    /// <summary>The text to store for an edit by one of them.</summary>
+    Task<string> WithoutNewReadersAsync(string text, ClaimsPrincipal user, PostView post, CancellationToken cancel);
+
+    /// <summary>Further rows for any edit of this post. The result gets the id of the edit.</summary>
+    ValueTask<Func<Guid, IEnumerable<NewRow>>> PlanEditAsync(PostView post, CancellationToken cancel);
+}
