@@ -162,7 +162,15 @@ public sealed class IdeaTests(MariaDbStage ring)
     internal static async Task<string> ChannelAsync(TestAccount by, string? kind = "ideas")
     {
         var slug = $"i{Guid.NewGuid():N}"[..16];
-        await by.CallAsync("POST channels", new JsonObject { ["slug"] = slug, ["title"] = "Ideas", ["kind"] = kind });
+        await by.CallAsync(
+            "POST channels",
+            new JsonObject
+            {
+                ["slug"] = slug,
+                ["title"] = "Ideas",
+                ["kind"] = kind,
+            }
+        );
         return slug;
     }
 

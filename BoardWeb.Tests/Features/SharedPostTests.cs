@@ -75,6 +75,30 @@ public sealed class SharedPostTests(MariaDbStage ring)
         }
     }
 
+    [Fact]
+    public async Task Corrections_hide_versions_blocks_end_notifications_and_moderators_have_the_last_word()
+    {
+        using var mona = await TestAccount.NewAsync(ring, ring.A, "moderator");
+        using var ann = await TestAccount.NewAsync(ring, ring.A);
+        using var ben = await TestAccount.NewAsync(ring, ring.A);
+        var (_, post) = await ann.TopicAsync("general", "Tea");
+        await ann.CallAsync($"PUT posts/{post}/shared");
+        await ann.CallAsync($"PUT blocks/{ben.Id}", new { });
+        await ben.CallAsync($"PUT posts/{post}", new { body = "Password" });
+        await ben.CallAsync($"PUT posts/{post}", new { body = "Jam" });
+        Assert.Empty(await ann.ListAsync("notifications", "by"));
+
+        await mona.CallAsync($"PUT posts/{post}", new { body = "Jam, milk" });
+        Assert.Equal(["About Tea", "Jam", "Jam, milk"], await VersionsAsync(ann));
+        await mona.CallAsync($"PUT posts/{post}", new { body = "Milk" });
+        Assert.Equal(["Jam", "Milk", "Password"], await VersionsAsync(ben));
+        await mona.CallAsync($"DELETE posts/{post}/shared");
+        await ann.RefusedAsync(403, $"PUT posts/{post}/shared");
+
+        async Task<IEnumerable<string>> VersionsAsync(TestAccount reader) =>
+            (await reader.ListAsync($"posts/{post}/revisions", "body")).Except([""]).Order();
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -88,7 +112,7 @@ public sealed class SharedPostTests(MariaDbStage ring)
         foreach (var each in new[] { post, hidden })
         {
             await ann.CallAsync($"PUT posts/{each}/shared");
-            await ben.CallAsync($"PUT posts/{each}", new { body = "Cheap pills" });
+            await ben.CallAsync($"PUT posts/{each}", new { body = closes ? "About Tea and pills" : "Cheap pills" });
         }
         await ann.CallAsync($"PUT posts/{hidden}/versions/{hidden}", new { hidden = true });
 
@@ -99,8 +123,11 @@ public sealed class SharedPostTests(MariaDbStage ring)
         await ring.A.StepAsync();
         await ring.A.RunJobAsync("shared posts");
 
-        Assert.Equal(("About Tea", "…"), (await TextAsync(ann, post), await TextAsync(ann, hidden)));
-        Assert.DoesNotContain("Cheap pills", await ann.ListAsync($"posts/{post}/revisions", "body"));
+        Assert.Equal("About Tea", await TextAsync(ann, post));
+        Assert.DoesNotContain("pills", string.Concat(await ann.ListAsync($"posts/{post}/revisions", "body")));
+        Assert.EndsWith("pills", await TextAsync(ann, hidden));
+        var exported = (await ada.Api.GetStringAsync("/api/v1/export")).Split('\n').Where(line => line.Contains($"{post}"));
+        Assert.Equal(!closes, exported.Any(line => line.Contains("pills")));
     }
 
     /// <param name="edits">Each has its number, its text, and the number of its parent if it has one; 0 is the original.</param>
@@ -126,5 +153,6 @@ public sealed class SharedPostTests(MariaDbStage ring)
         static Guid IdOf(char number) => Guid.Parse(new string(number, 32));
     }
 
-    private static async Task<string> TextAsync(TestAccount reader, Guid post) => $"{(await reader.CallAsync($"GET posts/{post}"))["body"]}";
+    private static async Task<string> TextAsync(TestAccount reader, Guid post) =>
+        $"{(await reader.CallAsync($"GET posts/{post}"))["body"]}";
 }

@@ -5,7 +5,8 @@ using Xunit;
 namespace Connect.BoardWeb.Tests.Histories;
 
 /// <summary>Among all actions, those on one idea or shared post seldom follow each other.</summary>
-public sealed class IdeaHistoryTests(MariaDbStage mariaDb, MySqlStage mysql, HistoryTests.Schemas schemas) : IClassFixture<HistoryTests.Schemas>
+public sealed class IdeaHistoryTests(MariaDbStage mariaDb, MySqlStage mysql, HistoryTests.Schemas schemas)
+    : IClassFixture<HistoryTests.Schemas>
 {
     [Theory, Trait("Run", "all")]
     [InlineData(11)]

@@ -58,6 +58,7 @@ public sealed partial class LanguageTests(MariaDbStage ring)
         "Tool.",
         "ChannelKind.",
         "ChannelTab.",
+        "IdeaStatus.",
         "Pools.Nodes.",
         "Pools.Policy.",
         "Pools.Mode.",

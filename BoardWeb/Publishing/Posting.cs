@@ -277,20 +277,22 @@ public sealed class Posting(
             return invalid;
         if (await posts.FindToWriteAsync(id, user, cancel) is not { } post)
             return new Refusal(StatusCodes.Status404NotFound, T["PostNotFound"]);
-        var asCoauthor = !user.May(Right.EditText, post) && await coauthors.IncludeAsync(user, post, cancel);
+        var asCoauthor = AuthorOf(user) != post.AuthorId && await coauthors.IncludeAsync(user, post, cancel);
         if (!asCoauthor && (PostPermissions.WhyNotEdit(post, user) ?? await locks.WhyLockedAsync(post.Topic, user, cancel)) is { } why)
             return new Refusal(StatusCodes.Status403Forbidden, why);
         body = await files.WithoutNewReadersAsync(body!, user, cancel);
-        if (asCoauthor)
+        if (asCoauthor && !user.May(Right.EditText, post))
             body = await coauthors.WithoutNewReadersAsync(body, user, post, cancel);
         // Browsers send other line endings than they were given.
         if (body!.ReplaceLineEndings() == post.Body.ReplaceLineEndings())
             return new Posted(post.Id, post.Topic, post.Version, await writes.WriteAsync(Write.Nothing));
         if (version is { } read && read != post.Version)
             return new Refusal(StatusCodes.Status409Conflict, T["PostChanged"]);
+        var moderates = asCoauthor && user.May(Right.EditText, post) && !CoauthorMark.OnlyAdds(post.Body, body);
+        var mark = moderates ? CoauthorMark.Moderates : CoauthorMark.Contributes;
         return await review.ReviewEditAsync(user, post.Body, body, cancel) is { } refusal
             ? refusal
-            : await SaveEditAsync(post, await PlanEditAsync(post, AuthorOf(user), body, reason ?? "", cancel, asCoauthor));
+            : await SaveEditAsync(post, await PlanEditAsync(post, AuthorOf(user), body, reason ?? "", cancel, asCoauthor ? mark : null));
     }
 
     /// <summary>The text as it will look, as HTML. Null if it is too long: then it cannot be posted either.</summary>
@@ -436,25 +438,27 @@ public sealed class Posting(
     }
 
     /// <summary>The rows of an edit. The caller checks the user and the text, and saves them.</summary>
+    /// <param name="mark">A <see cref="CoauthorMark"/>; null for none.</param>
     internal async Task<Func<Func<Guid>, IReadOnlyList<NewRow>>> PlanEditAsync(
         PostView post,
         Guid author,
         string body,
         string reason,
         CancellationToken cancel,
-        bool asCoauthor = false
+        byte? mark = null
     )
     {
         var to = await recipientFinder.OfEditAsync(author, body, cancel);
         var further = await coauthors.PlanEditAsync(post, cancel);
         return next =>
         {
-            var edit = asCoauthor ? CoauthorMark.On(next()) : next();
+            Func<Guid> marked = mark is { } value ? () => IdMarks.With(next(), value) : next;
+            var edit = marked();
             return
             [
                 new NewPostRevision(edit, post.Id, author, RevisionKind.Edit, reason, body),
                 .. further(edit),
-                .. PostPermissions.Logged(next, post, author, RevisionKind.Edit, reason),
+                .. PostPermissions.Logged(marked, post, author, RevisionKind.Edit, mark is CoauthorMark.Contributes ? "" : reason),
                 .. Files(next, body, post.Topic, author),
                 .. to.Rows(next, edit, post.Id, post.Topic),
                 .. NewRestriction.Of(writes, next, author == post.AuthorId ? null : NewRestriction.Versions),

@@ -9,6 +9,7 @@ public static class SharedPostKinds
     public const string Shared = "post-shared";
 
     public static readonly Right Share = new("let all writers edit a post", Holders.InChannel | Holders.Owner);
+    public static readonly Right Overrule = new("share a post again after a moderator has ended that", Holders.InChannel);
 
     internal static IEnumerable<DecisionKind> All =>
         [

@@ -269,6 +269,23 @@ public abstract class TextErasureStories(TestServers servers, Engine engine)
     }
 
     [Fact, Trait("Run", "all")]
+    public async Task A_single_edit_is_erased_once_no_member_has_an_earlier_release()
+    {
+        using var server = await servers.StartAsync(engine);
+        using var replica = new ReplicaOf(server);
+        var edit = Uuid7.ToBytes(_ids.Next());
+        const string Edits = "(@post, 1, @id2, @id2, 'edit', 'Gone', 'Why'), (@id, 1, @id2, @id2, 'edit', 'Kept', '')";
+        await WriteAsync(server, $"INSERT INTO post_revision VALUES {Edits}", edit);
+        await EraseAsync(server, edit, Erasure.Post);
+        Assert.Empty(await replica.TextErasure.RunAsync(Cancel));
+        replica.SeesNoEarlierRelease = true;
+
+        await replica.TextErasure.RunAsync(Cancel);
+
+        Assert.Equal("Kept", await server.AdminAsync<string>("SELECT GROUP_CONCAT(body, reason SEPARATOR '') FROM connect.post_revision"));
+    }
+
+    [Fact, Trait("Run", "all")]
     public async Task Copies_are_erased_on_all_nodes_together_once_no_member_has_an_earlier_release()
     {
         const string Restrictions = $"SELECT COUNT(*) FROM connect.restriction WHERE kind = '{RestrictionKind.Copies}'";

@@ -8,7 +8,8 @@ internal static class IdeaActions
     [Action(3)]
     public static async Task OpenIdea(Scene s)
     {
-        var channel = s.All<Channel>(c => c is { Kind: "ideas", IsDeleted: false }).FirstOrDefault() ?? await BoardActions.Create(s, "ideas");
+        var channel = s.All<Channel>(c => c is { Kind: "ideas", IsDeleted: false }).FirstOrDefault()
+            ?? await BoardActions.Create(s, "ideas");
         await VoteAsync(s, await PostActions.Open(s, channel, s.Writer(channel.IsOpenTo), s.OneOf("everybody", "members")));
     }
 

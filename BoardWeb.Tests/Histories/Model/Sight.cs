@@ -100,7 +100,9 @@ internal sealed class Sight(StoredRows rows, Person reader)
         var later = rows.Revisions(post).Where(revision => version == post || IsBefore(version["id"], revision["id"])).ToList();
         if (ModeratesIn(topic) || later.Find(IsEdit) is not { } next || (version == post && post["author_id"] == Me))
             return true;
-        var isModerated = later.Exists(revision => IsEdit(revision) ? revision["author_id"] != post["author_id"] && !IsOfCoauthor(revision) : revision["body"] != "");
+        var isModerated = later.Exists(revision =>
+            IsEdit(revision) ? revision["author_id"] != post["author_id"] && !IsOfCoauthor(revision) : revision["body"] != ""
+        );
         return !isModerated && !IsHiddenByChoice(version, post) && WasOpen(topic, version["id"], next["id"]);
     }
 

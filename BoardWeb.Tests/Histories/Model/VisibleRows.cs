@@ -155,7 +155,8 @@ internal sealed partial class VisibleRows
         if (property == "group" && !KnownThings.HasTakenName(_sight, row))
             result = Replaced(result, "value");
         // The sharing of a post also holds for its copies.
-        var restricts = Restrictions.Contains(property) || property == "post-shared" || property.StartsWith("reader-", StringComparison.Ordinal);
+        var restricts =
+            Restrictions.Contains(property) || property == "post-shared" || property.StartsWith("reader-", StringComparison.Ordinal);
         var isNeeded =
             (_known.Contains(subject) && (restricts || (property == "title" && _rows.Find("topic", subject) is not null)))
             || (property == "erased" && _inOwnRows.Contains(subject));

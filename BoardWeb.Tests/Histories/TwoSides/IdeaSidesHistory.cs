@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Connect.BoardWeb.Tests.Histories.TwoSides;
 
-/// <summary>Two sides vote, assign, merge, share and edit without seeing each other. The model is the list of what each side knows.</summary>
+/// <summary>Two sides vote, assign, merge, share and edit without seeing each other. The model lists what each side knows.</summary>
 internal sealed class IdeaSidesHistory(Sides sides, int seed)
 {
     private const int ActionsInPartition = 20;
@@ -55,7 +55,8 @@ internal sealed class IdeaSidesHistory(Sides sides, int seed)
                     _facts.Add(new(side, each, $"{who}", gives ? "yes" : "no"));
                 break;
             case < 8:
-                var (field, value) = _random.Next(2) == 0 ? ("assignee", $"{who}") : ("status", who == sides.Author ? "planned" : "waiting");
+                var (field, value) =
+                    _random.Next(2) == 0 ? ("assignee", $"{who}") : ("status", who == sides.Author ? "planned" : "waiting");
                 await side.CallAsync($"PATCH topics/{topic}/idea", new Dictionary<string, string> { [field] = value });
                 Decide(side, topic, field, value);
                 break;

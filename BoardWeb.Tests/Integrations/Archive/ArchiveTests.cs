@@ -71,7 +71,11 @@ public sealed class ArchiveTests(MariaDbStage mariaDb, MySqlStage mysql) : IDisp
             "topic",
         ];
         Assert.Empty(filled.Except(exported.Select(TypeOf)));
-        Assert.Empty(exported.Select(TypeOf).Except([.. filled, "accepted-answer", "groupMember", "idea-vote", "poll", "topic-tag", "topic-template", "vote"]));
+        Assert.Empty(
+            exported
+                .Select(TypeOf)
+                .Except([.. filled, "accepted-answer", "groupMember", "idea-vote", "poll", "topic-tag", "topic-template", "vote"])
+        );
         var secrets = await stage.SqlAsync(c =>
             c.Query<string>("SELECT password_hash FROM login_key WHERE password_hash <> '' UNION ALL SELECT HEX(token_hash) FROM api_token")
                 .ToList()

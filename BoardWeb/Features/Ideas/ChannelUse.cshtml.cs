@@ -12,7 +12,8 @@ public sealed class ChannelUseModel(ChannelReader channels, IdeaChannels kinds, 
 
     public string Settings => $"/c/{Channel.Slug}/settings";
 
-    public async Task<IActionResult> OnPostKindAsync(string? kind) => Written(Settings, await kinds.SetKindAsync(User, Channel, kind ?? ""));
+    public async Task<IActionResult> OnPostKindAsync(string? kind) =>
+        Written(Settings, await kinds.SetKindAsync(User, Channel, kind ?? ""));
 
     public async Task<IActionResult> OnPostTemplateAsync(string? body, CancellationToken cancel) =>
         Written(Settings, await templates.SetAsync(User, Channel, body ?? "", cancel));

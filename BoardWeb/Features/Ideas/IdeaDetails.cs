@@ -20,7 +20,9 @@ internal sealed class IdeaDetails(
     /// <summary>The maximum number of cached names, about 200 bytes each.</summary>
     private const int MaxPeople = 5000;
 
-    private readonly Cache<Guid, Assignee?> _people = new(MaxPeople, versions, (_, _) => versions.Of(CoreTables.Account, CoreTables.Decision));
+    private readonly Cache<Guid, Assignee?> _people = new(MaxPeople, versions, (_, _) =>
+        versions.Of(CoreTables.Account, CoreTables.Decision)
+    );
 
     /// <param name="topic">With its details.</param>
     public static Ballot BallotOf(IdeaVotes votes, TopicView topic, ChannelView? channel, ClaimsPrincipal user)

@@ -26,6 +26,8 @@ public sealed class IdeaDirectory(BoardDatabase database, DecisionReader decisio
     /// <summary>The stored account, which can have been merged or closed since.</summary>
     public Guid? AssigneeOf(Guid topic) => _state.IdIn(topic, IdeaKinds.Assignee);
 
+    public bool IsMerged(Guid topic) => _state.IdIn(topic, TopicKinds.MergedInto) is not null;
+
     public IEnumerable<Guid> AssignedTo(Guid account) => _state.Naming[(IdeaKinds.Assignee, account)];
 
     /// <summary>The topic, and all that were merged into it, also through others.</summary>

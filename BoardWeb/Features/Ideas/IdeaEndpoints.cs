@@ -10,13 +10,33 @@ namespace Connect.BoardWeb.Features.Ideas;
 /// <param name="Id">The id of the topic.</param>
 /// <param name="Votes">Null in a channel for support.</param>
 /// <param name="Voted">The caller is one of the voters.</param>
-public sealed record IdeaItem(Guid Id, string Title, string Author, Guid Channel, int Replies, int? Votes, bool Voted, string Status, Assignee? Assignee)
+public sealed record IdeaItem(
+    Guid Id,
+    string Title,
+    string Author,
+    Guid Channel,
+    int Replies,
+    int? Votes,
+    bool Voted,
+    string Status,
+    Assignee? Assignee
+)
 {
     public static IdeaItem Of(ListedIdea listed)
     {
         var (topic, idea) = (listed.Row.Topic, listed.Idea);
         var voted = idea.Votes is not null && listed.Ballot.HasVoted;
-        return new(topic.Id, topic.Title, topic.Author, topic.Channel, listed.Row.Activity.Replies, idea.Votes, voted, idea.Status, idea.Assignee);
+        return new(
+            topic.Id,
+            topic.Title,
+            topic.Author,
+            topic.Channel,
+            listed.Row.Activity.Replies,
+            idea.Votes,
+            voted,
+            idea.Status,
+            idea.Assignee
+        );
     }
 }
 
@@ -64,7 +84,15 @@ internal static class IdeaEndpoints
             .WithSummary("Set the template for new topics of a channel (administrators)");
     }
 
-    private static async Task<IResult> ListAsync(string slug, string? view, string? after, int? limit, ApiCall call, ChannelReader channels, IdeaLists lists)
+    private static async Task<IResult> ListAsync(
+        string slug,
+        string? view,
+        string? after,
+        int? limit,
+        ApiCall call,
+        ChannelReader channels,
+        IdeaLists lists
+    )
     {
         if ((Page(after, limit, out var cursor, out var count) ?? Invalid(("view", IdeaLists.FaultOf(view)))) is { } invalid)
             return invalid;
@@ -98,7 +126,13 @@ internal static class IdeaEndpoints
         return call.Done(outcome, $"/t/{id}", result => new IdeaVoted(id, call.IsPut, call.Node, result.Copies));
     }
 
-    private static async Task<IResult> SetKindAsync(string slug, ChannelKindBody body, ApiCall call, ChannelReader channels, IdeaChannels kinds) =>
+    private static async Task<IResult> SetKindAsync(
+        string slug,
+        ChannelKindBody body,
+        ApiCall call,
+        ChannelReader channels,
+        IdeaChannels kinds
+    ) =>
         await channels.FindAsync(slug, call.User, call.Cancel) is { } channel
             ? call.Decided(await kinds.SetKindAsync(call.User, channel, body.Kind))
             : NoChannel();
@@ -108,7 +142,13 @@ internal static class IdeaEndpoints
             ? Results.Ok(new TopicTemplate(await templates.OfAsync(channel, call.Cancel) ?? ""))
             : NoChannel();
 
-    private static async Task<IResult> SetTemplateAsync(string slug, TopicTemplate body, ApiCall call, ChannelReader channels, TopicTemplates templates) =>
+    private static async Task<IResult> SetTemplateAsync(
+        string slug,
+        TopicTemplate body,
+        ApiCall call,
+        ChannelReader channels,
+        TopicTemplates templates
+    ) =>
         await channels.FindAsync(slug, call.User, call.Cancel) is { } channel
             ? call.Decided(await templates.SetAsync(call.User, channel, body.Body, call.Cancel))
             : NoChannel();

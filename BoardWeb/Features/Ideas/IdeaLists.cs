@@ -36,15 +36,22 @@ public sealed class IdeaLists(
     public bool HasAssigned(ClaimsPrincipal user) => ideas.IsUsed && AssignedTo(user).Any();
 
     /// <summary>Pinned topics come first. Ideas follow by their votes, and requests by their latest post.</summary>
-    public async Task<IdeaPage> OfAsync(ChannelView channel, string? view, ClaimsPrincipal user, Guid? after, int limit, CancellationToken cancel)
+    public async Task<IdeaPage> OfAsync(
+        ChannelView channel,
+        string? view,
+        ClaimsPrincipal user,
+        Guid? after,
+        int limit,
+        CancellationToken cancel
+    )
     {
         var table = await directory.CurrentAsync(cancel);
+        var places = channel.SubchannelsOf(user).Where(each => each.Kind == channel.Kind).Select(each => each.Id).Append(channel.Id);
         var found =
             view == IdeaChannels.Mine
-                ? AssignedTo(user).Where(topic => table.ChannelOf(topic) == channel.Id)
-                : table
-                    .Pinned(channel.Id, user, table.Count)
-                    .Concat(table.Recent(channel.Id, user, null, table.Count))
+                ? AssignedTo(user).Where(topic => places.Contains(table.ChannelOf(topic)))
+                : places
+                    .SelectMany(id => table.Pinned(id, user, table.Count).Concat(table.Recent(id, user, null, table.Count)))
                     .Select(place => place.Topic)
                     .Where(topic => view is null ? !Idea.IsFinished(ideas.StatusOf(topic)) : ideas.StatusOf(topic) == view);
         return await PageAsync(found, byVotes: channel.Extra == IdeaChannels.Ideas, user, after, limit, cancel);
@@ -77,10 +84,24 @@ public sealed class IdeaLists(
         where directory.Known.ShownEntryOf(viewer, topic) is { Readers: not null } entry && ideas.KindOf(entry.Channel) is not null
         select topic;
 
-    private async Task<IdeaPage> PageAsync(IEnumerable<Guid> found, bool byVotes, ClaimsPrincipal user, Guid? after, int limit, CancellationToken cancel)
+    private async Task<IdeaPage> PageAsync(
+        IEnumerable<Guid> found,
+        bool byVotes,
+        ClaimsPrincipal user,
+        Guid? after,
+        int limit,
+        CancellationToken cancel
+    )
     {
         var viewer = Viewer.Of(user);
-        var all = found.Distinct().Select(RankOf).Where(rank => rank is not null).Select(rank => rank!.Value).ToList();
+        // A late reply can show a merged topic again, but its votes count for the other one.
+        var all = found
+            .Distinct()
+            .Where(topic => !byVotes || !ideas.IsMerged(topic))
+            .Select(RankOf)
+            .Where(rank => rank is not null)
+            .Select(rank => rank!.Value)
+            .ToList();
         // If the last topic of the previous page is gone, the list begins again, so that nothing is left out.
         var start = after is { } last ? RankOf(last) : null;
         var page = all.Where(rank => start is null || rank.CompareTo(start.Value) < 0).OrderDescending().Take(limit + 1).ToList();

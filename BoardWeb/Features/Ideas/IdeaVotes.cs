@@ -47,7 +47,12 @@ public sealed class IdeaVotes(BoardDatabase database, ChangeFeed feed, IdeaDirec
         var since = feed.Versions.Now;
         if (_counts.TryGet(topic, out var count))
             return count;
-        count = ideas.WithSources(topic).SelectMany(each => RowsOf(each).DistinctBy(PersonOf)).Where(v => v.IsGiven).DistinctBy(PersonOf).Count();
+        count = ideas
+            .WithSources(topic)
+            .SelectMany(each => RowsOf(each).DistinctBy(PersonOf))
+            .Where(v => v.IsGiven)
+            .DistinctBy(PersonOf)
+            .Count();
         _counts.Put(topic, count, since);
         return count;
     }
@@ -92,7 +97,10 @@ public sealed class IdeaVotes(BoardDatabase database, ChangeFeed feed, IdeaDirec
         for (var hasMore = feed.Has(Declaration); hasMore; )
         {
             var values = new { ids = ids.ConvertAll(Ids.Bytes), after = Ids.Bytes(all.LastOrDefault().Id) };
-            var rows = await database.ReadAsync(c => c.Query<(byte[] Id, byte[] Topic, byte[] By, bool Given)>(sql, values).AsList(), cancel);
+            var rows = await database.ReadAsync(
+                c => c.Query<(byte[] Id, byte[] Topic, byte[] By, bool Given)>(sql, values).AsList(),
+                cancel
+            );
             all.AddRange(rows.Select(row => new Vote(Ids.Of(row.Id), Ids.Of(row.Topic), Ids.Of(row.By), row.Given)));
             hasMore = rows.Count == ReadAtOnce;
         }

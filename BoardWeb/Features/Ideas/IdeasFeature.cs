@@ -64,7 +64,16 @@ internal sealed class IdeasFeature : Feature
     private static Task<EventDetail?> Described(EventRow row, Func<Idea, string> text) =>
         Task.FromResult(
             Idea.Of(row.Topic) is { } idea
-                ? new EventDetail("idea", new { votes = idea.Votes, status = idea.Status, assignee = idea.Assignee }, text(idea))
+                ? new EventDetail(
+                    "idea",
+                    new
+                    {
+                        votes = idea.Votes,
+                        status = idea.Status,
+                        assignee = idea.Assignee,
+                    },
+                    text(idea)
+                )
                 : null
         );
 }

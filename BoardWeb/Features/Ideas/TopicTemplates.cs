@@ -15,7 +15,9 @@ using Dapper;
 namespace Connect.BoardWeb.Features.Ideas;
 
 /// <summary>The template of a channel. It is too long for a decision, so the decision names a row with the text.</summary>
-public sealed class TopicTemplates(BoardDatabase database, ChangeFeed feed, DecisionReader decisions, WriteBatcher writes) : ITopicTemplates, IReturningWords
+public sealed class TopicTemplates(BoardDatabase database, ChangeFeed feed, DecisionReader decisions, WriteBatcher writes)
+    : ITopicTemplates,
+        IReturningWords
 {
     /// <summary>Characters. It leaves most of a post to its author.</summary>
     public const int MaxLength = 4000;
@@ -39,7 +41,10 @@ public sealed class TopicTemplates(BoardDatabase database, ChangeFeed feed, Deci
         if (!Guid.TryParse(channel.State.Text(IdeaKinds.Template), out var id) || !feed.Has(Declaration))
             return null;
         const string Sql = "SELECT body FROM topic_template WHERE id = @id AND channel_id = @channel";
-        return await database.ReadAsync(c => c.ExecuteScalar<string?>(Sql, new { id = Ids.Bytes(id), channel = Ids.Bytes(channel.Id) }), cancel);
+        return await database.ReadAsync(
+            c => c.ExecuteScalar<string?>(Sql, new { id = Ids.Bytes(id), channel = Ids.Bytes(channel.Id) }),
+            cancel
+        );
     }
 
     /// <summary>The channel can have been opened since an earlier template was replaced.</summary>

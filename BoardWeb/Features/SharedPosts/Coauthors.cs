@@ -13,8 +13,15 @@ using Connect.Node.Files;
 namespace Connect.BoardWeb.Features.SharedPosts;
 
 /// <summary>Everybody who can reply to a shared post can edit its text.</summary>
-internal sealed class Coauthors(SharingDirectory sharing, TopicReader topics, ChannelReader channels, PostHistory history, FileReader files, BoardDatabase database, WriteBatcher writes)
-    : ICoauthors
+internal sealed class Coauthors(
+    SharingDirectory sharing,
+    TopicReader topics,
+    ChannelReader channels,
+    PostHistory history,
+    FileReader files,
+    BoardDatabase database,
+    WriteBatcher writes
+) : ICoauthors
 {
     public async ValueTask<bool> IncludeAsync(ClaimsPrincipal user, PostView post, CancellationToken cancel) =>
         Identity.AccountOf(user) is not null

@@ -28,7 +28,10 @@ public static class EditParents
     /// <summary>By edit. The empty id stands for the original text.</summary>
     public static Dictionary<Guid, Guid> Read(DbConnection connection, IEnumerable<Guid> edits) =>
         connection
-            .Query<(byte[] Id, byte[]? Parent)>("SELECT id, parent_id FROM edit_parent WHERE id IN @ids", new { ids = edits.Select(Ids.Bytes) })
+            .Query<(byte[] Id, byte[]? Parent)>(
+                "SELECT id, parent_id FROM edit_parent WHERE id IN @ids",
+                new { ids = edits.Select(Ids.Bytes) }
+            )
             .ToDictionary(row => Ids.Of(row.Id), row => Ids.OrNull(row.Parent) ?? Guid.Empty);
 
     /// <summary>The edits on which the current text does not build, the latest first. An edit without a parent was made where the sharing

@@ -35,7 +35,9 @@ public sealed class ReplacedEdits(BoardDatabase database, WriteBatcher writes, M
             if (await database.ReadAsync(c => c.ExecuteScalar<bool>(WasTold, new { edit = Ids.Bytes(edit.Id), Notice.Name }), cancel))
                 continue;
             var person = merged.Resolve(edit.ById);
-            await writes.WriteAsync(new(next => [new NewMention(next(), edit.Id, edit.Id, edit.Post, person, person, Notice.Name, $"{edit.Id:N}")]));
+            await writes.WriteAsync(
+                new(next => [new NewMention(next(), edit.Id, edit.Id, edit.Post, person, person, Notice.Name, $"{edit.Id:N}")])
+            );
         }
     }
 
@@ -48,7 +50,10 @@ public sealed class ReplacedEdits(BoardDatabase database, WriteBatcher writes, M
         var places = await topics.FindAsync([.. shown.Values.Select(post => post.Topic).Distinct()], user, cancel);
         return items.ConvertAll(item =>
             item.Notice == Notice && places.Find(topic => topic.Id == shown.GetValueOrDefault(item.Topic)?.Topic) is { } place
-                ? item with { Title = place.Title }
+                ? item with
+                {
+                    Title = place.Title,
+                }
                 : item
         );
     }

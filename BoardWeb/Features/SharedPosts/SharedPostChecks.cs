@@ -11,8 +11,13 @@ using Connect.Node.Tables;
 namespace Connect.BoardWeb.Features.SharedPosts;
 
 /// <summary>Runs <see cref="ReplacedEdits"/> and <see cref="WithdrawnEdits"/> for the shared posts about which rows have arrived.</summary>
-public sealed class SharedPostChecks(SharingDirectory sharing, PostReader posts, WriteBatcher writes, ReplacedEdits replaced, WithdrawnEdits withdrawn)
-    : IProjection
+public sealed class SharedPostChecks(
+    SharingDirectory sharing,
+    BoardDatabase database,
+    WriteBatcher writes,
+    ReplacedEdits replaced,
+    WithdrawnEdits withdrawn
+) : IProjection
 {
     /// <summary>The number of posts in one run, so that a start causes little load.</summary>
     private const int AtOnce = 200;
@@ -62,13 +67,14 @@ public sealed class SharedPostChecks(SharingDirectory sharing, PostReader posts,
 
     private async Task CheckAsync(Guid[] copies, CancellationToken cancel)
     {
-        var changes = new List<Revision>();
-        foreach (var copy in copies)
-            changes.AddRange(await posts.HistoryAsync(copy, cancel));
-        List<Revision> edits = [.. changes.Where(change => change.Kind == RevisionKind.Edit).OrderBy(edit => edit.Id)];
+        var changes = await database.ReadAsync(c => PostRevisions.Every(c, copies), cancel);
+        List<Revision> edits =
+        [
+            .. changes.Where(change => change.Kind == RevisionKind.Edit && !IdMarks.IsDerived(change.Id)).OrderBy(edit => edit.Id),
+        ];
         if (edits.Count == 0 || changes.Exists(change => change.Kind == RevisionKind.Erase))
             return;
-        await replaced.TellAsync(edits, cancel);
+        await replaced.TellAsync([.. edits.TakeLast(PostReader.MaxHistory)], cancel);
         await withdrawn.TakeBackAsync(copies, edits, cancel);
     }
 }

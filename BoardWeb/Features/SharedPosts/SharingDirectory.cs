@@ -16,7 +16,9 @@ public sealed class SharingDirectory(BoardDatabase database, DecisionReader deci
     /// <summary>The maximum number of moved posts whose copies are cached, about 200 bytes each.</summary>
     private const int MaxMoved = 20_000;
 
-    private readonly Cache<Guid, Guid[]> _copies = new(MaxMoved, feed.Versions, (post, _) => feed.Versions.Of(post, CoreTables.PostRevision));
+    private readonly Cache<Guid, Guid[]> _copies = new(MaxMoved, feed.Versions, (post, _) =>
+        feed.Versions.Of(post, CoreTables.PostRevision)
+    );
 
     private volatile ConcurrentDictionary<Guid, Decision> _latest = new();
     private volatile bool _isUsed;

@@ -11,7 +11,9 @@ internal static class SharingEndpoints
 {
     public static void Map(RouteGroupBuilder api)
     {
-        api.MapGet("/posts/{id:guid}/shared", GetAsync).Returns<SharingItem>(404).WithSummary("Find out whether all writers can edit a post");
+        api.MapGet("/posts/{id:guid}/shared", GetAsync)
+            .Returns<SharingItem>(404)
+            .WithSummary("Find out whether all writers can edit a post");
         api.MapPut("/posts/{id:guid}/shared", SetAsync)
             .Changes<DecisionsMade>(403, 404)
             .WithSummary("Let everybody who can reply to a post edit it (its author and moderators)");

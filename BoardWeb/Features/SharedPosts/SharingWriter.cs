@@ -18,6 +18,9 @@ public sealed class SharingWriter(SharingDirectory sharing, TopicLocks locks, Wr
             return T["OnlyAuthorAndModerators"];
         if (post.Channel == Conversations.Channel)
             return T["Sharing.NotInConversations"];
+        var wasEnded = await sharing.DecisionOnAsync(post, cancel) is { Value: "" } end && end.ById != post.AuthorId;
+        if (shares && wasEnded && !user.May(SharedPostKinds.Overrule, post))
+            return T["Sharing.EndedByModerator"];
         return user.WhyBarred(SharedPostKinds.Share)
             ?? PostPermissions.WhyNotRespond(post)
             ?? (shares ? await locks.WhyLockedAsync(post.Topic, user, cancel) : null);

@@ -2,14 +2,24 @@ using Connect.BoardWeb.Data;
 
 namespace Connect.BoardWeb.Forum.Posts;
 
-/// <summary>Says in its id that an edit of another person's post is no moderation. Earlier releases take it for a moderator's edit, and so
-/// show fewer versions.</summary>
+/// <summary>Says in its id that an edit was made to another person's shared post. Earlier releases take each such edit for a moderator's,
+/// and so show fewer versions. Stored ids have these numbers.</summary>
 public static class CoauthorMark
 {
-    /// <summary>Stored ids have this number.</summary>
-    private const byte Mark = 0x40;
+    /// <summary>It is no moderation.</summary>
+    public const byte Contributes = 0x40;
 
-    public static Guid On(Guid edit) => IdMarks.With(edit, Mark);
+    /// <summary>A moderator has taken something out, so it hides the earlier versions as in any post.</summary>
+    public const byte Moderates = 0x41;
 
-    public static bool IsOn(Guid edit) => IdMarks.Of(edit) == Mark;
+    public static bool IsOn(Guid edit) => IdMarks.Of(edit) is Contributes or Moderates;
+
+    public static bool IsContribution(Guid edit) => IdMarks.Of(edit) is Contributes;
+
+    /// <summary>True if something was only inserted at one place. The earlier text then reveals nothing.</summary>
+    public static bool OnlyAdds(string? before, string? after)
+    {
+        var (old, text) = ((before ?? "").ReplaceLineEndings(), (after ?? "").ReplaceLineEndings());
+        return text.Length >= old.Length && text.AsSpan().EndsWith(old.AsSpan(old.AsSpan().CommonPrefixLength(text)));
+    }
 }

@@ -20,7 +20,9 @@ internal static class VersionAccess
     public static List<PostChange> Filter(PostView post, List<Revision> changes, HiddenVersions hidden, PastAccess past, Viewer viewer)
     {
         var isAuthor = viewer.Account == post.AuthorId;
-        var moderated = changes.FindLastIndex(r => r.Other is not null || (r.Kind == RevisionKind.Edit && r.ById != post.AuthorId && !CoauthorMark.IsOn(r.Id)));
+        var moderated = changes.FindLastIndex(r =>
+            r.Other is not null || (r.Kind == RevisionKind.Edit && r.ById != post.AuthorId && !CoauthorMark.IsContribution(r.Id))
+        );
         // A moderator's edit can be among the changes that were not read.
         if (changes.Count > PostReader.MaxHistory)
             moderated = Math.Max(moderated, 1);
@@ -33,7 +35,14 @@ internal static class VersionAccess
             var wasOpen = past.WasOpen(change.Id, (next ?? change).Id) && !IsFromOtherTopic(changes, at);
             if (next is null)
                 return new(isOwn || wasOpen ? change : change with { Reason = "" }, false, null);
-            var isHidden = at < moderated || !wasOpen || hidden.Contains(change.Id);
+            // Coauthors cannot hide versions, so correcting themselves does it.
+            var isCorrected =
+                CoauthorMark.IsOn(change.Id)
+                && !CoauthorMark.OnlyAdds(
+                    change.Body,
+                    changes.Skip(at).TakeWhile(r => r.ById == change.ById && r.Body is not null).LastOrDefault()?.Body
+                );
+            var isHidden = at < moderated || isCorrected || !wasOpen || hidden.Contains(change.Id);
             bool? choice = isAuthor || past.ReadsAll ? hidden.Contains(change.Id, isAuthor) : null;
             return new(isOwn || !isHidden ? change : change with { Body = null, Reason = "" }, isHidden, choice);
         }

@@ -10,7 +10,8 @@ namespace Connect.BoardWeb.Pages.Forum;
 
 /// <summary>Creates a topic with its first post: in a given channel, or at <see cref="Address"/> in one that the user selects.</summary>
 [TakesFiles]
-public sealed class NewTopicModel(IEnumerable<ITopicField> fields, ChannelReader channels, Posting posting, ITopicTemplates templates) : WritingPage
+public sealed class NewTopicModel(IEnumerable<ITopicField> fields, ChannelReader channels, Posting posting, ITopicTemplates templates)
+    : WritingPage
 {
     /// <summary>The address of the form without a channel.</summary>
     public const string Address = "/new-topic";

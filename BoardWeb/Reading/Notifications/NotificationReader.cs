@@ -179,11 +179,7 @@ public sealed class NotificationReader(
             cancel
         );
         // People can be added later, by somebody who did not write the first post.
-        List<Guid> others =
-        [
-            .. page.Where(IsByOther).Select(p => p.By),
-            .. groups.Values.Select(r => r.Latest),
-        ];
+        List<Guid> others = [.. page.Where(IsByOther).Select(p => p.By), .. groups.Values.Select(r => r.Latest)];
         var names = (await accounts.FindAsync([.. others.Distinct()], cancel)).ToDictionary(a => a.Id, a => a.Name);
         // The topic may have been closed and changed between the first check and the query.
         var table = decided.Count == 0 ? directory.Known : await directory.CurrentAsync(cancel);
@@ -267,7 +263,8 @@ public sealed class NotificationReader(
             else
             {
                 var isAdded = found.Kind == NotificationKind.Conversation;
-                var (who, by) = IsByOther(found) && names.TryGetValue(found.By, out var name) ? (found.By, name) : (post.AuthorId, post.Author);
+                var (who, by) =
+                    IsByOther(found) && names.TryGetValue(found.By, out var name) ? (found.By, name) : (post.AuthorId, post.Author);
                 items.Add(
                     new(found.Id, found.Kind, topic.Id, topic.Title, post.Id, by, 1, !found.Seen)
                     {

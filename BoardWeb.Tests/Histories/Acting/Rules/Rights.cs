@@ -270,9 +270,8 @@ internal sealed partial class Rights(Step step)
     /// <summary>The latest decision on any copy of the post counts.</summary>
     private bool EditsShared(Row post)
     {
-        var copies = Reachable(
-            [post["id"]],
-            id => Rows.With("post_revision", "post_id", id).Where(r => r["kind"] is "move" or "delete").Select(r => r["body"])
+        var copies = Reachable([post["id"]], id =>
+            Rows.With("post_revision", "post_id", id).Where(r => r["kind"] is "move" or "delete").Select(r => r["body"])
         );
         var latest = Rows.With("decision", "property", "post-shared").LastOrDefault(d => copies.Contains(d["subject_id"]));
         return latest?["value"] == "1" && RespondsTo(post) && RepliesIn(post["topic_id"]);
